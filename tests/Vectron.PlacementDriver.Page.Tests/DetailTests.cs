@@ -29,6 +29,27 @@ public sealed class DetailTests(Browser browser)
     }
 
     [SkippableFact]
+    public async Task Load_ThatIsOnlyAPlaceholder_IsShownAsNotReported()
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser, workerCount: 1, collectionCount: 0);
+        await fixture.NavigateAsync("workers");
+        await Assertions.Expect(fixture.Page.Locator(".meter")).ToHaveCountAsync(3);
+
+        await fixture.Server.Placement.HeartbeatAsync(
+            new() { WorkerId = "1", CpuUsagePercent = 50, MemoryUsagePercent = 2, DiskUsagePercent = 50 });
+
+        await Assertions.Expect(fixture.Page.Locator(".meter")).ToHaveCountAsync(1);
+        await Assertions.Expect(fixture.Page.Locator("main")).ToContainTextAsync("watch those disks yourself");
+        await fixture.NavigateAsync("workers/1");
+        await Assertions.Expect(fixture.Page.GetByRole(AriaRole.Dialog))
+            .ToContainTextAsync("CPUnot reportedMemory2%Disknot reportedVectorsnot reported");
+        await fixture.NavigateAsync("overview");
+        await Assertions.Expect(fixture.Page.Locator(".tiles")).ToContainTextAsync("Vectorsnot reported");
+        fixture.BrowserErrors.Should().BeEmpty();
+    }
+
+    [SkippableFact]
     public async Task CollectionDetails_ShowRulesAndProtection()
     {
         Browser.SkipIfNotInstalled();

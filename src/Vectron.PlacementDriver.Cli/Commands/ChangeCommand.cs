@@ -143,8 +143,8 @@ internal sealed record ChangeCommand
         return DryRunReport.Of(responses, GetDryRunNotes is null ? [] : await GetDryRunNotes(session, cancellationToken));
     }
 
-    // The responses of PlacementService have no field for warnings, so this method gets the warnings from a dry run.
-    private static async Task ShowWarningsAsync(Session session, DryRunRequest request, CancellationToken cancellationToken)
+    /// <summary>Prints the warnings of a dry run, because most responses have no field for them.</summary>
+    public static async Task ShowWarningsAsync(Session session, DryRunRequest request, CancellationToken cancellationToken)
     {
         try
         {

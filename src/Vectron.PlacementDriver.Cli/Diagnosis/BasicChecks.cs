@@ -13,6 +13,7 @@ internal static class BasicChecks
 {
     private const int FullDiskMilliPercent = 85_000;
     private const int MaxShardIds = 100;
+    private const string Caveat = ". Without full_snapshots, new replicas start empty: see docs/vectron-workers.md";
 
     /// <summary>Runs the checks.</summary>
     public static IEnumerable<HealthFinding> Run(ClusterPicture picture, GetSchedulingResponse scheduling, ClusterCounts counts)
@@ -35,7 +36,7 @@ internal static class BasicChecks
         {
             yield return ("list-too-long", Findings.Error(
                 $"these workers get no assignment list, because it is larger than 4 MiB: {string.Join(", ", scheduling.WorkersWithTooLongLists)}",
-                "delete collections, or add workers"));
+                "delete collections, or add workers" + Caveat));
         }
 
         if (scheduling.DoubtfulCopies.Length > 0)
@@ -78,7 +79,7 @@ internal static class BasicChecks
         (string Check, bool IsViolated, bool IsError, string Problem, string Advice)[] checks =
         [
             ("worker-down", worker.Health is "silent" or "down", worker.Replicas > 0, $"is {worker.Health}",
-                $"start it again; if its disk is lost, run 'vectron-pd worker disk-lost {worker.WorkerId}'"),
+                $"start it again; if its disk is lost, run 'vectron-pd worker disk-lost {worker.WorkerId}'{Caveat}"),
             ("worker-retired", worker.Health == "retired", false, "is retired, and its replicas are not replaced yet", "see 'vectron-pd moves'"),
             ("worker-joining", worker.Health == "joining", false, "has registered, but sent no heartbeat since", "see its log"),
             ("worker-later", worker.ShowsLaterState, true, "reports a newer state than the driver has, so it gets empty lists",
@@ -87,7 +88,7 @@ internal static class BasicChecks
                 $"runs shard {worker.StrangeShardId}, which was never assigned to it", "mount the right data directory"),
             ("worker-hung", worker.HungShards.Count > 0, true, $"does not serve {worker.HungShards.Count} of its shards", "see its log, and restart it"),
             ("worker-disk-full", worker.Load.DiskMilliPercent > FullDiskMilliPercent, false, $"has used {worker.Load.DiskMilliPercent / 1000}% of its disk",
-                "add workers and rebalance, or give it a larger disk"),
+                "add workers and rebalance, or give it a larger disk" + Caveat),
             ("worker-drained", worker is { Serving: true, Draining: true, Replicas: 0 }, false, "is drained",
                 $"stop it, and run 'vectron-pd worker remove {worker.WorkerId}'"),
         ];
@@ -109,12 +110,14 @@ internal static class BasicChecks
         {
             yield return ("replication-factor", Findings.Error(
                 $"the replication factor is {factor}, but the number of healthy workers that can hold replicas is {workerCount}",
-                "start more workers, or lower replication_factor for new collections"));
+                "start more workers, or lower replication_factor for new collections" + Caveat));
         }
 
         if (usedFactor > 1 && workerCount == usedFactor)
         {
-            yield return ("room", Findings.Warning("after the next failure, no worker is left to take the missing replicas", "run at least one worker more than replicas"));
+            yield return ("room", Findings.Warning(
+                "after the next failure, no worker is left to take the missing replicas",
+                "run at least one worker more than replicas" + Caveat));
         }
     }
 }

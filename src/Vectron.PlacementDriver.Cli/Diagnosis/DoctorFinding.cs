@@ -21,10 +21,14 @@ internal sealed record DoctorFinding(DoctorSeverity Severity, string Check, stri
     /// <summary>The first few affected workers.</summary>
     public ImmutableArray<ulong> WorkerIds { get; init; } = [];
 
+    /// <summary>Whether the cluster counts as healthy despite this finding.</summary>
+    internal bool IsRisk { get; init; }
+
     /// <summary>Converts a finding of the driver.</summary>
     public static DoctorFinding Of(HealthFinding finding) =>
         new(Findings.IsError(finding) ? DoctorSeverity.Error : DoctorSeverity.Warning, finding.Check, finding.Problem, finding.Advice)
         {
+            IsRisk = !finding.Degrades && !Findings.IsError(finding),
             Outlook = finding.Outlook,
             ShardIds = [.. finding.ShardIds],
             WorkerIds = [.. finding.WorkerIds],

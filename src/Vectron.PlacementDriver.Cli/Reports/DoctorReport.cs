@@ -22,6 +22,8 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
             finding.Render(console);
         }
 
-        console.MarkupLine(Findings.IsEmpty ? "[green]nothing found[/]" : $"{Plural.Of(Findings.Length, "problem")} found");
+        var counts = Findings.CountBy(finding => finding.IsRisk).OrderBy(count => count.Key)
+            .Select(count => Plural.Of(count.Value, count.Key ? "risk" : "problem"));
+        console.MarkupLine(Findings.IsEmpty ? "[green]nothing found[/]" : $"{string.Join(", ", counts)} found");
     }
 }

@@ -5,6 +5,7 @@ using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -12,6 +13,7 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport.WorkerRow> Workers) : Report
 {
     private const int MaxShardsShown = 5;
+    private const string NotReported = "not reported";
 
     // A trailing '#' in a name marks a right-aligned column of numbers.
     private static readonly (string Name, bool IsOptional, Func<WorkerRow, string> FormatCell)[] Columns =
@@ -25,10 +27,10 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         ("heard", false, worker => Display.FormatAge(TimeSpan.FromMilliseconds(worker.HeardAgoMs))),
         ("replicas#", false, worker => Display.Format(worker.Replicas)),
         ("leads#", false, worker => Display.Format(worker.Leads)),
-        ("vectors#", true, worker => Display.Format(worker.Vectors)),
-        ("cpu#", true, worker => worker.Healthy ? FormatPercent(worker.CpuPercent) : "-"),
-        ("memory#", true, worker => worker.Healthy ? FormatPercent(worker.MemoryPercent) : "-"),
-        ("disk#", true, worker => FormatPercent(worker.DiskPercent)),
+        ("vectors#", true, worker => worker.Load.Vectors is { } count ? Display.Format(count) : NotReported),
+        ("cpu#", true, worker => worker.Healthy ? FormatPercent(worker.Load.CpuPercent) : "-"),
+        ("memory#", true, worker => worker.Healthy ? FormatPercent(worker.Load.MemoryPercent) : "-"),
+        ("disk#", true, worker => FormatPercent(worker.Load.DiskPercent)),
     ];
 
     /// <summary>Whether the table also shows the optional columns.</summary>
@@ -70,7 +72,14 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
             worker.ShowsLaterState,
             worker.Health,
             [.. GetModes(worker)],
-            incompleteCounts.GetValueOrDefault(worker.WorkerId)))]);
+            incompleteCounts.GetValueOrDefault(worker.WorkerId))
+        {
+            Load = MeasuredLoad.Of(
+                worker.Load.CpuMilliPercent,
+                worker.Load.MemoryMilliPercent,
+                worker.Load.DiskMilliPercent,
+                worker.Load.VectorCount),
+        })]);
     }
 
     /// <inheritdoc/>
@@ -84,6 +93,11 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         }
 
         Display.WriteTable(console, table);
+        if (ShowAllColumns && Workers.Any(worker => worker.Load.DiskPercent is null))
+        {
+            console.WriteLine("Where disk use is not reported, watch the worker's disk yourself.");
+        }
+
         foreach (var worker in Workers.Where(worker => GetProblems(worker).Any()))
         {
             console.WriteLine($"worker {worker.WorkerId}: {string.Join("; ", GetProblems(worker))}");
@@ -136,7 +150,8 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         }
     }
 
-    private static string FormatPercent(double value) => string.Create(CultureInfo.InvariantCulture, $"{value:0}%");
+    private static string FormatPercent(double? value) =>
+        value is null ? NotReported : string.Create(CultureInfo.InvariantCulture, $"{value:0}%");
 
     /// <summary>
     /// One worker. <c>State</c> and <c>Healthy</c> are kept for existing scripts; new scripts should use <c>Health</c>
@@ -190,5 +205,9 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         bool ShowsLaterState,
         string Health,
         ImmutableArray<string> Modes,
-        int IncompleteCopies);
+        int IncompleteCopies)
+    {
+        /// <summary>The load as the table shows it. The JSON has the values that the worker sent.</summary>
+        internal MeasuredLoad Load { get; init; }
+    }
 }

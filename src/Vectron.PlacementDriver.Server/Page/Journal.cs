@@ -119,6 +119,8 @@ internal sealed class Journal
         _ when HealthOf.Worker(current) is var health && health != HealthOf.Worker(previous) =>
             ($"{HealthNames.Of(HealthOf.Worker(previous))} → {HealthNames.Of(health)}", WorkerHealthLog.ExplainHealth(current, after.ClockUnixMs)),
         _ when previous.GrpcAddress != current.GrpcAddress => ($"moved from {previous.GrpcAddress} to {current.GrpcAddress}", "it registered again with the same raft address"),
+        { IsInMaintenance: true } when !current.IsInMaintenance
+            && previous.MaintenanceUntilUnixMs <= after.ClockUnixMs => ("its maintenance has run out", ""),
         _ => (null, ""),
     };
 
@@ -142,13 +144,16 @@ internal sealed class Journal
         }
     }
 
-    // Adds decisions from the cluster's own history, which includes the reasons. Skips decisions about workers and
-    // collections, because comparing the states already records those.
+    // Adds decisions from the cluster's own history, which includes the reasons. Skips the status of workers and
+    // collections, because comparing the states already records that.
     private void RecordDecisions(IEnumerable<HistoryEntry> decisions)
     {
-        foreach (var entry in decisions.Where(entry => entry.Subject is not (HistorySubject.Worker or HistorySubject.Collection)))
+        foreach (var entry in decisions.Where(entry =>
+            entry is not { Subject: HistorySubject.Worker or HistorySubject.Collection, Text.MayIndicateStatus: true }))
         {
-            var subject = entry.ShardId != 0 ? FormatId(entry.ShardId) : entry.WorkerId != 0 ? FormatId(entry.WorkerId) : "";
+            var subject = entry.ShardId != 0 ? FormatId(entry.ShardId)
+                : entry.WorkerId != 0 ? FormatId(entry.WorkerId)
+                : entry.Subject == HistorySubject.Collection ? entry.Collection : "";
             Add(entry.UnixMs, entry.Subject.ToString().ToLowerInvariant(), subject, entry.Text, "");
         }
     }

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
@@ -17,11 +18,11 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Zone">The worker's zone.</param>
 /// <param name="Rack">The worker's rack.</param>
 /// <param name="Beat">The time of the last heartbeat, in Unix milliseconds by the cluster clock.</param>
-/// <param name="Cpu">CPU usage, in percent; null while the worker sends no heartbeats.</param>
-/// <param name="Memory">Memory usage, in percent; null while the worker sends no heartbeats.</param>
-/// <param name="Disk">Disk usage at the last heartbeat, in percent.</param>
+/// <param name="Cpu">CPU usage, in percent; null if it is not reported, or the worker is silent.</param>
+/// <param name="Memory">Memory usage, in percent; null if it is not reported, or the worker is silent.</param>
+/// <param name="Disk">Disk usage at the last heartbeat, in percent; null if it is not reported.</param>
 /// <param name="Qps">Queries per second; null while the worker sends no heartbeats.</param>
-/// <param name="Vectors">The number of vectors that the worker stores.</param>
+/// <param name="Vectors">The number of vectors that the worker stores; null if it is not reported.</param>
 /// <param name="Replicas">The number of replicas assigned to the worker.</param>
 /// <param name="Strange">The id of a shard that the worker runs but that was never assigned to it; 0 for none.</param>
 /// <param name="Later">
@@ -45,9 +46,9 @@ internal sealed record PageWorker(
     long Beat,
     double? Cpu,
     double? Memory,
-    double Disk,
+    double? Disk,
     double? Qps,
-    long Vectors,
+    long? Vectors,
     int Replicas,
     ulong Strange,
     bool Later,
@@ -57,7 +58,13 @@ internal sealed record PageWorker(
     private const double MilliUnitsPerUnit = 1000;
 
     /// <summary>Describes a worker.</summary>
-    public static PageWorker Of(PageState state, Worker worker) => new(
+    public static PageWorker Of(PageState state, Worker worker) => Of(state, worker, MeasuredLoad.Of(
+        worker.Load.CpuMilliPercent,
+        worker.Load.MemoryMilliPercent,
+        worker.Load.DiskMilliPercent,
+        worker.Load.VectorCount));
+
+    private static PageWorker Of(PageState state, Worker worker, MeasuredLoad load) => new(
         worker.Id,
         worker.GrpcAddress,
         worker.RaftAddress,
@@ -71,16 +78,14 @@ internal sealed record PageWorker(
         worker.Location.Zone,
         worker.Location.Rack,
         worker.LastHeartbeatUnixMs,
-        GetIfCurrent(worker, worker.Load.CpuMilliPercent),
-        GetIfCurrent(worker, worker.Load.MemoryMilliPercent),
-        worker.Load.DiskMilliPercent / MilliUnitsPerUnit,
-        GetIfCurrent(worker, worker.Load.MilliQueriesPerSecond),
-        worker.Load.VectorCount,
+        worker.Healthy ? load.CpuPercent : null,
+        worker.Healthy ? load.MemoryPercent : null,
+        load.DiskPercent,
+        worker.Healthy ? worker.Load.MilliQueriesPerSecond / MilliUnitsPerUnit : null,
+        load.Vectors,
         worker.Shards.Count,
         worker.StrangeShardId,
         worker.ShowsLaterState == true,
         worker.GetHungShardIds().Count,
         state.CountIncompleteCopies(worker.Id));
-
-    private static double? GetIfCurrent(Worker worker, long milliUnits) => worker.Healthy ? milliUnits / MilliUnitsPerUnit : null;
 }

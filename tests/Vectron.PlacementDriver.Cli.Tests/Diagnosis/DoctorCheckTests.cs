@@ -1,4 +1,6 @@
+using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Diagnosis;
+using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared.Health;
@@ -140,6 +142,23 @@ public sealed class DoctorCheckTests
 
         DoctorFinding.Of(reported).Should().BeEquivalentTo(
             new DoctorFinding(DoctorSeverity.Error, "worker-down", "worker 4 is silent", "start it") { Outlook = "Repair starts in 4 min.", WorkerIds = [4], ShardIds = [7, 8] });
+    }
+
+    [Fact]
+    public void Report_CountsProblemsAndRisksAsThePageDoes()
+    {
+        HealthFinding[] findings =
+        [
+            new() { Severity = "warning" },
+            new() { Severity = "warning", Degrades = true },
+            new() { Severity = "error", Degrades = true },
+        ];
+        using var output = new StringWriter();
+
+        new DoctorReport([.. findings.Select(DoctorFinding.Of)])
+            .Render(AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(output), Ansi = AnsiSupport.No }));
+
+        output.ToString().Should().Contain("2 problems, 1 risk found");
     }
 
     [Fact]

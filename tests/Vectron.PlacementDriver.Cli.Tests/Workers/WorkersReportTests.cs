@@ -21,17 +21,37 @@ public sealed class WorkersReportTests
 
         report.Workers.Select(worker => (worker.Healthy, worker.HungShards.Length, worker.ListTooLong))
             .Should().Equal((true, 0, false), (true, 6, false), (true, 0, true), (true, 0, false));
-        using var output = new StringWriter();
-        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(output), Ansi = AnsiSupport.No });
-        console.Profile.Width = 400;
-        report.Render(console);
-        var lines = output.ToString().Split('\n');
+        var lines = Render(report).Split('\n');
         lines.Count(line => line.Contains(" up, drained ", StringComparison.Ordinal)).Should().Be(1);
         lines.Count(line => line.Contains(" up, suspect ", StringComparison.Ordinal)).Should().Be(1);
         lines.Where(line => line.Contains(" impaired ", StringComparison.Ordinal)).Should().HaveCount(2).And.OnlyContain(line => line.Length <= 100);
         lines.Should().ContainMatch("worker 2: does not serve 6 of its shards: 4, 5, 6, 7, 8, …")
             .And.ContainMatch("worker 3: *larger than 4 MiB*")
             .And.ContainMatch("worker 4: *a newer state than the driver has, so it gets empty assignment lists");
+    }
+
+    [Theory]
+    [InlineData(50_000, 0, "*not reported*not reported*2%*not reported*watch the worker's disk*")]
+    [InlineData(0, 700, "* 700 * 0% * 2% * 50%*")]
+    public void Load_IsShownOnlyIfMeasured_AndScriptsGetItAsSent(int cpu, long count, string expected)
+    {
+        var state = new StateView { Workers = { CreateWorker(1) } };
+        state.Workers[0].Load =
+            new() { CpuMilliPercent = cpu, MemoryMilliPercent = 2_000, DiskMilliPercent = 50_000, VectorCount = count };
+
+        var report = WorkersReport.Of(ClusterPicture.Empty.WithChanges(state), new()) with { ShowAllColumns = true };
+
+        Render(report).Should().Match(expected);
+        (report.Workers[0].CpuPercent, report.Workers[0].DiskPercent).Should().Be((cpu / 1000.0, 50.0));
+    }
+
+    private static string Render(WorkersReport report)
+    {
+        using var output = new StringWriter();
+        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(output), Ansi = AnsiSupport.No });
+        console.Profile.Width = 400;
+        report.Render(console);
+        return output.ToString();
     }
 
     private static WorkerView CreateWorker(int id) => new()

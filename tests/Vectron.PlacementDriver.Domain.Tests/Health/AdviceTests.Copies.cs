@@ -11,35 +11,41 @@ public sealed partial class AdviceTests
 {
     private const long DayMs = 86_400_000;
 
-    private static Advice[] CopyAdvice =>
+    private Advice[] CopyAdvice =>
     [
         new("copies-marked", "worker confirm", () => Apply(Written(), new MarkCopies(3, [1])), fleet => Confirm(fleet, 3)),
         new("index-poor", "then scrub again", () => Scrub(Written(), poorIndexIds: [2]), fleet => Scrub(fleet)),
         new("copies-differ", "then scrub again", () => Scrub(Written(), differences: [new(1, 2, "a")]), fleet => Scrub(fleet)),
-        new("copies", "workers that announce full_snapshots", Written, fleet => Scrub(AnnounceFullSnapshots(fleet))),
-        new("copies", "worker confirm 3", () => WithReason(CopyReason.Gap), fleet => Confirm(fleet, 3)),
-        new("copies-unproven", "a clean scrub ends the doubt", () => WithReason(CopyReason.Doubt), fleet => Scrub(fleet)),
-        new("shards-over-replicated", "scrub --all --follow", () => Run(Place(Written(), 1), 2), KeepScrubbing),
+        new("copies", "workers that announce full_snapshots", Written,
+            fleet => Scrub(AnnounceFullSnapshots(fleet)), [FleetKind.Today, FleetKind.Basic]),
+        new("copies", "worker confirm 3", () => WithReason(CopyReason.Gap), fleet => Confirm(fleet, 3), Extended),
+        new("copies-unproven", "a clean scrub ends the doubt", () => WithReason(CopyReason.Doubt),
+            fleet => Scrub(fleet), Extended),
+        new("shards-over-replicated", "scrub --all --follow", () => Run(Place(Written(), 1), 2),
+            KeepScrubbing, [FleetKind.Today]),
         new("shards-over-replicated", "--accept-loss", WithRemovalThatMightLoseVectors, fleet => Apply(
-            fleet, new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false) { AcceptsLoss = true })),
-        new("scrub-overdue", "follow its advice", () => Scrub(After(Written(), 2 * DayMs), differences: [new(1, 2, "a")]), fleet => Scrub(fleet)),
+            fleet, new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false) { AcceptsLoss = true }),
+            [FleetKind.Today]),
+        new("scrub-overdue", "follow its advice",
+            () => Scrub(After(Written(), 2 * DayMs), differences: [new(1, 2, "a")]), fleet => Scrub(fleet), [FleetKind.Today, FleetKind.Basic]),
         new("scrub-due", "scrub --all", () => Apply(Run(Apply(Written(), new DeclareRestore("")), 1), new LeaveFreeze(Force: true)), fleet => Scrub(Run(fleet, 1))),
-        new("scrub-overdue", "scrub --all --follow", () => After(Written(), 2 * DayMs), fleet => Scrub(fleet)),
-        new("search-only", "run 'vectron-pd scrub'", () => Distrust(Run(Register(new Fleet("a a a"), 4, "a", WorkerCapability.SearchOnly), 1).CreateCollection()), fleet => Scrub(fleet)),
-        new("trust-replicas", "trust_replicas=0", () => Running(), fleet => Distrust(fleet)),
-        new("shards-over-replicated", "vectron-pd moves", () => Place(Running(), 1), _ => { }),
+        new("scrub-overdue", "scrub --all --follow", () => After(Written(), 2 * DayMs),
+            fleet => Scrub(fleet), [FleetKind.Today, FleetKind.Basic]),
+        new("search-only", "run 'vectron-pd scrub'", () => Distrust(Run(Register(Start("a a a"), 4, "a", WorkerCapability.SearchOnly), 1).CreateCollection()), fleet => Scrub(fleet)),
+        new("trust-replicas", "trust_replicas=0", () => Set(Running(), "trust_replicas", 1), fleet => Distrust(fleet)),
+        new("shards-over-replicated", "vectron-pd moves", () => Place(Running(), 1), _ => { }, Moving),
     ];
 
-    private static Fleet Written() => Run(Distrust(new Fleet("a a a")).CreateCollection(), 1);
+    private Fleet Written() => Run(Distrust(Start("a a a")).CreateCollection(), 1);
 
-    private static Fleet WithReason(CopyReason reason)
+    private Fleet WithReason(CopyReason reason)
     {
-        var fleet = Run(Distrust(AnnounceFullSnapshots(new Fleet("a a a"))).CreateCollection(), 1);
+        var fleet = Run(Distrust(AnnounceFullSnapshots(Start("a a a"))).CreateCollection(), 1);
         fleet.Cluster.SetReasons(1, reason, 3);
         return fleet;
     }
 
-    private static Fleet WithRemovalThatMightLoseVectors() => Scrub(Place(Written(), 1), differences: [new(1, 2, "a"), new(2, 3, "b"), new(3, 1, "c")]);
+    private Fleet WithRemovalThatMightLoseVectors() => Scrub(Place(Written(), 1), differences: [new(1, 2, "a"), new(2, 3, "b"), new(3, 1, "c")]);
 
     private static Fleet After(Fleet fleet, long durationMs)
     {

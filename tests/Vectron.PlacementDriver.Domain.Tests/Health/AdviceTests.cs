@@ -13,14 +13,26 @@ public sealed partial class AdviceTests
     // Long enough for elections, and for the moves that the advice allows.
     private const int MinutesToSettle = 20;
 
-    private static Advice[] All => [.. WorkerAdvice, .. PlacementAdvice, .. CopyAdvice];
+    private static readonly FleetKind[] AllKinds = Enum.GetValues<FleetKind>();
 
-    public static TheoryData<string, string> Names
+    // Some findings need moves, and others need more than basic workers report, such as a zone.
+    private static readonly FleetKind[] Moving = [FleetKind.Trusted, FleetKind.FullSnapshots];
+    private static readonly FleetKind[] Extended = [.. Moving, FleetKind.Today];
+
+    private FleetKind kind;
+
+    private Advice[] All => [.. WorkerAdvice, .. PlacementAdvice, .. CopyAdvice];
+
+    public static TheoryData<string, string, FleetKind> Names
     {
         get
         {
-            var names = new TheoryData<string, string>();
-            Array.ForEach(All, advice => names.Add(advice.Check, advice.Words));
+            var names = new TheoryData<string, string, FleetKind>();
+            foreach (var advice in new AdviceTests().All)
+            {
+                Array.ForEach(advice.Kinds ?? AllKinds, each => names.Add(advice.Check, advice.Words, each));
+            }
+
             return names;
         }
     }
@@ -30,11 +42,18 @@ public sealed partial class AdviceTests
 
     [Theory]
     [MemberData(nameof(Names))]
-    public void FollowingTheAdvice_ClearsTheFinding(string check, string words)
+    public void FollowingTheAdvice_ClearsTheFinding(string check, string words, FleetKind workerKind)
     {
+        kind = workerKind;
         var advice = All.Single(each => each.Check == check && each.Words == words);
         var fleet = advice.Cause();
         HealthReport.Of(fleet.State).Findings.Where(finding => finding.CheckName == check).Select(finding => finding.Advice).Should().ContainMatch($"*{words}*");
+
+        if (fleet.State.GetFindingsText(check).Split(words)[0].Contains("first use workers", StringComparison.Ordinal))
+        {
+            kind.Should().BeOneOf(FleetKind.Today, FleetKind.Basic);
+            Scrub(fleet.ChangeKind(FleetKind.FullSnapshots));
+        }
 
         advice.Follow(fleet);
         for (var minute = 0; minute < MinutesToSettle && fleet.State.GetFindingsText(check).Length > 0; minute++)
@@ -81,7 +100,14 @@ public sealed partial class AdviceTests
         cluster.Current.GetFinding("worker-changed").Should().NotBeNull();
     }
 
-    private static Fleet Running(string locations = "a a a a") => new Fleet(locations).CreateCollection();
+    private Fleet Start(string locations) => new(locations, kind: kind);
+
+    // For a state that only moves lead to, as in a cluster that ran with trust_replicas or under another driver.
+    private Fleet AfterMoves(string locations, Func<Fleet, Fleet> move) => kind == FleetKind.Today
+        ? move(new Fleet(locations).CreateCollection()).ChangeKind(kind)
+        : move(Running(locations));
+
+    private Fleet Running(string locations = "a a a a") => Start(locations).CreateCollection();
 
     private static Fleet Apply(Fleet fleet, params Command[] commands)
     {
@@ -104,7 +130,8 @@ public sealed partial class AdviceTests
     }
 
     private static Fleet Register(Fleet fleet, ulong workerId, string zone, params string[] capabilities) =>
-        Apply(fleet, TestCluster.Registration((int)workerId, zone, capabilities) with { Resources = new WorkerResources(4, 16L << 30, Fleet.DiskBytes) });
+        Apply(fleet, TestCluster.Registration((int)workerId, zone, [.. capabilities.Union(fleet.Workers.Capabilities)])
+            with { Resources = new WorkerResources(4, 16L << 30, Fleet.DiskBytes) });
 
     private static Fleet AnnounceFullSnapshots(Fleet fleet)
     {
@@ -130,5 +157,7 @@ public sealed partial class AdviceTests
     /// <param name="Words">The part of the advice that <paramref name="Follow"/> carries out.</param>
     /// <param name="Cause">Builds a cluster with the finding.</param>
     /// <param name="Follow">Does what the words say.</param>
-    private sealed record Advice(string Check, string Words, Func<Fleet> Cause, Action<Fleet> Follow);
+    /// <param name="Kinds">The kinds of workers that can get this advice; null for all.</param>
+    private sealed record Advice(
+        string Check, string Words, Func<Fleet> Cause, Action<Fleet> Follow, FleetKind[]? Kinds = null);
 }

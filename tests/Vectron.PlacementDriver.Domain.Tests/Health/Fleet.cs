@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Tests.Moves;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -16,10 +17,15 @@ internal sealed class Fleet
     /// <summary>
     /// Starts one worker for each space-separated location: "a" is a zone, and "a/1" is a zone and a rack.
     /// </summary>
-    public Fleet(string locations, int featureLevel = FeatureLevels.Newest)
+    public Fleet(string locations, int featureLevel = FeatureLevels.Newest, FleetKind kind = FleetKind.Trusted)
     {
         Cluster = TestCluster.WithWorkers(0, MoveTestCluster.Settings, featureLevel);
         Workers = new SimulatedWorkers(Cluster);
+        if (kind != FleetKind.Trusted)
+        {
+            ChangeKind(kind);
+        }
+
         AddWorkers(locations);
     }
 
@@ -35,12 +41,28 @@ internal sealed class Fleet
     {
         foreach (var location in locations.Split(' ').Select(location => location.Split('/')))
         {
-            var id = Cluster.Apply(TestCluster.Registration((int)State.NextWorkerId) with
+            var registration = TestCluster.Registration((int)State.NextWorkerId, "", Workers.Capabilities);
+            var id = Cluster.Apply(Workers.AreBasic ? registration : registration with
             {
                 Location = new WorkerLocation(location.ElementAtOrDefault(1) ?? "", location[0], ""),
                 Resources = new WorkerResources(4, 16L << 30, DiskBytes),
             }).Id;
             Workers.SendHeartbeat(id);
+        }
+
+        return this;
+    }
+
+    /// <summary>Restarts the running workers in turn as another kind.</summary>
+    public Fleet ChangeKind(FleetKind kind)
+    {
+        Cluster.Apply(new UpdateSettings([new SettingValue("trust_replicas", kind == FleetKind.Trusted ? 1 : 0)]));
+        Workers.AreBasic = kind == FleetKind.Basic;
+        Workers.Capabilities = kind == FleetKind.FullSnapshots ? [WorkerCapability.FullSnapshots] : [];
+        foreach (var id in State.Workers.Keys.Except(Workers.DeadWorkers))
+        {
+            StartWorkers(id);
+            RunMinutes(1);
         }
 
         return this;

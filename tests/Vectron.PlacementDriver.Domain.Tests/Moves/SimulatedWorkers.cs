@@ -40,6 +40,12 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
     /// <summary>Workers whose heartbeat responses get lost.</summary>
     public SortedSet<ulong> LosingResponses { get; } = [];
 
+    /// <summary>Whether heartbeats report only shard leaders.</summary>
+    public bool AreBasic { get; set; }
+
+    /// <summary>The capabilities that a worker announces when it starts.</summary>
+    public string[] Capabilities { get; set; } = [];
+
     /// <summary>Whether shards receive writes. If so, each heartbeat of a leader adds one write.</summary>
     public bool HasWriteTraffic { get; set; } = true;
 
@@ -99,7 +105,7 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
             _ = shard;
         }
 
-        cluster.Apply(TestCluster.Heartbeat(id) with
+        var heartbeat = TestCluster.Heartbeat(id) with
         {
             Load = WorkerLoad.None with { DiskMilliPercent = DiskUsageProvider?.Invoke(id, running.Length) ?? 0 },
             RunningShards = [.. running.Select(entry => entry.Shard)],
@@ -109,7 +115,8 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
             Progress = [.. running.Select(
                 entry => new ShardProgressReport(entry.Shard, FallingBehind.Contains(id) ? 1 : entry.Group.GetAppliedIndex(id), epochs.GetValueOrDefault((id, entry.Shard))))],
             ShardLoads = ShardLoadProvider is null ? [] : [.. running.Select(entry => ShardLoadProvider(id, entry.Shard))],
-        });
+        };
+        cluster.Apply(AreBasic ? TestCluster.Heartbeat(id) with { Leaders = heartbeat.Leaders } : heartbeat);
         RecordSilentWorkers();
         if (!LosingResponses.Contains(id))
         {
@@ -159,7 +166,7 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
         }
 
         var existingWorker = cluster.Current.FindWorker(id);
-        var registration = TestCluster.Registration((int)id);
+        var registration = TestCluster.Registration((int)id, "", Capabilities);
         cluster.Apply(existingWorker is null ? registration : registration with { Resources = existingWorker.Resources, Location = existingWorker.Location });
     }
 

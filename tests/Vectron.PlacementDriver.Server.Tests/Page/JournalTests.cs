@@ -1,4 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
@@ -58,6 +60,28 @@ public sealed class JournalTests : ServiceFixture
 
         journal.GetEntriesAfter(0).Should().HaveCount(2).And.OnlyContain(entry => entry.Kind == "scheduling");
         journal.GetEntriesAfter(0)[0].Text.Should().Contain("replacing disks");
+    }
+
+    [Fact]
+    public async Task RecordChanges_MarksAndMaintenance_RecordsEachOnceUnderItsWorker()
+    {
+        await AddWorkersAsync(3);
+        await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
+        await ReportLeadershipAsync(1);
+        var before = Replication.Current;
+        var endUnixMs = before.ClockUnixMs + 3_600_000;
+        Replication.Apply(new MarkCopies(2, [1]));
+        Replication.Apply(new SetWorkerMaintenance(3, endUnixMs));
+        var after = Replication.Current;
+
+        journal.RecordChanges(before, after);
+        journal.RecordChanges(after, after with { ClockUnixMs = endUnixMs, Workers = before.Workers });
+
+        journal.GetEntriesAfter(0).Select(entry => $"{entry.Kind} {entry.Subject}: {entry.Text}").Should()
+            .SatisfyRespectively(
+                mark => mark.Should().Match("worker 2: *lacks vectors*"),
+                start => start.Should().Match("worker 3: *maintenance*"),
+                end => end.Should().Be("worker 3: its maintenance has run out"));
     }
 
     [Fact]

@@ -54,11 +54,19 @@ internal static class WorkerCommand
     private static Command BuildDiskLost()
     {
         var id = WorkerReference.CreateArgument();
+        DryRunRequest BuildRequest(Session session) =>
+            new() { DeclareDiskLost = new DeclareDiskLostRequest { WorkerId = session.GetRequired(id) } };
         return new ChangeCommand
         {
-            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest { DeclareDiskLost = new DeclareDiskLostRequest { WorkerId = session.GetRequired(id) } }),
+            BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
             DescribeIrreversibleEffects = async (session, cancellationToken) =>
-                $"This retires worker {session.GetRequired(id)} permanently, and any data that exists only on its disk is lost.{await DescribeLastHeartbeatAsync(session, session.GetRequired(id), cancellationToken)}",
+            {
+                var worker = session.GetRequired(id);
+                var heartbeat = await DescribeLastHeartbeatAsync(session, worker, cancellationToken);
+                await ChangeCommand.ShowWarningsAsync(session, BuildRequest(session), cancellationToken);
+                return $"This retires worker {worker} permanently, "
+                    + $"and any data that exists only on its disk is lost.{heartbeat}";
+            },
             Execute = async (session, change, cancellationToken) =>
             {
                 var worker = change.DeclareDiskLost.WorkerId;

@@ -9,6 +9,7 @@ using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
@@ -131,12 +132,18 @@ public static class ShardExplainer
             request = request with { Kind = urgentMove.Kind, SourceId = urgentMove.SourceId };
         }
 
-        var decisions = DeciderChain.Explain(request);
+        var decisions = ImmutableArray.CreateRange(DeciderChain.Explain(request), HidePlaceholder, candidate.Load);
         return decisions.FirstOrDefault(decision => decision.Verdict != Verdict.Yes) is { } refusal
             ? ($"Not on worker {InvariantText.Of($"{candidate.Id}")}{(refusal.Verdict == Verdict.Throttle ? " now" : "")}: {refusal.Reason}.", decisions)
             : (InvariantText.Of($"Worker {candidate.Id} is eligible for this shard (its replica count is {context.InFlight.GetProjectedReplicaCount(candidate)}). When a replica has to move, it goes to the eligible worker with the least load for its capacity.")
                 + (FailedStartDecider.ShouldAvoid(snapshot, candidate) ? " But " + MessageCode.DeciderAvoidedAfterFailedStart.With(candidate.Id) + "." : ""), decisions);
     }
+
+    private static Decision HidePlaceholder(Decision decision, WorkerLoad load) =>
+        decision is { Decider: "disk" or "disk-space", Verdict: Verdict.Yes }
+        && !MeasuredLoad.HasDisk(load.CpuMilliPercent, load.DiskMilliPercent)
+            ? decision with { Reason = "the worker's disk use is not reported, so check it yourself" }
+            : decision;
 
     // Finds the most urgent move that the shard needs: a repair, an additional replica, or a drain.
     private static (MoveKind Kind, ulong SourceId)? FindMostUrgentMove(PlacementSnapshot snapshot, Shard shard)

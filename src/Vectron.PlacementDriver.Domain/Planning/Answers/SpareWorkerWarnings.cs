@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Health.Checkers;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
@@ -12,7 +11,7 @@ public static class SpareWorkerWarnings
     /// <summary>Describes a shard without a spare worker; null if it has one.</summary>
     public static string? DescribeShard(PlacementSnapshot snapshot, Shard shard) => new HealthContext(snapshot).HasSpareWorker(shard)
         ? null
-        : InvariantText.Of($"shard {shard.Id} has no spare worker: {SpareChecker.ConsequenceMessage}");
+        : InvariantText.Of($"shard {shard.Id} has {new ReplicaAdvice(snapshot).DescribeNoSpare([shard.Id])}");
 
     /// <summary>
     /// Describes the shards that would have no spare worker left after the given balancing moves; null if there are
@@ -28,6 +27,8 @@ public static class SpareWorkerWarnings
                     && !context.GetMatchingWorkers(shard).KeepsSpareWorker(shard))
                 .Select(move => move.ShardId).Order(),
         ];
-        return shardIds.Length == 0 ? null : $"{Wording.FormatShards(shardIds)} will have no spare worker: {SpareChecker.ConsequenceMessage}";
+        return shardIds.Length == 0
+            ? null
+            : $"{Wording.FormatShards(shardIds)} will have {context.Advice.DescribeNoSpare(shardIds)}";
     }
 }

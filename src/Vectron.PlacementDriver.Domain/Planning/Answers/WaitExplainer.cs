@@ -36,7 +36,8 @@ internal static class WaitExplainer
             WaitReason.CopyKept => ExplainKeptReplica(snapshot, shard, id),
             WaitReason.WorkerChanged => InvariantText.Of($"Worker {id} has just changed its location or size, which may be a mistake. ")
                 + $"The move starts in {FormatTimeUntil(snapshot, snapshot.Workers[id].LastChange!.GetHoldEndUnixMs(snapshot))}.",
-            WaitReason.SecondVoterAlone => Wording.ToSentence(MessageCode.SecondVoterAlone.With(shard.Id)) + " Start one more worker.",
+            WaitReason.SecondVoterAlone => Wording.ToSentence(MessageCode.SecondVoterAlone.With(shard.Id)) + " "
+                + Wording.ToSentence(new ReplicaAdvice(snapshot).ForNewReplicas([shard.Id], "start one more worker")),
             WaitReason.NoTarget => RefusalExplainer.Explain(snapshot, wait),
             _ => "This kind of move cannot start until all driver nodes are upgraded.",
         };
@@ -83,11 +84,14 @@ internal static class WaitExplainer
             + (worker.Healthy || worker.IsInMaintenance ? "" : InvariantText.Of($" If it is gone for good, run 'vectron-pd worker disk-lost {worker.Id}' to start the repair now."));
     }
 
-    private static string ExplainKeptReplica(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
-        InvariantText.Of($"The replica on worker {workerId} stays: {CopyRule.ExplainWhyKept(snapshot, shard, workerId)}.")
-        + (snapshot.IsLive(shard, workerId)
-            ? ""
-            : InvariantText.Of($" Start worker {workerId} again. If its disk is lost, run 'vectron-pd worker disk-lost {workerId}'."));
+    private static string ExplainKeptReplica(PlacementSnapshot snapshot, Shard shard, ulong workerId)
+    {
+        var reason = CopyRule.ExplainWhyKept(snapshot, shard, workerId);
+        var caveat = reason.Code == MessageCode.CopyUnproven ? "" : ", but its replacement might be empty";
+        return InvariantText.Of($"The replica on worker {workerId} stays: {reason}.")
+            + (snapshot.IsLive(shard, workerId) ? "" : InvariantText.Of($" Start worker {workerId} again. ")
+                + InvariantText.Of($"If its disk is lost, run 'vectron-pd worker disk-lost {workerId}'{caveat}."));
+    }
 
     // A new leader starts no move until it has had time to notice silent workers.
     private static string FormatTimeUntil(PlacementSnapshot snapshot, long unixMs) =>

@@ -41,6 +41,8 @@ public static class ChangeWarnings
                 after.Workers[drain.WorkerId].Shards,
                 planning => new FindingBuilder(planning).Build(new DrainChecker(), [planning.Snapshot.Workers[drain.WorkerId]]),
                 cancellationToken),
+            DeclareDiskLost loss when after.FindWorker(loss.WorkerId) is { } worker
+                && new ReplicaAdvice(after).FindLimit(worker) is { } limit => [Wording.ToSentence(limit)],
             UndrainWorker undrain => WarnAboutUndrain(after, undrain.WorkerId),
             SetCollectionPlacement placement when after.FindCollection(placement.Name) is { } collection =>
                 WarnAboutRules(after, collection).Concat(WarnAboutMoves(
@@ -79,6 +81,7 @@ public static class ChangeWarnings
         var hasMultipleZones = context.GetMatchingWorkers(CollectionPlacement.Anywhere).Known.ZoneCount > 1;
         Shard[] shards = [.. collection.Routes.ShardIds.Select(id => snapshot.Shards[id])];
         return WarnAboutRules(snapshot, collection).Concat(Describe(
+            context.Advice,
             shards.Where(shard => shard.Replicas.Length < shard.ReplicationFactor),
             shards.Where(shard => hasMultipleZones && shard.Replicas.Length > 1 && !Topology.SurvivesAnyZoneFailure(snapshot, shard)),
             moreColocated: [],
@@ -98,7 +101,8 @@ public static class ChangeWarnings
             + "To make the worker eligible for all shards again, give it a new id: drain it, and then follow the advice of 'vectron-pd doctor'.";
         if (formerShards.Where(shard => !context.HasSpareWorker(shard)).Select(shard => shard.Id).ToArray() is [_, ..] withoutSpare)
         {
-            yield return Wording.ToSentence($"{Wording.FormatShards(withoutSpare, "has", "have")} no spare worker: {SpareChecker.ConsequenceMessage}");
+            yield return Wording.ToSentence(
+                $"{Wording.FormatShards(withoutSpare, "has", "have")} {context.Advice.DescribeNoSpare(withoutSpare)}");
         }
     }
 
@@ -133,6 +137,7 @@ public static class ChangeWarnings
                 .Select(finding => $"Moves cannot fix this yet: {finding.Problem}. {finding.Outlook}".TrimEnd());
         var freezeOrPause = shards.Any(pair => !pair.New.Replicas.SequenceEqual(pair.Old.Replicas)) ? WaitExplainer.DescribeFreezeOrPause(after, kind) : null;
         return Describe(
+                newContext.Advice,
                 shards.Where(pair => pair.New.Replicas.Length < pair.Old.Replicas.Length).Select(pair => pair.New),
                 shardsBySpread[SpreadChange.Exposed],
                 shardsBySpread[SpreadChange.Crowded],
@@ -148,14 +153,19 @@ public static class ChangeWarnings
             checker, [.. shards.Where(tally => checker.IsViolated(planning.Health, tally)).Select(tally => tally.Shard.Id)]));
     }
 
-    private static IEnumerable<string> Describe(IEnumerable<Shard> underReplicated, IEnumerable<Shard> vulnerableToZoneLoss, IEnumerable<Shard> moreColocated, IEnumerable<Shard> withoutSpare)
+    private static IEnumerable<string> Describe(
+        ReplicaAdvice advice,
+        IEnumerable<Shard> underReplicated,
+        IEnumerable<Shard> vulnerableToZoneLoss,
+        IEnumerable<Shard> moreColocated,
+        IEnumerable<Shard> withoutSpare)
     {
         (IEnumerable<Shard> Shards, Func<Shard, string> Effect)[] effects =
         [
             (underReplicated, first => $"will have only {Plural.Of(first.Replicas.Length, "replica")}"),
             (vulnerableToZoneLoss, _ => "will have so many replicas in one zone that losing that zone would stop writes"),
             (moreColocated, _ => "will have more replicas in one zone or rack than now"),
-            (withoutSpare, _ => $"will have no spare worker: {SpareChecker.ConsequenceMessage}"),
+            (withoutSpare, first => $"will have {advice.DescribeNoSpare([first.Id])}"),
         ];
         foreach (var (shards, effect) in effects)
         {

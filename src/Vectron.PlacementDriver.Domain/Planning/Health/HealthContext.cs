@@ -21,6 +21,9 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
 
     public PlacementSnapshot Snapshot => snapshot;
 
+    /// <summary>Fits advice to the workers' kind.</summary>
+    public ReplicaAdvice Advice => field ??= new ReplicaAdvice(snapshot);
+
     /// <summary>The shards to check, in ascending order of id.</summary>
     public IEnumerable<Shard> Shards => snapshot.Shards.Values.Where(ShouldCheck);
 

@@ -42,6 +42,15 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
         ? Level1Messages.SaysCompleted(Text)
         : Code is MessageCode.MoveCompleted or MessageCode.ReshapeCompleted;
 
+    /// <summary>
+    /// Whether the message may say that a worker or collection came or went, or that a worker's health changed.
+    /// </summary>
+    public bool MayIndicateStatus => Code is null or MessageCode.CollectionCreated or MessageCode.CollectionDeleted
+        or MessageCode.WorkerRegistered or MessageCode.WorkerRegisteredAndBack or MessageCode.WorkerRegisteredElsewhere
+        or MessageCode.WorkerRemoved or MessageCode.WorkerForgotten or MessageCode.RetiredWorkerForgotten
+        or MessageCode.WorkerUnhealthy or MessageCode.WorkerDown or MessageCode.WorkerRetired or MessageCode.WorkerBack
+        or MessageCode.WorkerBackFromDown or MessageCode.ReplicasHung or MessageCode.ReplicasServeAgain;
+
     /// <summary>Converts the message to text.</summary>
     [return: NotNullIfNotNull(nameof(message))]
     public static implicit operator string?(CodedMessage? message) => message?.ToString();

@@ -5,7 +5,8 @@ internal static partial class EnglishMessages
 {
     // Ends every refusal that assumes a running worker, because a dead one gets the same refusal. {0} is the worker.
     private const string DeadWorkerAdvice =
-        "If worker {0} is dead and will not return, run 'vectron-pd worker disk-lost {0}' instead: its replicas are then replaced, and it leaves the list";
+        "If worker {0} is dead and will not return, run 'vectron-pd worker disk-lost {0}' instead: "
+        + "it leaves the list once its replicas are replaced";
 
     private static (MessageCode Code, string Template)[] Entities =>
     [

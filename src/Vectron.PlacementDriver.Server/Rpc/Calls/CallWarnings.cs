@@ -56,8 +56,9 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
     /// <param name="call">The call.</param>
     public void Record(Command command, ImmutableArray<string> forecast, PlacementSnapshot after, ServerCallContext call)
     {
-        // The warnings about a creation only describe the new shards, which needs no planning.
-        var warnings = command is CreateCollection creation && (creation.Options is not null || DryRunContext.Of(call) is not null || ShouldSampleCreation())
+        // The warnings about a lost disk or a creation need no planning.
+        var warnings = command is DeclareDiskLost || (command is CreateCollection creation
+            && (creation.Options is not null || DryRunContext.Of(call) is not null || ShouldSampleCreation()))
             ? ChangeWarnings.Of(command, after, after)
             : forecast;
         if (warnings.IsEmpty)
@@ -78,6 +79,7 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
     private static string Describe(Command command) => command switch
     {
         DrainWorker drain => $"Draining worker {drain.WorkerId}",
+        DeclareDiskLost loss => $"Retiring worker {loss.WorkerId}",
         UndrainWorker undrain => $"Undraining worker {undrain.WorkerId}",
         SetCollectionPlacement rules => $"Changing the rules of collection '{rules.Name}'",
         CreateCollection creation => $"Creating collection '{creation.Name}'",

@@ -5,6 +5,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Collections;
 
@@ -103,7 +104,7 @@ internal sealed class ReplicationCalls(
         var committed = await ProposeAsync(command, request, call);
         if (!committed.Outcome.IsAccepted)
         {
-            throw RpcStatus.Rejected(committed.Outcome);
+            throw RpcStatus.Rejected(ReplicaAdvice.FitRefusal(command, committed.Outcome, committed.Snapshot));
         }
 
         warnings.Record(command, forecast, committed.Snapshot, call);

@@ -15,6 +15,7 @@ internal sealed class AtRiskChecker : ShardChecker
         Severity.Error,
         $"{Wording.FormatShards(shardIds, "loses its", "lose their")} majority if one more worker fails",
         shardIds.All(id => context.Snapshot.Shards[id].ReplicationFactor == 2)
-            ? "a shard with two replicas needs both for a majority: run 'vectron-pd placement set' to raise the replication factor to 3"
+            ? context.Advice.ForMoves(shardIds, "run 'vectron-pd placement set' to raise the replication factor to 3: "
+                + "a shard with two replicas needs both for a majority")
             : "bring the missing workers back before you stop another");
 }

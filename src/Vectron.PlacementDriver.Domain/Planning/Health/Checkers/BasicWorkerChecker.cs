@@ -24,7 +24,8 @@ internal sealed class BasicWorkerChecker : ClusterChecker
             yield return new Violation(
                 Severity.Warning,
                 $"repairs, drains and balancing are blocked for the shards on {Wording.FormatWorkers(workers)}: the heartbeats report only shard leaders, so membership changes cannot be verified",
-                "use workers that send running_shards, shard_membership and shard_progress");
+                $"{ReplicaAdvice.BasicManual} for the settings that these workers need, "
+                    + "or use workers that send running_shards, shard_membership and shard_progress");
         }
     }
 }

@@ -43,7 +43,9 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
                 Severity.Warning,
                 InvariantText.Of($"collection {QuotedText.Of(collection.Name)} is lopsided: worker {fullest.Id} holds {spread.GetCount(fullest.Id)} of its replicas ")
                     + InvariantText.Of($"although its share is {spread.GetShare(fullest.Id)}, and worker {emptier.Id} holds {spread.GetCount(emptier.Id)}"),
-                "run 'vectron-pd rebalance', which evens this out or says why no replica can move");
+                context.Advice.ForMoves(
+                    collection.Routes.ShardIds,
+                    "run 'vectron-pd rebalance', which evens this out or says why no replica can move"));
         }
     }
 

@@ -27,7 +27,9 @@ internal sealed class DiskChecker : WorkerChecker
         ? new Violation(
             Severity.Warning,
             InvariantText.Of($"the disk of {DescribeWorker(worker)} is {worker.Load.DiskMilliPercent / 1000}% full, so it gets no new replicas"),
-            $"add workers and rebalance{(worker.Location.Zone.Length == 0 ? "" : $" (the new workers may have to be in zone {QuotedText.Of(worker.Location.Zone)})")}, or give this worker a larger disk",
+            "give this worker a larger disk, or " + context.Advice.ForMoves(worker.Shards, worker.Location.Zone is ""
+                ? "add workers and rebalance"
+                : $"add workers and rebalance (they may have to be in zone {QuotedText.Of(worker.Location.Zone)})"),
             DegradesCluster: worker.Load.DiskMilliPercent >= CriticalMilliPercent)
         : null;
 

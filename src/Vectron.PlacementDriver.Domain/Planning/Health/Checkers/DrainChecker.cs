@@ -22,7 +22,8 @@ internal sealed class DrainChecker : WorkerChecker
         ? new Violation(
             Severity.Warning,
             $"{DescribeWorker(worker)} is draining and still holds {Plural.Of(replicaCount, "replica")}",
-            InvariantText.Of($"keep it running until it is empty; to stop the drain, run 'vectron-pd worker undrain {worker.Id}'"))
+            "keep it running; " + context.Advice.ForMoves(worker.Shards, "wait until it is empty")
+                + InvariantText.Of($". To stop the drain, run 'vectron-pd worker undrain {worker.Id}'"))
         : null;
 
     public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker) =>

@@ -17,7 +17,8 @@ internal sealed class ListSizeChecker : ClusterChecker
             yield return new Violation(
                 Severity.Error,
                 $"no assignment list can be delivered to {Wording.FormatWorkers(workers)}, because such a list would be longer than the 4 MiB that clients accept",
-                "delete collections, or add workers to take over some shards; lower shards_per_collection for new collections");
+                "delete collections and lower shards_per_collection for new ones, or "
+                    + context.Advice.ForMoves(context.Snapshot.Shards.Keys, "add workers to take over some shards"));
         }
     }
 }

@@ -23,7 +23,8 @@ internal sealed class PlacementRuleChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
         $"{Wording.FormatShards(shardIds, "has", "have")} a replica on a worker that the collection's rules forbid",
-        "add workers that satisfy the rules, or change the rules with 'vectron-pd placement set'");
+        "change the rules with 'vectron-pd placement set', or "
+            + context.Advice.ForMoves(shardIds, "add workers that satisfy the rules"));
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard)
     {

@@ -18,7 +18,7 @@ internal sealed class RackSpreadChecker : SpreadChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
         $"{Wording.FormatShards(shardIds, "has", "have")} too many replicas in one rack",
-        "add workers to the other racks; former members of a shard cannot rejoin it");
+        context.Advice.ForMoves(shardIds, "add workers to the other racks; former members cannot rejoin a shard"));
 
     // If each zone has only one rack, this check is skipped, because it would only duplicate ZoneSpreadChecker.
     protected override bool HasEnoughLocations(Topology workers) => workers.RackCount > workers.ZoneCount;

@@ -15,7 +15,7 @@ internal sealed class RepairHeadroomChecker : ClusterChecker
             yield return new Violation(
                 Severity.Warning,
                 InvariantText.Of($"each shard needs {maxReplicationFactor} replicas and there are only {maxReplicationFactor} healthy workers, so no worker is left for a repair"),
-                "add at least one worker");
+                context.Advice.ForRepairs(context.Snapshot.Shards.Keys, "add at least one worker"));
         }
     }
 }

@@ -17,19 +17,22 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
             yield return new Violation(
                 Severity.Error,
                 $"shards should have {Plural.Of(maxReplicationFactor, "replica")}, but the cluster has {Plural.Of(workerCount, "healthy worker")} that can hold replicas",
-                GetAdvice(snapshot, workerCount));
+                GetAdvice(snapshot, context.Advice, workerCount));
         }
     }
 
     // The setting applies only to new collections. A lower factor is no cure for an outage, because it deletes copies for good.
-    private static string GetAdvice(PlacementSnapshot snapshot, int workerCount)
+    private static string GetAdvice(PlacementSnapshot snapshot, ReplicaAdvice advice, int workerCount)
     {
         if (workerCount == 0 || snapshot.Workers.Values.Any(worker => worker is { Healthy: false, IsRetired: false, Shards.IsEmpty: false }))
         {
-            return snapshot.Workers.Count == workerCount ? "start workers" : "bring the missing workers back, or start more";
+            return snapshot.Workers.Count == workerCount ? "start workers"
+                : advice.FindLimit(snapshot.Shards.Keys) is null ? "bring the missing workers back, or start more"
+                : "bring the missing workers back";
         }
 
-        var oddFactor = workerCount - 1 + (workerCount % 2);
+        var isBasic = advice.IsBasic(snapshot.Shards.Keys);
+        var oddFactor = isBasic ? 1 : workerCount - 1 + (workerCount % 2);
         var steps = new List<string>();
         if (snapshot.Settings.ReplicationFactor > workerCount)
         {
@@ -42,6 +45,9 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
                 + (collections.Length == 1 ? "" : $" and {Plural.Of(collections.Length - 1, "other")}"));
         }
 
-        return $"start more workers, or run {string.Join(", and ", steps)}";
+        var lowering = $"run {string.Join(", and ", steps)}";
+        return isBasic
+            ? $"{lowering}; {ReplicaAdvice.BasicManual}"
+            : advice.ForNewReplicas(snapshot.Shards.Keys, $"start more workers, or {lowering}");
     }
 }

@@ -32,7 +32,8 @@ internal sealed class RestrictiveRuleChecker : ClusterChecker
                 yield return new Violation(
                     Severity.Error,
                     $"collection {QuotedText.Of(collection.Name)} cannot be repaired: {problem}",
-                    "correct the rules with 'vectron-pd placement set', or add workers that satisfy them");
+                    "correct the rules with 'vectron-pd placement set', or "
+                        + context.Advice.ForMoves(collection.Routes.ShardIds, "add workers that satisfy them"));
             }
         }
     }

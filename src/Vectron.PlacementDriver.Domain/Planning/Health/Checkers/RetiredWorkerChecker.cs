@@ -6,6 +6,9 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// <summary>Reports workers whose disk is lost, for as long as they remain in the worker list.</summary>
 internal sealed class RetiredWorkerChecker : WorkerChecker
 {
+    private const string RepairAdvice = "run 'vectron-pd moves' to follow the repair; if no other worker is eligible, "
+        + "stop this worker, empty its data directory and start it: it gets a new id and can take the replicas";
+
     public override string Name => "worker-retired";
 
     public override bool DegradesCluster => true;
@@ -14,6 +17,8 @@ internal sealed class RetiredWorkerChecker : WorkerChecker
         ? new Violation(
             Severity.Warning,
             $"{DescribeWorker(worker)} is retired, with {Plural.Of(worker.Shards.Count, "replica")} still to replace",
-            AdviseToKeepDisk(context, worker) ?? "run 'vectron-pd moves' to follow the repair; if no other worker is eligible, stop this worker, empty its data directory and start it: it gets a new id and can take the replicas")
+            AdviseToKeepDisk(context, worker) ?? (context.Advice.IsBasic(worker.Shards)
+                ? context.Advice.ForRepairs(worker.Shards, RepairAdvice)
+                : context.Advice.ForLostDisk(worker, RepairAdvice)))
         : null;
 }

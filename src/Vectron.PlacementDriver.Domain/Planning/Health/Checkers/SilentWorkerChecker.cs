@@ -21,11 +21,15 @@ internal sealed class SilentWorkerChecker : WorkerChecker
 
         var silenceDuration = Wording.FormatDuration(context.Snapshot.ClockUnixMs - worker.LastHeartbeatUnixMs);
         var problemPrefix = $"{DescribeWorker(worker)} is {HealthNames.Of(health)}: it has sent no heartbeat for {silenceDuration} and holds ";
+        var command = InvariantText.Of($"'vectron-pd worker disk-lost {worker.Id}'");
         return worker.Shards.IsEmpty
             ? new Violation(Severity.Warning, problemPrefix + "no replicas", "start it, or remove it if it is no longer needed")
             : new Violation(
                 Severity.Error,
                 problemPrefix + Plural.Of(worker.Shards.Count, "replica"),
-                InvariantText.Of($"start it again; if it will not return or its disk is lost, run 'vectron-pd worker disk-lost {worker.Id}' so that its replicas are replaced"));
+                context.Advice.FindLimit(worker) is { } limit
+                    ? $"start it again with its data directory. Run {command} only if that is lost, because {limit}"
+                    : "start it again; if it will not return or its disk is lost, "
+                        + $"run {command} so that its replicas are replaced");
     }
 }

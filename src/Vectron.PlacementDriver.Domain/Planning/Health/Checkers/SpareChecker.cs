@@ -8,9 +8,6 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </summary>
 internal sealed class SpareChecker : ShardChecker
 {
-    /// <summary>The text that tells operators the consequence of having no spare worker.</summary>
-    public const string ConsequenceMessage = "a dead replica can be replaced only after you add a worker";
-
     public override string Name => "no-spare";
 
     public override bool CanBlockMoves => true;
@@ -26,6 +23,7 @@ internal sealed class SpareChecker : ShardChecker
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
-        $"{Wording.FormatShards(shardIds, "has", "have")} no spare worker: {ConsequenceMessage}",
-        "add a worker: former members of a shard cannot rejoin it; with reserve_spare_worker=1, balancing keeps one spare worker for each shard");
+        $"{Wording.FormatShards(shardIds, "has", "have")} {context.Advice.DescribeNoSpare(shardIds)}",
+        context.Advice.ForRepairs(shardIds, "add a worker: former members of a shard cannot rejoin it; "
+            + "with reserve_spare_worker=1, balancing keeps one spare worker for each shard"));
 }

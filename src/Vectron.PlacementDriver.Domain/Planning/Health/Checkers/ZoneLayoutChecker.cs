@@ -46,7 +46,8 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
                     Severity.Warning,
                     $"zone {QuotedText.Of(name)} has only {Wording.FormatWorkers(workerIds)}, but zone {QuotedText.Of(largestZone.Name)} has "
                         + $"{Plural.Of(largestZone.WorkerIds.Length, "worker")}, so the small zone may get far more replicas per worker",
-                    $"check the spelling of the zone{(hasRegions ? " and its region" : "")}, or add workers to it");
+                    $"check the spelling of the zone{(hasRegions ? " and its region" : "")}, or "
+                        + context.Advice.ForMoves(context.Snapshot.Shards.Keys, "add workers to it"));
             }
         }
     }

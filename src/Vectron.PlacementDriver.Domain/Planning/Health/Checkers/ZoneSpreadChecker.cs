@@ -24,7 +24,7 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
             Severity.Warning,
             $"{Wording.FormatShards(shardIds, "has", "have")} too many replicas in one zone"
                 + (shardsAtRisk == 0 ? "" : shardsAtRisk == shardIds.Count ? " and would stop if that zone failed" : InvariantText.Of($"; {shardsAtRisk} of them would stop if that zone failed")),
-            "add workers to the other zones; former members of a shard cannot rejoin it");
+            context.Advice.ForMoves(shardIds, "add workers to the other zones; former members cannot rejoin a shard"));
     }
 
     protected override bool HasEnoughLocations(Topology workers) => workers.ZoneCount > 1;

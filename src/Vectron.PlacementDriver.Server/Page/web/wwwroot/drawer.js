@@ -1,7 +1,7 @@
 import { html, useEffect, useRef, useState } from "./vendor.js";
 import { store } from "./store.js";
 import { formatElapsed, model, formatLocation, formatCompact } from "./model.js";
-import { ShardStatusBadge, Meter, NoFigure, WorkerStatusBadge } from "./parts.js";
+import { ShardStatusBadge, Figure, Meter, WorkerStatusBadge } from "./parts.js";
 
 const MAX_LISTED_SHARDS = 200;
 const DETAILS_BY_VIEW = { shards: ShardDetails, moves: ShardDetails, workers: WorkerDetails, collections: CollectionDetails };
@@ -116,8 +116,9 @@ function WorkerDetails({ id }) {
       ${worker.hung > 0 && html`<dt>Hung replicas</dt><dd class="bad">${worker.hung}</dd>`}
       <dt>CPU</dt><dd><${Meter} label="CPU" value=${worker.cpu} /></dd>
       <dt>Memory</dt><dd><${Meter} label="Memory" value=${worker.memory} /></dd>
-      <dt>Disk</dt><dd><${Meter} label="Disk" value=${worker.disk ?? 0} /></dd>
-      <dt>Vectors</dt><dd>${formatCompact(worker.vectors)}</dd><dt>Queries/s</dt><dd>${worker.qps === undefined ? html`<${NoFigure} />` : formatCompact(worker.qps)}</dd>
+      <dt>Disk</dt><dd><${Meter} label="Disk" value=${worker.disk} /></dd>
+      <dt>Vectors</dt><dd><${Figure} value=${worker.vectors} /></dd>
+      <dt>Queries/s</dt><dd><${Figure} value=${worker.qps} /></dd>
     </dl>
     <ul class="findings">${store.health.findings.filter(finding => finding.workers?.includes(worker.id)).map(finding => html`
       <li key=${finding.problem}>${finding.problem}</li>`)}</ul>

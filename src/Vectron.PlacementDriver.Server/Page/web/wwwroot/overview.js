@@ -14,8 +14,6 @@ export function Overview() {
   const { workers: workerCountByStatus, leaderless = 0, replicas = 0 } = store.health;
   const shardCount = counts.full + counts.reduced + counts.no_majority + counts.none;
   const otherStatusCounts = Object.entries(workerCountByStatus).filter(([status, n]) => n && status !== "up").map(([status, n]) => `${n} ${status}`);
-  let vectorCount = 0;
-  for (const worker of store.workers.values()) vectorCount += worker.vectors ?? 0;
   return html`
     ${problems.length
       ? html`<ul class="problems card" aria-label="Problems">${problems.map(problem => html`
@@ -29,7 +27,7 @@ export function Overview() {
       <${Tile} title="Shards" value=${formatCompact(shardCount)} note=${leaderless ? `${formatCompact(leaderless)} without leader` : "all have a leader"} link="#/shards" />
       <${Tile} title="Replicas" value=${formatCompact(replicas)} note=${formatReplicaRange()} link="#/workers" />
       <${Tile} title="Moves" value=${formatCompact(movingShards.length)} note=${movingShards.length ? "in progress" : "none in progress"} link="#/moves" />
-      <${Tile} title="Vectors" value=${formatCompact(vectorCount)} note="each replica counts" link="#/workers" />
+      <${VectorTile} />
     </section>
     <section class="card" aria-labelledby="redundancy"><h2 id="redundancy">Shards by redundancy</h2><${LevelBar} counts=${counts} /></section>
     <section aria-labelledby="nodes"><h2 id="nodes">Nodes of the placement driver</h2><${NodeCards} /></section>
@@ -45,6 +43,16 @@ export function Overview() {
 
 function Tile({ title, value, total, note, link }) {
   return html`<a class="tile card" href=${link}><span>${title}</span><b>${value}${total !== undefined && html`<small> of ${total}</small>`}</b><small>${note ?? ""}\u00a0</small></a>`;
+}
+
+function VectorTile() {
+  const counts = [...store.workers.values()].map(worker => worker.vectors).filter(Boolean);
+  if (!counts.length) return html`<${Tile} title="Vectors" value=${html`<small>not reported</small>`} link="#/workers" />`;
+  const total = formatCompact(counts.reduce((sum, count) => sum + count));
+  const note = counts.length < store.workers.size
+    ? `${counts.length} of ${store.workers.size} workers report`
+    : "each replica counts";
+  return html`<${Tile} title="Vectors" value=${total} note=${note} link="#/workers" />`;
 }
 
 function formatReplicaRange() {

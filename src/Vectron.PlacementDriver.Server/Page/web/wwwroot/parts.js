@@ -1,6 +1,6 @@
 // Small components that several views share.
 import { html } from "./vendor.js";
-import { LEVEL_DESCRIPTIONS, WORKER_LEVELS, formatWorkerStatus } from "./model.js";
+import { LEVEL_DESCRIPTIONS, WORKER_LEVELS, formatCompact, formatWorkerStatus } from "./model.js";
 
 const SYMBOL_BY_LEVEL = { full: "●", reduced: "◐", no_majority: "▲", none: "✕", retiring: "◌", forming: "◌" };
 
@@ -15,14 +15,14 @@ export function WorkerStatusBadge({ worker }) {
   return html`<span class="badge" data-level=${level}><span aria-hidden="true">${SYMBOL_BY_LEVEL[level]}</span> ${formatWorkerStatus(worker)}</span>`;
 }
 
-/** A placeholder for a figure that only a running worker has. */
-export function NoFigure() {
-  return html`<span class="muted" title="The worker sends no heartbeats">–</span>`;
+/** A worker's figure. It is missing if the worker does not measure it, or sends no heartbeats. */
+export function Figure({ value }) {
+  return value === undefined ? html`<span class="muted unreported">not reported</span>` : formatCompact(value);
 }
 
 /** A percentage as a small bar. */
 export function Meter({ value, label }) {
-  if (value === undefined) return html`<${NoFigure} />`;
+  if (value === undefined) return html`<${Figure} />`;
   return html`<span class="meter" title=${`${label} ${value.toFixed(0)}%`}>
     <span class="bar" aria-hidden="true"><span style=${{ width: `${Math.min(100, value)}%` }} data-high=${value > 85}></span></span>
     <span>${value.toFixed(0)}%</span></span>`;

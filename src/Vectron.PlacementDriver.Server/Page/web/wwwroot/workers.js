@@ -1,8 +1,8 @@
 import { html, useState } from "./vendor.js";
 import { store } from "./store.js";
-import { formatElapsed, model, formatLocation, formatCompact, formatWorkerStatus } from "./model.js";
+import { formatElapsed, model, formatLocation, formatWorkerStatus } from "./model.js";
 import { Grid } from "./virtual.js";
-import { Meter, NoFigure, WorkerStatusBadge } from "./parts.js";
+import { Figure, Meter, WorkerStatusBadge } from "./parts.js";
 
 /** The Workers view: a searchable table of all workers. */
 export function Workers() {
@@ -18,9 +18,9 @@ export function Workers() {
     { key: "place", title: "Location", width: "minmax(7rem, 1fr)", sortValue: formatLocation, cell: worker => formatLocation(worker) || html`<span class="muted">unknown</span>` },
     { key: "cpu", title: "CPU", width: "minmax(5.25rem, .8fr)", sortValue: worker => worker.cpu ?? 0, cell: worker => html`<${Meter} label="CPU" value=${worker.cpu} />` },
     { key: "memory", title: "Memory", width: "minmax(5.25rem, .8fr)", sortValue: worker => worker.memory ?? 0, cell: worker => html`<${Meter} label="Memory" value=${worker.memory} />` },
-    { key: "disk", title: "Disk", width: "minmax(5.25rem, .8fr)", sortValue: worker => worker.disk ?? 0, cell: worker => html`<${Meter} label="Disk" value=${worker.disk ?? 0} />` },
-    { key: "qps", title: "Queries/s", width: "minmax(5.75rem, .6fr)", alignRight: true, sortValue: worker => worker.qps ?? 0, cell: worker => (worker.qps === undefined ? html`<${NoFigure} />` : formatCompact(worker.qps)) },
-    { key: "vectors", title: "Vectors", width: "minmax(4.75rem, .6fr)", alignRight: true, sortValue: worker => worker.vectors ?? 0, cell: worker => formatCompact(worker.vectors) },
+    { key: "disk", title: "Disk", width: "minmax(5.25rem, .8fr)", sortValue: worker => worker.disk ?? 0, cell: worker => html`<${Meter} label="Disk" value=${worker.disk} />` },
+    { key: "qps", title: "Queries/s", width: "minmax(5.75rem, .6fr)", alignRight: true, sortValue: worker => worker.qps ?? 0, cell: worker => html`<${Figure} value=${worker.qps} />` },
+    { key: "vectors", title: "Vectors", width: "minmax(5.25rem, .7fr)", alignRight: true, sortValue: worker => worker.vectors ?? 0, cell: worker => html`<${Figure} value=${worker.vectors} />` },
     { key: "replicas", title: "Replicas", width: "minmax(5rem, .6fr)", alignRight: true, showOnNarrowScreen: true, sortValue: worker => worker.replicas ?? 0, cell: worker => worker.replicas ?? 0 },
     { key: "leads", title: "Leads", width: "minmax(4rem, .5fr)", alignRight: true, showOnNarrowScreen: true, sortValue: worker => leaderCountByWorker.get(worker.id) ?? 0, cell: worker => leaderCountByWorker.get(worker.id) ?? 0 },
     { key: "beat", title: "Heard", width: "minmax(4.5rem, .6fr)", alignRight: true, sortValue: worker => -(worker.beat ?? 0), cell: worker => formatElapsed(worker.beat) },
@@ -30,6 +30,8 @@ export function Workers() {
       <label>Find <input type="search" value=${search} onInput=${event => setSearch(event.target.value)} placeholder="id, address, zone, silent…" /></label>
       <p class="muted" role="status">${rows.length.toLocaleString("en")} of ${store.workers.size.toLocaleString("en")} workers</p>
     </div>
+    ${rows.some(worker => worker.disk === undefined) && html`<p class="muted">
+      Where disk use is not reported, the driver cannot see a full disk: watch those disks yourself.</p>`}
     <${Grid} label="Workers" columns=${columns} rows=${rows} rowKey=${worker => worker.id}
       onOpen=${worker => { location.hash = `#/workers/${worker.id}`; }}
       emptyText=${store.workers.size ? "No worker matches." : "No worker has registered yet. Workers register at any node's gRPC address."} />`;

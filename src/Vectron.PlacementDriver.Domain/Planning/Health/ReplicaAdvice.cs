@@ -1,0 +1,104 @@
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+
+namespace Vectron.PlacementDriver.Domain.Health;
+
+/// <summary>
+/// Fits all advice that leads to a new replica to the workers' kind. Basic workers get no new replicas, and those
+/// without <see cref="WorkerCapability.FullSnapshots"/> get empty ones.
+/// </summary>
+public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
+{
+    /// <summary>Where the manual describes basic workers.</summary>
+    internal const string BasicManual = "see 'The programs of the specification' in docs/connect.md";
+
+    private const string BasicLimit = "workers that report only shard leaders get no new replicas; " + BasicManual;
+
+    private const string EmptyLimit =
+        "without full_snapshots, new replicas start empty and need a refill; see docs/vectron-workers.md";
+
+    private readonly bool hasBasicWorkers = snapshot.Workers.Values.Any(worker => worker.IsBasic);
+
+    // One such worker is enough, because a new replica may be placed on it.
+    private readonly bool mayStartEmpty = !snapshot.Settings.TrustsReplicas && snapshot.Workers.Values.Any(
+        worker => worker is { HasFullSnapshots: false, IsSearchOnly: false, IsRetired: false });
+
+    /// <summary>Words a refusal for its caller. The outcome that the state machine stores stays as it is.</summary>
+    public static CommandOutcome FitRefusal(Command command, CommandOutcome refusal, PlacementSnapshot state)
+    {
+        var workerId = (command as DrainWorker)?.WorkerId ?? (command as RemoveWorker)?.WorkerId ?? 0;
+        if (refusal.Reason != RejectionReason.FailedPrecondition
+            || state.Freeze is not null
+            || state.FindWorker(workerId) is not { } worker)
+        {
+            return refusal;
+        }
+
+        // These two messages advise another worker and a drain, which would lead only to the next refusal.
+        var (advice, message) = (new ReplicaAdvice(state), refusal.Message);
+        if (message.Code is MessageCode.CannotDrain or MessageCode.HoldsReplicas
+            && advice.FindUnmovable(worker.Shards).ToArray() is [var first, ..] shards)
+        {
+            message = BasicWorkers.FindObstacle(state, first) is { } obstacle
+                ? MessageCode.CannotDrainBecause.With(workerId, obstacle)
+                : MessageCode.CannotDrainCopies.With(workerId, shards.Length, worker.Shards.Count, first.Id);
+        }
+
+        var prefix = command is RemoveWorker && message.Code != refusal.Message.Code
+            ? "a worker that still holds replicas cannot be removed, and "
+            : "";
+        return CommandOutcome.Rejected(refusal.Reason.Value, advice.ForLostDisk(worker, prefix + message));
+    }
+
+    /// <summary>Whether a basic worker keeps one of the shards from changing its members.</summary>
+    internal bool IsBasic(IEnumerable<ulong> shardIds) => hasBasicWorkers && GetShards(shardIds).Any(IsBasic);
+
+    /// <summary>Says why the shards would get no complete new replicas; null if they would.</summary>
+    internal string? FindLimit(IEnumerable<ulong> shardIds) =>
+        IsBasic(shardIds) ? BasicLimit : mayStartEmpty && GetShards(shardIds).Any() ? EmptyLimit : null;
+
+    /// <summary>Says why a worker's replicas would get no complete replacements; null if they would.</summary>
+    internal string? FindLimit(Worker worker) =>
+        GetShards(worker.Shards).Any(shard => shard is { Bootstrapped: true, Replicas: [var id] } && id == worker.Id)
+            ? "a shard's only replica cannot be replaced: without it, load the vectors into a new collection"
+            : FindLimit(worker.Shards);
+
+    /// <summary>Completes advice that adds replicas to the shards.</summary>
+    internal string ForNewReplicas(IEnumerable<ulong> shardIds, string advice) => Qualify(advice, FindLimit(shardIds));
+
+    /// <summary>Completes advice that gives up a worker's disk.</summary>
+    internal string ForLostDisk(Worker worker, string advice) => Qualify(advice, FindLimit(worker));
+
+    /// <summary>Completes advice that helps only if replicas of the shards can move now.</summary>
+    internal string ForMoves(IEnumerable<ulong> shardIds, string advice) =>
+        FindUnmovable(shardIds).Any() ? ForRepairs(shardIds, advice) : advice;
+
+    /// <summary>Completes advice that provides for later repairs. It assumes that the shards get writes.</summary>
+    internal string ForRepairs(IEnumerable<ulong> shardIds, string advice) => FindLimit(shardIds) switch
+    {
+        null => advice,
+        BasicLimit => $"first use workers that report members and announce full_snapshots, and only then {advice}. "
+            + $"Until then, no replica can move; {BasicManual}",
+        _ => $"first use workers that announce full_snapshots, and only then {advice}. Until then, new replicas start "
+            + "empty, and more workers can leave a refill without a donor; see docs/vectron-workers.md",
+    };
+
+    /// <summary>Says what it means that the shards have no spare worker.</summary>
+    internal string DescribeNoSpare(IEnumerable<ulong> shardIds) => FindLimit(shardIds) is { } limit
+        ? $"no spare worker, but one would repair nothing: {limit}"
+        : "no spare worker: a dead replica can be replaced only after you add a worker";
+
+    private static string Qualify(string advice, string? limit) => limit is null ? advice : $"{advice}. But {limit}";
+
+    private bool IsBasic(Shard shard) => hasBasicWorkers
+        && (BasicWorkers.FindBasicHost(snapshot, shard) != 0 || shard.Replicas.All(id => snapshot.Workers[id].IsBasic));
+
+    private IEnumerable<Shard> FindUnmovable(IEnumerable<ulong> shardIds) => GetShards(shardIds).Where(shard =>
+        IsBasic(shard) || (mayStartEmpty && shard.Bootstrapped && CopyRule.NewReplicaMayBeEmpty(snapshot, shard)));
+
+    private IEnumerable<Shard> GetShards(IEnumerable<ulong> shardIds) =>
+        shardIds.Select(snapshot.FindShard).OfType<Shard>().Where(HealthContext.ShouldCheck);
+}

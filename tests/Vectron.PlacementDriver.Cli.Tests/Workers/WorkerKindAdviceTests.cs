@@ -1,0 +1,25 @@
+using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Simulator.Workers;
+
+namespace Vectron.PlacementDriver.Cli.Tests.Workers;
+
+public sealed class WorkerKindAdviceTests
+{
+    [Theory]
+    [InlineData(WorkerKind.Today)]
+    [InlineData(WorkerKind.FullSnapshots)]
+    public async Task Commands_SayBeforeAnyChangeIfReplacementsStartEmpty(WorkerKind kind)
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync(kind: kind);
+        fixture.Docs.Write(20);
+        await fixture.ReportWritesAsync();
+
+        foreach (var command in (string[])["drain 3 --yes", "disk-lost 3 --dry-run", "disk-lost 3"])
+        {
+            var run = await fixture.RunAsync(["worker", .. command.Split(' ')]);
+
+            (run.Output + run.Errors).Contains("start empty", StringComparison.Ordinal)
+                .Should().Be(kind == WorkerKind.Today, run.ToString());
+        }
+    }
+}

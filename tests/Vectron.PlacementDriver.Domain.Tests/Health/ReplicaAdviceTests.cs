@@ -1,0 +1,83 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+
+namespace Vectron.PlacementDriver.Domain.Tests.Health;
+
+/// <summary>Whatever advises a new replica says what the workers will make of it.</summary>
+public sealed class ReplicaAdviceTests
+{
+    [Theory]
+    [InlineData(FleetKind.FullSnapshots)]
+    [InlineData(FleetKind.Today)]
+    [InlineData(FleetKind.Basic)]
+    public void Advice_ThroughTheLossOfAWorker_NamesTheLimitOfItsKind(FleetKind kind)
+    {
+        var fleet = new Fleet("a a a", kind: kind).CreateCollection();
+        AssertFits(fleet.State.GetFindingsText("room"));
+        AssertFits(Refuse(fleet, new DrainWorker(3)));
+        AssertFits(Refuse(fleet, new RemoveWorker(3)));
+        AssertFits(fleet.ApplyAndGetWarnings(new CreateCollection("more", 4, Distance.Cosine)).Single());
+
+        fleet.RunMinutes(1);
+        fleet.StopWorkers(3);
+        fleet.RunMinutes(2);
+        AssertFits(fleet.State.GetFindingsText("worker-down"));
+        AssertFits(Refuse(fleet, new RemoveWorker(3)));
+        AssertFits(string.Concat(fleet.ApplyAndGetWarnings(new DeclareDiskLost(3))));
+        AssertFits(fleet.State.GetFindingsText("worker-retired"));
+
+        void AssertFits(string text)
+        {
+            text.Contains("start empty", StringComparison.Ordinal).Should().Be(kind == FleetKind.Today, text);
+            text.Contains("docs/connect.md", StringComparison.Ordinal).Should().Be(kind == FleetKind.Basic, text);
+        }
+    }
+
+    [Theory]
+    [InlineData(FleetKind.FullSnapshots, true)]
+    [InlineData(FleetKind.Today, true)]
+    [InlineData(FleetKind.Today, false)]
+    [InlineData(FleetKind.Basic, true)]
+    public void RefusedDrain_AsksForAWorkerExactlyIfThatHelps(FleetKind kind, bool isWritten)
+    {
+        var fleet = new Fleet("a a a", kind: kind);
+        fleet.Workers.HasWriteTraffic = isWritten;
+        var refusal = Refuse(fleet.CreateCollection(), new DrainWorker(3));
+
+        fleet.AddWorkers("a").Cluster.Apply(new DrainWorker(3)).IsAccepted
+            .Should().Be(refusal.Contains("add a worker", StringComparison.Ordinal), refusal);
+    }
+
+    [Fact]
+    public void LostDisk_WithTheOnlyReplica_PromisesNoReplacement() =>
+        new Fleet("a", kind: FleetKind.FullSnapshots).CreateCollection().ApplyAndGetWarnings(new DeclareDiskLost(1))
+            .Should().ContainMatch("*only replica cannot be replaced*");
+
+    [Fact]
+    public void BasicWorkers_AreSentToTheirSectionOfTheManual()
+    {
+        var state = new Fleet("a", kind: FleetKind.Basic).CreateCollection().State;
+
+        state.GetFindingsText("basic-workers")
+            .Should().Contain("'The programs of the specification' in docs/connect.md");
+        state.GetFindingsText("replication-factor").Should().Contain("factor=1").And.NotContain("start more");
+    }
+
+    [Theory]
+    [InlineData(50_000, "*not reported*")]
+    [InlineData(12_000, "*50 % full*")]
+    public void Explanation_GivesTheDiskUseOnlyIfItIsMeasured(int cpu, string expected)
+    {
+        var state = new Fleet("a a a").CreateCollection().AddWorkers("a").State;
+        var load = WorkerLoad.None with { CpuMilliPercent = cpu, DiskMilliPercent = 50_000 };
+
+        ShardExplainer.Explain(state, state.Shards[1], state.Workers[4] with { Load = load }).Decisions
+            .Single(decision => decision.Decider == "disk").Reason.Should().Match(expected);
+    }
+
+    private static string Refuse(Fleet fleet, Command command) =>
+        ReplicaAdvice.FitRefusal(command, fleet.Cluster.Apply(command), fleet.State).Message;
+}
