@@ -144,7 +144,8 @@ internal sealed record ChangeCommand
     }
 
     /// <summary>Prints the warnings of a dry run, because most responses have no field for them.</summary>
-    public static async Task ShowWarningsAsync(Session session, DryRunRequest request, CancellationToken cancellationToken)
+    public static async Task ShowWarningsAsync(
+        Session session, DryRunRequest request, CancellationToken cancellationToken)
     {
         try
         {

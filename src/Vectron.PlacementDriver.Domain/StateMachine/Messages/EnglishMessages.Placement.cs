@@ -48,7 +48,8 @@ internal static partial class EnglishMessages
         (MessageCode.DeciderNeverMember, "worker {0} was never a member of shard {1}"),
         (MessageCode.DeciderFormerMember,
             "worker {0} at {1} was a member of shard {2} before, and a removed member cannot rejoin. "
-            + "To let it join with an empty disk and a new id, drain it and then run 'vectron-pd worker disk-lost {0}'"),
+            + "To let it join with an empty disk and a new id, "
+            + "drain it and then run 'vectron-pd worker disk-lost {0}'"),
         (MessageCode.DeciderAddressInUse,
             "worker {0} has the address {1} of another member of shard {2}, which must be removed first"),
         // The next two texts say whether the worker runs a shard that was never assigned to it. The data of such a
