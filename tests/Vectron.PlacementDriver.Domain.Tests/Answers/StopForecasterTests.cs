@@ -84,6 +84,19 @@ public sealed class StopForecasterTests
     }
 
     [Fact]
+    public void Forecast_PlaceholderDiskUse_EstimatesNoSpace()
+    {
+        var load = WorkerLoad.None with { CpuMilliPercent = 50_000, DiskMilliPercent = 50_000 };
+        for (var number = 1; number <= 4; number++)
+        {
+            cluster.Apply(TestCluster.Registration(number) with { Resources = new WorkerResources(1, 1, 500L << 30) });
+            cluster.Apply(TestCluster.Heartbeat((ulong)number) with { Load = load });
+        }
+
+        StopForecaster.Forecast(cluster.Current, [1]).Sentences.Should().NotContainMatch("*GiB*");
+    }
+
+    [Fact]
     public void Forecast_WorkerWithoutReplicas_MayStop()
     {
         cluster.Register(5);

@@ -126,7 +126,8 @@ internal static class StopForecastDescriber
         return $"The selected workers may stop{condition}.{restartAdvice}{removalAdvice}";
     }
 
-    private static bool HasKnownDiskUsage(Worker worker) => worker.Resources.DiskBytes > 0 && worker.Load.DiskMilliPercent > 0;
+    private static bool HasKnownDiskUsage(Worker worker) => worker.Resources.DiskBytes > 0
+        && MeasuredLoad.HasDisk(worker.Load.CpuMilliPercent, worker.Load.DiskMilliPercent);
 
     private static long GetUsedBytes(Worker worker) => (long)((UInt128)(ulong)worker.Resources.DiskBytes * (uint)worker.Load.DiskMilliPercent / 100_000U);
 
