@@ -12,7 +12,7 @@ public sealed class LeaderRedirectTests
     {
         await using var leader = await FakeDriverNode.StartAsync(_ => new ListCollectionsResponse { Collections = { "docs" } });
         await using var follower = await StartRedirectingNodeAsync(leader.Address);
-        await using var client = CreateClient(follower.Address);
+        await using var client = PatientClient.Create(follower.Address);
 
         var result = await client.ListCollectionsAsync(new ListCollectionsRequest());
 
@@ -27,7 +27,7 @@ public sealed class LeaderRedirectTests
     {
         await using var leader = await FakeDriverNode.StartAsync(_ => new ListCollectionsResponse());
         await using var follower = await StartRedirectingNodeAsync(redirectAddress ?? FakeDriverNode.GetUnusedAddress());
-        await using var client = CreateClient(follower.Address, leader.Address);
+        await using var client = PatientClient.Create(follower.Address, leader.Address);
 
         var result = await client.ListCollectionsAsync(new ListCollectionsRequest());
 
@@ -37,7 +37,4 @@ public sealed class LeaderRedirectTests
     private static Task<FakeDriverNode> StartRedirectingNodeAsync(string leaderAddress) => FakeDriverNode.StartAsync(
         (_, _) => throw new RpcException(
             new Status(StatusCode.FailedPrecondition, "not the leader"), new Metadata { { "vectron-leader", leaderAddress } }));
-
-    private static PlacementDriverClient CreateClient(params string[] addresses) =>
-        new(new PlacementDriverClientOptions { Addresses = [.. addresses] });
 }

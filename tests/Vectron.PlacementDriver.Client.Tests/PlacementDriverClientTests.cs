@@ -14,7 +14,7 @@ public sealed class PlacementDriverClientTests
     {
         await using var node = await FakeDriverNode.StartAsync(
             _ => new ListCollectionsResponse { Collections = { "docs" } });
-        await using var client = CreateClient(FakeDriverNode.GetUnusedAddress(), node.Address);
+        await using var client = PatientClient.Create(FakeDriverNode.GetUnusedAddress(), node.Address);
 
         var result = await client.ListCollectionsAsync(new ListCollectionsRequest());
 
@@ -30,7 +30,7 @@ public sealed class PlacementDriverClientTests
     {
         await using var failingNode = await FakeDriverNode.StartFailingAsync(status);
         await using var healthyNode = await FakeDriverNode.StartAsync(_ => new ListCollectionsResponse());
-        await using var client = CreateClient(failingNode.Address, healthyNode.Address);
+        await using var client = PatientClient.Create(failingNode.Address, healthyNode.Address);
 
         var first = await client.ListCollectionsAsync(new ListCollectionsRequest());
         var second = await client.ListCollectionsAsync(new ListCollectionsRequest());
@@ -52,7 +52,7 @@ public sealed class PlacementDriverClientTests
                 : throw new RpcException(new Status(StatusCode.Unavailable, "leader lost"));
         };
         await using var node = await FakeDriverNode.StartAsync(succeedOnRetry);
-        await using var client = CreateClient(node.Address);
+        await using var client = PatientClient.Create(node.Address);
 
         await client.CreateCollectionAsync(CreateRequest);
         await client.CreateCollectionAsync(CreateRequest);
@@ -66,7 +66,7 @@ public sealed class PlacementDriverClientTests
     {
         await using var failingNode = await FakeDriverNode.StartFailingAsync(StatusCode.Unavailable);
         await using var healthyNode = await FakeDriverNode.StartAsync(_ => new CreateCollectionResponse { Success = true });
-        await using var client = CreateClient(failingNode.Address, healthyNode.Address);
+        await using var client = PatientClient.Create(failingNode.Address, healthyNode.Address);
 
         var call = () => client.CreateCollectionAsync(CreateRequest, new PlacementCallOptions { IdempotencyKey = "" });
 
@@ -80,7 +80,7 @@ public sealed class PlacementDriverClientTests
     public async Task WriteWithoutIdempotencyKey_ConnectionRefused_IsRetriedOnNextNode()
     {
         await using var healthyNode = await FakeDriverNode.StartAsync(_ => new CreateCollectionResponse { Success = true });
-        await using var client = CreateClient(FakeDriverNode.GetUnusedAddress(), healthyNode.Address);
+        await using var client = PatientClient.Create(FakeDriverNode.GetUnusedAddress(), healthyNode.Address);
 
         var result = await client.CreateCollectionAsync(CreateRequest, new PlacementCallOptions { IdempotencyKey = "" });
 
@@ -106,7 +106,7 @@ public sealed class PlacementDriverClientTests
                 ? Task.FromResult<Google.Protobuf.IMessage>(new CreateCollectionResponse { Success = true })
                 : throw new RpcException(new Status(StatusCode.Unavailable, "no leader"));
         });
-        await using var client = CreateClient(node.Address);
+        await using var client = PatientClient.Create(node.Address);
 
         var call = () => client.CreateCollectionAsync(CreateRequest, new PlacementCallOptions { IdempotencyKey = "" });
 
@@ -131,7 +131,7 @@ public sealed class PlacementDriverClientTests
             key = context.RequestHeaders.GetValue("idempotency-key");
             return Task.FromResult<Google.Protobuf.IMessage>(new DeleteCollectionResponse { Success = true });
         });
-        await using var client = CreateClient(node.Address);
+        await using var client = PatientClient.Create(node.Address);
 
         await client.DeleteCollectionAsync(
             new DeleteCollectionRequest { Name = "docs" }, new PlacementCallOptions { IdempotencyKey = "mine" });
@@ -150,7 +150,7 @@ public sealed class PlacementDriverClientTests
                 ? Task.FromResult<Google.Protobuf.IMessage>(new HeartbeatResponse { Ok = true, Message = "[]" })
                 : throw new RpcException(new Status(StatusCode.Unavailable, "electing"));
         });
-        await using var client = CreateClient(node.Address);
+        await using var client = PatientClient.Create(node.Address);
 
         var result = await client.HeartbeatAsync(new HeartbeatRequest { WorkerId = "1" });
 
@@ -162,7 +162,7 @@ public sealed class PlacementDriverClientTests
     public async Task Call_Refused_ThrowsWithTheReasonAndDoesNotRetry()
     {
         await using var node = await FakeDriverNode.StartFailingAsync(StatusCode.NotFound, "collection 'x' not found");
-        await using var client = CreateClient(node.Address, FakeDriverNode.GetUnusedAddress());
+        await using var client = PatientClient.Create(node.Address, FakeDriverNode.GetUnusedAddress());
 
         var call = () => client.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = "x" });
 
@@ -194,7 +194,7 @@ public sealed class PlacementDriverClientTests
     public async Task Call_NoNodeAvailableBeforeTimeout_ThrowsWithLastStatus()
     {
         await using var node = await FakeDriverNode.StartFailingAsync(StatusCode.Unavailable, "no leader");
-        await using var client = CreateClient(node.Address);
+        await using var client = PatientClient.Create(node.Address);
 
         var call = () => client.ListWorkersAsync(
             new ListWorkersRequest(), new PlacementCallOptions { Timeout = TimeSpan.FromSeconds(2) });
@@ -209,7 +209,7 @@ public sealed class PlacementDriverClientTests
     public async Task Call_TheOnlyNodeHangs_ThrowsDeadlineExceeded()
     {
         await using var node = await FakeDriverNode.StartAsync(HangAsync);
-        await using var client = CreateClient(node.Address);
+        await using var client = PatientClient.Create(node.Address);
 
         var call = () => client.CreateCollectionAsync(
             CreateRequest, new PlacementCallOptions { Timeout = TimeSpan.FromMilliseconds(300) });
@@ -228,7 +228,7 @@ public sealed class PlacementDriverClientTests
             requestArrived.SetResult();
             return await HangAsync(request, context);
         });
-        await using var client = CreateClient(node.Address);
+        await using var client = PatientClient.Create(node.Address);
         using var cancellation = new CancellationTokenSource();
 
         var call = client.ListWorkersAsync(new ListWorkersRequest(), cancellationToken: cancellation.Token);
@@ -249,7 +249,7 @@ public sealed class PlacementDriverClientTests
             context.ResponseTrailers.Add("vectron-role", "follower");
             return Task.FromResult<Google.Protobuf.IMessage>(new ListCollectionsResponse());
         });
-        await using var client = CreateClient(node.Address);
+        await using var client = PatientClient.Create(node.Address);
 
         var result = await client.ListCollectionsAsync(
             new ListCollectionsRequest(), new PlacementCallOptions { Consistency = Consistency.Local });
@@ -258,9 +258,6 @@ public sealed class PlacementDriverClientTests
         result.AppliedIndex.Should().Be(42);
         result.Role.Should().Be("follower");
     }
-
-    private static PlacementDriverClient CreateClient(params string[] addresses) =>
-        new(new PlacementDriverClientOptions { Addresses = [.. addresses] });
 
     private static async Task<Google.Protobuf.IMessage> HangAsync(Google.Protobuf.IMessage _, ServerCallContext context)
     {

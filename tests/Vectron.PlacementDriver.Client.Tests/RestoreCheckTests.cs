@@ -17,7 +17,7 @@ public sealed class RestoreCheckTests
         await using var node = await FakeDriverNode.StartAsync(request => request is BeginRestoreRequest
             ? new BeginRestoreResponse { ClusterNumber = 7 }
             : new GetClusterStatusResponse { FeatureLevel = featureLevel });
-        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [node.Address] });
+        await using var client = PatientClient.Create(node.Address);
 
         var check = () => client.Admin.CanRestoreAsync(backupVersion);
 

@@ -45,7 +45,7 @@ public sealed class CollectionRoutesTests
     }
 
     private static PlacementDriverClient CreateClient(FakeDriverNode node) =>
-        new(new PlacementDriverClientOptions { Addresses = [node.Address] });
+        PatientClient.Create(node.Address);
 
     private static GetCollectionStatusResponse CreateStatus(KeyRange[] ranges)
     {

@@ -33,7 +33,7 @@ public sealed class PlacementWorkerTests
             new() { Ok = true, AssignmentsEpoch = 7, Message = SingleAssignmentJson.Replace("\"epoch\":4", "\"epoch\":5", StringComparison.Ordinal) },
         ]);
         await using var node = await FakeDriverNode.StartAsync(request => Respond(request, responses));
-        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [node.Address] });
+        await using var client = PatientClient.Create(node.Address);
         using var cancellation = new CancellationTokenSource();
         var worker = new PlacementWorker(
             client,
