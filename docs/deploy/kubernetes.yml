@@ -130,6 +130,8 @@ metadata:
   name: vectron-pd-scrub
 spec:
   replicas: 1
+  # Two scrubbers must not overlap, because each could crash a worker.
+  strategy: {type: Recreate}
   selector:
     matchLabels: {app: vectron-pd-scrub}
   template:

@@ -15,6 +15,8 @@ services:
       VECTRON_PD_INSECURE: "true"
       VECTRON_PD_STALE_ROUTES: "10m"
       VECTRON_PD_BACKUP_DIR: "/backups"
+      # Passed through if set. See docs/upgrading.md, "Keep the way back open".
+      VECTRON_PD_MAX_FEATURE_LEVEL:
     volumes:
       - data:/data
       - backups:/backups
