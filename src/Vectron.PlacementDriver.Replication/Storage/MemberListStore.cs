@@ -11,7 +11,10 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// newer list replaces the current list, so replaying the log is harmless. We do not use DotNext's file store, because
 /// it hides write errors and does not store the members' incarnations.
 /// </summary>
-internal sealed class MemberListStore : IClusterConfigurationStorage<PeerIdentity>
+/// <remarks>The constructor reads the list from its file. If the file does not exist, the list is empty.</remarks>
+/// <exception cref="DataDirectoryException">The file is damaged.</exception>
+internal sealed class MemberListStore(DataDirectory directory, ILogger logger)
+    : IClusterConfigurationStorage<PeerIdentity>
 {
     /// <summary>The version used while this node has no list yet.</summary>
     public const long NoVersion = -1;
@@ -19,19 +22,8 @@ internal sealed class MemberListStore : IClusterConfigurationStorage<PeerIdentit
     private const string FormatName = "vectron-member-list";
     private const int FileVersion = 1;
 
-    private readonly DataDirectory directory;
-    private readonly ILogger logger;
     private readonly SemaphoreSlim saveLock = new(1);
-    private volatile MemberConfiguration current;
-
-    /// <summary>Reads the list from its file. If the file does not exist, the list is empty.</summary>
-    /// <exception cref="DataDirectoryException">The file is damaged.</exception>
-    public MemberListStore(DataDirectory directory, ILogger logger)
-    {
-        this.directory = directory;
-        this.logger = logger;
-        current = Read(directory.MembersPath);
-    }
+    private volatile MemberConfiguration current = Read(directory.MembersPath);
 
     /// <inheritdoc />
     public event Func<IClusterConfiguration<PeerIdentity>, CancellationToken, ValueTask>? ConfigurationChanged;

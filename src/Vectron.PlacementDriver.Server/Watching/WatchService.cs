@@ -58,50 +58,32 @@ internal sealed class WatchService(
 
     private static void ValidateRequest(WatchRequest request)
     {
-        var errors = new List<string>();
+        var validator = new RequestValidator();
         switch (request.Kind)
         {
-            case WatchKind.Everything:
-                break;
             case WatchKind.Routes when request.WorkerId != 0:
-                errors.Add($"worker_id {request.WorkerId} must be 0: routes are not filtered by worker");
-                break;
-            case WatchKind.Routes:
+                validator.AddError($"worker_id {request.WorkerId} must be 0: routes are not filtered by worker");
                 break;
             case WatchKind.Assignments when request.WorkerId == 0 || request.Collection.Length > 0:
-                errors.Add("assignments are watched for one worker: worker_id must be at least 1, and collection must be empty");
+                validator.AddError(
+                    "assignments are watched for one worker: worker_id must be at least 1, and collection must be empty");
                 break;
-            case WatchKind.Assignments:
+            case WatchKind.Everything or WatchKind.Routes or WatchKind.Assignments:
                 break;
             default:
-                errors.Add($"kind {(int)request.Kind} is unknown");
+                validator.AddError($"kind {(int)request.Kind} is unknown");
                 break;
         }
 
-        AddError(TextRule.Validate("collection", request.Collection));
-        if (request.AfterRevision < 0)
-        {
-            AddError(string.Create(CultureInfo.InvariantCulture, $"after_revision {request.AfterRevision} must not be negative"));
-        }
-
+        validator.AddError(TextRule.Validate("collection", request.Collection));
+        validator.RequireNonNegative("after_revision", request.AfterRevision);
         if (request.ProgressIntervalMs is not 0 and (< MinIntervalMs or > MaxIntervalMs))
         {
-            AddError(string.Create(
+            validator.AddError(string.Create(
                 CultureInfo.InvariantCulture,
                 $"progress_interval_ms {request.ProgressIntervalMs} must be 0 or from {MinIntervalMs} to {MaxIntervalMs}"));
         }
 
-        if (errors.Count > 0)
-        {
-            throw RpcStatus.InvalidArgument(string.Join("; ", errors));
-        }
-
-        void AddError(string? error)
-        {
-            if (error is not null)
-            {
-                errors.Add(error);
-            }
-        }
+        validator.EnsureValid();
     }
 }

@@ -118,11 +118,6 @@ internal sealed record Scenario
         ReportsMembershipLate = (number + Seed) % 2 == 0,
     };
 
-    /// <summary>The same scenario with another kind of worker.</summary>
-    public Scenario WithWorkerKind(WorkerKind kind) => kind == WorkerKind.Specification
-        ? this with { SpecificationOnly = true, ReportsDiskIds = false, CanSplit = false }
-        : this with { SpecificationOnly = false, FullSnapshots = kind == WorkerKind.FullSnapshots };
-
     /// <summary>Returns the numbers of the workers that a step selects.</summary>
     /// <exception cref="FormatException">The scenario has no such workers.</exception>
     public ImmutableArray<int> SelectWorkers(string workers) => WorkerSelection.Parse(this, workers);

@@ -16,15 +16,6 @@ public sealed record UpdateSettings(ImmutableArray<SettingValue> Values, string 
     /// <summary>The maximum number of entries in the settings history. The oldest are evicted first.</summary>
     public const int MaxHistoryEntries = 100;
 
-    /// <summary>
-    /// Creates a command that applies all values in <paramref name="settings"/>, with one exception: a setting that was
-    /// added after the first feature level is left out if it has its default value.
-    /// </summary>
-    public static UpdateSettings ForAll(ClusterSettings settings) =>
-        new([.. SettingCatalog.All
-            .Where(setting => setting.SinceFeatureLevel == FeatureLevels.First || !setting.IsDefault(settings))
-            .Select(setting => new SettingValue(setting.Name, setting.Read(settings)))]);
-
     /// <summary>Returns what the command would change, in the order of <see cref="SettingCatalog"/>. The command must be valid.</summary>
     /// <param name="settings">The current settings.</param>
     public ImmutableArray<SettingChange> GetChanges(ClusterSettings settings)

@@ -15,6 +15,15 @@ internal sealed class RequestValidator
 {
     private readonly List<string> errors = [];
 
+    /// <summary>Records an error, unless it is null.</summary>
+    public void AddError(string? error)
+    {
+        if (error is not null)
+        {
+            errors.Add(error);
+        }
+    }
+
     /// <summary>Throws INVALID_ARGUMENT if any field was invalid.</summary>
     public void EnsureValid()
     {
@@ -99,13 +108,5 @@ internal sealed class RequestValidator
 
         AddError(string.Create(CultureInfo.InvariantCulture, $"{field} {value} must be from 0 to {max}"));
         return 0;
-    }
-
-    private void AddError(string? error)
-    {
-        if (error is not null)
-        {
-            errors.Add(error);
-        }
     }
 }

@@ -24,11 +24,7 @@ internal static class WorkerListing
     public static ListWorkersResponse Of(PlacementSnapshot snapshot, int maxBytes = MaxResponseBytes)
     {
         var response = new ListWorkersResponse();
-        foreach (var worker in snapshot.Workers.Values)
-        {
-            response.Workers.Add(Describe(worker, snapshot));
-        }
-
+        response.Workers.AddRange(snapshot.Workers.Values.Select(worker => Describe(worker, snapshot)));
         if (response.CalculateSize() > maxBytes)
         {
             foreach (var worker in response.Workers)

@@ -9,7 +9,13 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>The input of the deciders: one state and the moves in progress. Not thread-safe.</summary>
-public sealed class PlacementContext
+/// <param name="state">The state.</param>
+/// <param name="enforcesMoveLimits">
+/// Whether the limits on concurrent moves apply. False when planning all the moves that are eventually needed.
+/// </param>
+/// <param name="reservesRepairSlots">Whether balancing must leave room for repairs at every limit.</param>
+public sealed class PlacementContext(
+    IPlacementState state, bool enforcesMoveLimits = true, bool reservesRepairSlots = false)
 {
     private readonly SortedDictionary<ulong, long> listBytesByWorkerId = [];
     private readonly List<MatchingWorkers> workersByRules = [];
@@ -17,27 +23,14 @@ public sealed class PlacementContext
     private Func<Worker, ulong>? getCapacity;
     private ImmutableArray<Worker> eligibleWorkers;
 
-    /// <summary>Creates the context for a state.</summary>
-    /// <param name="state">The state.</param>
-    /// <param name="enforcesMoveLimits">
-    /// Whether the limits on concurrent moves apply. False when planning all the moves that are eventually needed.
-    /// </param>
-    /// <param name="reservesRepairSlots">Whether balancing must leave room for repairs at every limit.</param>
-    public PlacementContext(IPlacementState state, bool enforcesMoveLimits = true, bool reservesRepairSlots = false)
-    {
-        State = state;
-        EnforcesMoveLimits = enforcesMoveLimits;
-        InFlight = MovesInFlight.Of(state, reservesRepairSlots);
-    }
-
     /// <summary>The state.</summary>
-    public IPlacementState State { get; }
+    public IPlacementState State { get; } = state;
 
     /// <summary>Whether the limits on concurrent moves apply.</summary>
-    public bool EnforcesMoveLimits { get; }
+    public bool EnforcesMoveLimits { get; } = enforcesMoveLimits;
 
     /// <summary>The moves in progress, including those of the plan that is being made.</summary>
-    public MovesInFlight InFlight { get; }
+    public MovesInFlight InFlight { get; } = MovesInFlight.Of(state, reservesRepairSlots);
 
     /// <summary>Workers that do not count as eligible, because they are about to stop.</summary>
     internal ImmutableSortedSet<ulong> ExcludedWorkerIds { get; init; } = [];
