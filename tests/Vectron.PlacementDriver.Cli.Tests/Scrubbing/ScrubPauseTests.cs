@@ -21,7 +21,6 @@ public sealed class ScrubPauseTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         fixture = await LiveWorkersFixture.StartInProcessAsync();
-        await fixture.RunAsync("scheduling", "pause", "all");
         fixture.Docs.Delete(fixture.Docs.Write(20)[..10]);
         await fixture.ReportWritesAsync();
         follower = new ScrubFollower(fixture.Client, LiveWorkersFixture.QuickScrub, new(asJson: false, time), time);

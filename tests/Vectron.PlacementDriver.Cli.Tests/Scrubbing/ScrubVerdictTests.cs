@@ -176,7 +176,6 @@ public sealed class ScrubVerdictTests
     public async Task CommandsThatGiveUpCopies_InAScript_WarnAndAskForAScrubWhereCopiesMayBeIncomplete(WorkerKind kind, bool asksForScrub)
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4, kind: kind);
-        await fixture.RunAsync("scheduling", "pause", "all");
         await fixture.RunAsync("settings", "set", "trust_replicas=1");
         fixture.Docs.Write(20);
         await fixture.Workers.AddAsync(1, kind);
