@@ -21,12 +21,16 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     private const string UnfinishedSuffix = ".unfinished";
     private const string ExtraSuffix = ".extra.jsonl";
     private const int BufferBytes = 1 << 20;
+    private const int BlockBytes = 4096;
 
     // The cluster's identity is on the second line of a backup. The first two lines are much shorter than this limit.
     private const int MaxHeaderBytes = 1 << 20;
 
     // The last line of a backup, which has the checksum, is shorter than this limit.
     private const int MaxFooterBytes = 256;
+
+    // How far the last failed backup got. Unlike the free space, this also reflects a quota.
+    private long roomBytes;
 
     /// <summary>
     /// Returns the time of this node's newest scheduled backup of a state's history; null if there is none. Backups
@@ -36,10 +40,10 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
         .Where(backup => backup.Time <= now && !IsExtra(backup.Path))
         .Select(backup => (DateTimeOffset?)backup.Time).FirstOrDefault();
 
-    /// <summary>Whether a backup was taken after the state's newest worker and newest shard were added.</summary>
-    public bool HasAllIdsOf(PlacementSnapshot state, DateTimeOffset now) => ListBackups(state, now).Any(backup =>
+    /// <summary>Whether a backup has the state's newest worker and its present assignments.</summary>
+    public bool HasPlacementOf(PlacementSnapshot state, DateTimeOffset now) => ListBackups(state, now).Any(backup =>
         MatchTotals(backup.Path, totals => totals.GetProperty("nextWorkerId").GetUInt64() == state.NextWorkerId
-            && totals.GetProperty("nextShardId").GetUInt64() == state.NextShardId));
+            && totals.GetProperty("assignmentsEpoch").GetUInt64() == state.AssignmentsEpoch));
 
     /// <summary>Writes a backup to a temporary file, verifies it, and then renames it.</summary>
     /// <returns>The path of the backup.</returns>
@@ -74,6 +78,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
         }
         catch
         {
+            roomBytes = new FileInfo(temporaryPath) is { Exists: true } unfinished ? unfinished.Length : 0;
             File.Delete(temporaryPath);
             throw;
         }
@@ -103,9 +108,14 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     {
         var files = ListDeletableFiles(state, now);
         var surplus = FindSurplus(files, retainedCount);
-        if (surplus.Count == 0 && files.Exists(IsExtra) && files.Exists(file => !IsExtra(file) && IsIntact(file)))
+
+        // The extra backup is the newest one, so it goes only if its replacement will then fit.
+        if (surplus.Count == 0
+            && files.FindAll(IsExtra) is [_, ..] extras
+            && files.Except(extras).Any(IsIntact)
+            && roomBytes + extras.Sum(GetSizeOnDisk) >= SnapshotCodec.GetLength(state))
         {
-            surplus = files.FindAll(IsExtra);
+            surplus = extras;
         }
 
         surplus.ForEach(File.Delete);
@@ -113,6 +123,9 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     }
 
     private static bool IsExtra(string file) => file.EndsWith(ExtraSuffix, StringComparison.Ordinal);
+
+    private static long GetSizeOnDisk(string file) =>
+        (new FileInfo(file).Length + BlockBytes - 1) / BlockBytes * BlockBytes;
 
     // Returns the oldest scheduled backups, but never the newest intact one.
     private static List<string> FindSurplus(List<string> files, int retainedCount)

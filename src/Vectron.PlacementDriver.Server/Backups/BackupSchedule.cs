@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Backups;
@@ -30,6 +31,7 @@ internal sealed partial class BackupSchedule : BackgroundService
     private readonly TimeProvider time;
     private readonly OperatorNotices notices;
     private readonly ILogger<BackupSchedule> logger;
+    private readonly CallGate gate;
     private readonly BackupFolder? folder;
     private readonly ExtraBackupTrigger extra;
     private DateTimeOffset? newestBackupTime;
@@ -41,8 +43,9 @@ internal sealed partial class BackupSchedule : BackgroundService
 
     public BackupSchedule(
         PlacementDriverOptions options, IReplicationHost replication, TimeProvider time, OperatorNotices notices, IMeterFactory meters, ILogger<BackupSchedule> logger,
-        Func<string, Stream>? createFile = null)
+        CallGate gate, Func<string, Stream>? createFile = null)
     {
+        this.gate = gate;
         (this.options, this.replication, this.time, this.notices, this.logger) = (options, replication, time, notices, logger);
         folder = options.BackupDirectory is { } path ? new BackupFolder(path, options.NodeId, createFile) : null;
         extra = new ExtraBackupTrigger(options.BackupInterval, time);
@@ -153,11 +156,12 @@ internal sealed partial class BackupSchedule : BackgroundService
             newestBackupTime = found;
             SetAgeOrigin(found);
 
-            // A start is no reason for an extra backup, but it must not cancel the one for a new collection or worker.
-            extra.Reset(state, isSaved: backups.HasAllIdsOf(state, now));
+            // A start is no reason for an extra backup, but it must not cancel the one for an earlier change.
+            extra.Reset(state, isSaved: backups.HasPlacementOf(state, now));
         }
 
-        if (isExtra ? !extra.Check(state) : !IsBackupDue())
+        // A stopping node must not bring back a folder that an operator is deleting.
+        if (gate.IsClosed || !(isExtra ? extra.Check(state) : IsBackupDue()))
         {
             return;
         }

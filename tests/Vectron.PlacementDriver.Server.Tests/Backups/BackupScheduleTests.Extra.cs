@@ -154,6 +154,46 @@ public sealed partial class BackupScheduleTests
         ExtraFiles.Should().BeEmpty();
     }
 
+    [Fact]
+    public async Task Extra_OnAFullVolume_StaysIfTheScheduledBackupWouldNotFitInItsPlace()
+    {
+        LimitVolumeTo(2);
+        using var schedule = await StartScheduleAsync();
+        await AddWorkerAndRunAsync(schedule, seconds: 30);
+        var file = ExtraFiles.Single();
+        CreateDocs();
+
+        time.Advance(Hour);
+        await schedule.RunOnceAsync(CancellationToken.None);
+
+        ExtraFiles.Should().Equal(file);
+    }
+
+    [Fact]
+    public async Task Extra_ForADeletionJustBeforeARestart_IsStillTaken()
+    {
+        CreateDocs();
+        await TakeBackupsAsync(replication, count: 1);
+        replication.Apply(new DeleteCollection("docs"));
+
+        using var restarted = await StartScheduleAsync();
+        await RunForAsync(restarted, seconds: 30);
+
+        ReadBackup(ExtraFiles.Single()).Collections.Should().BeEmpty();
+    }
+
+    [Fact]
+    public async Task Extra_DuringAStop_DoesNotBringADeletedFolderBack()
+    {
+        using var schedule = await StartScheduleAsync();
+        await BeginStopAsync();
+        Directory.Delete(BackupDirectory, recursive: true);
+
+        await AddWorkerAndRunAsync(schedule, seconds: 30);
+
+        Directory.Exists(BackupDirectory).Should().BeFalse();
+    }
+
     private void CreateDocs()
     {
         var state = replication.Current;

@@ -10,6 +10,7 @@ using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Backups;
 using Vectron.PlacementDriver.Server.Diagnostics;
+using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Tests.Scheduling;
 using Vectron.PlacementDriver.Server.Tests.Settings;
 using Vectron.PlacementDriver.Testing;
@@ -21,7 +22,9 @@ public sealed partial class BackupScheduleTests : IDisposable
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
     private readonly string root = Directory.CreateTempSubdirectory("vectron-pd-backups-").FullName;
-    private readonly ServiceProvider services = new ServiceCollection().AddMetrics().BuildServiceProvider();
+    private readonly ServiceProvider services =
+        new ServiceCollection().AddMetrics().AddSingleton<CallGate>().BuildServiceProvider();
+
     private readonly FakeTimeProvider time = new(new DateTimeOffset(2026, 3, 1, 12, 0, 0, TimeSpan.Zero));
     private readonly RecordingLogger<BackupSchedule> log = new();
     private readonly OperatorNotices notices;
@@ -184,6 +187,8 @@ public sealed partial class BackupScheduleTests : IDisposable
         return SnapshotCodec.Read(input);
     }
 
+    private Task BeginStopAsync() => services.GetRequiredService<CallGate>().CloseAsync();
+
     private InMemoryReplicationHost CreateCluster(char uidCharacter)
     {
         var cluster = new InMemoryReplicationHost(time);
@@ -195,7 +200,9 @@ public sealed partial class BackupScheduleTests : IDisposable
     {
         var (options, errors) = TestSettingsReader.Read(flags.Contains("-backup-keep", StringComparison.Ordinal) ? flags : $"-backup-keep 3 {flags}".Trim());
         errors.Should().BeEmpty();
-        return new BackupSchedule(options with { BackupDirectory = BackupDirectory }, cluster, time, notices, services.GetRequiredService<IMeterFactory>(), log, createFile);
+        var (meters, gate) = (services.GetRequiredService<IMeterFactory>(), services.GetRequiredService<CallGate>());
+        return new BackupSchedule(
+            options with { BackupDirectory = BackupDirectory }, cluster, time, notices, meters, log, gate, createFile);
     }
 
     // Takes backups an hour apart, each with one more worker.

@@ -86,6 +86,7 @@ internal static class CreateCollectionCommand
             return true;
         }
         catch (PlacementDriverException failure)
+            when (failure.StatusCode is not (StatusCode.PermissionDenied or StatusCode.Unauthenticated))
         {
             // A collection that was deleted meanwhile leaves nothing to wait for.
             return failure.StatusCode == StatusCode.NotFound;

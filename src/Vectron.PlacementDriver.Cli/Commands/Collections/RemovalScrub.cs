@@ -136,10 +136,10 @@ internal sealed class RemovalScrub(
 
         if (shards.RemoveAll(shard => shard.RemovalObstacle != "") is [{ ShardId: var id }, ..] pending)
         {
-            // An explanation ends with what the shard waits for.
+            // An explanation ends with the shard's move, and what that waits for.
             var explanation = await client.Admin.ExplainShardAsync(new() { ShardId = id }, null, cancellationToken);
             warnings.Add($"surplus replicas remain in {Plural.Of(pending.Length, "shard")}, such as shard {id}. "
-                + explanation.Value.Sentences[^1]);
+                + string.Join(' ', explanation.Value.Sentences.TakeLast(2)));
         }
 
         if (shards.Any(shard => shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done))

@@ -23,6 +23,14 @@ public static class SnapshotCodec
         writer.Write(snapshot);
     }
 
+    /// <summary>The number of bytes that <see cref="Write"/> writes for a state.</summary>
+    public static long GetLength(PlacementSnapshot snapshot)
+    {
+        using var writer = new SnapshotWriter(Stream.Null, snapshot.FeatureLevel, includeMessages: true);
+        writer.Write(snapshot);
+        return writer.Length;
+    }
+
     /// <summary>Reads a state up to the end of the stream and verifies it against the last line.</summary>
     /// <exception cref="UnreadableStateException">The snapshot is damaged, truncated, or from a newer version.</exception>
     /// <param name="input">The stream, which is read to its end.</param>

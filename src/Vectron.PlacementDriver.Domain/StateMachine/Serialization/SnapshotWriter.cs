@@ -24,6 +24,9 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
     private readonly JsonTypeInfo<SnapshotLine> lineTypeInfo = SnapshotFormat.Of(level, includeMessages);
     private long lineCount;
 
+    /// <summary>The number of bytes written so far.</summary>
+    public long Length { get; private set; }
+
     public void Write(PlacementSnapshot snapshot)
     {
         WriteLine(
@@ -139,6 +142,7 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
     {
         hash.AppendData(buffer.WrittenSpan);
         output.Write(buffer.WrittenSpan);
+        Length += buffer.WrittenCount;
         buffer.ResetWrittenCount();
     }
 }
