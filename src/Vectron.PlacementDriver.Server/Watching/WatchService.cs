@@ -66,7 +66,8 @@ internal sealed class WatchService(
                 break;
             case WatchKind.Assignments when request.WorkerId == 0 || request.Collection.Length > 0:
                 validator.AddError(
-                    "assignments are watched for one worker: worker_id must be at least 1, and collection must be empty");
+                    "assignments are watched for one worker: "
+                    + "worker_id must be at least 1, and collection must be empty");
                 break;
             case WatchKind.Everything or WatchKind.Routes or WatchKind.Assignments:
                 break;

@@ -36,7 +36,8 @@ public sealed class CodeBlockTests
             ("installation.md", "dotnet tool install"),
         ],
         ["is run by ScheduledBackupTests, with TLS"] = [("recovery.md", "backup list ."), ("recovery.md", "freeze leave --yes")],
-        ["is a diagram or a pattern"] = [("architecture.md", "one of them leads"), ("tls-and-access.md", "CLUSTER_ID/ROLE/NAME")],
+        ["is a diagram or a pattern"] =
+            [("architecture.md", "one of them leads"), ("tls-and-access.md", "CLUSTER_ID/ROLE/NAME")],
     };
 
     [Fact]

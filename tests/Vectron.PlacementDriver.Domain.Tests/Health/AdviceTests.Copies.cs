@@ -24,7 +24,8 @@ public sealed partial class AdviceTests
         new("shards-over-replicated", "scrub --all --follow", () => Run(Place(Written(), 1), 2),
             KeepScrubbing, [FleetKind.Today]),
         new("shards-over-replicated", "--accept-loss", WithRemovalThatMightLoseVectors, fleet => Apply(
-            fleet, new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false) { AcceptsLoss = true }),
+            fleet,
+            new SetCollectionPlacement("docs", 1, CollectionPlacement.Anywhere, Forced: false) { AcceptsLoss = true }),
             [FleetKind.Today]),
         new("scrub-overdue", "follow its advice",
             () => Scrub(After(Written(), 2 * DayMs), differences: [new(1, 2, "a")]),
@@ -32,7 +33,9 @@ public sealed partial class AdviceTests
         new("scrub-due", "scrub --all", () => Apply(Run(Apply(Written(), new DeclareRestore("")), 1), new LeaveFreeze(Force: true)), fleet => Scrub(Run(fleet, 1))),
         new("scrub-overdue", "scrub --all --follow", () => After(Written(), 2 * DayMs),
             fleet => Scrub(fleet), [FleetKind.Today, FleetKind.Basic]),
-        new("search-only", "run 'vectron-pd scrub'", () => Distrust(Run(Register(Start("a a a"), 4, "a", WorkerCapability.SearchOnly), 1).CreateCollection()), fleet => Scrub(fleet)),
+        new("search-only", "run 'vectron-pd scrub'",
+            () => Distrust(Run(Register(Start("a a a"), 4, "a", WorkerCapability.SearchOnly), 1).CreateCollection()),
+            fleet => Scrub(fleet)),
         new("trust-replicas", "trust_replicas=0", () => Set(Running(), "trust_replicas", 1), fleet => Distrust(fleet)),
         new("shards-over-replicated", "vectron-pd moves", () => Place(Running(), 1), _ => { }, Moving),
     ];
@@ -46,7 +49,8 @@ public sealed partial class AdviceTests
         return fleet;
     }
 
-    private Fleet WithRemovalThatMightLoseVectors() => Scrub(Place(Written(), 1), differences: [new(1, 2, "a"), new(2, 3, "b"), new(3, 1, "c")]);
+    private Fleet WithRemovalThatMightLoseVectors() =>
+        Scrub(Place(Written(), 1), differences: [new(1, 2, "a"), new(2, 3, "b"), new(3, 1, "c")]);
 
     private static Fleet After(Fleet fleet, long durationMs)
     {

@@ -17,7 +17,8 @@ public sealed partial class AdviceTests
         new("frozen", "freeze leave", () => Run(Apply(Running(), new DeclareRestore("")), 1), fleet => Apply(fleet, new LeaveFreeze(Force: false))),
         new("shards-no-majority", "bring the missing workers back", () => Stop(Running("a a a"), 1, 2), fleet => fleet.StartWorkers(1, 2)),
         new("shards-leaderless", "a majority of its replicas running", () => Stop(Running("a a a"), 1, 2), fleet => fleet.StartWorkers(1, 2)),
-        new("shards-starting", "wait", () => Apply(Start("a a a"), new CreateCollection("docs", 4, Distance.Cosine)), _ => { }),
+        new("shards-starting", "wait",
+            () => Apply(Start("a a a"), new CreateCollection("docs", 4, Distance.Cosine)), _ => { }),
         new("shards-at-risk", "bring the missing workers back", () => Stop(Running("a a a"), 1), fleet => fleet.StartWorkers(1)),
         new("shards-at-risk", "raise the replication factor to 3", () => AfterMoves("a a a a",
             fleet => Run(Place(fleet, 2), 10)), fleet => Place(fleet, 3), Extended),
@@ -55,7 +56,8 @@ public sealed partial class AdviceTests
 
     private Advice[] PlacementAdvice =>
     [
-        new("replication-factor", "start workers", () => Apply(Stop(Start("a"), 1), new RemoveWorker(1)), fleet => fleet.AddWorkers("a a a")),
+        new("replication-factor", "start workers",
+            () => Apply(Stop(Start("a"), 1), new RemoveWorker(1)), fleet => fleet.AddWorkers("a a a")),
         new("replication-factor", "start more workers", () => Running("a"), fleet => fleet.AddWorkers("a a"), Extended),
         new("replication-factor", "--replication-factor 1", () => Running("a a"), LowerFactorToOne),
         new("replication-factor", "bring the missing workers back", () => Stop(Running("a a a"), 3), fleet => fleet.StartWorkers(3)),
@@ -165,7 +167,8 @@ public sealed partial class AdviceTests
     // A search-only worker gets all shards in its list. The other workers are stopped only to save time.
     private Fleet WithTooLongList()
     {
-        var fleet = Set(Register(Start("a a a a a a a a a"), 10, "a", WorkerCapability.SearchOnly), "shards_per_collection", 4_096);
+        var fleet = Set(
+            Register(Start("a a a a a a a a a"), 10, "a", WorkerCapability.SearchOnly), "shards_per_collection", 4_096);
         fleet.StopWorkers([.. fleet.State.Workers.Keys.Where(id => id != 10)]);
         return Apply(fleet, [TestCluster.Heartbeat(10), .. Enumerable.Range(0, 5).Select(number => new CreateCollection($"tenant-{number}", 4, Distance.Cosine))]);
     }

@@ -88,7 +88,12 @@ public sealed class DeciderTests
     {
         var shard = cluster.Shard(1) with { FormerHosts = [new FormerHost(5, "elsewhere:1", true, 1)] };
 
-        AssertRefused(5, "former-member", "worker 5 at worker-5:9191 was a member of shard 1 before, and a removed member cannot rejoin. To let it join with an empty disk and a new id, drain it and then run 'vectron-pd worker disk-lost 5'", shard);
+        AssertRefused(
+            5,
+            "former-member",
+            "worker 5 at worker-5:9191 was a member of shard 1 before, and a removed member cannot rejoin. "
+            + "To let it join with an empty disk and a new id, drain it and then run 'vectron-pd worker disk-lost 5'",
+            shard);
     }
 
     [Fact]

@@ -115,8 +115,12 @@ internal sealed class RemovalScrub(
             Summary = $"A scrub compared {report.DescribeSample()}. A sample can miss a small loss.";
             StopReason = report.StopReason;
             problems.AddRange(report.GetProblems());
-            warnings.AddRange(report.EmptyShardIds.IsEmpty ? [] : [$"nothing was compared in {report.DescribeEmptyShards()}: no replica returned a vector"]);
-            warnings.AddRange(report.RecordFailure is null ? [] : [$"the driver could not record the scrub: {report.RecordFailure}"]);
+            warnings.AddRange(report.EmptyShardIds.IsEmpty
+                ? []
+                : [$"nothing was compared in {report.DescribeEmptyShards()}: no replica returned a vector"]);
+            warnings.AddRange(report.RecordFailure is null
+                ? []
+                : [$"the driver could not record the scrub: {report.RecordFailure}"]);
         }
     }
 

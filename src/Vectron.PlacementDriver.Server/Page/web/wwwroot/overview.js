@@ -47,7 +47,8 @@ function Tile({ title, value, total, note, link }) {
 
 function VectorTile() {
   const counts = [...store.workers.values()].map(worker => worker.vectors).filter(Boolean);
-  if (!counts.length) return html`<${Tile} title="Vectors" value=${html`<small>not reported</small>`} link="#/workers" />`;
+  if (!counts.length)
+    return html`<${Tile} title="Vectors" value=${html`<small>not reported</small>`} link="#/workers" />`;
   const total = formatCompact(counts.reduce((sum, count) => sum + count));
   const note = counts.length < store.workers.size
     ? `${counts.length} of ${store.workers.size} workers report`

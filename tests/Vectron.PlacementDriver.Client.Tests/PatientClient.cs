@@ -1,9 +1,9 @@
-using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Testing;
 
-namespace Vectron.PlacementDriver.Testing.Fakes;
+namespace Vectron.PlacementDriver.Client.Tests;
 
 /// <summary>Creates clients for tests that count calls. On a busy machine, the default timeouts add retries.</summary>
-public static class PatientClient
+internal static class PatientClient
 {
     public static PlacementDriverClient Create(params string[] addresses) => new(new PlacementDriverClientOptions
     {
