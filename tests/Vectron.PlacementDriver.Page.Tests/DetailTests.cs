@@ -29,6 +29,7 @@ public sealed class DetailTests(Browser browser)
     }
 
     [SkippableFact]
+    [Trait("Category", "Long")]
     public async Task Load_ThatIsOnlyAPlaceholder_IsShownAsNotReported()
     {
         Browser.SkipIfNotInstalled();

@@ -180,7 +180,9 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
             _ = await members.SaveInitialAsync(new MemberConfiguration([Local.Identity]), cancellationToken);
         }
 
-        StateMachine.SnapshotFailed += StartLeadershipTransfer;
+        // A leader that cannot write snapshots will soon run out of disk space, so try to transfer leadership. If there
+        // is no up-to-date follower, this node stays the leader.
+        StateMachine.SnapshotFailed += () => _ = Task.Run(() => LeadershipTransfer.TransferAsync(Lifetime));
         await Engine.StartAsync(cancellationToken);
 
         // Subscribe only now: while a sole member starts, DotNext announces it as the leader before it accepts writes.
@@ -284,10 +286,6 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
             await watchdog.CheckClosedLogAsync();
         }
     }
-
-    // A leader that cannot write snapshots will soon run out of disk space, so try to transfer leadership. If there is
-    // no up-to-date follower, this node stays the leader.
-    private void StartLeadershipTransfer() => _ = Task.Run(() => LeadershipTransfer.TransferAsync(Lifetime));
 
     /// <summary>On the leader, writes the member list to the log if it is new or a member has moved.</summary>
     public void PublishMembersIfNeeded()

@@ -23,25 +23,28 @@ public sealed partial class AdviceTests
 
     private Advice[] All => [.. WorkerAdvice, .. PlacementAdvice, .. CopyAdvice];
 
-    public static TheoryData<string, string, FleetKind> Names
+    public static TheoryData<string, string, FleetKind> GetNames(bool needsLargeState)
     {
-        get
+        var names = new TheoryData<string, string, FleetKind>();
+        foreach (var advice in new AdviceTests().All.Where(each => needsLargeState == (each.Check == "list-too-long")))
         {
-            var names = new TheoryData<string, string, FleetKind>();
-            foreach (var advice in new AdviceTests().All)
-            {
-                Array.ForEach(advice.Kinds ?? AllKinds, each => names.Add(advice.Check, advice.Words, each));
-            }
-
-            return names;
+            Array.ForEach(advice.Kinds ?? AllKinds, each => names.Add(advice.Check, advice.Words, each));
         }
+
+        return names;
     }
 
     [Fact]
     public void EveryCheck_HasItsAdviceTested() => HealthReport.CheckNames.Except(All.Select(advice => advice.Check)).Should().BeEmpty();
 
     [Theory]
-    [MemberData(nameof(Names))]
+    [Trait("Category", "Long")]
+    [MemberData(nameof(GetNames), true)]
+    public void FollowingTheAdvice_InALargeState_ClearsTheFinding(string check, string words, FleetKind workerKind) =>
+        FollowingTheAdvice_ClearsTheFinding(check, words, workerKind);
+
+    [Theory]
+    [MemberData(nameof(GetNames), false)]
     public void FollowingTheAdvice_ClearsTheFinding(string check, string words, FleetKind workerKind)
     {
         kind = workerKind;
@@ -129,9 +132,12 @@ public sealed partial class AdviceTests
         return fleet;
     }
 
-    private static Fleet Register(Fleet fleet, ulong workerId, string zone, params string[] capabilities) =>
-        Apply(fleet, TestCluster.Registration((int)workerId, zone, [.. capabilities.Union(fleet.Workers.Capabilities)])
-            with { Resources = new WorkerResources(4, 16L << 30, Fleet.DiskBytes) });
+    private static Fleet Register(Fleet fleet, ulong workerId, string zone, params string[] capabilities)
+    {
+        string[] all = [.. capabilities.Union(fleet.Workers.Capabilities)];
+        var command = TestCluster.Registration((int)workerId, zone, all);
+        return Apply(fleet, command with { Resources = new WorkerResources(4, 16L << 30, Fleet.DiskBytes) });
+    }
 
     private static Fleet AnnounceFullSnapshots(Fleet fleet)
     {

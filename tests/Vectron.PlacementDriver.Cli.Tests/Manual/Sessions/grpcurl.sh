@@ -15,7 +15,7 @@ add_worker() {
 add_worker 1 a
 add_worker 2 b
 add_worker 3 c
-example api.md 'CreateCollection'
+example api.md '/CreateCollection'
 call Heartbeat '{"worker_id": "1"}' | sed 's/\\"/"/g' | grep -oP '\{"shard_info":\{"shard_id":2,.*?"bootstrap":\w+\}' | sed 's/.*/[&]/' |
   shows workers.md 'shard_info'
 
