@@ -12,6 +12,8 @@ namespace Vectron.PlacementDriver.Simulator.Serving;
 /// </summary>
 public sealed class LiveCollection
 {
+    private const int MaxLoadVectors = 1_000;
+
     private static readonly TimeSpan LoadInterval = TimeSpan.FromMilliseconds(5);
 
     private readonly Lock gate = new();
@@ -91,7 +93,12 @@ public sealed class LiveCollection
     {
         lock (gate)
         {
-            TryWrite();
+            // Each search scans all vectors. Unbounded growth would outrun a scrub on a busy machine.
+            if (ids.Count < MaxLoadVectors)
+            {
+                TryWrite();
+            }
+
             if (TryWrite() is not null)
             {
                 TryPut(ids[random.Next(ids.Count)]);
