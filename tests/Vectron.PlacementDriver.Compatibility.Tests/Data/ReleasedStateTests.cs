@@ -35,6 +35,10 @@ public sealed class ReleasedStateTests
         }
     }
 
+    /// <summary>All sources but the backups of a frozen cluster, which has created nothing since its restore.</summary>
+    public static IEnumerable<object[]> DataSourcesWithACreation =>
+        DataSources.Where(row => row is not [_, "backup-frozen"]);
+
     [Theory]
     [MemberData(nameof(DataSources))]
     public async Task ReadCalls_OnStateStoredByARelease_ReturnTheSameResponsesAsThatRelease(
@@ -65,13 +69,18 @@ public sealed class ReleasedStateTests
     }
 
     [Theory]
-    [MemberData(nameof(DataSources))]
+    [MemberData(nameof(DataSourcesWithACreation))]
     public async Task Write_RepeatedWithTheSameIdempotencyKey_ReturnsTheStoredOutcome(string commit, string source)
     {
         var state = await ReleasedData.ReadStateAsync(Release.Of(commit), source);
         await using var server = await StartServerAsync(state);
-        // At level 4, "kept" comes from a restore, which keeps no idempotency keys.
-        var (name, distance) = Release.Of(commit).FeatureLevel != 4 ? ("kept", "dot") : ("load-0-0", "");
+        // At levels 4 and 6, "kept" comes from a restore, which keeps no idempotency keys.
+        var (name, distance) = Release.Of(commit).FeatureLevel switch
+        {
+            4 => ("load-0-0", ""),
+            6 => ("emptied-2", "euclidean"),
+            _ => ("kept", "dot"),
+        };
         var request = new CreateCollectionRequest { Name = name, Dimension = state.Collections[name].Dimension, Distance = distance };
         var key = state.Idempotency.ByKey.First(record => record.Value.UnixMs == state.Collections[name].CreatedUnixMs).Key;
 
@@ -81,7 +90,7 @@ public sealed class ReleasedStateTests
         (await createWithoutKey.Should().ThrowAsync<RpcException>()).Which.StatusCode.Should().Be(StatusCode.AlreadyExists);
 
         // A key is valid only for the same call and request. At level 5, "kept" was created with a placement rule.
-        Task CreateAsync(Metadata headers) => Release.Of(commit).FeatureLevel < 5
+        Task CreateAsync(Metadata headers) => Release.Of(commit).FeatureLevel != 5
             ? server.Placement.CreateCollectionAsync(request, headers).ResponseAsync
             : new CollectionService.CollectionServiceClient(server.Channel).CreateCustomCollectionAsync(
                 new CreateCustomCollectionRequest

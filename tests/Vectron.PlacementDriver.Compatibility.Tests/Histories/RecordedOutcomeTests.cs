@@ -13,6 +13,7 @@ public sealed class RecordedOutcomeTests
 
     [Theory]
     [InlineData("histories/level-5.effects.gz")]
+    [InlineData("histories/level-6.effects.gz")]
     [InlineData("e2cee9f/" + CommandHistoryTests.AddedEffects)]
     public void Recording_HasEveryRareEndOfAMoveOrReshape(string name)
     {
