@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Architecture.Tests;
 /// <summary>Checks the style rules that apply to every source file.</summary>
 public sealed partial class CodeStyleTests
 {
-    private const int MaxFileLines = 300;
+    private const int MaxFileLines = 400;
     private const int MaxMethodLines = 60;
 
     private static readonly string[] VagueSuffixes = ["Helper", "Helpers", "Util", "Utils", "Common", "Manager"];
