@@ -21,4 +21,4 @@ basename "$(vectron-pd backup list backups --newest)" | shows roughly recovery.m
 stop node
 vectron-placementdriver() { command vectron-placementdriver "${@/…/-data-dir=held-back}"; }
 as=node example upgrading.md '-max-feature-level 6' >>node.log &
-await prints 'feature level 5' vectron-pd status
+await prints 'feature level 6' vectron-pd status
