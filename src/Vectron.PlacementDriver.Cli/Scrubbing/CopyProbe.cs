@@ -10,6 +10,11 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// </summary>
 internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerConnection worker)
 {
+    // Any id will do, because NOT_FOUND is an answer too.
+    private const string PingId = "0";
+
+    private bool wasPinged;
+
     /// <summary>The copy as the driver described it.</summary>
     public CopyDescription Copy => copy;
 
@@ -28,10 +33,23 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
     // An unfinished check leaves the driver's record as it is.
     private bool HasPoorIndex => Failure is null ? Recall.IsPoor(copy.PoorIndex) : copy.PoorIndex;
 
+    /// <summary>Checks with a get that the copy answers, and otherwise sets <see cref="Failure"/>.</summary>
+    public async Task PingAsync(CancellationToken cancellationToken)
+    {
+        await GetAsync(PingId, cancellationToken);
+        wasPinged = true;
+    }
+
     /// <summary>Searches the copy. The search is linearizable unless the worker is search-only.</summary>
     /// <returns>The ids, nearest first; empty after a <see cref="Failure"/>.</returns>
     public async Task<IReadOnlyList<string>> SearchAsync(IEnumerable<float> query, int k, CancellationToken cancellationToken)
     {
+        // A port forwarder closes each connection to a stopped worker. During a search, that would look like a crash.
+        if (!wasPinged)
+        {
+            await PingAsync(cancellationToken);
+        }
+
         var search = new CopySearch(shard, copy, query, k);
         var response = await TryCallAsync("Search", token => worker.SearchAsync(search, token), cancellationToken);
         return response?.Ids ?? [];

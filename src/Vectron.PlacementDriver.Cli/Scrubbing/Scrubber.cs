@@ -25,6 +25,9 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     /// <summary>After a result that matches, no further shard is begun. The report leaves those shards out.</summary>
     public Func<CopyResult, bool> EndsAfter { get; init; } = _ => false;
 
+    /// <summary>If set, the scrub ends rather than search one of them. The report lacks unfinished shards.</summary>
+    public NeededWorkerList? NeededWorkers { get; init; }
+
     /// <summary>Scrubs shards and shows the progress.</summary>
     public Task<ScrubReport> RunWithProgressAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken) =>
         ProgressDisplay.RunAsync("shards to scrub", reportRemaining => RunAsync(shards, reportRemaining, cancellationToken));
@@ -34,7 +37,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     {
         await FillInDistancesAsync(shards, cancellationToken);
         var recorder = new ScrubRecorder(client.Admin);
-        using var gate = new SearchGate(time, cancellationToken);
+        using var gate = new SearchGate(time, cancellationToken) { NeededWorkers = NeededWorkers };
         var comparison = CompareAsync(shards, options.DryRun ? null : recorder, gate, reportRemaining);
         await Task.WhenAll(comparison, recorder.RunAsync(comparison, time, cancellationToken));
 
@@ -125,6 +128,10 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         catch (OperationCanceledException) when (gate.Breaks.Count > 0)
         {
             return [.. shards.Select((shard, i) => outcomes[i] ?? CreateUnchecked(shard))];
+        }
+        catch (OperationCanceledException) when (gate.HasWithheldSearch)
+        {
+            return [.. outcomes.OfType<ShardOutcome>()];
         }
         finally
         {

@@ -19,21 +19,27 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
     /// <summary>The searches during which a connection broke.</summary>
     public IReadOnlyCollection<CopySearch> Breaks => breaks;
 
-    /// <summary>Cancelled by a break, or by the caller's token.</summary>
+    /// <summary>If set, each search needs its permission. It is asked for one search at a time.</summary>
+    public NeededWorkerList? NeededWorkers { get; init; }
+
+    /// <summary>Whether a search was not allowed. That stops the others too.</summary>
+    public bool HasWithheldSearch { get; private set; }
+
+    /// <summary>Cancelled by a break, by a withheld search, or by the caller's token.</summary>
     public CancellationToken Stopped => stop.Token;
 
     /// <summary>Sends a search when it is its turn.</summary>
-    /// <exception cref="OperationCanceledException">This search or another one is in <see cref="Breaks"/>.</exception>
+    /// <exception cref="OperationCanceledException">This search or another one broke or was withheld.</exception>
     public async Task<T> RunAsync<T>(CopySearch search, Func<Task<T>> send)
     {
-        await TakeTurnOrStopAsync();
+        await TakeTurnOrStopAsync(search);
         var answer = SendAsync(search, send);
         await ((Task)answer).WaitAsync(Patience, time, Stopped).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         turn.Release();
         await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!breaks.IsEmpty)
         {
-            await TakeTurnOrStopAsync();
+            await TakeTurnOrStopAsync(search);
         }
 
         return await answer;
@@ -52,10 +58,15 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         && (cause is IOException || IsBreak(cause.InnerException));
 
     // Stopping needs the turn too. Otherwise it could cancel a search that is crashing another worker, unnoticed.
-    private async Task TakeTurnOrStopAsync()
+    private async Task TakeTurnOrStopAsync(CopySearch search)
     {
         await turn.WaitAsync(Stopped);
-        if (!breaks.IsEmpty)
+        if (breaks.IsEmpty && NeededWorkers is not null)
+        {
+            HasWithheldSearch = !await NeededWorkers.AllowsAsync(search, Stopped);
+        }
+
+        if (!breaks.IsEmpty || HasWithheldSearch)
         {
             await stop.CancelAsync();
         }

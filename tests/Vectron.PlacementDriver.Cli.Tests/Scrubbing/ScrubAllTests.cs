@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Cli.Commands;
 using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Testing;
 
@@ -78,7 +79,10 @@ public sealed class ScrubAllTests
             new ScrubFollower(client, new ScrubOptions(1, 100_000, Eventually.Limit, DryRun: false), new ScrubLog(asJson: false, time), time).RunAsync(null, stop.Token))];
         await Eventually.ResultAsync(() => Task.FromResult(time.LongPauses), pauses => pauses >= 2);
         fixture.Replication.FailWith(null);
-        await Eventually.ResultAsync(() => Task.FromResult(fixture.Workers[1].CallCount), calls => calls > 0);
+
+        // The followers visit the other workers only until the driver notices the stop.
+        await Eventually.TrueAsync(
+            () => fixture.Workers[1].CallCount > 0 || NeededWorkers.Find(fixture.Replication.Current).Any());
         await fixture.Workers[0].StartAsync();
         await fixture.Workers[2].RunCutOffAsync(() => fixture.Docs.Write(400));
 

@@ -167,7 +167,7 @@ public sealed class ScrubCommandTests
         var confirm = await fixture.RunAsync("worker", "confirm", "1", "--yes");
 
         confirm.ExitCode.Should().Be(5);
-        confirm.Errors.Should().Contain("on worker 3 was not checked: Search failed with Unavailable");
+        confirm.Errors.Should().Contain("on worker 3 was not checked: GetVector failed with Unavailable");
         (await fixture.GetCopiesAsync()).Should().NotContain(copy => copy.Marked);
     }
 

@@ -6,15 +6,17 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Cli.Tests.Fixtures;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 
-/// <summary>Tests when <c>scrub --follow</c> gives up on a driver that refuses it.</summary>
+/// <summary>Tests what <c>scrub --follow</c> does when the driver refuses it.</summary>
 public sealed class ScrubFollowerTests
 {
-    // Each letter is the answer to one call, a minute after the last: a for accepted, r for refused. The last letter repeats.
+    // Each letter is the answer in one round, a minute after the last: a for accepted, r for refused.
+    // The last letter repeats.
     [Theory]
     [InlineData("r", StatusCode.Unauthenticated, 1)]
     [InlineData("r", StatusCode.PermissionDenied, 1)]
@@ -25,14 +27,7 @@ public sealed class ScrubFollowerTests
     {
         var driver = new ScriptedDriver(answers, refusal);
         await using var app = await StartAsync(driver);
-        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions
-        {
-            Addresses = [new Uri(app.Urls.Single()).Authority],
-            CallTimeout = TimeSpan.FromMinutes(1),
-
-            // A repeated attempt would use up an answer of the script.
-            AttemptTimeout = TimeSpan.FromMinutes(1),
-        });
+        await using var client = Connect(app);
         var time = new CallClock(driver);
         var follower = new ScrubFollower(client, new ScrubOptions(1, 1, TimeSpan.FromMinutes(1), DryRun: false), new ScrubLog(asJson: true, time), time);
 
@@ -40,6 +35,34 @@ public sealed class ScrubFollowerTests
 
         (failure.StatusCode, driver.CallCount).Should().Be((refusal, expectedCalls));
     }
+
+    // A node that is too old to list the needed workers answers with INVALID_ARGUMENT.
+    [Theory]
+    [InlineData(StatusCode.PermissionDenied, false)]
+    [InlineData(StatusCode.InvalidArgument, true)]
+    public async Task Search_WithoutAListOfNeededWorkers_IsAllowedOnlyWithAnOlderNode(StatusCode code, bool isAllowed)
+    {
+        await using var app = await StartAsync(new ScriptedDriver("ar", code));
+        await using var client = Connect(app);
+        var time = new ScrubClock();
+        var needed = new NeededWorkerList(client, time);
+        var search = new CopySearch(new(), new(), [1], 1);
+        await needed.RefreshAsync(CancellationToken.None);
+        (await needed.AllowsAsync(search, CancellationToken.None)).Should().BeTrue("the list is still fresh");
+
+        time.Skip(TimeSpan.FromSeconds(1));
+
+        (await needed.AllowsAsync(search, CancellationToken.None)).Should().Be(isAllowed);
+    }
+
+    private static PlacementDriverClient Connect(WebApplication app) => new(new PlacementDriverClientOptions
+    {
+        Addresses = [new Uri(app.Urls.Single()).Authority],
+        CallTimeout = TimeSpan.FromMinutes(1),
+
+        // A repeated attempt would use up an answer of the script.
+        AttemptTimeout = TimeSpan.FromMinutes(1),
+    });
 
     private static async Task<WebApplication> StartAsync(ScriptedDriver driver)
     {
@@ -57,8 +80,15 @@ public sealed class ScrubFollowerTests
     {
         public int CallCount { get; private set; }
 
-        public override Task<DescribeCopiesResponse> DescribeCopies(DescribeCopiesRequest request, ServerCallContext context) =>
-            answers[Math.Min(CallCount++, answers.Length - 1)] == 'a' ? Task.FromResult(new DescribeCopiesResponse()) : throw new RpcException(new Status(refusal, "refused"));
+        public override Task<DescribeCopiesResponse> DescribeCopies(
+            DescribeCopiesRequest request, ServerCallContext context)
+        {
+            // Each round begins by asking for the needed workers. Only that call follows the script.
+            var isRefused = request.NeededWorkers && answers[Math.Min(CallCount++, answers.Length - 1)] == 'r';
+            return isRefused
+                ? throw new RpcException(new Status(refusal, "refused"))
+                : Task.FromResult(new DescribeCopiesResponse());
+        }
     }
 
     /// <summary>A clock that advances by a minute with each call. Its timers fire at once.</summary>

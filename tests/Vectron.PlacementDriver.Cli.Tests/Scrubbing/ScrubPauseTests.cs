@@ -1,13 +1,15 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Cli.Tests.Fixtures;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Protocol.Worker.V1;
 using Vectron.PlacementDriver.Simulator.Serving;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 
 /// <summary>Tests scrubs of workers that crash or fail. The tests run a follower's rounds one by one.</summary>
-public sealed class ScrubPauseTests : IAsyncLifetime
+public sealed partial class ScrubPauseTests : IAsyncLifetime
 {
     private readonly ScrubClock time = new();
     private LiveWorkersFixture fixture = null!;
@@ -52,7 +54,7 @@ public sealed class ScrubPauseTests : IAsyncLifetime
 
         (await RunRoundAsync()).Should().ContainAll("paused until worker", "docs/vectron-workers.md", "scrubbed: 0");
         var victim = Crashed.Single();
-        await victim.StartAsync();
+        await RestartAsync(victim);
         await fixture.Workers.CreateCollectionAsync("other");
 
         (await RunRoundAsync()).Should().Contain("paused for a day in collection 'docs'");
@@ -60,7 +62,7 @@ public sealed class ScrubPauseTests : IAsyncLifetime
         Crashed.Should().Equal(victim);
         VisitedShardIds.Should().BeEmpty("the other collection is on the same workers");
 
-        await victim.StartAsync();
+        await RestartAsync(victim);
         time.Skip(TimeSpan.FromHours(23));
         (await RunRoundAsync()).Should().ContainAll("shards scrubbed", "paused for a day");
         await RunRoundAsync("docs");
@@ -73,6 +75,29 @@ public sealed class ScrubPauseTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task FatalSearches_InTwoCollections_PauseAllForADay()
+    {
+        await fixture.Workers.CreateCollectionAsync("second");
+        await fixture.Workers.CreateCollectionAsync("third");
+        var worker = fixture.Workers[0];
+        worker.CrashDuringSearch(_ => true);
+        for (var crash = 0; crash < 4; crash++)
+        {
+            await RunRoundAsync();
+            Crashed.Should().Equal(worker);
+            await RestartAsync(worker);
+        }
+
+        time.Skip(TimeSpan.FromHours(23));
+        (await RunRoundAsync()).Should().ContainAll("paused in all collections", "and then restart the scrubber");
+        Crashed.Should().BeEmpty();
+
+        time.Skip(TimeSpan.FromHours(1));
+        await RunRoundAsync();
+        Crashed.Should().Equal(worker);
+    }
+
+    [Fact]
     public async Task OrdinaryKillDuringASearch_CostsOnlyThePause()
     {
         var searches = KillDuringNextSearch(fixture.Workers[0]);
@@ -80,7 +105,7 @@ public sealed class ScrubPauseTests : IAsyncLifetime
         await RunRoundAsync();
         VisitedShardIds.Should().BeEmpty();
 
-        await fixture.Workers[0].StartAsync();
+        await RestartAsync(fixture.Workers[0]);
 
         (await RunRoundAsync()).Should().Contain("a pause has ended; pauses left: 0");
         searches[1].Should().Be(searches[0]);
@@ -94,7 +119,7 @@ public sealed class ScrubPauseTests : IAsyncLifetime
         var worker = fixture.Workers[0];
         KillDuringNextSearch(worker);
         await RunRoundAsync();
-        await worker.StartAsync();
+        await RestartAsync(worker);
         worker.CrashDuringSearch(_ => throw new RpcException(new Status(StatusCode.Unavailable, "not ready")));
         (await RunRoundAsync()).Should().NotContain("a pause has ended");
 
@@ -113,7 +138,7 @@ public sealed class ScrubPauseTests : IAsyncLifetime
         {
             KillDuringNextSearch(worker);
             output = await RunRoundAsync("docs");
-            await worker.StartAsync();
+            await RestartAsync(worker);
             time.Skip(TimeSpan.FromMinutes(minutesApart));
         }
 
@@ -160,6 +185,19 @@ public sealed class ScrubPauseTests : IAsyncLifetime
             return searches.Count == 1;
         });
         return searches;
+    }
+
+    // Also waits until the driver knows that the worker has opened its shards.
+    private async Task RestartAsync(LiveWorker worker)
+    {
+        await worker.StartAsync();
+        await Eventually.ResultAsync(
+            async () =>
+            {
+                await fixture.Workers.SendHeartbeatsAsync();
+                return NeededWorkers.Find(fixture.Replication.Current);
+            },
+            neededIds => !neededIds.Any());
     }
 
     private async Task CreateOnNewWorkersAsync()

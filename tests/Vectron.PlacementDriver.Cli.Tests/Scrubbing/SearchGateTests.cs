@@ -72,6 +72,28 @@ public sealed class SearchGateTests
         gate.Breaks.Select(search => search.K).Should().Equal(1, 2);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Forwarder_OfAStoppedWorker_CausesNoBreak(bool isSearchOnly)
+    {
+        using var forwarder = new TcpListener(IPAddress.Loopback, 0);
+        forwarder.Start();
+        using var gate = new SearchGate(time, CancellationToken.None);
+        using var worker = new WorkerConnection(
+            $"{forwarder.LocalEndpoint}", gate, LiveWorkersFixture.QuickScrub, new ScrubClock());
+        var probe = new CopyProbe(new(), new() { SearchOnly = isSearchOnly }, worker);
+
+        var search = probe.SearchAsync([1], 1, CancellationToken.None);
+        while (await Task.WhenAny(search, forwarder.AcceptSocketAsync()) is Task<Socket> accepted)
+        {
+            (await accepted).Dispose();
+        }
+
+        gate.Breaks.Should().BeEmpty();
+        probe.Failure.Should().StartWith("GetVector failed");
+    }
+
     [Fact]
     public async Task RefusedConnection_IsNoBreak()
     {
