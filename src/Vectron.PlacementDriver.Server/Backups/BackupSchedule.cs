@@ -160,6 +160,12 @@ internal sealed partial class BackupSchedule : BackgroundService
             extra.Reset(state, isSaved: backups.HasPlacementOf(state, now));
         }
 
+        // A frozen state is probably outdated. Its backup would count as the newest, and replace better ones.
+        if (state.Freeze is not null)
+        {
+            return;
+        }
+
         // A stopping node must not bring back a folder that an operator is deleting.
         if (gate.IsClosed || !(isExtra ? extra.Check(state) : IsBackupDue()))
         {

@@ -84,6 +84,27 @@ public sealed partial class BackupScheduleTests
     }
 
     [Fact]
+    public async Task Freeze_KeepsEveryBackupAndAddsNone_AlsoAfterARestart()
+    {
+        using var schedule = await StartScheduleAsync();
+        await AddWorkerAndRunAsync(schedule, seconds: 30);
+        var files = BackupFiles;
+
+        replication.Apply(new DeclareRestore(""));
+        time.Advance(3 * Hour);
+        await schedule.RunOnceAsync(CancellationToken.None);
+        using var restarted = await StartScheduleAsync();
+
+        BackupFiles.Should().HaveCount(2).And.Equal(files);
+        restarted.NewestBackupAge.Should().BeGreaterThan(3 * Hour);
+
+        replication.Apply(new LeaveFreeze(Force: true));
+        await restarted.RunOnceAsync(CancellationToken.None);
+        restarted.NewestBackupAge.Should().Be(TimeSpan.Zero);
+        ExtraFiles.Should().BeEmpty();
+    }
+
+    [Fact]
     public async Task Extra_IsNeitherCancelledNorCausedByARestart()
     {
         await TakeBackupsAsync(replication, count: 1);
