@@ -233,14 +233,31 @@ public sealed class MemberAdministration
         }
     }
 
-    private MemberChangeResult? FindRejection(ulong nodeId, PeerAddress address, NodeIdentity? identity) =>
-        identity is null || identity.NodeId != nodeId || identity.ClusterNumber != node.Local.ClusterNumber
-            ? Refuse($"the node at {address} is node {identity?.NodeId} of cluster {identity?.ClusterNumber}: correct -node-id or -cluster-id")
-        : !identity.Empty && identity.ClusterUid != node.Local.ClusterUid
-            ? Refuse($"node {nodeId} at {address} holds the data of another cluster: give it an empty -data-dir")
-        : PeerHelloClient.FindFeatureLevelProblem(identity, getFeatureLevel()) is { } problem ? Refuse(problem)
-        : !Guid.TryParseExact(identity.Incarnation, "N", out _) ? Refuse($"node {nodeId} at {address} has no incarnation")
-        : null;
+    private MemberChangeResult? FindRejection(ulong nodeId, PeerAddress address, NodeIdentity? identity)
+    {
+        if (identity is null || identity.NodeId != nodeId || identity.ClusterNumber != node.Local.ClusterNumber)
+        {
+            return Refuse($"the node at {address} is node {identity?.NodeId} of cluster {identity?.ClusterNumber}: "
+                + "correct -node-id or -cluster-id");
+        }
+
+        if (!identity.Empty && identity.ClusterUid != node.Local.ClusterUid)
+        {
+            // A node learns the cluster's id when it applies the log. Until then, nothing shows whose data it holds.
+            var cause = identity.ClusterUid.Length == 0
+                ? "has Raft data but no cluster id yet, as after an interrupted 'members add'"
+                : "holds the data of another cluster";
+            return Refuse($"node {nodeId} at {address} {cause}: give it an empty -data-dir");
+        }
+
+        if (PeerHelloClient.FindFeatureLevelProblem(identity, getFeatureLevel()) is { } problem)
+        {
+            return Refuse(problem);
+        }
+
+        var hasIncarnation = Guid.TryParseExact(identity.Incarnation, "N", out _);
+        return hasIncarnation ? null : Refuse($"node {nodeId} at {address} has no incarnation");
+    }
 
     private MemberChangeResult? FindRejection(PeerIdentity member, NodeIdentity? identity)
     {
