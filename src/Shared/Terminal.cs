@@ -25,10 +25,17 @@ internal static class Terminal
     /// <summary>Whether both standard error and standard input are terminals, so that the user can answer prompts.</summary>
     public static bool IsInteractive => CanShowProgress && !Console.IsInputRedirected;
 
-    /// <summary>Creates a console for a writer.</summary>
+    /// <summary>Creates a console for a writer. Redirected output is always plain text.</summary>
     public static IAnsiConsole Create(TextWriter writer, bool isRedirected)
     {
-        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(writer) });
+        var console = AnsiConsole.Create(new AnsiConsoleSettings
+        {
+            Out = new AnsiConsoleOutput(writer),
+            Ansi = isRedirected ? AnsiSupport.No : AnsiSupport.Detect,
+
+            // The enrichers detect CI services, and turn colours on for some of them even in a pipe.
+            Enrichment = new ProfileEnrichment { UseDefaultEnrichers = !isRedirected },
+        });
         if (isRedirected)
         {
             console.Profile.Width = RedirectedWidth;

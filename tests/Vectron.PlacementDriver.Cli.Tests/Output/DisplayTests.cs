@@ -1,5 +1,5 @@
-using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Output;
 
@@ -9,7 +9,7 @@ public sealed class DisplayTests
     public void Write_TableWiderThanTheTerminal_KeepsAllColumns()
     {
         using var output = new StringWriter();
-        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(output), Ansi = AnsiSupport.No });
+        var console = Terminal.Create(output, isRedirected: true);
         console.Profile.Width = 40;
         var table = Display.CreateTable("worker#", "clients", "raft", "state");
         table.AddTextRow("12", "worker-12.rack-3.example:9190", "worker-12.rack-3.example:9191", "draining");

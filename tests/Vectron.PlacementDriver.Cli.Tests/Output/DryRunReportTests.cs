@@ -1,4 +1,3 @@
-using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared;
@@ -18,7 +17,7 @@ public sealed class DryRunReportTests
             Plan = { "Nothing more begins now.", "Not counted: 8 moves on the way already." },
         };
         using var writer = new StringWriter();
-        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(writer) });
+        var console = Terminal.Create(writer, isRedirected: true);
 
         DryRunReport.Of([response], []).Render(console);
 

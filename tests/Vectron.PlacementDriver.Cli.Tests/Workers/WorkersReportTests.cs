@@ -1,7 +1,7 @@
-using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Tests.Workers;
 
@@ -48,9 +48,7 @@ public sealed class WorkersReportTests
     private static string Render(WorkersReport report)
     {
         using var output = new StringWriter();
-        var console = AnsiConsole.Create(
-            new AnsiConsoleSettings { Out = new AnsiConsoleOutput(output), Ansi = AnsiSupport.No });
-        console.Profile.Width = 400;
+        var console = Terminal.Create(output, isRedirected: true);
         report.Render(console);
         return output.ToString();
     }
