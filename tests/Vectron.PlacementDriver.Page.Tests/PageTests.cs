@@ -14,6 +14,19 @@ public sealed class PageTests(Browser browser, ITestOutputHelper output)
 
     public static TheoryData<string> Views => ["overview", "shards", "moves", "workers", "collections", "nodes", "activity"];
 
+    [SkippableTheory]
+    [InlineData("overview")]
+    [InlineData("workers")]
+    public async Task View_WithoutWorkers_SaysHowToGetSome(string view)
+    {
+        Browser.SkipIfNotInstalled();
+        await using var fixture = await PageFixture.OpenAsync(browser, workerCount: 0, collectionCount: 0);
+
+        await fixture.NavigateAsync(view);
+
+        await Assertions.Expect(fixture.Page.Locator("main")).ToContainTextAsync("docs/getting-started.md");
+    }
+
     [SkippableFact]
     public async Task Overview_HealthyCluster_ShowsHealthyAndUpdatesLive()
     {

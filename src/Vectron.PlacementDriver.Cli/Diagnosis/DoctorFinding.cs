@@ -38,7 +38,8 @@ internal sealed record DoctorFinding(DoctorSeverity Severity, string Check, stri
     public void Render(IAnsiConsole console)
     {
         var severityLabel = Severity == DoctorSeverity.Error ? "[red]error[/]  " : "[yellow]warning[/]";
-        console.MarkupLine($"{severityLabel} {Markup.Escape(What)}");
+        var riskMark = IsRisk ? "(risk) " : "";
+        console.MarkupLine($"{severityLabel} {riskMark}{Markup.Escape(What)}");
         foreach (var line in new[] { Outlook, Remedy }.Where(line => line.Length > 0))
         {
             console.MarkupLineInterpolated($"        {line}");

@@ -1,8 +1,8 @@
-using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Shared.Health;
 using Vectron.PlacementDriver.Testing;
 using static Vectron.PlacementDriver.Cli.Tests.Diagnosis.DoctorSamples;
@@ -145,20 +145,20 @@ public sealed class DoctorCheckTests
     }
 
     [Fact]
-    public void Report_CountsProblemsAndRisksAsThePageDoes()
+    public void Report_MarksAndCountsRisksAsThePageDoes()
     {
         HealthFinding[] findings =
         [
-            new() { Severity = "warning" },
-            new() { Severity = "warning", Degrades = true },
-            new() { Severity = "error", Degrades = true },
+            new() { Severity = "warning", Problem = "no backups" },
+            new() { Severity = "warning", Problem = "one node", Degrades = true },
+            new() { Severity = "error", Problem = "no workers", Degrades = true },
         ];
         using var output = new StringWriter();
 
-        new DoctorReport([.. findings.Select(DoctorFinding.Of)])
-            .Render(AnsiConsole.Create(new() { Out = new AnsiConsoleOutput(output), Ansi = AnsiSupport.No }));
+        new DoctorReport([.. findings.Select(DoctorFinding.Of)]).Render(Terminal.Create(output, isRedirected: true));
 
-        output.ToString().Should().Contain("2 problems, 1 risk found");
+        output.ToString().TrimEnd().Split(Environment.NewLine).Should().Equal(
+            "warning (risk) no backups", "warning one node", "error   no workers", "2 problems, 1 risk found");
     }
 
     [Fact]

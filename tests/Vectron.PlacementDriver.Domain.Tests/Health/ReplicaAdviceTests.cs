@@ -1,6 +1,8 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Tests.Restoring;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 
@@ -9,6 +11,30 @@ namespace Vectron.PlacementDriver.Domain.Tests.Health;
 /// <summary>Whatever advises a new replica says what the workers will make of it.</summary>
 public sealed class ReplicaAdviceTests
 {
+    [Theory]
+    [InlineData(FeatureLevels.First)]
+    [InlineData(FeatureLevels.Newest)]
+    public void RefusedCreation_WithoutWorkers_SaysHowToGetSomeUnlessTheyAlreadyRun(int featureLevel)
+    {
+        var cluster = RestoreSteps.CreateCluster(featureLevel);
+        var creation = new CreateCollection("docs", 4, Distance.Cosine);
+        Create().Should().ContainAll("no worker has registered; start workers", "connect.md", "getting-started.md");
+
+        cluster.SendHeartbeat(3);
+
+        Create().Should().NotContain("start workers");
+
+        string Create() => ReplicaAdvice.FitRefusal(creation, cluster.Apply(creation), cluster.Current).Message;
+    }
+
+    [Theory]
+    [InlineData(FleetKind.FullSnapshots, 1)]
+    [InlineData(FleetKind.Today, 0)]
+    [InlineData(FleetKind.Basic, 0)]
+    public void Creation_OnThreeWorkers_AsksForASpareOnlyIfItCouldRepair(FleetKind kind, int warningCount) =>
+        new Fleet("a a a", kind: kind).ApplyAndGetWarnings(new CreateCollection("docs", 4, Distance.Cosine))
+            .Should().HaveCount(warningCount);
+
     [Theory]
     [InlineData(FleetKind.FullSnapshots)]
     [InlineData(FleetKind.Today)]
@@ -19,7 +45,6 @@ public sealed class ReplicaAdviceTests
         AssertFits(fleet.State.GetFindingsText("room"));
         AssertFits(Refuse(fleet, new DrainWorker(3)));
         AssertFits(Refuse(fleet, new RemoveWorker(3)));
-        AssertFits(fleet.ApplyAndGetWarnings(new CreateCollection("more", 4, Distance.Cosine)).Single());
 
         fleet.RunMinutes(1);
         fleet.StopWorkers(3);

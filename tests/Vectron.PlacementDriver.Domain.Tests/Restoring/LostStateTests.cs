@@ -16,7 +16,7 @@ public sealed class LostStateTests
     public void EmptyNodes_WithRunningWorkers_AdviseARestore(int featureLevel)
     {
         var cluster = RestoreSteps.CreateCluster(featureLevel);
-        GetAdvice(cluster).Should().Equal("start workers");
+        GetAdvice(cluster).Should().Equal(ReplicaAdvice.FirstWorkers);
 
         cluster.SendHeartbeat(3);
 

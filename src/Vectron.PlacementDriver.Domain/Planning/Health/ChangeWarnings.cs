@@ -80,12 +80,13 @@ public static class ChangeWarnings
         var context = new HealthContext(snapshot);
         var hasMultipleZones = context.GetMatchingWorkers(CollectionPlacement.Anywhere).Known.ZoneCount > 1;
         Shard[] shards = [.. collection.Routes.ShardIds.Select(id => snapshot.Shards[id])];
+        var wouldSpareHelp = context.Advice.FindLimit(collection.Routes.ShardIds) is null;
         return WarnAboutRules(snapshot, collection).Concat(Describe(
             context.Advice,
             shards.Where(shard => shard.Replicas.Length < shard.ReplicationFactor),
             shards.Where(shard => hasMultipleZones && shard.Replicas.Length > 1 && !Topology.SurvivesAnyZoneFailure(snapshot, shard)),
             moreColocated: [],
-            shards.Where(shard => shard.ReplicationFactor > 1 && !context.HasSpareWorker(shard))));
+            shards.Where(shard => wouldSpareHelp && shard.ReplicationFactor > 1 && !context.HasSpareWorker(shard))));
     }
 
     private static IEnumerable<string> WarnAboutUndrain(PlacementSnapshot snapshot, ulong workerId)

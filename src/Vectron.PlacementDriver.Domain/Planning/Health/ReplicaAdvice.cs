@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -15,6 +16,10 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     /// <summary>Where the manual describes basic workers.</summary>
     internal const string BasicManual = "see 'The programs of the specification' in docs/connect.md";
 
+    /// <summary>How a cluster gets its first workers.</summary>
+    internal const string FirstWorkers =
+        "start workers: see docs/connect.md for real ones, or docs/getting-started.md for simulated ones";
+
     private const string BasicLimit = "workers that report only shard leaders get no new replicas; " + BasicManual;
 
     private const string EmptyLimit =
@@ -29,10 +34,19 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     /// <summary>Words a refusal for its caller. The outcome that the state machine stores stays as it is.</summary>
     public static CommandOutcome FitRefusal(Command command, CommandOutcome refusal, PlacementSnapshot state)
     {
+        if (refusal.Reason != RejectionReason.FailedPrecondition || state.Freeze is not null)
+        {
+            return refusal;
+        }
+
+        if (command is CreateCollection && state.Workers.Count == 0)
+        {
+            var nextStep = LostState.IsEvident(state) ? $"{LostState.Problem}; {LostState.Advice}" : FirstWorkers;
+            return CommandOutcome.Rejected(refusal.Reason.Value, $"{refusal.Message}; {nextStep}");
+        }
+
         var workerId = (command as DrainWorker)?.WorkerId ?? (command as RemoveWorker)?.WorkerId ?? 0;
-        if (refusal.Reason != RejectionReason.FailedPrecondition
-            || state.Freeze is not null
-            || state.FindWorker(workerId) is not { } worker)
+        if (state.FindWorker(workerId) is not { } worker)
         {
             return refusal;
         }

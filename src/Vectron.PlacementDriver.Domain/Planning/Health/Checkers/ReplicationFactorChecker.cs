@@ -31,10 +31,15 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
     // The setting applies only to new collections. A lower factor is no cure for an outage, because it deletes copies for good.
     private static string GetAdvice(PlacementSnapshot snapshot, ReplicaAdvice advice, int workerCount)
     {
+        if (snapshot.Workers.Count == 0)
+        {
+            return ReplicaAdvice.FirstWorkers;
+        }
+
         if (workerCount == 0 || snapshot.Workers.Values.Any(worker => worker is { Healthy: false, IsRetired: false, Shards.IsEmpty: false }))
         {
-            return snapshot.Workers.Count == workerCount ? "start workers"
-                : advice.FindLimit(snapshot.Shards.Keys) is null ? "bring the missing workers back, or start more"
+            return advice.FindLimit(snapshot.Shards.Keys) is null
+                ? "bring the missing workers back, or start more"
                 : "bring the missing workers back";
         }
 

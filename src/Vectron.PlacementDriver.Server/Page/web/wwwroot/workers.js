@@ -4,6 +4,9 @@ import { formatElapsed, model, formatLocation, formatWorkerStatus } from "./mode
 import { Grid } from "./virtual.js";
 import { Figure, Meter, WorkerStatusBadge } from "./parts.js";
 
+const NO_WORKERS_TEXT = "No worker has registered yet. Workers register at any node's gRPC address. "
+  + "See docs/connect.md for real ones, or docs/getting-started.md for simulated ones.";
+
 /** The Workers view: a searchable table of all workers. */
 export function Workers() {
   const [search, setSearch] = useState("");
@@ -37,5 +40,5 @@ export function Workers() {
       Where disk use is not reported, the driver cannot see a full disk: watch those disks yourself.</p>`}
     <${Grid} label="Workers" columns=${columns} rows=${rows} rowKey=${worker => worker.id}
       onOpen=${worker => { location.hash = `#/workers/${worker.id}`; }}
-      emptyText=${store.workers.size ? "No worker matches." : "No worker has registered yet. Workers register at any node's gRPC address."} />`;
+      emptyText=${store.workers.size ? "No worker matches." : NO_WORKERS_TEXT} />`;
 }
