@@ -63,4 +63,13 @@ public sealed partial class PlacementDriverClient
 
         throw new InvalidOperationException("the watch ended unexpectedly");
     }
+
+    /// <summary>Watches the cluster, and outlasts refusals as <see cref="WatchStream.OnRefused"/> describes.</summary>
+    internal IAsyncEnumerable<WatchResponse> KeepWatchingAsync(
+        WatchRequest request,
+        Action<PlacementDriverException> onRefused,
+        Action<PlacementDriverException>? onNodeFailed,
+        CancellationToken cancellationToken) =>
+        new WatchStream(runner.Nodes, options, Time) { OnRefused = onRefused, OnNodeFailed = onNodeFailed }
+            .RunAsync(request, cancellationToken);
 }

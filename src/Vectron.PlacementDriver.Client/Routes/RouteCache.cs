@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Client.Routes;
@@ -7,6 +8,9 @@ namespace Vectron.PlacementDriver.Client.Routes;
 /// The routes of all collections, kept up to date by a background watch, so that a gateway can route without calling
 /// the driver. The cache is thread-safe. Dispose it at shutdown.
 /// </summary>
+/// <remarks>
+/// A refusal before the first table ends the watch. After the first table, the cache keeps trying until it is disposed.
+/// </remarks>
 public sealed class RouteCache : IAsyncDisposable
 {
     private readonly PlacementDriverClient client;
@@ -16,6 +20,7 @@ public sealed class RouteCache : IAsyncDisposable
     private readonly Task watchTask;
     private volatile RoutingTable? currentTable;
     private volatile ExceptionDispatchInfo? watchFailure;
+    private volatile PlacementDriverException? lastNodeFailure;
     private long confirmedTimestamp;
 
     /// <summary>Starts watching.</summary>
@@ -49,7 +54,8 @@ public sealed class RouteCache : IAsyncDisposable
     /// </exception>
     public RoutingTable Table => currentTable is { } table && Staleness <= options.MaxStaleness
         ? table
-        : throw new StaleRoutesException(Staleness, options.MaxStaleness);
+        : throw new StaleRoutesException(
+            Staleness, options.MaxStaleness, watchFailure?.SourceException, lastNodeFailure);
 
     /// <summary>Finds the shard that owns a vector, using the newest table.</summary>
     /// <param name="collection">The collection's name.</param>
@@ -68,7 +74,7 @@ public sealed class RouteCache : IAsyncDisposable
     /// </summary>
     /// <param name="revision">A revision of the cluster.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    /// <exception cref="PlacementDriverException">The driver refused the watch.</exception>
+    /// <exception cref="PlacementDriverException">The watch was refused, and has not resumed yet.</exception>
     /// <exception cref="OperationCanceledException">The caller cancelled, or the cache was disposed.</exception>
     public async Task WaitForRevisionAsync(long revision, CancellationToken cancellationToken = default)
     {
@@ -98,8 +104,16 @@ public sealed class RouteCache : IAsyncDisposable
         };
         try
         {
-            await foreach (var update in client.WatchPicturesAsync(request, stopSource.Token).ConfigureAwait(false))
+            var responses = client.KeepWatchingAsync(
+                request,
+                refusal => watchFailure = ExceptionDispatchInfo.Capture(refusal),
+                failure => lastNodeFailure = failure,
+                stopSource.Token);
+            var updates = PictureUpdate.FromResponsesAsync(responses, stopSource.Token);
+            await foreach (var update in updates.ConfigureAwait(false))
             {
+                watchFailure = null;
+                lastNodeFailure = null;
                 currentTable = builder.Apply(update);
 
                 // Receiving changes does not prove that the table is up to date, because more changes may follow.

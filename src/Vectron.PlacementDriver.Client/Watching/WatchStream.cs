@@ -18,9 +18,16 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
     private string lastNodeAddress = "";
     private int attempts;
     private TimeSpan maxSilence;
+    private bool hasWorked;
 
     /// <summary>Called with the reason each time a node fails, before the next node is tried; may be null.</summary>
     public Action<PlacementDriverException>? OnNodeFailed { get; init; }
+
+    /// <summary>
+    /// If set, a watch that has worked reports a refusal here and tries the next node, instead of throwing. Such
+    /// refusals usually pass, because nodes and clients do not get new credentials at the same moment.
+    /// </summary>
+    public Action<PlacementDriverException>? OnRefused { get; init; }
 
     /// <summary>Watches until cancelled.</summary>
     public async IAsyncEnumerable<WatchResponse> RunAsync(
@@ -44,6 +51,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
                 }
 
                 (backoff, lastFailure) = (options.InitialBackoff, null);
+                hasWorked |= response.Step != WatchStep.Picture || response.Last;
                 yield return response;
             }
 
@@ -101,15 +109,15 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         }
         catch (RpcException refusal)
         {
-            throw new PlacementDriverException(
-                PlacementDriverException.FormatMessage($"Watch was refused by {lastNodeAddress}", refusal.StatusCode, refusal.Status.Detail),
-                refusal.StatusCode,
-                refusal.Status.Detail,
-                refusal)
+            (lastFailure, lastDetail) = (refusal, refusal.Status.Detail);
+            var exception = CreateException($"Watch was refused by {lastNodeAddress}");
+            if (OnRefused is null || !hasWorked)
             {
-                Node = lastNodeAddress,
-                Attempts = attempts,
-            };
+                throw exception;
+            }
+
+            OnRefused(exception);
+            return null;
         }
     }
 

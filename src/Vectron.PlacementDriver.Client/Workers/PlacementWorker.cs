@@ -1,4 +1,5 @@
 using System.Globalization;
+using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Protocol.V1;
 
@@ -78,7 +79,7 @@ public sealed class PlacementWorker
                 return;
             }
             catch (PlacementDriverException failure) when (failure.StatusCode
-                is Grpc.Core.StatusCode.Unavailable or Grpc.Core.StatusCode.DeadlineExceeded or Grpc.Core.StatusCode.Internal)
+                is StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.Internal)
             {
                 await Task.Delay(RegistrationRetryDelay, client.Time, cancellationToken).ConfigureAwait(false);
             }
@@ -93,6 +94,12 @@ public sealed class PlacementWorker
         try
         {
             response = (await client.HeartbeatAsync(heartbeat, null, cancellationToken).ConfigureAwait(false)).Value;
+        }
+        catch (PlacementDriverException refusal)
+            when (refusal.StatusCode is StatusCode.Unauthenticated or StatusCode.PermissionDenied)
+        {
+            callbacks.Refused(refusal.Message);
+            return;
         }
         catch (PlacementDriverException)
         {
@@ -153,7 +160,10 @@ public sealed class PlacementWorker
         try
         {
             var request = new WatchRequest { Kind = WatchKind.Assignments, WorkerId = WorkerId };
-            await foreach (var response in client.WatchAsync(request, cancellationToken).ConfigureAwait(false))
+
+            // The heartbeats already report refused credentials.
+            var responses = client.KeepWatchingAsync(request, _ => { }, onNodeFailed: null, cancellationToken);
+            await foreach (var response in responses.ConfigureAwait(false))
             {
                 if (response.Step == WatchStep.Changes && assignmentsChanged.CurrentCount == 0)
                 {

@@ -22,8 +22,9 @@ public sealed record WorkerCallbacks
     public required Func<ImmutableArray<ShardAssignment>, CancellationToken, Task> Apply { get; init; }
 
     /// <summary>
-    /// Called with the reason when the driver refuses a heartbeat, or when <see cref="Apply"/> throws. The worker keeps
-    /// sending heartbeats. Do not stop or delete any replica in this callback.
+    /// Called with the reason when the driver refuses a heartbeat or its credentials, or when <see cref="Apply"/>
+    /// throws. An outage is not a refusal. The worker keeps sending heartbeats. Do not stop or delete any replica in
+    /// this callback.
     /// </summary>
     public Action<string> Refused { get; init; } = _ => { };
 }

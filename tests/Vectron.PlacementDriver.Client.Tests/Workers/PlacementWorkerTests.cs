@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Google.Protobuf;
+using Grpc.Core;
 using Vectron.PlacementDriver.Client.Workers;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing;
 using Vectron.PlacementDriver.Testing.Fakes;
 
 namespace Vectron.PlacementDriver.Client.Tests.Workers;
@@ -69,6 +71,38 @@ public sealed class PlacementWorkerTests
             first => first.Should().Be("worker '7' is unknown"),
             second => second.Should().Contain("the list of assignments cannot be read"));
         heartbeatWorkerIds.Should().OnlyContain(workerId => workerId == "7");
+    }
+
+    [Theory]
+    [InlineData(StatusCode.Unauthenticated, 1)]
+    [InlineData(StatusCode.PermissionDenied, 1)]
+    [InlineData(StatusCode.Unavailable, 0)]
+    [InlineData(StatusCode.ResourceExhausted, 0)]
+    public async Task Run_AfterAFailedHeartbeat_ContinuesAndReportsOnlyRefusedCredentials(StatusCode status, int count)
+    {
+        var heartbeatCount = 0;
+        await using var node = await FakeDriverNode.StartAsync(request => request switch
+        {
+            RegisterWorkerRequest => new RegisterWorkerResponse { WorkerId = "7", Success = true },
+            _ when ++heartbeatCount == 1 => throw new RpcException(new Status(status, "the node's reason")),
+            _ => new HeartbeatResponse { Ok = true, Message = SingleAssignmentJson },
+        });
+        await using var client = PatientClient.Create(node.Address);
+        using var cancellation = new CancellationTokenSource();
+        var callbacks = new WorkerCallbacks
+        {
+            Describe = () => new RegisterWorkerRequest(),
+            Report = () => new HeartbeatRequest(),
+            Apply = (_, _) => cancellation.CancelAsync(),
+            Refused = refusals.Enqueue,
+        };
+        var worker = new PlacementWorker(client, callbacks, TimeSpan.FromMilliseconds(1));
+
+        var run = () => worker.RunAsync(cancellation.Token).WaitAsync(Eventually.Limit);
+
+        await run.Should().ThrowAsync<OperationCanceledException>();
+        refusals.Should().HaveCount(count);
+        Assert.All(refusals, refusal => refusal.Should().Contain("the node's reason"));
     }
 
     private IMessage Respond(IMessage request, Queue<HeartbeatResponse> responses)

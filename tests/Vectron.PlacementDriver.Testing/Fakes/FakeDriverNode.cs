@@ -24,7 +24,7 @@ public sealed class FakeDriverNode : IAsyncDisposable
 
     public string Address => new Uri(app.Urls.Single()).Authority;
 
-    public static async Task<FakeDriverNode> StartAsync(Handler handler)
+    public static async Task<FakeDriverNode> StartAsync(Handler handler, Handler? watchHandler = null)
     {
         var builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
@@ -34,10 +34,12 @@ public sealed class FakeDriverNode : IAsyncDisposable
         builder.Services.AddSingleton(new FakePlacementService(handler));
         builder.Services.AddSingleton(new FakeClusterService(handler));
         builder.Services.AddSingleton(new FakeBackupService(handler));
+        builder.Services.AddSingleton(new FakeWatchService(watchHandler));
         var app = builder.Build();
         app.MapGrpcService<FakePlacementService>();
         app.MapGrpcService<FakeClusterService>();
         app.MapGrpcService<FakeBackupService>();
+        app.MapGrpcService<FakeWatchService>();
         await app.StartAsync();
         return new FakeDriverNode(app);
     }
