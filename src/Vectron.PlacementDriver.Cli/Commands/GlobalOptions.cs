@@ -77,7 +77,8 @@ internal static class GlobalOptions
     public static ClientSecurity? GetSecurity(ParseResult parsed)
     {
         var (certificate, key) = (GetFilePath(parsed, Cert, CertVariable), GetFilePath(parsed, Key, KeyVariable));
-        var token = GetFilePath(parsed, TokenFile, TokenFileVariable);
+        var certificateWins = parsed.GetValue(TokenFile) is null && OperatorCertificate.IsIn(parsed.GetValue(Cert));
+        var token = certificateWins ? null : GetFilePath(parsed, TokenFile, TokenFileVariable);
         if (GetFilePath(parsed, Ca, CaVariable) is { } ca)
         {
             if ((certificate is null) != (key is null))

@@ -2,6 +2,7 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using Vectron.PlacementDriver.Server.Security;
 using Vectron.PlacementDriver.Server.Settings;
+using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
@@ -18,11 +19,11 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
     private string? TokenFile { get; init; }
 
     /// <summary>Reads the connection settings from the flags and the environment. Errors in other settings are ignored.</summary>
-    public static CommandTarget Read(CommandLine commandLine, SettingErrors errors)
+    public static CommandTarget Read(CommandLine commandLine, SettingErrors errors, Func<string, string?> getVariable)
     {
         var values = SettingValues.Merge(
             commandLine.Values,
-            Environment.GetEnvironmentVariable,
+            getVariable,
             new ConfigurationBuilder().Build().GetSection(NodeSettings.Section));
         var reader = new SettingReader(values, errors);
         var address = reader.ReadAddress(NodeSettings.GrpcAddr);
@@ -44,7 +45,10 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
             errors.Add(values[NodeSettings.TlsKey], "must be given together with -tls-cert: set both or neither");
         }
 
-        return target;
+        var certificateWins = values[NodeSettings.TlsCert].Source == SettingSource.CommandLine
+            && values[NodeSettings.TokenFile].Source != SettingSource.CommandLine
+            && OperatorCertificate.IsIn(target.CertificateFile);
+        return certificateWins ? target with { TokenFile = null } : target;
     }
 
     /// <summary>Opens a channel to a node.</summary>

@@ -22,7 +22,7 @@ internal static class ReadmitCommand
         CommandLine commandLine, TimeProvider time, TextWriter output, TextWriter error)
     {
         var errors = new SettingErrors();
-        var target = CommandTarget.Read(commandLine, errors);
+        var target = CommandTarget.Read(commandLine, errors, Environment.GetEnvironmentVariable);
         if (errors.HasErrors)
         {
             await error.WriteLineAsync($"{Name}: {errors}");

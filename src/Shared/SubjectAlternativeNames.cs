@@ -2,7 +2,7 @@ using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace Vectron.PlacementDriver.Server.Security;
+namespace Vectron.PlacementDriver.Shared;
 
 /// <summary>Reads the URIs from a certificate's subject alternative names. .NET has no API for this.</summary>
 internal static class SubjectAlternativeNames
