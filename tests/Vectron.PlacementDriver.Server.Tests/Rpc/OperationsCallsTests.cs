@@ -181,6 +181,20 @@ public sealed class OperationsCallsTests : ServiceFixture
     }
 
     [Fact]
+    public async Task GetHistory_WithTheHighestLimit_ReachesEveryKeptEntry()
+    {
+        await SetUpClusterAsync(3);
+        var entries = Enumerable.Repeat(Replication.Current.History.Entries[0], 1_500).ToArray();
+        Replication.Restore(Replication.Current with { History = Domain.History.HistoryLedger.Of(entries) });
+        var mostKept = (int)SettingCatalog.Find("history_kept")!.Highest;
+
+        var history = await CreateOperationsClient().GetHistoryAsync(new GetHistoryRequest { Limit = mostKept });
+
+        history.Entries.Should().HaveCountGreaterThanOrEqualTo(entries.Length);
+        history.More.Should().BeFalse();
+    }
+
+    [Fact]
     public async Task PauseScheduling_IsReportedUntilResumed()
     {
         await CreateOperationsClient().PauseSchedulingAsync(new PauseSchedulingRequest { Kind = "rebalance", Reason = "night shift" });

@@ -16,7 +16,10 @@ internal static class HistoryCommand
         var collection = new Option<string>("--collection") { Description = "Only entries about this collection" };
         var subject = new Option<string>("--subject") { Description = "Only entries with this subject: worker, collection, move, scheduling or cluster", CustomParser = Choices.ToLowerCase };
         var after = new Option<long>("--after") { Description = "Only entries after this revision" };
-        var limit = new Option<int?>("--limit") { Description = "Show the newest N entries, up to 1000 (default: 100)" };
+        var limit = new Option<int?>("--limit")
+        {
+            Description = "Show the newest N entries, up to 100000 (default: 100)",
+        };
         return new Command("history", "Shows what happened to workers, collections and shards, and why")
         {
             worker, shard, collection, subject, after, limit,

@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 internal sealed record HistoryFilter(
     ulong WorkerId, ulong ShardId, string Collection, HistorySubject? Subject, long AfterRevision, int Limit)
 {
-    private const int MaxEntries = 1_000;
+    // This is the upper bound of history_kept, so that every entry is within reach.
+    private const int MaxEntries = 100_000;
     private const int DefaultEntries = 100;
 
     /// <summary>Validates a request and creates a filter from it.</summary>
