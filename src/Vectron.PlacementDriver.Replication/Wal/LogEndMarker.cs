@@ -25,7 +25,7 @@ internal sealed class LogEndMarker : IDisposable
     public LogEndMarker(string path)
     {
         this.path = path;
-        file = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read);
+        file = Open(path);
         Span<byte> bytes = stackalloc byte[Size];
         if (RandomAccess.Read(file, bytes, 0) == Size && ComputeHash(bytes) == BinaryPrimitives.ReadUInt64LittleEndian(bytes[(2 * sizeof(long))..]))
         {
@@ -70,7 +70,7 @@ internal sealed class LogEndMarker : IDisposable
     {
         lock (sync)
         {
-            Interlocked.Exchange(ref file, File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.Read)).Dispose();
+            Interlocked.Exchange(ref file, Open(path)).Dispose();
             Advance(position, CommitIndex);
             FlushToDisk();
         }
@@ -85,6 +85,10 @@ internal sealed class LogEndMarker : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => file.Dispose();
+
+    // Recreate opens the file while it is still open, which Windows allows only if both handles share writes.
+    private static SafeFileHandle Open(string path) =>
+        File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
 
     private static ulong ComputeHash(ReadOnlySpan<byte> bytes) => XxHash3.HashToUInt64(bytes[..(2 * sizeof(long))]);
 }

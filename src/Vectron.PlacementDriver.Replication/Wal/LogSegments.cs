@@ -201,7 +201,9 @@ internal sealed partial class LogSegments : IDisposable
         if (cachedReadHandle?.Position != position)
         {
             CloseCachedReadHandle();
-            cachedReadHandle = (position, File.OpenHandle(GetSegmentPath(position)));
+
+            // The last segment is open for writing, so Windows refuses a reader that does not allow writes.
+            cachedReadHandle = (position, File.OpenHandle(GetSegmentPath(position), share: FileShare.ReadWrite));
         }
 
         return cachedReadHandle.Value.File;
