@@ -20,7 +20,8 @@ public sealed class CodeBlockTests
             ("hosts.md", "initContainers"),
         ],
         ["needs Vectron's own programs"] = [("connect.md", "bin/worker"), ("connect.md", "bin/apigateway")],
-        ["is run by .ci/packages"] = [("api.md", "dotnet add")],
+        ["is run by .ci/packages"] =
+            [("api.md", "dotnet add"), ("api.md", "nuget.config"), ("installation.md", "dotnet tool install")],
         ["needs root and systemd"] =
         [
             ("installation.md", "sudo tar"),
@@ -33,7 +34,6 @@ public sealed class CodeBlockTests
             ("CONTRIBUTING.md", "dotnet format"),
             ("CONTRIBUTING.md", ".ci/native"),
             ("installation.md", ".ci/archive"),
-            ("installation.md", "dotnet tool install"),
         ],
         ["is run by ScheduledBackupTests, with TLS"] = [("recovery.md", "backup list ."), ("recovery.md", "freeze leave --yes")],
         ["is a diagram or a pattern"] =
