@@ -16,6 +16,12 @@ public sealed class ContainerTests
             .Should().NotContain(line => line.StartsWith("RUN ", StringComparison.Ordinal), "nothing should be installed after the USER instruction");
     }
 
+    [Theory]
+    [InlineData("hosts.md", "runAsUser: 99")]
+    [InlineData("connect.md", "--user haproxy >haproxy.cfg")]
+    public void ProxyOfTheManual_RunsAsAnUnprivilegedUser(string page, string setting) =>
+        File.ReadAllText(Path.Combine(Repository.Root, "docs", page)).Should().Contain(setting);
+
     [Fact]
     public void Image_ContainsNoSecrets() =>
         Dockerfile.Where(line => line.Contains("TOKEN", StringComparison.OrdinalIgnoreCase)

@@ -24,7 +24,9 @@ internal static class HaproxyConfig
     /// <param name="targets">The members, in the order in which HAProxy tries them.</param>
     /// <param name="listenAddress">The host:port that clients dial.</param>
     /// <param name="usesTls">Whether the nodes serve TLS.</param>
-    public static string Write(IReadOnlyList<ProxyTarget> targets, string listenAddress, bool usesTls)
+    /// <param name="user">The user and group that HAProxy switches to; null to stay with those that start it.</param>
+    public static string Write(
+        IReadOnlyList<ProxyTarget> targets, string listenAddress, bool usesTls, string? user = null)
     {
         var servers = targets.Select(target => new Server($"pd{target.NodeId}", target, target.HasDnsName))
             .Concat(targets.Where(target => target.IsUnknownToDns).Select(target => new Server($"pd{target.NodeId}-fixed", target, FollowsDns: false)))
@@ -32,9 +34,10 @@ internal static class HaproxyConfig
 
         // Clients verify the nodes themselves. If the checks did too, replacing the authority would close every connection.
         var tls = usesTls ? " check-ssl verify none" : "";
+        var account = user is null ? "" : $"\n    user {user}\n    group {user}";
         return $"""
             # Written by 'vectron-pd haproxy-config'. Write it again when the members change.
-            global
+            global{account}
                 maxconn 4000
                 # After a reload, the old process checks no health, so it must not keep its connections.
                 hard-stop-after 5s

@@ -19,6 +19,11 @@ public sealed class HaproxyConfigTests
             HaproxyConfig.Write(HaproxyConfigCommand.GetTargets(CreateStatus("pd1:6001", "pd2:6001", "pd3:6001"), [8001]), "0.0.0.0:6001", usesTls: false));
 
     [Fact]
+    public void Config_WithAUser_GivesUpRoot() =>
+        HaproxyConfig.Write([new ProxyTarget(1, "pd1", 6001, 8001)], "127.0.0.1:6000", usesTls: false, "haproxy")
+            .Should().Contain("global\n    user haproxy\n    group haproxy\n");
+
+    [Fact]
     public void Targets_AreThePresentMembers_EachWithItsPort()
     {
         var status = CreateStatus("[::1]:6001", "localhost:6002", "gone:6003", "localhost:6004");
@@ -44,6 +49,8 @@ public sealed class HaproxyConfigTests
     [InlineData("--http-port", "65536")]
     [InlineData("--listen", "6000")]
     [InlineData("--listen", "a b:6000")]
+    [InlineData("--user", "a b")]
+    [InlineData("--user", "99")]
     public async Task Option_WithAWrongValue_IsNamed(string option, string value)
     {
         var run = await InProcessCli.RunAsync("haproxy-config", option, value, "--address", $"127.0.0.1:{FreePorts.Take()}");

@@ -28,8 +28,18 @@ internal static class HaproxyConfigCommand
             DefaultValueFactory = _ => "127.0.0.1:6000",
             HelpName = "host:port",
         };
-        return new Command("haproxy-config", "Prints a configuration of HAProxy, through which workers and gateways should dial the nodes") { httpPorts, listen }
-            .WithReport((session, cancellationToken) => RunAsync(session, ParsePorts(session.Get(httpPorts)!), session.Get(listen)!, cancellationToken));
+        var user = new Option<string>("--user")
+        {
+            Description = "The name of the user and group that HAProxy switches to after root has started it",
+            HelpName = "name",
+        };
+        return new Command(
+            "haproxy-config",
+            "Prints a configuration of HAProxy, through which workers and gateways should dial the nodes")
+        {
+            httpPorts, listen, user,
+        }.WithReport((session, cancellationToken) => RunAsync(
+            session, ParsePorts(session.Get(httpPorts)!), session.Get(listen)!, session.Get(user), cancellationToken));
     }
 
     /// <summary>Pairs each member with its health port.</summary>
@@ -58,8 +68,14 @@ internal static class HaproxyConfigCommand
             : targets;
     }
 
-    private static async Task<Report> RunAsync(Session session, int[] httpPorts, string listenAddress, CancellationToken cancellationToken)
+    private static async Task<Report> RunAsync(
+        Session session, int[] httpPorts, string listenAddress, string? user, CancellationToken cancellationToken)
     {
+        if (user is not null && !IsUserName(user))
+        {
+            throw new UsageException($"--user is '{user}', must be the name of a user, for example haproxy");
+        }
+
         var (listenHost, listenPort) = TrySplit(listenAddress.StartsWith(':') && listenAddress.LastIndexOf(':') == 0 ? $"0.0.0.0{listenAddress}" : listenAddress)
             ?? throw new UsageException($"--listen is '{listenAddress}', must be host:port, for example 127.0.0.1:6000");
         var status = (await session.Admin.GetClusterStatusAsync(new PlacementCallOptions { Consistency = Consistency.Local }, cancellationToken)).Value;
@@ -75,8 +91,12 @@ internal static class HaproxyConfigCommand
         }
 
         var usesTls = GlobalOptions.GetSecurity(session.ParseResult) is not null;
-        return new HaproxyConfigReport(HaproxyConfig.Write([.. results.Select(result => result.Target)], $"{listenHost}:{listenPort}", usesTls));
+        var targets = results.Select(result => result.Target).ToArray();
+        return new HaproxyConfigReport(HaproxyConfig.Write(targets, $"{listenHost}:{listenPort}", usesTls, user));
     }
+
+    private static bool IsUserName(string text) => text.Any(char.IsAsciiLetter)
+        && text.All(character => char.IsAsciiLetterOrDigit(character) || character is '.' or '-' or '_');
 
     private static int[] ParsePorts(string text) =>
     [

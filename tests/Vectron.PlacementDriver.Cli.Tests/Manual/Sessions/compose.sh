@@ -16,6 +16,7 @@ pd settings set max_moves_per_leader=16 max_moves_per_worker=100
 example roughly getting-started.md 'worker drain 4'
 example connect.md 'haproxy-config --address'
 haproxy -c -f haproxy.cfg
+grep -q '^ *user haproxy$' haproxy.cfg
 pd leader transfer 2
 
 # A person needs longer to type the next command than the nodes need for an election.
