@@ -70,12 +70,11 @@ public sealed class RestoreTests
     [Fact]
     public void Begin_InAClusterThatWasEverUsed_IsRefused()
     {
-        // The refusal lists the cluster's next worker, shard and reranker ids. In a new cluster, all three are 1.
+        // The refusal lists the cluster's next worker and shard ids. In a new cluster, both are 1.
         var usedClusters = new (string ExpectedMessage, Command[] Commands)[]
         {
             ("next worker id is 2", [TestCluster.Registration(1), new RemoveWorker(1)]),
             ("next shard id 2", [new UpdateSettings([new SettingValue("shards_per_collection", 1), new SettingValue("replication_factor", 1)], ""), TestCluster.Registration(1), TestCluster.Heartbeat(1), new CreateCollection("docs", 4, Distance.Cosine)]),
-            ("next reranker id 2", [new RegisterReranker("r:1", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", ""))]),
         };
         foreach (var (expectedMessage, commands) in usedClusters)
         {

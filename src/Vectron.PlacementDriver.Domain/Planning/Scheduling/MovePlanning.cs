@@ -250,7 +250,11 @@ internal sealed class MovePlanning
             }
         }
 
-        pools.Add((workers, new CandidatePool(workers.EligibleWorkers, Context.InFlight.GetProjectedReplicaCount, Context.GetCapacity)));
+        pools.Add((workers, new CandidatePool(
+            workers.EligibleWorkers,
+            Context.InFlight.GetProjectedReplicaCount,
+            Context.GetCapacity,
+            Context.State.FeatureLevel)));
         return pools[^1].Pool;
     }
 

@@ -13,12 +13,16 @@ public sealed class MovesInFlight
     private readonly SortedDictionary<ulong, WorkerCounts> countsByWorker = [];
     private readonly SortedDictionary<ulong, int> movesByLeader = [];
     private readonly SortedDictionary<ulong, (int All, int PastAdding)> optionalMovesByLeader = [];
-    private readonly SortedDictionary<WorkerLocation, int> movesByTargetZone = new(LocationComparer.ByZone);
+    private readonly SortedDictionary<WorkerLocation, int> movesByTargetZone;
     private readonly SortedSet<ulong> slowTargetIds = [];
     private readonly bool reservesRepairSlots;
     private MovesInFlight? stalled;
 
-    private MovesInFlight(IPlacementState state, bool reservesRepairSlots) => (this.state, this.reservesRepairSlots) = (state, reservesRepairSlots);
+    private MovesInFlight(IPlacementState state, bool reservesRepairSlots)
+    {
+        (this.state, this.reservesRepairSlots) = (state, reservesRepairSlots);
+        movesByTargetZone = new(LocationComparer.ByZone(state.FeatureLevel));
+    }
 
     /// <summary>The number of moves in progress.</summary>
     public int Total { get; private set; }

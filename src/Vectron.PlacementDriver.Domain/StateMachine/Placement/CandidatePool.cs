@@ -19,16 +19,24 @@ internal sealed class CandidatePool
     private readonly SortedSet<Zone> zones = new(LoadComparer.Instance);
     private readonly Candidate[] candidatesById;
     private readonly WorkerIndex index;
-    private readonly SortedDictionary<WorkerLocation, Zone> zonesByLocation = new(LocationComparer.ByZone);
-    private readonly SortedDictionary<WorkerLocation, Rack> racksByLocation = new(LocationComparer.ByRack);
+    private readonly SortedDictionary<WorkerLocation, Zone> zonesByLocation;
+    private readonly SortedDictionary<WorkerLocation, Rack> racksByLocation;
 
     /// <summary>Builds the pool from workers.</summary>
     /// <param name="workers">The workers that may get replicas, in any order.</param>
     /// <param name="getReplicaCount">Returns how many replicas a worker will hold when all moves are done.</param>
     /// <param name="getCapacity">Returns the capacity of a worker.</param>
+    /// <param name="featureLevel">The cluster's feature level.</param>
     /// <param name="spread">The collection that is being placed, if its shares come before the load; otherwise null.</param>
-    public CandidatePool(ImmutableArray<Worker> workers, Func<Worker, int> getReplicaCount, Func<Worker, ulong> getCapacity, CollectionSpread? spread = null)
+    public CandidatePool(
+        ImmutableArray<Worker> workers,
+        Func<Worker, int> getReplicaCount,
+        Func<Worker, ulong> getCapacity,
+        int featureLevel,
+        CollectionSpread? spread = null)
     {
+        zonesByLocation = new(LocationComparer.ByZone(featureLevel));
+        racksByLocation = new(LocationComparer.ByRack(featureLevel));
         candidatesById = new Candidate[workers.Length];
         for (var i = 0; i < workers.Length; i++)
         {

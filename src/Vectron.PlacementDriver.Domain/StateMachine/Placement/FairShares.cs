@@ -19,23 +19,27 @@ internal sealed class FairShares
     /// <param name="workers">The workers, in order of their ids.</param>
     /// <param name="getCapacity">Returns the capacity of a worker.</param>
     /// <param name="replicationFactor">Replicas per shard.</param>
-    public FairShares(ImmutableArray<Worker> workers, Func<Worker, ulong> getCapacity, int replicationFactor)
+    /// <param name="featureLevel">The cluster's feature level.</param>
+    public FairShares(
+        ImmutableArray<Worker> workers, Func<Worker, ulong> getCapacity, int replicationFactor, int featureLevel)
     {
         index = new WorkerIndex([.. workers]);
         replicasPerShard = new long[workers.Length];
         ulong[] capacities = [.. workers.Select(getCapacity)];
-        var zones = Enumerable.Range(0, workers.Length).ToLookup(position => (Parent: workers[position].Location.Region, Name: workers[position].Location.Zone));
-        var domains = (zones.Count > 1 ? zones : Enumerable.Range(0, workers.Length).ToLookup(position => (Parent: "", Name: workers[position].Location.Rack)))
-            .Select(domain => (Positions: domain, Capacity: domain.Aggregate(UInt128.Zero, (sum, position) => sum + capacities[position])))
+        var domains = GroupByDomain(workers, featureLevel)
+            .Select(domain => (
+                domain.Positions,
+                domain.IsNamed,
+                Capacity: domain.Positions.Aggregate(UInt128.Zero, (sum, position) => sum + capacities[position])))
             .OrderByDescending(domain => domain.Capacity).ToArray();
 
         // Workers without a zone or rack could be anywhere, so they do not allow a wider spread.
-        var namedDomainCount = Math.Max(domains.Count(domain => domain.Positions.Key.Name.Length > 0), 1);
+        var namedDomainCount = Math.Max(domains.Count(domain => domain.IsNamed), 1);
         var maxPerDomain = (uint)((replicationFactor + namedDomainCount - 1) / namedDomainCount);
         var (replicasLeft, capacityLeft) = ((uint)replicationFactor, domains.Aggregate(UInt128.Zero, (sum, domain) => sum + domain.Capacity));
-        foreach (var (positions, capacity) in domains)
+        foreach (var (positions, isNamed, capacity) in domains)
         {
-            var isCapped = positions.Key.Name.Length > 0 && replicasLeft * capacity > maxPerDomain * capacityLeft;
+            var isCapped = isNamed && replicasLeft * capacity > maxPerDomain * capacityLeft;
             var (replicas, sharedBy) = isCapped ? (maxPerDomain, capacity) : (replicasLeft, capacityLeft);
             (replicasLeft, capacityLeft) = isCapped ? (replicasLeft - maxPerDomain, capacityLeft - capacity) : (replicasLeft, capacityLeft);
             foreach (var position in positions)
@@ -54,4 +58,19 @@ internal sealed class FairShares
     /// <summary>A worker's share of a collection with this many shards, rounded down; 0 for other workers.</summary>
     public int GetShare(ulong workerId, int shardCount) =>
         index.IndexOf(workerId) is >= 0 and var position ? (int)((replicasPerShard[position] * shardCount) >> FractionBits) : 0;
+
+    // Groups the workers' positions by zone, or by rack if there is only one zone.
+    private static IEnumerable<(int[] Positions, bool IsNamed)> GroupByDomain(
+        ImmutableArray<Worker> workers, int featureLevel)
+    {
+        var positions = Enumerable.Range(0, workers.Length).ToArray();
+        var zones = positions.ToLookup(i => LocationComparer.GetZoneKey(workers[i].Location, featureLevel));
+        if (zones.Count > 1)
+        {
+            return zones.Select(zone => (zone.ToArray(), zone.Any(i => workers[i].Location.Zone.Length > 0)));
+        }
+
+        var racks = positions.ToLookup(i => LocationComparer.GetRackKey(workers[i].Location, featureLevel));
+        return racks.Select(rack => (rack.ToArray(), rack.Any(i => workers[i].Location.Rack.Length > 0)));
+    }
 }

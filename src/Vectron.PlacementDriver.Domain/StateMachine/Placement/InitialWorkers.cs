@@ -27,7 +27,8 @@ internal static class InitialWorkers
 
         var others = eligible.Where(worker => worker.IsSuspect).Concat(rules.Filter(FindInMaintenance(state))).ToList();
         var chosen = present.ToList();
-        while (chosen.Count < replicationFactor && others.MinBy(worker => GetRank(worker, chosen)) is { } next)
+        var byZone = LocationComparer.ByZone(state.FeatureLevel);
+        while (chosen.Count < replicationFactor && others.MinBy(worker => GetRank(worker, chosen, byZone)) is { } next)
         {
             chosen.Add(next);
             others.Remove(next);
@@ -41,10 +42,10 @@ internal static class InitialWorkers
     private static bool CanStart(Worker worker) => worker is { IsServing: true, IsSuspect: false };
 
     // Workers that are expected back come before those that may have crashed.
-    private static (bool, bool, int, int, ulong) GetRank(Worker worker, List<Worker> chosen) => (
+    private static (bool, bool, int, int, ulong) GetRank(Worker worker, List<Worker> chosen, LocationComparer byZone) => (
         !CanStart(worker),
         !worker.IsInMaintenance,
-        chosen.Count(other => LocationComparer.ByZone.Compare(other.Location, worker.Location) == 0),
+        chosen.Count(other => byZone.Compare(other.Location, worker.Location) == 0),
         worker.Shards.Count,
         worker.Id);
 

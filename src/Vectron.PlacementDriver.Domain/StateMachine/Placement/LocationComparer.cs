@@ -1,22 +1,44 @@
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>Compares locations by zone or by rack. Zone names are unique within a region, rack names within a zone.</summary>
+/// <remarks>
+/// Vectron's workers report default names where no location is set, and imported workers have no names until they
+/// register. Both mean the same, so they are equal from <see cref="FeatureLevels.DefaultLocations"/> on.
+/// </remarks>
 internal sealed class LocationComparer : IComparer<WorkerLocation>
 {
+    private readonly int featureLevel;
     private readonly bool comparesRacks;
 
-    private LocationComparer(bool comparesRacks) => this.comparesRacks = comparesRacks;
+    private LocationComparer(int featureLevel, bool comparesRacks) =>
+        (this.featureLevel, this.comparesRacks) = (featureLevel, comparesRacks);
 
-    public static LocationComparer ByZone { get; } = new(false);
+    public static LocationComparer ByZone(int featureLevel) => new(featureLevel, comparesRacks: false);
 
-    public static LocationComparer ByRack { get; } = new(true);
+    public static LocationComparer ByRack(int featureLevel) => new(featureLevel, comparesRacks: true);
+
+    /// <summary>Returns a value that is equal for all locations in one zone.</summary>
+    public static (string Region, string Zone) GetZoneKey(WorkerLocation location, int featureLevel) => (
+        OmitDefault(location.Region, "default-region", featureLevel),
+        OmitDefault(location.Zone, "default-zone", featureLevel));
+
+    /// <summary>Returns a value that tells the racks of one zone apart.</summary>
+    public static string GetRackKey(WorkerLocation location, int featureLevel) =>
+        OmitDefault(location.Rack, "default-rack", featureLevel);
 
     public int Compare(WorkerLocation? x, WorkerLocation? y)
     {
-        var order = string.CompareOrdinal(x!.Zone, y!.Zone);
-        order = order != 0 ? order : string.CompareOrdinal(x.Region, y.Region);
-        return order != 0 || !comparesRacks ? order : string.CompareOrdinal(x.Rack, y.Rack);
+        var (one, other) = (GetZoneKey(x!, featureLevel), GetZoneKey(y!, featureLevel));
+        var order = string.CompareOrdinal(one.Zone, other.Zone);
+        order = order != 0 ? order : string.CompareOrdinal(one.Region, other.Region);
+        return order != 0 || !comparesRacks
+            ? order
+            : string.CompareOrdinal(GetRackKey(x!, featureLevel), GetRackKey(y!, featureLevel));
     }
+
+    private static string OmitDefault(string name, string defaultName, int featureLevel) =>
+        featureLevel >= FeatureLevels.DefaultLocations && name == defaultName ? "" : name;
 }

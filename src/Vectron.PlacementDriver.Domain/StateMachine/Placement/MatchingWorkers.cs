@@ -23,13 +23,15 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     /// <summary>
     /// The matching workers that could hold replicas, including those that are down, draining or full.
     /// </summary>
-    public Topology Known => known ??= new(rules.Filter([.. context.State.AllWorkers.Where(worker => worker is { IsRetired: false, IsSearchOnly: false })]));
+    public Topology Known => known ??= CreateTopology(
+        rules.Filter([.. context.State.AllWorkers.Where(worker => worker is { IsRetired: false, IsSearchOnly: false })]));
 
     /// <summary>The matching workers that may get replicas now, in order of their ids.</summary>
     public ImmutableArray<Worker> EligibleWorkers => eligible ??= rules.Filter(context.Eligible);
 
     /// <summary>The <see cref="EligibleWorkers"/> by zone and rack.</summary>
-    public Topology Eligible => eligibleTopology ??= EligibleWorkers.Length == Known.Count ? Known : new(EligibleWorkers);
+    public Topology Eligible =>
+        eligibleTopology ??= EligibleWorkers.Length == Known.Count ? Known : CreateTopology(EligibleWorkers);
 
     /// <summary>The eligible workers that could be the target of this kind of move, regardless of the shard.</summary>
     public Topology GetMoveTargets(MoveKind kind) => kind == MoveKind.Rebalance
@@ -41,7 +43,8 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     {
         if (!sharesByReplicationFactor.TryGetValue(replicationFactor, out var shares))
         {
-            shares = new FairShares(Known.Workers.RemoveAll(worker => worker.IsDown || worker.IsDraining), context.GetCapacity, replicationFactor);
+            var staying = Known.Workers.RemoveAll(worker => worker.IsDown || worker.IsDraining);
+            shares = new FairShares(staying, context.GetCapacity, replicationFactor, context.State.FeatureLevel);
             sharesByReplicationFactor.Add(replicationFactor, shares);
         }
 
@@ -78,6 +81,10 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     private bool HasSpareWorkers(Shard shard, int count) =>
         EligibleWorkers.Length >= shard.Replicas.Length + shard.FormerHosts.Length + 2 + count || CountSpareWorkers(shard) >= count;
 
-    private static Topology Exclude(Topology all, Predicate<Worker> isExcluded) =>
-        all.Workers.RemoveAll(isExcluded) is var remaining && remaining.Length == all.Count ? all : new Topology(remaining);
+    private Topology Exclude(Topology all, Predicate<Worker> isExcluded) =>
+        all.Workers.RemoveAll(isExcluded) is var remaining && remaining.Length == all.Count
+            ? all
+            : CreateTopology(remaining);
+
+    private Topology CreateTopology(ImmutableArray<Worker> workers) => new(workers, context.State.FeatureLevel);
 }

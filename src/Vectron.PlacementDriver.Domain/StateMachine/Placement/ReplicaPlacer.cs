@@ -48,8 +48,11 @@ public sealed class ReplicaPlacer
     {
         var getCapacity = WorkerCapacity.ChooseCapacityFunction(workers, allWorkers ?? workers, featureLevel);
         var spread = featureLevel < FeatureLevels.CollectionSpread ? null : new CollectionSpread(
-            new FairShares([.. workers.OrderBy(worker => worker.Id)], getCapacity, replicationFactor), siblings ?? [], shardCount + (siblings?.Count ?? 0));
-        var placer = new ReplicaPlacer(new CandidatePool(workers, countReplicas, getCapacity, spread), findShard);
+            new FairShares([.. workers.OrderBy(worker => worker.Id)], getCapacity, replicationFactor, featureLevel),
+            siblings ?? [],
+            shardCount + (siblings?.Count ?? 0));
+        var candidates = new CandidatePool(workers, countReplicas, getCapacity, featureLevel, spread);
+        var placer = new ReplicaPlacer(candidates, findShard);
         var sets = ImmutableArray.CreateBuilder<ReplicaSet>(shardCount);
         var reason = CodedMessage.Empty;
         for (var i = 0; i < shardCount; i++)

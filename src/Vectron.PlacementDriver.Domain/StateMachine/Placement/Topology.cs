@@ -8,14 +8,16 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 internal sealed class Topology
 {
     private readonly WorkerIndex index;
+    private readonly LocationComparer byRack;
 
     // The racks of each zone, with their numbers of workers.
     private readonly (WorkerLocation Location, int WorkerCount)[][] racksByZone;
 
     /// <summary>Groups the workers, which must be sorted by id.</summary>
-    public Topology(ImmutableArray<Worker> workers)
+    public Topology(ImmutableArray<Worker> workers, int featureLevel)
     {
-        var workerCountsByRack = new SortedDictionary<WorkerLocation, int>(LocationComparer.ByRack);
+        byRack = LocationComparer.ByRack(featureLevel);
+        var workerCountsByRack = new SortedDictionary<WorkerLocation, int>(byRack);
         foreach (var worker in workers)
         {
             workerCountsByRack[worker.Location] = workerCountsByRack.GetValueOrDefault(worker.Location) + 1;
@@ -23,7 +25,9 @@ internal sealed class Topology
 
         (Workers, RackCount) = (workers, workerCountsByRack.Count);
         index = new WorkerIndex([.. workers]);
-        racksByZone = [.. workerCountsByRack.GroupBy(rack => (rack.Key.Region, rack.Key.Zone), rack => (rack.Key, rack.Value)).Select(zone => zone.ToArray())];
+        var zones = workerCountsByRack.GroupBy(
+            rack => LocationComparer.GetZoneKey(rack.Key, featureLevel), rack => (rack.Key, rack.Value));
+        racksByZone = [.. zones.Select(zone => zone.ToArray())];
     }
 
     public ImmutableArray<Worker> Workers { get; }
@@ -43,15 +47,17 @@ internal sealed class Topology
     public static (int InZone, int InRack) CountNeighbours(
         IPlacementState state, Shard shard, WorkerLocation location, ulong excludedId, ulong secondExcludedId = 0, bool usesSettledLocations = false)
     {
+        var level = state.FeatureLevel;
+        var (zone, rack) = (LocationComparer.GetZoneKey(location, level), LocationComparer.GetRackKey(location, level));
         var (inZone, inRack) = (0, 0);
         foreach (var id in shard.Replicas)
         {
             if (id != excludedId && id != secondExcludedId && state.FindWorker(id) is { } worker
                 && (usesSettledLocations ? WorkerChange.GetSettledLocation(state, worker) : worker.Location) is var other
-                && other.Zone == location.Zone && other.Region == location.Region)
+                && LocationComparer.GetZoneKey(other, level) == zone)
             {
                 inZone++;
-                inRack += other.Rack == location.Rack ? 1 : 0;
+                inRack += LocationComparer.GetRackKey(other, level) == rack ? 1 : 0;
             }
         }
 
@@ -135,7 +141,7 @@ internal sealed class Topology
         var count = 0;
         foreach (var id in shard.Replicas)
         {
-            count += index.Find(id)?.Location == rack ? 1 : 0;
+            count += index.Find(id) is { } worker && byRack.Compare(worker.Location, rack) == 0 ? 1 : 0;
         }
 
         return count;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -8,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Rerankers;
 /// <summary>
 /// Registers a reranker and marks it healthy. The outcome is the reranker's id, which is always the same for the same
 /// gRPC address. A new reranker is rejected with <see cref="RejectionReason.LimitReached"/> if there are too many
-/// rerankers; the limit is the same as for workers. A new reranker is also rejected while a backup is being restored,
+/// rerankers; the limit is the same as for workers. A new reranker is also rejected during a restore or an import,
 /// with <see cref="RejectionReason.FailedPrecondition"/>.
 /// </summary>
 public sealed record RegisterReranker(
@@ -25,7 +26,7 @@ public sealed record RegisterReranker(
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         var existing = draft.FindReranker(GrpcAddress);
-        if (existing is null && draft is { IncomingBackup: not null, Freeze: { } freeze })
+        if (existing is null && IsBeingFilled(draft) && draft.Freeze is { } freeze)
         {
             return freeze.Reject(MessageCode.NoIdForReranker.With(GrpcAddress));
         }
@@ -49,4 +50,8 @@ public sealed record RegisterReranker(
         draft.Put(reranker);
         return CommandOutcome.Accepted(reranker.Id);
     }
+
+    // Until the last part has arrived, a new id could collide with a restored or imported one.
+    private static bool IsBeingFilled(PlacementDraft draft) => draft.IncomingBackup is not null
+        || (draft.FeatureLevel >= FeatureLevels.EarlyRerankers && draft.Freeze?.Import is not null);
 }

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Restoring;
 
@@ -32,15 +33,32 @@ public static class RestoreRule
     /// shard. The id counters reveal past workers and shards even after their removal.
     /// </remarks>
     public static CodedMessage? FindObstacle(PlacementSnapshot state) =>
-        FindObstacle(state.Identity, state.NextWorkerId, state.NextShardId, state.NextRerankerId);
+        FindObstacle(state.Identity, state.FeatureLevel, (state.NextWorkerId, state.NextShardId, state.NextRerankerId));
+
+    /// <summary>Whether a cluster has never had a worker or shard. Rerankers do not count.</summary>
+    public static bool IsUnused(PlacementSnapshot state) => state is { NextWorkerId: 1, NextShardId: 1 };
+
+    /// <summary>Whether only rerankers prevent a restore or an import, because the feature level is too low.</summary>
+    public static bool IsBlockedByRerankers(PlacementSnapshot state) =>
+        IsUnused(state)
+        && state.Freeze?.Import is null
+        && HasBlockingRerankers(state.FeatureLevel, state.NextRerankerId);
 
     /// <inheritdoc cref="FindObstacle(PlacementSnapshot)"/>
     internal static CodedMessage? FindObstacle(PlacementDraft draft) => draft.Freeze?.Import is not null
         ? draft.Freeze.Reason
-        : FindObstacle(draft.Identity, draft.NextWorkerId, draft.NextShardId, draft.NextRerankerId);
+        : FindObstacle(draft.Identity, draft.FeatureLevel, GetNextIds(draft));
 
-    /// <summary>Whether a cluster has never assigned an id to a worker, shard or reranker.</summary>
-    internal static bool IsNewCluster(PlacementDraft draft) => (draft.NextWorkerId, draft.NextShardId, draft.NextRerankerId) == (1, 1, 1);
+    /// <summary>Whether a cluster has assigned no id that prevents a restore or an import.</summary>
+    internal static bool IsNewCluster(PlacementDraft draft) => IsNewCluster(draft.FeatureLevel, GetNextIds(draft));
+
+    /// <summary>Whether a restore or import must drop a reranker, because this cluster has given out its id.</summary>
+    /// <remarks>
+    /// Another reranker may hold that id now. Its heartbeats would keep the wrong address healthy. Without the entry
+    /// they fail, and it registers again.
+    /// </remarks>
+    internal static bool IsRerankerIdTaken(PlacementDraft draft, ulong id) =>
+        draft.FeatureLevel >= FeatureLevels.EarlyRerankers && id < draft.NextRerankerId;
 
     /// <summary>Returns a rejection unless the id belongs to the restore in progress.</summary>
     internal static CommandOutcome? RejectUnlessInProgress(IncomingBackup? incoming, ulong restoreId) => incoming?.Id == restoreId
@@ -51,7 +69,8 @@ public static class RestoreRule
                 ? MessageCode.RestoreNotUnderWay.With(restoreId)
                 : MessageCode.OtherRestoreUnderWay.With(restoreId, incoming.Id));
 
-    private static CodedMessage? FindObstacle(ClusterIdentity? identity, ulong nextWorkerId, ulong nextShardId, ulong nextRerankerId)
+    private static CodedMessage? FindObstacle(
+        ClusterIdentity? identity, int featureLevel, (ulong Worker, ulong Shard, ulong Reranker) nextIds)
     {
         if (identity is null)
         {
@@ -59,8 +78,17 @@ public static class RestoreRule
             return MessageCode.ClusterNotBorn.With();
         }
 
-        return nextWorkerId == 1 && nextShardId == 1 && nextRerankerId == 1
+        return IsNewCluster(featureLevel, nextIds)
             ? null
-            : MessageCode.ClusterNotNew.With(identity.Number, nextWorkerId, nextShardId, nextRerankerId);
+            : MessageCode.ClusterNotNew.With(identity.Number, nextIds.Worker, nextIds.Shard, nextIds.Reranker);
     }
+
+    private static bool IsNewCluster(int featureLevel, (ulong Worker, ulong Shard, ulong Reranker) nextIds) =>
+        nextIds.Worker == 1 && nextIds.Shard == 1 && !HasBlockingRerankers(featureLevel, nextIds.Reranker);
+
+    private static bool HasBlockingRerankers(int featureLevel, ulong nextRerankerId) =>
+        featureLevel < FeatureLevels.EarlyRerankers && nextRerankerId != 1;
+
+    private static (ulong Worker, ulong Shard, ulong Reranker) GetNextIds(PlacementDraft draft) =>
+        (draft.NextWorkerId, draft.NextShardId, draft.NextRerankerId);
 }

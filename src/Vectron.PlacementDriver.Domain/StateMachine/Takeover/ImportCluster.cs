@@ -84,7 +84,7 @@ public sealed record ImportCluster(
             draft.PutAndIndex(ToWorker(worker, draft.ClockUnixMs));
         }
 
-        foreach (var reranker in Rerankers)
+        foreach (var reranker in Rerankers.Where(each => !RestoreRule.IsRerankerIdTaken(draft, each.Id)))
         {
             draft.Put(ToReranker(reranker, draft.ClockUnixMs));
         }

@@ -192,6 +192,12 @@ public static class FeatureLevels
     /// <summary>During the freeze after a restore, routes carry the epochs that the workers hold.</summary>
     public const int RestoredRoutes = 6;
 
+    /// <summary>Vectron's default location does not set a worker apart from workers without a location.</summary>
+    public const int DefaultLocations = 7;
+
+    /// <summary>Rerankers that have registered with an empty cluster prevent neither a restore nor an import.</summary>
+    public const int EarlyRerankers = 7;
+
     /// <summary>The highest level that this program supports.</summary>
-    public const int Newest = EmptiedShards;
+    public const int Newest = DefaultLocations;
 }
