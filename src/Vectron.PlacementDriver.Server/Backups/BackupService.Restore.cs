@@ -1,11 +1,8 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Restoring;
-using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 
 namespace Vectron.PlacementDriver.Server.Backups;
@@ -20,10 +17,9 @@ internal sealed partial class BackupService
     public override async Task<BeginRestoreResponse> BeginRestore(BeginRestoreRequest request, ServerCallContext context)
     {
         var command = new RequestValidator().EnsureValid(new BeginRestore(request.Reason));
-        await EnsureFeatureLevelAsync(request, context);
+        var snapshot = await unusedCluster.PrepareAsync(request.Version, request.DryRun, context);
         if (request.DryRun)
         {
-            var snapshot = await calls.ReadAsync(context);
             return RestoreRule.FindObstacle(snapshot) is { } obstacle
                 ? throw RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle))
                 : ToResponse(snapshot, restoreId: 0);
@@ -67,36 +63,6 @@ internal sealed partial class BackupService
         var command = new RequestValidator().EnsureValid(new AbandonRestore(request.RestoreId, partCount, request.Reason));
         await calls.ExecuteCommandAsync(command, request, context);
         return new AbandonRestoreResponse();
-    }
-
-    // A new cluster stays at the first feature level for a few seconds, until its leader has checked every node. Raise
-    // the level here, so that a restore neither has to wait nor runs at the level of an older backup.
-    private async Task EnsureFeatureLevelAsync(BeginRestoreRequest request, ServerCallContext context)
-    {
-        var clusterLevel = (await calls.ReadAsync(context)).FeatureLevel;
-        if (request.Version <= clusterLevel)
-        {
-            return;
-        }
-
-        var members = await calls.WithDeadlineAsync(
-            context, cancellationToken => new ValueTask<ImmutableArray<MemberReport>>(replication.DescribeMembersAsync(cancellationToken)));
-        var outdatedNodeIds = members.Where(member => member.MaxFeatureLevel < request.Version).Select(member => member.NodeId).ToArray();
-        if (outdatedNodeIds.Length > 0)
-        {
-            throw RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, string.Create(
-                CultureInfo.InvariantCulture,
-                $"the backup was made at feature level {request.Version}, and this cluster is at level {clusterLevel}. These nodes do not support "
-                + $"level {request.Version} or do not answer: node {string.Join(", node ", outdatedNodeIds)}. Run a version that supports it on every node, without -max-feature-level, and restore again")));
-        }
-
-        if (!request.DryRun)
-        {
-            var raise = new RaiseFeatureLevel(members.Min(member => member.MaxFeatureLevel));
-
-            // Do not pass the call's idempotency key: it belongs to the restore command.
-            await replication.ProposeAsync(raise, key: null, context.Deadline, calls.GetDeadlineToken(context));
-        }
     }
 
     private static BeginRestoreResponse ToResponse(PlacementSnapshot snapshot, ulong restoreId) => new()

@@ -5,13 +5,14 @@ using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 
 /// <summary>Streams a backup: a snapshot of the state in its on-disk format.</summary>
-internal sealed partial class BackupService(ReplicationCalls calls, IReplicationHost replication, ILogger<BackupService> logger)
+internal sealed partial class BackupService(
+    ReplicationCalls calls, UnusedCluster unusedCluster, ILogger<BackupService> logger)
     : Protocol.Admin.V1.BackupService.BackupServiceBase
 {
     private const int PartBytes = 256 * 1024;

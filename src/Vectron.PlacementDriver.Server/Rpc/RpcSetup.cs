@@ -53,6 +53,7 @@ internal static class RpcSetup
             .AddSingleton<WatchService>()
             .AddSingleton<BackupService>()
             .AddSingleton<ImportService>()
+            .AddSingleton<UnusedCluster>()
             .AddSingleton<DryRunService>()
             .AddSingleton<InterceptingBinder>()
             .AddSingleton<IServiceMethodProvider<InterceptingBinder>>(provider => provider.GetRequiredService<InterceptingBinder>())

@@ -17,7 +17,6 @@ using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Hosting;
 using Vectron.PlacementDriver.Server.Rpc;
-using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Cluster;
 using Vectron.PlacementDriver.Server.Rpc.Collections;
 using Vectron.PlacementDriver.Server.Scheduling;
@@ -223,7 +222,8 @@ public sealed class VirtualDriver : IDisposable
             // The service computes forecasts on another thread.
             CanStopRequest canStop => OperationsResponses.Of(
                 StopForecaster.Forecast(Current, [.. canStop.WorkerIds.Select(id => ulong.Parse(id, CultureInfo.InvariantCulture))]), Current.Revision),
-            ImportClusterRequest import => GetCompletedResult(new ImportService(nodeServices.GetRequiredService<ReplicationCalls>()).ImportCluster(import, context)),
+            ImportClusterRequest import =>
+                GetCompletedResult(nodeServices.GetRequiredService<ImportService>().ImportCluster(import, context)),
             _ => throw new ArgumentException($"{request.Descriptor.Name} is not supported by the virtual driver", nameof(request)),
         };
         return context.Status.StatusCode == StatusCode.OK ? response : throw new RpcException(context.Status);

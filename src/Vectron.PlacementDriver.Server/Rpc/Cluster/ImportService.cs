@@ -9,19 +9,22 @@ using Model = Vectron.PlacementDriver.Domain.Takeover;
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>Imports a cluster's state from another placement driver, so that this driver can take over.</summary>
-internal sealed class ImportService(ReplicationCalls calls) : Protocol.Admin.V1.ImportService.ImportServiceBase
+internal sealed class ImportService(ReplicationCalls calls, UnusedCluster unusedCluster)
+    : Protocol.Admin.V1.ImportService.ImportServiceBase
 {
     /// <inheritdoc/>
     public override async Task<ImportClusterResponse> ImportCluster(ImportClusterRequest request, ServerCallContext context)
     {
         var command = ToCommand(request);
+        var snapshot = request.Part == 0
+            ? await unusedCluster.PrepareAsync(backupLevel: 0, request.DryRun, context)
+            : await calls.ReadAsync(context);
         if (!request.DryRun)
         {
             var committed = await calls.ExecuteCommandAsync(command, request, context);
             return new ImportClusterResponse { Revision = committed.Snapshot.Revision };
         }
 
-        var snapshot = await calls.ReadAsync(context);
         return command.FindObstacle(snapshot) is { } rejectionReason
             ? throw RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, rejectionReason))
             : new ImportClusterResponse { Revision = snapshot.Revision };

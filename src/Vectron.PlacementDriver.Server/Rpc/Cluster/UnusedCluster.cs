@@ -1,0 +1,81 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Grpc.Core;
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Restoring;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Replication;
+using Vectron.PlacementDriver.Server.Rpc.Calls;
+
+namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
+
+/// <summary>
+/// Prepares a cluster for a restore or an import. A new cluster stays at the first feature level until its leader has
+/// checked every node, and neither of the two should run by the rules of that level.
+/// </summary>
+internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost replication)
+{
+    /// <summary>Raises the feature level to the highest that all members support.</summary>
+    /// <param name="backupLevel">The level that a backup needs; 0 for an import.</param>
+    /// <param name="isDryRun">Whether to leave the cluster as it is.</param>
+    /// <param name="context">The call.</param>
+    /// <returns>A state at that level, against which a dry run can be checked.</returns>
+    /// <exception cref="RpcException">The level is too low for the backup, or for the cluster's rerankers.</exception>
+    public async Task<PlacementSnapshot> PrepareAsync(uint backupLevel, bool isDryRun, ServerCallContext context)
+    {
+        var state = await calls.ReadAsync(context);
+        var mayBeStarting = RestoreRule.IsUnused(state) && state.FeatureLevel < FeatureLevels.Newest;
+        if (!mayBeStarting && backupLevel <= state.FeatureLevel)
+        {
+            return state;
+        }
+
+        var members = await calls.WithDeadlineAsync(
+            context, token => new ValueTask<ImmutableArray<MemberReport>>(replication.DescribeMembersAsync(token)));
+        var commonLevel = members.Select(member => member.MaxFeatureLevel).DefaultIfEmpty().Min();
+        var raised = state with { FeatureLevel = Math.Max(state.FeatureLevel, commonLevel) };
+        EnsureLevelSuffices(raised, backupLevel, members);
+        if (!isDryRun && commonLevel > state.FeatureLevel)
+        {
+            // Do not pass the call's idempotency key: it belongs to the restore or import.
+            await replication.ProposeAsync(
+                new RaiseFeatureLevel(commonLevel), key: null, context.Deadline, calls.GetDeadlineToken(context));
+        }
+
+        return raised;
+    }
+
+    private static void EnsureLevelSuffices(
+        PlacementSnapshot state, uint backupLevel, ImmutableArray<MemberReport> members)
+    {
+        if (backupLevel > state.FeatureLevel)
+        {
+            throw Refuse(string.Create(
+                CultureInfo.InvariantCulture,
+                $"the backup was made at feature level {backupLevel}, and this cluster is at level "
+                + $"{state.FeatureLevel}. {DescribeNodesBelow(backupLevel, members)}. "
+                + $"Run a version that supports it on every node, without -max-feature-level, and restore again"));
+        }
+
+        // The state machine would refuse too, but its words at the first level can never change.
+        if (RestoreRule.IsBlockedByRerankers(state))
+        {
+            throw Refuse(string.Create(
+                CultureInfo.InvariantCulture,
+                $"the cluster is not new, because a reranker has registered: stop the rerankers, and start the nodes "
+                + $"with empty data directories. At feature level {FeatureLevels.EarlyRerankers}, rerankers may keep "
+                + $"running. {DescribeNodesBelow(FeatureLevels.EarlyRerankers, members)}"));
+        }
+    }
+
+    private static string DescribeNodesBelow(uint level, ImmutableArray<MemberReport> members)
+    {
+        var nodeIds = members.Where(member => member.MaxFeatureLevel < level).Select(member => member.NodeId);
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"These nodes do not support level {level} or do not answer: node {string.Join(", node ", nodeIds)}");
+    }
+
+    private static RpcException Refuse(string reason) =>
+        RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, reason));
+}
