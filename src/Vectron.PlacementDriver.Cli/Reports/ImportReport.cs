@@ -131,12 +131,18 @@ internal sealed record ImportReport : Report
     private string GetConclusion() => (Obstacles.IsEmpty, Done) switch
     {
         (false, _) => $"nothing was imported from {Source}",
-        (_, false) => $"all of this could be imported from {Source} now",
+        (_, false) => $"""
+            all of this could be imported from {Source} now
+            Before you import, prepare a proxy for each old address: 'vectron-pd haproxy-config --listen HOST:PORT'.
+            There is no way back, and a wrong order can delete shards, so follow the steps in docs/migration.md.
+            """,
         _ => $"""
             imported from {Source}, revision {Revision}
-            Stop the old driver now. Point the workers at this cluster and start them one at a time.
-            Then start the gateways. Scheduling is paused. Once all workers are healthy, run 'vectron-pd scheduling resume all'.
-            Before that, run 'vectron-pd scrub --all': the old driver may have left empty replicas.
+            Kill the old nodes now, and never start them again: first the others, then the one that the workers use.
+            Start the prepared proxies on their addresses at once. Keep the workers and gateways running.
+            Then run 'vectron-pd scrub --all': the old driver may have left empty replicas.
+            Scheduling is paused. Once all workers are up, run 'vectron-pd scheduling resume all'.
+            If you cannot kill the old nodes right now, leave them running, wipe this cluster and import again.
             """,
     };
 

@@ -116,7 +116,7 @@ install_program vectron-pd-samples "$REPOSITORY/src/Vectron.PlacementDriver.Samp
 
 needs ip curl
 ip link set lo up
-printf '%s\n' '127.0.0.1 localhost pd1 pd-old' '127.0.0.2 pd2' '127.0.0.3 pd3' '127.0.0.4 pd4' '127.0.0.5 pd' >"$SESSION/hosts"
+printf '%s\n' '127.0.0.1 localhost pd1' '127.0.0.2 pd2' '127.0.0.3 pd3' '127.0.0.4 pd4' '127.0.0.5 pd' >"$SESSION/hosts"
 mount --bind "$SESSION/hosts" /etc/hosts
 
 source "$(dirname "$0")/docker.sh"

@@ -90,7 +90,8 @@ public sealed class ImportCommandTests(ClusterFixture sharedCluster)
 
         run.ExitCode.Should().Be((int)ExitCode.No);
         JsonDocument.Parse(run.Output).RootElement.GetProperty("obstacles")[0].GetString()
-            .Should().StartWith($"{leader.Address} and {follower.Address} return different states");
+            .Should().StartWith($"{leader.Address} and {follower.Address} return different states")
+            .And.Contain("only the node that the workers use");
     }
 
     [Fact]

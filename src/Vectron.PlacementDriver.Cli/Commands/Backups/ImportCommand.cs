@@ -40,9 +40,17 @@ internal static class ImportCommand
     {
         var source = session.GetRequired(SourceAddresses);
         var replicationFactor = session.Get(ReplicationFactor) ?? await GetReplicationFactorAsync(session, cancellationToken);
+
+        // Wait before reading the old driver, so that what is imported is as fresh as possible.
+        var levelNotes = await FeatureLevelWaiter.WaitAsync(
+            async () => (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value,
+            session.Timeout,
+            cancellationToken);
         var (cluster, differences) = await ReadOldClusterAsync(session, source, cancellationToken);
         var (obstacles, notes) = TakeoverChecks.Run(cluster, replicationFactor);
-        var report = ImportReport.Of(cluster, source, session.Get(ChangeCommand.DryRun), differences.AddRange(obstacles), notes);
+        var isDryRun = session.Get(ChangeCommand.DryRun);
+        var report = ImportReport.Of(
+            cluster, source, isDryRun, [.. differences, .. obstacles], [.. notes, .. levelNotes]);
         if (!report.Obstacles.IsEmpty)
         {
             return report;
@@ -50,7 +58,7 @@ internal static class ImportCommand
 
         var parts = ImportRequestBuilder.Build(cluster, replicationFactor, source);
         var refusal = await FindRefusalReasonAsync(session, parts[0], cancellationToken);
-        return session.Get(ChangeCommand.DryRun) || refusal is not null
+        return isDryRun || refusal is not null
             ? report with { Obstacles = refusal is null ? [] : [refusal] }
             : report with { Done = true, Revision = await SendAsync(session, parts, cancellationToken) };
     }
@@ -61,7 +69,7 @@ internal static class ImportCommand
         return (int)settings.Value.Settings.Single(setting => setting.Name == "replication_factor").Value;
     }
 
-    // Reads every node of the old driver, because followers may lag behind. The first node is read twice, because a
+    // Reads every node of the old driver, because they can disagree. The first node is read twice, because a
     // single read is not a consistent snapshot.
     private static async Task<(OldClusterState Cluster, ImmutableArray<string> Differences)> ReadOldClusterAsync(
         Session session, string source, CancellationToken cancellationToken)
@@ -83,7 +91,9 @@ internal static class ImportCommand
             {
                 differences.Add(address == addresses[0]
                     ? $"the state of {address} changed between two reads, which suggests that a shard is being moved or a collection is being created: {difference}"
-                    : $"{addresses[0]} and {address} return different states: {difference}. Specify only the leader's address");
+                    : $"{addresses[0]} and {address} return different states: {difference}. "
+                        + "Specify only the node that the workers use, which every worker's log names last. "
+                        + "If their logs differ, do not take over");
             }
         }
 

@@ -53,6 +53,15 @@ public sealed record WorkerChange(long UnixMs)
         return after with { LastChange = new WorkerChange(draft.ClockUnixMs) { FormerLocation = formerLocation == after.Location ? null : formerLocation } };
     }
 
+    /// <summary>Whether no more is known about a worker than an import records.</summary>
+    internal static bool IsAsImported(Worker worker) => worker is
+    {
+        JoinedUnixMs: null,
+        LastChange: null,
+        Location: { Region: "", Zone: "", Rack: "" },
+        Resources: { MemoryBytes: 0, DiskBytes: 0 },
+    };
+
     /// <summary>Names a location.</summary>
     internal static CodedMessage Describe(WorkerLocation location) => MessageCode.LocationOfWorker.With(location.Region, location.Zone, location.Rack);
 
@@ -65,8 +74,7 @@ public sealed record WorkerChange(long UnixMs)
 
     // An import knows neither a worker's location nor its size, so its first registration afterwards changes nothing.
     private static bool IsFirstDescription(PlacementDraft draft, Worker before) => before.RegisteredUnixMs == 0
-        || (draft.FeatureLevel >= FeatureLevels.ImportedWorkers
-            && before is { JoinedUnixMs: null, LastChange: null, Location: { Region: "", Zone: "", Rack: "" }, Resources: { MemoryBytes: 0, DiskBytes: 0 } });
+        || (draft.FeatureLevel >= FeatureLevels.ImportedWorkers && IsAsImported(before));
 
     private static CodedMessage Describe(WorkerResources resources) =>
         MessageCode.SizeOfWorker.With(Wording.FormatBytes(resources.MemoryBytes), Wording.FormatBytes(resources.DiskBytes));

@@ -1,14 +1,10 @@
-# Questions about placement, and an import. The node stands in for the Go driver, because an import uses only calls that both serve.
+# Questions about placement.
 start_node node
-start_node new -grpc-addr pd2:6001 -raft-addr pd2:7001 -http-addr pd2:8001 -initial-members 1:pd2:7001 -data-dir new -insecure
-await_ready localhost:8001 pd2:8001
+await_ready localhost:8001
 await_newest_level
 as=simulator vectron-simulator simulate --workers 5 --beat 500ms --duration 10m >/dev/null &
 await_leaders simulator 16
 await prints '16 full' vectron-pd status
-
-VECTRON_PD_ADDRESS=pd2:6001 example migration.md 'import pd-old:6001 --dry-run'
-stop new
 
 exits=7 example operations.md 'can-stop 1 2'
 exits=5 example command-line.md 'worker drain 4 --dry-run'

@@ -17,7 +17,20 @@ internal sealed class ForeignDiskChecker : WorkerChecker
         ? new Violation(
             Severity.Error,
             InvariantText.Of($"{DescribeWorker(worker)} is impaired: it runs shard {worker.StrangeShardId}, which was never assigned to it"),
-            (context.Snapshot.Freeze is null ? "" : "if it got the shard after the backup, end the freeze; if not, ")
+            DescribeOtherCause(context.Snapshot, worker)
             + "its data directory belongs to another worker or cluster: mount the right one")
         : null;
+
+    private static string DescribeOtherCause(PlacementSnapshot snapshot, Worker worker)
+    {
+        if (snapshot.Freeze is not null)
+        {
+            return "if it got the shard after the backup, end the freeze; if not, ";
+        }
+
+        // The way out is a restart, which would close a shard that only the old driver knew.
+        return WorkerChange.IsAsImported(worker) && snapshot.FindShard(worker.StrangeShardId) is not null
+            ? "if the old driver added that replica after the import, see docs/migration.md; if not, "
+            : "";
+    }
 }

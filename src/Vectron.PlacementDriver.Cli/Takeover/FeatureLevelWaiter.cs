@@ -1,0 +1,47 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Shared.Health;
+
+namespace Vectron.PlacementDriver.Cli.Takeover;
+
+/// <summary>
+/// Waits until a new cluster has left the first feature level, at which an import records no late copies. A node raises
+/// the level for an import itself, but not while another is still starting, and not in earlier releases.
+/// </summary>
+internal static class FeatureLevelWaiter
+{
+    // The leader asks the members for their levels every five seconds.
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>Waits for a few seconds, and for at most half of the command's timeout.</summary>
+    /// <returns>A note for the operator if the cluster is still at the first level.</returns>
+    public static async Task<ImmutableArray<string>> WaitAsync(
+        Func<Task<GetClusterStatusResponse>> readStatus, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var time = TimeProvider.System;
+        var start = time.GetTimestamp();
+        var maxWait = timeout / 2 < MaxWait ? timeout / 2 : MaxWait;
+        var status = await readStatus();
+        while (MayRise(status) && time.GetElapsedTime(start) < maxWait)
+        {
+            await Task.Delay(PollInterval, time, cancellationToken);
+            status = await readStatus();
+        }
+
+        if (status.FeatureLevel > 1)
+        {
+            return [];
+        }
+
+        return
+        [
+            "the new cluster is still at feature level 1, at which an import does not record which replicas may be "
+                + "empty; 'vectron-pd doctor' names the nodes that hold the level back",
+        ];
+    }
+
+    // A member that does not answer has level 0, and may still be starting.
+    private static bool MayRise(GetClusterStatusResponse status) => status.GetMembers().All(member =>
+        member.MaxFeatureLevel > status.FeatureLevel || (member.MaxFeatureLevel == 0 && status.FeatureLevel == 1));
+}
