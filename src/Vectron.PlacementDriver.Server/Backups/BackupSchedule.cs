@@ -73,8 +73,8 @@ internal sealed partial class BackupSchedule : BackgroundService
         }
 
         // Do not back up an empty cluster. It may be waiting for a restore, and its empty backup would become the
-        // newest file in the folder. A cluster counts as empty if a backup could be restored into it.
-        if (RestoreRule.FindObstacle(replication.Current) is null)
+        // newest file in the folder. Rerankers do not count, because they register by themselves.
+        if (RestoreRule.IsUnused(replication.Current))
         {
             SetAgeOrigin(time.GetUtcNow());
             return;

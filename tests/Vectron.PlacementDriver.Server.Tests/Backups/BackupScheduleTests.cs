@@ -3,8 +3,10 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Rerankers;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Settings;
+using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Replication;
@@ -174,6 +176,22 @@ public sealed partial class BackupScheduleTests : IDisposable
         schedule.NewestBackupAge.Should().Be(TimeSpan.Zero);
     }
 
+    [Theory]
+    [InlineData(FeatureLevels.First)]
+    [InlineData(FeatureLevels.Newest)]
+    public async Task Run_OnAClusterWithOnlyAReranker_SavesNothing(int featureLevel)
+    {
+        var cluster = CreateCluster('c', featureLevel);
+        cluster.Apply(new RegisterReranker("r:1", [], new WorkerResources(0, 0, 0), new WorkerLocation("", "", "")))
+            .IsAccepted.Should().BeTrue();
+        using var schedule = CreateSchedule(cluster);
+        time.Advance(Hour);
+
+        await schedule.RunOnceAsync(CancellationToken.None);
+
+        BackupFiles.Should().BeEmpty();
+    }
+
     private static void AddWorker(InMemoryReplicationHost cluster)
     {
         var name = $"worker-{cluster.Current.NextWorkerId}";
@@ -189,9 +207,9 @@ public sealed partial class BackupScheduleTests : IDisposable
 
     private Task BeginStopAsync() => services.GetRequiredService<CallGate>().CloseAsync();
 
-    private InMemoryReplicationHost CreateCluster(char uidCharacter)
+    private InMemoryReplicationHost CreateCluster(char uidCharacter, int featureLevel = FeatureLevels.Newest)
     {
-        var cluster = new InMemoryReplicationHost(time);
+        var cluster = new InMemoryReplicationHost(time, featureLevel: featureLevel);
         _ = cluster.Apply(new InitializeCluster(new ClusterIdentity(1, new string(uidCharacter, 32)), ClusterSettings.Default));
         return cluster;
     }
