@@ -80,7 +80,8 @@ internal static partial class EnglishMessages
         // The next two messages say why the cluster cannot accept a backup.
         (MessageCode.ClusterNotBorn, "the cluster is not initialized yet: try again once it has a leader"),
         (MessageCode.ClusterNotNew,
-            "cluster {0} is not new: its next worker id is {1}, its next shard id {2} and its next reranker id {3}. A backup can only be restored into an unused cluster: start one with empty data directories"),
+            "cluster {0} is not new: its next worker id is {1}, its next shard id {2} and its next reranker id {3}. "
+            + "A backup can only be restored into an unused cluster: start one with empty data directories"),
         // The remaining backup messages fill in {0} of BackupCannotBeRestored, so "it" is the backup.
         (MessageCode.BackupPartsDiffer, "the received parts have SHA-256 {0}, not {1}"),
         (MessageCode.BackupNotCompressed, "it is not valid gzip data: {0}"),

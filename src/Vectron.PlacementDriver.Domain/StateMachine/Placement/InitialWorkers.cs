@@ -42,7 +42,8 @@ internal static class InitialWorkers
     private static bool CanStart(Worker worker) => worker is { IsServing: true, IsSuspect: false };
 
     // Workers that are expected back come before those that may have crashed.
-    private static (bool, bool, int, int, ulong) GetRank(Worker worker, List<Worker> chosen, LocationComparer byZone) => (
+    private static (bool, bool, int, int, ulong) GetRank(
+        Worker worker, List<Worker> chosen, LocationComparer byZone) => (
         !CanStart(worker),
         !worker.IsInMaintenance,
         chosen.Count(other => byZone.Compare(other.Location, worker.Location) == 0),

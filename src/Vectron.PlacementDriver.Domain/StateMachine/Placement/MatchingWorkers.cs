@@ -23,8 +23,8 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     /// <summary>
     /// The matching workers that could hold replicas, including those that are down, draining or full.
     /// </summary>
-    public Topology Known => known ??= CreateTopology(
-        rules.Filter([.. context.State.AllWorkers.Where(worker => worker is { IsRetired: false, IsSearchOnly: false })]));
+    public Topology Known => known ??= CreateTopology(rules.Filter(
+        [.. context.State.AllWorkers.Where(worker => worker is { IsRetired: false, IsSearchOnly: false })]));
 
     /// <summary>The matching workers that may get replicas now, in order of their ids.</summary>
     public ImmutableArray<Worker> EligibleWorkers => eligible ??= rules.Filter(context.Eligible);

@@ -1,4 +1,4 @@
-# A takeover without restarts. Three nodes stand in for the Go driver, because an import uses only calls that both serve.
+# A takeover without restarts. Three nodes stand in for the Go driver: an import uses only calls that both serve.
 needs haproxy ss
 printf '%s\n' '127.0.1.1 old1' '127.0.1.2 old2' '127.0.1.3 old3' >>"$SESSION/hosts"
 
@@ -7,7 +7,8 @@ ssh() {
   local host=$1
   case "${*:2}" in
     vectron-pd\ *) "${@:2}" ;;
-    'sudo tee /etc/haproxy/haproxy.cfg') tee "$host.cfg" ;;
+    # A session has only one user, so HAProxy cannot switch to another.
+    'sudo tee /etc/haproxy/haproxy.cfg') grep -vE '^ *(user|group) ' >"$host.cfg" ;;
     'sudo systemctl restart haproxy' | 'sudo systemctl enable --now haproxy')
       haproxy -db -f "$host.cfg" >>"proxy-$host.log" 2>&1 &
       echo $! >"proxy-$host.pid"
