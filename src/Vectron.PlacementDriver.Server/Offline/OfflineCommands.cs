@@ -40,6 +40,12 @@ internal static class OfflineCommands
     /// <summary>Runs a subcommand.</summary>
     public static async Task<ServerExitCode> RunAsync(string[] args, Stream output, TextWriter error, CancellationToken cancellationToken)
     {
+        if (Array.IndexOf(args, "") is > 0 and var position)
+        {
+            await error.WriteLineAsync($"{args[0]}: argument {position} is empty, so a path or an index is missing");
+            return ServerExitCode.WrongSettings;
+        }
+
         try
         {
             switch (args)

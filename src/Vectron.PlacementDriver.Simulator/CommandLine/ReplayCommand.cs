@@ -67,6 +67,7 @@ internal sealed class ReplayCommand
                 result.AddError("--lookups must be 1 to 1,000,000");
             }
         });
+        file.Validators.Add(PathArguments.RejectEmpty);
         var command = new Command("replay", "Play recorded traffic against an empty driver and check every response")
         {
             file, address, speed, fast, route, allowUnimplemented, httpAddress, lookups, output,

@@ -48,6 +48,7 @@ internal sealed class SimulateCommand
     /// <summary>Builds the command.</summary>
     public Command Build()
     {
+        scenario.Validators.Add(PathArguments.RejectEmpty);
         var command = new Command("simulate", "Run simulated workers and gateways against a driver and check every response")
         {
             address, workers, collections, shards, dimension, duration, seed, heartbeatInterval, gateways, lookups, killWorkerAt, restartWorkersAt,

@@ -31,6 +31,20 @@ public sealed class BackupCommandTests(ClusterFixture cluster) : IDisposable
         GoldenOutput.ShouldEqual("backup-check", MaskDirectory(await InProcessCli.RunAsync("backup", "check", BackupPath)), cluster);
     }
 
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(20, 7)]
+    public async Task Check_OfStandardInput_AcceptsOnlyAWholeBackup(int missingBytes, int exitCode)
+    {
+        await cluster.RunAsync("backup", BackupPath);
+        var bytes = await System.IO.File.ReadAllBytesAsync(BackupPath);
+
+        var run = await CliProcess.RunAsync(bytes.AsMemory()[..^missingBytes], ["backup", "check", "-"]);
+
+        run.ExitCode.Should().Be(exitCode, run.ToString());
+        run.ToString().Should().Contain("standard input");
+    }
+
     [Fact]
     public async Task Backup_IntoAClosedPipe_FailsWithTheReason()
     {

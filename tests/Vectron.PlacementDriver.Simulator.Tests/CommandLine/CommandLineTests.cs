@@ -32,5 +32,12 @@ public sealed class CommandLineTests
     public async Task Invoke_UnusableInput_ExitsWithCode2(string commandLine) =>
         (await CreateRootCommand().Parse(commandLine).InvokeAsync()).Should().Be(SimulatorExitCode.UsageError);
 
+    [Theory]
+    [InlineData("replay", "")]
+    [InlineData("simulate", "--scenario", "")]
+    public void Parse_EmptyFileName_SaysSo(params string[] arguments) =>
+        CreateRootCommand().Parse(arguments).Errors.Should().ContainSingle()
+            .Which.Message.Should().Match("the file name *is empty*");
+
     private static RootCommand CreateRootCommand() => new() { new SimulateCommand().Build(), new ServeCommand().Build(), new ReplayCommand().Build() };
 }

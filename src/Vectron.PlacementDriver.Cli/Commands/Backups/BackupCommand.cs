@@ -16,6 +16,7 @@ internal static class BackupCommand
     public static Command Build()
     {
         var file = new Argument<string>("file") { Description = "File to write, which must not exist yet; '-' is standard output" };
+        file.Validators.Add(PathArguments.RejectEmpty);
         return new Command("backup", "Saves the whole state to a file") { file, BuildCheck(), BackupListCommand.Build() }.WithAction(async (session, cancellationToken) =>
         {
             if (session.GetRequired(file) == BackupFile.StandardStreamName)
@@ -33,10 +34,11 @@ internal static class BackupCommand
 
     private static Command BuildCheck()
     {
-        var file = new Argument<string>("file") { Description = "Backup file" };
+        var file = new Argument<string>("file") { Description = "Backup file, or '-' for standard input" };
+        file.Validators.Add(PathArguments.RejectEmpty);
         return new Command("check", "Checks a backup and shows what it contains; needs no cluster") { file }.WithReport((session, _) =>
         {
-            var backup = BackupFile.Check(session.GetRequired(file));
+            var backup = BackupFile.CheckInput(session.GetRequired(file));
             BackupWarnings.Show(backup, TimeProvider.System);
             return Task.FromResult<Report>(new BackupReport(backup));
         });

@@ -22,6 +22,22 @@ internal static class BackupFile
         return Check(file, path);
     }
 
+    /// <summary>Checks the backup that a command line names: a file, or standard input.</summary>
+    /// <param name="path">A path, or <see cref="StandardStreamName"/>.</param>
+    /// <param name="copy">An optional stream that receives the lines.</param>
+    /// <exception cref="UsageException">Standard input is a terminal.</exception>
+    public static BackupSummary CheckInput(string path, Stream? copy = null)
+    {
+        var isStandardInput = path == StandardStreamName;
+        if (isStandardInput && !Console.IsInputRedirected)
+        {
+            throw new UsageException("standard input is a terminal: redirect it from a backup, or give a file name");
+        }
+
+        using var input = isStandardInput ? Console.OpenStandardInput() : File.OpenRead(path);
+        return Check(input, isStandardInput ? "standard input" : path, copy);
+    }
+
     /// <summary>Checks a whole stream, and copies it line by line while reading.</summary>
     /// <param name="source">The backup.</param>
     /// <param name="name">The backup's name, for error messages.</param>

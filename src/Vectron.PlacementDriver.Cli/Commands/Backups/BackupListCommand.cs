@@ -8,7 +8,12 @@ namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 /// <summary><c>backup list DIR</c>: checks the backups in a directory, and finds the newest.</summary>
 internal static class BackupListCommand
 {
-    private static readonly Argument<string> DirectoryArgument = new("directory") { Description = "Directory with backups" };
+    private static readonly Argument<string> DirectoryArgument = new("directory")
+    {
+        Description = "Directory with backups",
+        Validators = { PathArguments.RejectEmpty },
+    };
+
     private static readonly Option<string> Cluster = new("--cluster") { Description = "Only backups of the cluster whose random id starts with this text" };
     private static readonly Option<bool> Newest = new("--newest") { Description = "Print only the path of the intact backup with the highest log index" };
 

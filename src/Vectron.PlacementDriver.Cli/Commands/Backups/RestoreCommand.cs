@@ -11,7 +11,12 @@ namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 /// <summary><c>restore FILE</c>: restores a backup into a new cluster.</summary>
 internal static class RestoreCommand
 {
-    private static readonly Argument<string> FileArgument = new("file") { Description = "Backup file, or '-' for standard input. With '-', you must also give --yes" };
+    private static readonly Argument<string> FileArgument = new("file")
+    {
+        Description = "Backup file, or '-' for standard input. With '-', you must also give --yes",
+        Validators = { PathArguments.RejectEmpty },
+    };
+
     private static readonly Option<string> Reason = new("--reason") { Description = "Reason to record in the history" };
 
     /// <summary>Builds the command.</summary>
@@ -42,18 +47,11 @@ internal static class RestoreCommand
 
     private static (BackupSummary Backup, Stream File) ReadAndCheck(string path)
     {
-        var isStandardInput = path == BackupFile.StandardStreamName;
-        if (isStandardInput && !Console.IsInputRedirected)
-        {
-            throw new UsageException("standard input is a terminal: redirect it from a backup, or give a file name");
-        }
-
         // Keep a copy, so that the cluster gets exactly the lines that were checked. The copy is compressed, so even
         // the largest backup that a cluster accepts fits in memory.
         var compressedCopy = new MemoryStream();
         using var compressor = new GZipStream(compressedCopy, CompressionLevel.Fastest, leaveOpen: true);
-        using var input = isStandardInput ? Console.OpenStandardInput() : File.OpenRead(path);
-        var backup = BackupFile.Check(input, isStandardInput ? "standard input" : path, compressor);
+        var backup = BackupFile.CheckInput(path, compressor);
         compressor.Dispose();
         compressedCopy.Position = 0;
         return (backup, new GZipStream(compressedCopy, CompressionMode.Decompress));

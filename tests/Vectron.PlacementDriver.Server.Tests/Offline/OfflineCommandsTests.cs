@@ -1,0 +1,22 @@
+using Vectron.PlacementDriver.Server.Offline;
+
+namespace Vectron.PlacementDriver.Server.Tests.Offline;
+
+/// <summary>Tests the arguments of the subcommands that read a data directory.</summary>
+public sealed class OfflineCommandsTests
+{
+    [Theory]
+    [InlineData(1, "inspect", "")]
+    [InlineData(1, "dump", "", "7")]
+    [InlineData(2, "diff", "saved.jsonl", "")]
+    [InlineData(2, "salvage", "node-1", "", "--accept-loss")]
+    public async Task EmptyPath_IsAUsageError(int position, params string[] arguments)
+    {
+        await using var errors = new StringWriter();
+
+        var exitCode = await OfflineCommands.RunAsync(arguments, Stream.Null, errors, CancellationToken.None);
+
+        exitCode.Should().Be(ServerExitCode.WrongSettings);
+        errors.ToString().Should().Contain($"argument {position} is empty");
+    }
+}
