@@ -103,24 +103,12 @@ internal static class GlobalOptions
     /// <summary>Whether to write JSON, for scripts.</summary>
     public static bool IsJsonOutput(ParseResult parsed) => parsed.GetValue(Output) == JsonFormat;
 
-    private static Option<string> CreateFileOption(string name, string description, string variable)
+    private static Option<string> CreateFileOption(string name, string description, string variable) => new(name)
     {
-        var option = new Option<string>(name)
-        {
-            Description = $"{description} (default: {variable})",
-            HelpName = "file",
-            Recursive = true,
-        };
-        option.Validators.Add(result =>
-        {
-            // An empty value has one use: it turns off the file that the variable names.
-            if (string.IsNullOrEmpty(Environment.GetEnvironmentVariable(variable)))
-            {
-                PathArguments.RejectEmpty(result);
-            }
-        });
-        return option;
-    }
+        Description = $"{description} (default: {variable})",
+        HelpName = "file",
+        Recursive = true,
+    };
 
     private static string? GetFilePath(ParseResult parsed, Option<string> option, string variable) =>
         (parsed.GetValue(option) ?? Environment.GetEnvironmentVariable(variable)) is { Length: > 0 } path ? path : null;
