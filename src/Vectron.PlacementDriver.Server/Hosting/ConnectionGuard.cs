@@ -13,20 +13,20 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// <summary>
 /// Protects the node from connections that cause load without making calls. A connection that sends many control frames
 /// is throttled, and a connection that floods the node is closed (see <see cref="Http2FrameLimiter"/>). An address is
-/// penalized for each flood, and for throttled or short-lived connections on which no call was answered. If that keeps
-/// happening, new connections from the address are served with an increasing delay. This delay does not apply to
-/// connections that are already open, so other clients behind the same address keep working.
+/// penalized for each flood, and for throttled connections on which no call was answered. If that keeps happening, new
+/// connections from the address are served with an increasing delay. This delay does not apply to connections that are
+/// already open, so other clients behind the same address keep working. A connection that merely ends without a call
+/// costs nothing, because a proxy passes on hundreds of those during an outage.
 /// </summary>
 internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
 {
     // A strike is a penalty point against a client address; strikes decay over time. Some strikes are tolerated, because
-    // harmless clients such as port probes connect a few times a minute.
+    // many clients may share the address with one that misbehaves once.
     private const double ToleratedStrikes = 20;
     private const double MaxStrikes = 120;
     private const double StrikesPerFlood = 20;
     private const int MaxTrackedAddresses = 10_000;
 
-    private static readonly TimeSpan ShortLivedConnectionThreshold = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan DelayPerStrike = TimeSpan.FromMilliseconds(50);
 
     // A connection that exceeds its frame budget is paused. If the pause would be longer than this, the connection is
@@ -49,7 +49,6 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         }
 
         var budget = new FrameBudget(time);
-        var startTimestamp = time.GetTimestamp();
         connection.Features.Set(budget);
         var frames = new Http2FrameLimiter(connection.Transport.Input, budget, delay => PauseOrAbortAsync(connection, clientAddress, budget, delay));
         connection.Transport = new MeteredPipe(frames, new CountingPipeWriter(connection.Transport.Output, budget));
@@ -63,17 +62,7 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
                 connection.Features.Get<HeartbeatConnection>()?.Disregard();
             }
         });
-        try
-        {
-            await next(connection);
-        }
-        finally
-        {
-            if (budget.AnsweredCallCount == 0 && time.GetElapsedTime(startTimestamp) < ShortLivedConnectionThreshold)
-            {
-                GetOrAddRecord(clientAddress).AddStrikes(1, time);
-            }
-        }
+        await next(connection);
     }
 
     /// <summary>

@@ -63,8 +63,8 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     }
 
     /// <summary>
-    /// Logs that a connection is being delayed ("tarpitted"), because earlier connections from the same address ended
-    /// without completing a call.
+    /// Logs that a connection is being delayed ("tarpitted"), because earlier connections from the same address sent
+    /// too many HTTP/2 frames.
     /// </summary>
     public void Tarpit(EndPoint? from)
     {
@@ -191,7 +191,8 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
         [LoggerMessage(3413, LogLevel.Warning, "A connection from {Address} was closed, because it sent a flood of HTTP/2 frames that belong to no call")]
         public static partial void Flood(ILogger logger, string address);
 
-        [LoggerMessage(3414, LogLevel.Warning, "Connections from {Address} keep ending early without an answered call, so new ones are delayed")]
+        [LoggerMessage(3414, LogLevel.Warning,
+        "Connections from {Address} keep sending HTTP/2 frames that belong to no call, so new ones are delayed")]
         public static partial void Tarpit(ILogger logger, string address);
 
         [LoggerMessage(3417, LogLevel.Warning, "Suppressed more refusals ({Count}) for {Source} in the last minute")]

@@ -62,6 +62,19 @@ public sealed class ConnectionGuardTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task NewConnection_AfterManyOfItsAddressEndedWithoutACall_IsServedAtOnce()
+    {
+        for (var i = 0; i < 250; i++)
+        {
+            await using var connection = await ConnectAsync(pingCount: 1);
+
+            var served = guard.ServeAsync(connection, ReadAsync);
+
+            served.IsCompletedSuccessfully.Should().BeTrue($"connection {i} may come from a proxy after an outage");
+        }
+    }
+
     private static async Task ReadAsync(ConnectionContext connection) => await connection.Transport.Input.ReadAsync();
 
     private static async Task<DefaultConnectionContext> ConnectAsync(int pingCount)
