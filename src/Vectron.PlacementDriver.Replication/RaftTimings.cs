@@ -36,7 +36,7 @@ public sealed record RaftTimings
     /// </summary>
     public TimeSpan HelloRetryDuration { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The delay between two Hello calls to a node that did not answer.</summary>
+    /// <summary>The longest delay between two Hello calls to a node that did not answer.</summary>
     public TimeSpan HelloRetryDelay { get; init; } = TimeSpan.FromMilliseconds(200);
 
     /// <summary>How often a node logs that it is waiting for other nodes.</summary>

@@ -148,6 +148,7 @@ public sealed class FailoverTests(ITestOutputHelper output)
         {
             await Workload.WaitForMoreWritesAsync(WritesBetweenFaults);
             output.WriteLine($"{faultName}: no write acknowledged for {Workload.GetLongestGapSince(faultTimestamp).TotalMilliseconds:F0} ms");
+            output.WriteLine($"early elections: {Processes.Nodes.Sum(node => node.EarlyElectionCount)}");
         }
 
         public async Task StopAndVerifyAsync()

@@ -36,6 +36,7 @@ rounds = [r for run in runs for r in run["Rounds"]]
 faults = collections.Counter(r["Fault"] for r in rounds)
 writable = sorted(r["WritableAfterMs"] for r in rounds)
 print(f'{len(runs)} runs, seeds {sorted({run["Seed"] for run in runs})}')
+print(f'early elections: {sum(run.get("EarlyElections", 0) for run in runs)}')
 print(f'{sum(run["Checked"] for run in runs)} calls checked, {sum(run["Unknown"] for run in runs)} with an unknown outcome '
       f'({sum(run.get("Settled", 0) for run in runs)} resolved by reading the log), '
       f'{sum(len(run["Violations"]) for run in runs)} violations, {sum(len(run["Undecided"]) for run in runs)} undecided')

@@ -40,6 +40,7 @@ internal sealed class FirstStart(
     /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        var startTimestamp = time.GetTimestamp();
         var lastLogTimestamp = long.MinValue;
         while (members.Current.Version == MemberListStore.NoVersion)
         {
@@ -63,7 +64,7 @@ internal sealed class FirstStart(
                 TransportLog.FirstStartWaits(logger, local.InitialMembers, problem);
             }
 
-            await Task.Delay(options.Timings.HelloRetryDelay, time, cancellationToken);
+            await Task.Delay(hello.GetRetryDelay(startTimestamp), time, cancellationToken);
         }
     }
 

@@ -8,6 +8,8 @@ namespace Vectron.PlacementDriver.Replication.Members;
 /// <summary>Asks other nodes for their identity. Each request uses a new connection.</summary>
 internal sealed class PeerHelloClient(LocalPeer local, RaftTimings timings, TimeProvider time)
 {
+    private static readonly TimeSpan MinRetryDelay = TimeSpan.FromMilliseconds(10);
+
     /// <summary>Explains why a node cannot join a cluster at this feature level, or returns null if it can.</summary>
     public static string? FindFeatureLevelProblem(NodeIdentity node, int featureLevel)
     {
@@ -70,8 +72,18 @@ internal sealed class PeerHelloClient(LocalPeer local, RaftTimings timings, Time
             }
             catch (RpcException) when (time.GetElapsedTime(startTimestamp) < timings.HelloRetryDuration)
             {
-                await Task.Delay(timings.HelloRetryDelay, time, cancellationToken);
+                await Task.Delay(GetRetryDelay(startTimestamp), time, cancellationToken);
             }
         }
+    }
+
+    /// <summary>
+    /// Returns the delay before the next call to a node that is not ready. Nodes often start together, so it is short
+    /// at first, and grows with the time since the first call.
+    /// </summary>
+    public TimeSpan GetRetryDelay(long firstCallTimestamp)
+    {
+        var delay = MinRetryDelay + (time.GetElapsedTime(firstCallTimestamp) / 4);
+        return delay < timings.HelloRetryDelay ? delay : timings.HelloRetryDelay;
     }
 }

@@ -71,4 +71,17 @@ internal static partial class ConsensusLog
 
     [LoggerMessage(EventId = 2219, Message = "The background loop {Loop} failed and has ended")]
     public static partial void LoopFailed(ILogger logger, LogLevel level, Exception failure, string loop);
+
+    [LoggerMessage(2220, LogLevel.Information,
+        "Node {NodeId} starts an early election, because node {LeaderId}, the leader of term {Term}, " +
+        "refuses connections at {Address}")]
+    public static partial void StandsEarly(
+        ILogger logger, ulong nodeId, ulong leaderId, long term, PeerAddress address);
+
+    [LoggerMessage(2221, LogLevel.Information, "Node {NodeId} starts the first election of a new cluster")]
+    public static partial void StandsFirst(ILogger logger, ulong nodeId);
+
+    [LoggerMessage(2222, LogLevel.Debug,
+        "An append stream of node {LeaderId} has ended, and node {NodeId} keeps its ordinary election timeout")]
+    public static partial void KeepsTimer(ILogger logger, ulong leaderId, ulong nodeId);
 }

@@ -19,6 +19,7 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
 
     private readonly SemaphoreSlim stateLock = new(1);
     private bool isPermanentlyExcluded;
+    private long lastEarlyTerm = -1;
 
     /// <summary>
     /// Starts an election now instead of waiting for the election timeout. To win, the node still needs a majority of
@@ -47,6 +48,50 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
             {
                 return await engine.EnableStandbyModeAsync(cancellationToken)
                     && await engine.RevertToNormalModeAsync(engine.Lifetime);
+            }
+        }
+        finally
+        {
+            _ = stateLock.Release();
+        }
+    }
+
+    /// <summary>
+    /// Lets the election timer expire now, at most once in a term. No leader has asked for this election, so a voter
+    /// that still trusts its leader refuses the pre-vote.
+    /// </summary>
+    /// <param name="term">The term that seems to have no leader.</param>
+    /// <param name="isStillLeaderless">Returns false once this node has seen a newer append or term.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <returns>Whether this node stands. A node that is excluded from elections does not.</returns>
+    public async Task<bool> StandEarlyAsync(
+        long term, Func<bool> isStillLeaderless, CancellationToken cancellationToken)
+    {
+        await stateLock.WaitAsync(cancellationToken);
+        try
+        {
+            if (isPermanentlyExcluded || term <= lastEarlyTerm || !isStillLeaderless())
+            {
+                return false;
+            }
+
+            // This fails for a node that is already in standby mode, because it is suspended or was removed.
+            if (!await engine.EnableStandbyModeAsync(cancellationToken))
+            {
+                return false;
+            }
+
+            // That call may have waited behind an append or a vote, and neither would undo a shortened timer.
+            if (!isStillLeaderless())
+            {
+                _ = await engine.RevertToNormalModeAsync(engine.Lifetime);
+                return false;
+            }
+
+            lastEarlyTerm = term;
+            using (ShortenTimeout(ImmediateTimeoutMs))
+            {
+                return await engine.RevertToNormalModeAsync(engine.Lifetime);
             }
         }
         finally
@@ -117,9 +162,13 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
     {
         if (request.AskedToStand && request.Term >= engine.AuditTrail.Term)
         {
-            Timestamp.VolatileWrite(ref DotNextFields<PeerMember>.GetLastLeaderContact(engine), default);
+            ForgetLeaderContact();
         }
     }
+
+    /// <summary>Lets this node vote at once, until it hears from a leader again.</summary>
+    public void ForgetLeaderContact() =>
+        Timestamp.VolatileWrite(ref DotNextFields<PeerMember>.GetLastLeaderContact(engine), default);
 
     /// <inheritdoc/>
     public void Dispose() => stateLock.Dispose();

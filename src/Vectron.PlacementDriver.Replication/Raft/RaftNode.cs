@@ -36,6 +36,8 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     private readonly AppendGate appendGate;
     private readonly SnapshotReceiver snapshotReceiver;
     private readonly ElectionControl elections;
+    private readonly EarlyElection earlyElection;
+    private readonly FirstElection firstElection;
     private readonly RemovalCheck removalCheck;
     private readonly MovedMemberFinder movedMembers;
     private readonly EntryWriter writer;
@@ -78,9 +80,12 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         appendGate = new AppendGate(Engine, logger) { Conflict = conflict };
         snapshotReceiver = new SnapshotReceiver(Engine, appendGate, Snapshots, options.MaxSnapshotBytes, logger);
         elections = new ElectionControl(Engine);
+        earlyElection = new EarlyElection(Engine, elections, appendGate, options, time, logger);
+        firstElection = new FirstElection(this, elections, time, logger);
         History = new LogHistoryGuard(Directory, Snapshots, Engine, elections, appendGate, time, logger);
         PeerServer = new PeerServer(
-            Engine, elections, Local, new CallGuard(Local, logger), appendGate, snapshotReceiver, PeerHandlers, new UnknownCallerReporter(Local, time, logger));
+            Engine, elections, Local, new CallGuard(Local, logger), appendGate, snapshotReceiver, PeerHandlers,
+            new UnknownCallerReporter(Local, time, logger), earlyElection);
         HelloClient = new PeerHelloClient(Local, options.Timings, time);
         FirstStart = new FirstStart(options, Local, members, HelloClient, time, logger);
         removalCheck = new RemovalCheck(Engine, Local, HelloClient, options.Timings, time);
@@ -190,7 +195,12 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         PublishMembersIfNeeded();
         await History.StepDownOnConflictAsync();
         Loops.Start(nameof(Watchdog), watchdog.RunAsync);
-        Loops.Start(nameof(FirstStart), FirstStart.RunAsync);
+        Loops.Start(nameof(FirstStart), async stoppingToken =>
+        {
+            await FirstStart.RunAsync(stoppingToken);
+            await firstElection.RunAsync(stoppingToken);
+        });
+        Loops.Start(nameof(EarlyElection), earlyElection.RunAsync);
         Loops.Start(nameof(MovedMemberFinder), movedMembers.RunAsync);
         Loops.Start(nameof(RemovalCheck), removalCheck.RunAsync);
     }

@@ -47,6 +47,10 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
         }
     }
 
+    /// <summary>Whether a later append than the given one has arrived, or a snapshot is being installed.</summary>
+    public bool HasRequestAfter(long term, long sequence) =>
+        isInstalling || (Volatile.Read(ref lastTerm), Volatile.Read(ref lastSequence)).CompareTo((term, sequence)) > 0;
+
     /// <summary>Handles an append. Acknowledged entries are on disk.</summary>
     /// <exception cref="RpcException">
     /// ABORTED when a later append from this leader has already arrived; INVALID_ARGUMENT when the request is invalid;

@@ -13,7 +13,8 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// </summary>
 internal sealed class PeerServer(
     RaftEngine engine, ElectionControl elections, LocalPeer local, CallGuard guard, AppendGate gate, SnapshotReceiver snapshotReceiver,
-    PeerHandlers handlers, UnknownCallerReporter unknownCallers) : PeerService.PeerServiceBase
+    PeerHandlers handlers, UnknownCallerReporter unknownCallers, EarlyElection earlyElection)
+    : PeerService.PeerServiceBase
 {
     /// <inheritdoc />
     public override Task<HelloResponse> Hello(HelloRequest request, ServerCallContext context)
@@ -62,8 +63,7 @@ internal sealed class PeerServer(
     public override async Task<AppendEntriesResponse> AppendEntries(AppendEntriesRequest request, ServerCallContext context)
     {
         RequireServing();
-        using var span = ReplicationTracing.StartReceiveSpan(request.Traceparent, request.Entries.Count);
-        return await gate.AppendAsync(request, guard.RequireLeader(context), context.CancellationToken);
+        return await ReceiveAppendAsync(request, guard.RequireLeader(context), context.CancellationToken);
     }
 
     /// <inheritdoc />
@@ -73,14 +73,29 @@ internal sealed class PeerServer(
     {
         RequireServing();
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, engine.Lifetime);
+        AppendEntriesRequest? lastRequest = null;
         try
         {
-            await AppendStreamReceiver.RunAsync(
-                requestStream, responseStream, request => AppendEntries(request, context), linked.Token);
+            await AppendStreamReceiver.RunAsync(requestStream, responseStream, AppendAsync, linked.Token);
         }
         catch (OperationCanceledException) when (engine.Lifetime.IsCancellationRequested)
         {
             throw CreateNotServingError();
+        }
+        finally
+        {
+            if (lastRequest is not null)
+            {
+                earlyElection.OnStreamEnded(lastRequest.Term, lastRequest.Sequence);
+            }
+        }
+
+        Task<AppendEntriesResponse> AppendAsync(AppendEntriesRequest request)
+        {
+            RequireServing();
+            var leader = guard.RequireLeader(context);
+            lastRequest = request;
+            return ReceiveAppendAsync(request, leader, context.CancellationToken);
         }
     }
 
@@ -178,6 +193,13 @@ internal sealed class PeerServer(
 
     private bool HasNoRaftState => local.Members.Count == 0 && engine.AuditTrail is { LastEntryIndex: 0, Term: 0 };
 
+    private async Task<AppendEntriesResponse> ReceiveAppendAsync(
+        AppendEntriesRequest request, PeerCaller leader, CancellationToken cancellationToken)
+    {
+        using var span = ReplicationTracing.StartReceiveSpan(request.Traceparent, request.Entries.Count);
+        return await gate.AppendAsync(request, leader, cancellationToken);
+    }
+
     // This node may have just been added to the cluster without knowing it yet. So if the candidate has a newer member
     // list, adopt that list first. Otherwise an election that needs this node's vote could never succeed.
     private async Task<PeerCaller> RequireMemberAsync(VoteRequest request, ServerCallContext context)
@@ -190,7 +212,14 @@ internal sealed class PeerServer(
             await engine.AdoptNewerMemberListAsync(candidateMembers, request.ConfigurationVersion);
         }
 
-        return guard.RequireMember(context);
+        var caller = guard.RequireMember(context);
+        if (engine.Members.Count == 0)
+        {
+            // The first member list has just been saved. DotNext refuses every candidate until it has that list too.
+            await engine.SyncMembersAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return caller;
     }
 
     // DotNext cancels a pending vote when the node stops. Without this, gRPC would log the cancellation as an error.

@@ -15,6 +15,9 @@ internal sealed partial class SchedulerLoop(
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
+    // A new cluster serves nobody until these tasks have initialized it.
+    private static readonly TimeSpan NewClusterPollInterval = TimeSpan.FromMilliseconds(20);
+
     // Keep this short. If a task backed off for longer, its ObservationPeriod would assume that this node had missed
     // heartbeats, and would begin a new period.
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(4);
@@ -38,8 +41,10 @@ internal sealed partial class SchedulerLoop(
         {
             while (true)
             {
+                // The interval is chosen first, so that the feature level is raised soon after the initialization.
+                var interval = replication.Current.Identity is null ? NewClusterPollInterval : PollInterval;
                 await RunTasksAsync(stoppingToken);
-                await Task.Delay(PollInterval, time, stoppingToken);
+                await Task.Delay(interval, time, stoppingToken);
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)

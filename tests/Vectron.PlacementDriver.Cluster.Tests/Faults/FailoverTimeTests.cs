@@ -45,6 +45,7 @@ public sealed class FailoverTimeTests(ITestOutputHelper output)
         output.WriteLine(
             $"{gapsMs.Count} kills in {Stopwatch.GetElapsedTime(startedAt).TotalSeconds:F0} s, time until the first successful write: median {gapsMs[gapsMs.Count / 2]:F0} ms, " +
             $"99th percentile {gapsMs[(int)Math.Ceiling(gapsMs.Count * 0.99) - 1]:F0} ms, maximum {gapsMs[^1]:F0} ms");
+        output.WriteLine($"early elections: {cluster.Nodes.Sum(node => node.EarlyElectionCount)}");
         gapsMs.Should().HaveCountGreaterThan(0);
     }
 

@@ -53,6 +53,7 @@ public sealed class KillAllTests(ITestOutputHelper output)
 
         RunSettings.AppendToReport(new { Cycles = completedCycles, Acknowledged = acknowledged.Count, Stopwatch.GetElapsedTime(startedAt).TotalSeconds });
         output.WriteLine($"{completedCycles} cycles in {Stopwatch.GetElapsedTime(startedAt).TotalSeconds:F0} s, {acknowledged.Count} acknowledged writes, 0 lost");
+        output.WriteLine($"early elections: {cluster.Nodes.Sum(node => node.EarlyElectionCount)}");
     }
 
     // Send several writes at once, so that batches are in flight when the first response arrives.

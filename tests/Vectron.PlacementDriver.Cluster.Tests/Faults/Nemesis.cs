@@ -32,7 +32,8 @@ internal sealed class Nemesis(FaultTestCluster cluster, int seed, string runId, 
         }
 
         await clients.StopAsync();
-        return await CheckAsync(clients, measurements.ToImmutable(), diagramFolder);
+        var report = await CheckAsync(clients, measurements.ToImmutable(), diagramFolder);
+        return report with { EarlyElections = cluster.Nodes.Sum(node => node.Process.EarlyElectionCount) };
     }
 
     // Registers the first worker. That worker holds every shard, and its heartbeats complete the deletion of

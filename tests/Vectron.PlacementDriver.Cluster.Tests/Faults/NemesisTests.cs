@@ -64,6 +64,7 @@ public sealed class NemesisTests(ITestOutputHelper output)
     private void WriteReport(RunReport report)
     {
         output.WriteLine($"{report.Checked} calls checked, {report.Unknown} with an unknown outcome ({report.Settled} resolved by the log), {report.Keys} keys, {report.Violations.Length} violations");
+        output.WriteLine($"early elections: {report.EarlyElections}");
         foreach (var round in report.Rounds)
         {
             output.WriteLine($"{round.Fault}: {round.Seconds:F1} s, {round.RateBefore:F0} calls/s before, {round.RateDuring:F0} calls/s during, first write {round.WritableAfterMs:F0} ms after healing");

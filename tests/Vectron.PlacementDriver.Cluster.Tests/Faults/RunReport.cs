@@ -18,4 +18,8 @@ namespace Vectron.PlacementDriver.Cluster.Tests.Faults;
 /// <param name="StatesEqual">Whether all nodes ended in the same state.</param>
 internal sealed record RunReport(
     int Seed, string Ground, ImmutableArray<FaultMeasurement> Rounds, int Checked, int Unknown, int Settled, int Keys, ImmutableArray<string> Undecided,
-    ImmutableArray<string> Violations, bool StatesEqual);
+    ImmutableArray<string> Violations, bool StatesEqual)
+{
+    /// <summary>How often a follower stood early because its leader refused connections.</summary>
+    public int EarlyElections { get; init; }
+}

@@ -5,8 +5,8 @@ using Vectron.PlacementDriver.Replication.Tests.Nodes;
 namespace Vectron.PlacementDriver.Replication.Tests.Network;
 
 /// <summary>
-/// A cluster of real nodes that use the default timings and communicate over a <see cref="MemoryNetwork"/>. A test can
-/// slow down each node's disk.
+/// A cluster of real nodes that communicate over a <see cref="MemoryNetwork"/>, by default with the shipped timings.
+/// A test can slow down each node's disk.
 /// </summary>
 internal sealed class MemoryCluster : IAsyncDisposable
 {
@@ -19,12 +19,12 @@ internal sealed class MemoryCluster : IAsyncDisposable
     // A delayed write blocks its thread, and all nodes share one thread pool, so the pool needs extra threads.
     static MemoryCluster() => ThreadPool.SetMinThreads(32, 32);
 
-    public MemoryCluster(int size, int seed = 0, long snapshotInterval = 20_000)
+    public MemoryCluster(int size, int seed = 0, long snapshotInterval = 20_000, RaftTimings? timings = null)
     {
         Network = new MemoryNetwork(seed);
         cluster = new TestCluster(size, options => options with
         {
-            Timings = new RaftTimings(),
+            Timings = timings ?? new RaftTimings(),
             SnapshotInterval = snapshotInterval,
             ConnectCallback = (peer, cancellationToken) => Network.ConnectAsync(options.Address.Port, peer.Port, cancellationToken),
             BeforeLogWrite = () => testEnded.Wait(writeDelays.GetValueOrDefault(options.NodeId)),
@@ -54,6 +54,19 @@ internal sealed class MemoryCluster : IAsyncDisposable
     public void SetWriteDelay(TestNode node, TimeSpan delay) => writeDelays[node.Options.NodeId] = delay;
 
     public void BlockTraffic(TestNode from, TestNode to) => Network.BlockTraffic(from.Options.Address.Port, to.Options.Address.Port);
+
+    public void ResetConnections(TestNode from, TestNode to) =>
+        Network.ResetConnections(from.Options.Address.Port, to.Options.Address.Port);
+
+    /// <summary>Stops a node and closes its connections, as the kernel does when a process ends.</summary>
+    public async Task KillAsync(TestNode node)
+    {
+        await node.StopAsync();
+        foreach (var other in Nodes)
+        {
+            ResetConnections(node, other);
+        }
+    }
 
     /// <summary>Makes a node look suspended: its traffic is held back, but its connections are not refused.</summary>
     public void Isolate(TestNode node)

@@ -19,6 +19,7 @@ internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
     private readonly Random random = new(seed);
     private readonly ConcurrentDictionary<int, Listener> listeners = new();
     private readonly ConcurrentDictionary<(int From, int To), bool> blockedLinks = new();
+    private readonly ConcurrentDictionary<MemoryConnection, (int From, int To)> connections = new();
 
     /// <summary>The minimum one-way latency.</summary>
     public TimeSpan Latency { get; set; }
@@ -32,6 +33,18 @@ internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
     /// <summary>The fraction of writes that are lost, from 0 to 1. A lost write closes its connection.</summary>
     public double LossRate { get; set; }
 
+    /// <summary>Awaited with both ports before each connection. It may throw, as a firewall or DNS would.</summary>
+    public Func<int, int, Task> BeforeConnect { get; set; } = (_, _) => Task.CompletedTask;
+
+    /// <summary>Closes the connections that one node has opened to another.</summary>
+    public void ResetConnections(int fromPort, int toPort)
+    {
+        foreach (var (connection, _) in connections.ToArray().Where(entry => entry.Value == (fromPort, toPort)))
+        {
+            connection.Abort();
+        }
+    }
+
     /// <summary>Blocks the traffic from one node to another.</summary>
     public void BlockTraffic(int fromPort, int toPort) => blockedLinks[(fromPort, toPort)] = true;
 
@@ -40,6 +53,7 @@ internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
 
     public async ValueTask<Stream> ConnectAsync(int fromPort, int toPort, CancellationToken cancellationToken)
     {
+        await BeforeConnect(fromPort, toPort).WaitAsync(cancellationToken);
         await Task.Delay(ConnectDelay, cancellationToken);
         await WaitWhileBlockedAsync(fromPort, toPort, cancellationToken);
         await WaitWhileBlockedAsync(toPort, fromPort, cancellationToken);
@@ -49,6 +63,7 @@ internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
             throw new SocketException((int)SocketError.ConnectionRefused);
         }
 
+        connections[connection] = (fromPort, toPort);
         _ = ForwardAsync(connection, connection.FromClient, connection.ToServer, fromPort, toPort);
         _ = ForwardAsync(connection, connection.FromServer, connection.ToClient, toPort, fromPort);
         return connection.ClientStream;
@@ -101,6 +116,7 @@ internal sealed class MemoryNetwork(int seed = 0) : IConnectionListenerFactory
         }
 
         connection.Abort();
+        _ = connections.TryRemove(connection, out _);
         await readTask;
         await source.CompleteAsync();
         await target.CompleteAsync();

@@ -4,11 +4,15 @@ namespace Vectron.PlacementDriver.Replication.Tests.Network;
 public sealed class SlowElectionTests
 {
     [Theory]
-    [InlineData(250, 0, 0)]
-    [InlineData(0, 100, 0)]
-    [InlineData(0, 0, 1_200)]
+    [InlineData(250, 0, 0, false)]
+    [InlineData(250, 0, 0, true)]
+    [InlineData(0, 100, 0, false)]
+    [InlineData(0, 100, 0, true)]
+    [InlineData(0, 0, 1_200, false)]
+    [InlineData(0, 0, 1_200, true)]
     [Trait("Category", "Long")]
-    public async Task Cluster_OnSlowDisksOrASlowNetwork_StartsAndReplacesItsLeader(int writeDelayMs, int latencyMs, int connectDelayMs)
+    public async Task Cluster_OnSlowDisksOrASlowNetwork_StartsAndReplacesItsLeader(
+        int writeDelayMs, int latencyMs, int connectDelayMs, bool closesConnections)
     {
         await using var cluster = new MemoryCluster(3);
         (cluster.Network.Latency, cluster.Network.ConnectDelay) = (TimeSpan.FromMilliseconds(latencyMs), TimeSpan.FromMilliseconds(connectDelayMs));
@@ -19,7 +23,7 @@ public sealed class SlowElectionTests
 
         await cluster.StartAsync();
         var leader = await cluster.CommitAsync(cluster.Nodes, "before");
-        await leader.StopAsync();
+        await (closesConnections ? cluster.KillAsync(leader) : leader.StopAsync());
 
         var newLeader = await cluster.CommitAsync([.. cluster.Nodes.Where(node => node != leader)], "after");
 

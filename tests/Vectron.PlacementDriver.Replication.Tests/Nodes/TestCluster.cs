@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
-using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Replication.Tests.Nodes;
@@ -45,23 +44,8 @@ internal sealed class TestCluster : IAsyncDisposable
     {
         var cluster = new TestCluster(nodeCount, configure);
         await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));
-        await cluster.ElectLeaderAsync();
+        await cluster.WaitForLeaderAsync();
         return cluster;
-    }
-
-    /// <summary>
-    /// Makes the first node start an election now instead of waiting for a timeout, and waits for a leader.
-    /// </summary>
-    public async Task ElectLeaderAsync()
-    {
-        if (Nodes.Length > 1)
-        {
-            var first = Nodes[0];
-            await TestWait.UntilAsync(() => Nodes.All(node => node.Raft.Local.IsAdmitted));
-            _ = await first.CreatePeerClient().StandForElectionAsync(new StandForElectionRequest { Term = first.Raft.Term }, first.CreateHeadersFrom(Nodes[1]));
-        }
-
-        await WaitForLeaderAsync();
     }
 
     /// <summary>

@@ -140,6 +140,14 @@ public sealed class ElectionTests
             Timings = options.Timings with { ElectionTimeoutMin = TimeSpan.FromMinutes(10), ElectionTimeoutMax = TimeSpan.FromMinutes(20) },
             BeforeLogWrite = beforeWrite,
         });
+
+        // The first node stands at once in a new cluster, so the others must not answer it.
+        foreach (var node in cluster.Nodes.Skip(1))
+        {
+            node.Faults.BeforeCall = method =>
+                method == "PreVote" ? Task.FromException(new IOException("dropped by the test")) : Task.CompletedTask;
+        }
+
         await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync()));
         await TestWait.UntilAsync(() => cluster.Nodes.All(node => node.Raft.Engine.Members.Count == 3));
         return cluster;

@@ -1,5 +1,8 @@
+using System.Threading.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
@@ -31,6 +34,36 @@ public sealed class SchedulerLoopTests
 
         replication.Current.Workers[1].Healthy.Should().BeFalse();
         failingTask.CallCount.Should().BeInRange(5, 15, "a failing task is retried with backoff");
+    }
+
+    [Fact]
+    public async Task Loop_PollsQuicklyOnlyUntilTheClusterIsInitialized()
+    {
+        var clock = new DelayRecordingClock();
+        var replication = new InMemoryReplicationHost(time);
+        using var loop = new SchedulerLoop([], replication, clock, NullLogger<SchedulerLoop>.Instance);
+        await loop.StartAsync(CancellationToken.None);
+
+        var delayWhileNew = await clock.Delays.Reader.ReadAsync();
+        replication.Apply(new InitializeCluster(new ClusterIdentity(7, new string('a', 32)), ClusterSettings.Default));
+        clock.Advance(delayWhileNew);
+        var delayAfterwards = await clock.Delays.Reader.ReadAsync();
+        await loop.StopAsync(CancellationToken.None);
+
+        delayWhileNew.Should().BeLessThan(PollInterval / 10);
+        delayAfterwards.Should().Be(PollInterval);
+    }
+
+    private sealed class DelayRecordingClock : FakeTimeProvider
+    {
+        public Channel<TimeSpan> Delays { get; } = Channel.CreateUnbounded<TimeSpan>();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            var timer = base.CreateTimer(callback, state, dueTime, period);
+            Delays.Writer.TryWrite(dueTime);
+            return timer;
+        }
     }
 
     private sealed class FailingTask : IScheduledTask

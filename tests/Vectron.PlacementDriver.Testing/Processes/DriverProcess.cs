@@ -82,6 +82,10 @@ public sealed class DriverProcess : IAsyncDisposable
     /// <summary>The output of all runs of this node so far.</summary>
     public string Output => string.Join('\n', output);
 
+    /// <summary>How often the node has stood early because its leader refused connections, over all its runs.</summary>
+    public int EarlyElectionCount =>
+        output.Count(line => line.Contains("starts an early election", StringComparison.Ordinal));
+
     /// <summary>Starts the node and calls <see cref="WaitUntilRespondingAsync"/>.</summary>
     public Task StartAndWaitUntilRespondingAsync()
     {

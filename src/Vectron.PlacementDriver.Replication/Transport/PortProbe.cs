@@ -1,0 +1,72 @@
+using System.Net;
+using System.Net.Sockets;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Replication.Transport;
+
+/// <summary>
+/// Finds out whether a peer's port refuses connections. The probe sends no bytes, so a live peer has nothing to warn
+/// about, with or without TLS.
+/// </summary>
+internal sealed class PortProbe(ReplicationOptions options, TimeProvider time)
+{
+    private const int MaxConnections = 3;
+
+    /// <summary>Returns true only for a refusal. Silence and all other errors say nothing about the process.</summary>
+    public async Task<bool> IsRefusedAsync(PeerAddress address, CancellationToken cancellationToken)
+    {
+        // A later answer would be useless, because the ordinary election timers begin to expire.
+        using var timeout = new CancellationTokenSource(options.Timings.ElectionTimeoutMin, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        try
+        {
+            // The kernel closes the sockets of a dying process one by one, so its port may accept a last connection
+            // and then drop it. Only such a drop leads to another attempt.
+            for (var attempt = 0; attempt < MaxConnections; attempt++)
+            {
+                if (await KeepsConnectionAsync(address, linked.Token))
+                {
+                    break;
+                }
+            }
+
+            return false;
+        }
+        catch (SocketException failure)
+        {
+            return failure.SocketErrorCode == SocketError.ConnectionRefused;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return false;
+        }
+    }
+
+    private async Task<bool> KeepsConnectionAsync(PeerAddress address, CancellationToken cancellationToken)
+    {
+        var dial = options.ConnectCallback ?? Dialer.DialAsync;
+        try
+        {
+            await using var connection = await dial(new DnsEndPoint(address.Host, address.Port), cancellationToken);
+            return await StaysOpenAsync(connection, cancellationToken);
+        }
+        catch (Exception e) when (e is IOException or SocketException { SocketErrorCode: SocketError.ConnectionReset })
+        {
+            return false;
+        }
+    }
+
+    private async Task<bool> StaysOpenAsync(Stream connection, CancellationToken cancellationToken)
+    {
+        using var wait = new CancellationTokenSource(options.Timings.HeartbeatInterval, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, wait.Token);
+        try
+        {
+            return await connection.ReadAsync(new byte[1], linked.Token) > 0;
+        }
+        catch (OperationCanceledException) when (wait.IsCancellationRequested)
+        {
+            return true;
+        }
+    }
+}
