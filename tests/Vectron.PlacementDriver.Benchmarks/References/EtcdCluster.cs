@@ -21,6 +21,9 @@ internal sealed class EtcdCluster : IAsyncDisposable
     /// <summary>The leader's client address.</summary>
     public string LeaderAddress { get; private set; } = "";
 
+    /// <summary>The leader's process id.</summary>
+    public int LeaderProcessId => nodes[Array.IndexOf(clientAddresses, LeaderAddress)].Id;
+
     /// <summary>Starts the nodes and waits until each passes its health check, which includes a read through the leader.</summary>
     public static async Task<EtcdCluster> StartAsync()
     {
@@ -42,6 +45,18 @@ internal sealed class EtcdCluster : IAsyncDisposable
             await cluster.DisposeAsync();
             throw;
         }
+    }
+
+    /// <summary>Puts a small value through a follower.</summary>
+    /// <exception cref="HttpRequestException">The write failed.</exception>
+    public async Task PutThroughFollowerAsync(CancellationToken cancellationToken)
+    {
+        var follower = clientAddresses.First(address => address != LeaderAddress);
+        using var response = await Http.PostAsJsonAsync(
+            new Uri($"http://{follower}/v3/kv/put"),
+            new { Key = "key"u8.ToArray(), Value = "value"u8.ToArray() },
+            cancellationToken);
+        response.EnsureSuccessStatusCode();
     }
 
     /// <inheritdoc/>

@@ -19,7 +19,7 @@ internal sealed class FailoverScenario() : Scenario("failover", "the pause in wr
             violations += await KillLeadersAsync(run, pauseSeconds);
         }
 
-        run.Record(new Figure("pause in writes when the leader is killed", pauseSeconds, "s") { AtMost = 1.2 });
+        run.Record(new Figure("pause in writes when a busy leader is killed", pauseSeconds, "s") { AtMost = 1.2 });
         run.Record(new Figure($"longest pause in {pauseSeconds.Count} kills", pauseSeconds, "s") { AtMost = 2, Percentile = 1 });
         run.Record(new Figure("stale reads or lost writes in these kills", [violations]) { AtMost = 0 });
     }

@@ -27,6 +27,7 @@ internal static class ScenarioCatalog
         new ThroughputScenario("heartbeat", "written heartbeats", ConcurrentLoad, BenchmarkFixture.HeartbeatPayload, minRatioToEtcd: 1.5),
         new ThroughputScenario("heartbeat-alone", "written heartbeats", SequentialLoad, BenchmarkFixture.HeartbeatPayload, minRatioToEtcd: 1.2),
         new ThroughputScenario("steady-heartbeat", "steady heartbeats", ConcurrentLoad, cluster => cluster.ReportLeadingAllShardsAsync(), minRatioToEtcd: 3),
+        new LeaderLossScenario(),
         new FailoverScenario(),
         new PlanningScenario(),
     ];

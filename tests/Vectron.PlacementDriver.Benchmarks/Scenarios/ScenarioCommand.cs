@@ -51,12 +51,18 @@ internal static class ScenarioCommand
         Description = "A page of the manual whose table is replaced with this run's results.",
     };
 
+    private static readonly Option<FileInfo> KeepOption = new Option<FileInfo>("--keep")
+    {
+        Description = "An earlier results.json. Its other scenarios stay in the saved results and in the page's table.",
+    }.AcceptExistingOnly();
+
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
         var command = new Command("scenario", "Runs end-to-end benchmarks against real processes.")
         {
             NamesArgument, RoundsOption, SecondsOption, WarmUpOption, WorkersOption, OutputOption, PageOption,
+            KeepOption,
         };
         command.SetAction(RunAsync);
         return command;
@@ -77,6 +83,7 @@ internal static class ScenarioCommand
             TimeSpan.FromSeconds(parseResult.GetValue(SecondsOption)),
             TimeSpan.FromSeconds(parseResult.GetValue(WarmUpOption)),
             parseResult.GetValue(WorkersOption));
+        var earlier = parseResult.GetValue(KeepOption) is { } file ? Load(file) : null;
         var results = new List<ScenarioResult>();
         var run = new RunResult(DateTime.UtcNow, Machine.Describe(), await Programs.DescribeAsync(), Machine.GetLoadAverage(), results);
         if (run.LoadBefore > BusyLoadAverage)
@@ -91,7 +98,7 @@ internal static class ScenarioCommand
                 results.Add(await new ScenarioRun(scenario, settings, cancellationToken).RunAsync(console));
 
                 // Save after each scenario, so that an interrupted run keeps its results.
-                Save(run, parseResult.GetValue(OutputOption), parseResult.GetValue(PageOption));
+                Save(run, earlier, parseResult.GetValue(OutputOption), parseResult.GetValue(PageOption));
             }
             catch (Exception exception) when (exception is not OperationCanceledException)
             {
@@ -103,18 +110,36 @@ internal static class ScenarioCommand
         return results.Count == scenarios.Count ? 0 : 1;
     }
 
-    private static void Save(RunResult run, string? outputDirectory, string? pagePath)
+    private static RunResult? Load(FileInfo file) =>
+        JsonSerializer.Deserialize(File.ReadAllText(file.FullName), ResultsJson.Default.RunResult);
+
+    // The merged result describes the earlier run, so each newer scenario gets a note about its own run.
+    private static RunResult Merge(RunResult earlier, RunResult run)
     {
+        var isSameSetup = (run.Machine, run.Programs) == (earlier.Machine, earlier.Programs);
+        var note = "measured in a later run" + (isSameSetup ? "" : $" on {run.Machine}, with {run.Programs}");
+        var order = ScenarioCatalog.All.Select(scenario => scenario.Name).ToList();
+        var results = run.Scenarios
+            .Select(result => result with { Notes = [.. result.Notes, note] })
+            .UnionBy(earlier.Scenarios, result => result.Scenario)
+            .OrderBy(result => order.IndexOf(result.Scenario));
+        return earlier with { Scenarios = [.. results] };
+    }
+
+    private static void Save(RunResult run, RunResult? earlier, string? outputDirectory, string? pagePath)
+    {
+        var saved = earlier is null ? run : Merge(earlier, run);
         if (outputDirectory is not null)
         {
             Directory.CreateDirectory(outputDirectory);
-            File.WriteAllText(Path.Combine(outputDirectory, "results.json"), JsonSerializer.Serialize(run, ResultsJson.Default.RunResult) + "\n");
+            var json = JsonSerializer.Serialize(saved, ResultsJson.Default.RunResult);
+            File.WriteAllText(Path.Combine(outputDirectory, "results.json"), json + "\n");
             ChartFile.WriteAll(outputDirectory, run.Scenarios[^1].Curves);
         }
 
         if (pagePath is not null)
         {
-            FigureTable.Write(pagePath, run);
+            FigureTable.Write(pagePath, saved);
         }
     }
 
