@@ -31,7 +31,7 @@ SRC = "src/Vectron.PlacementDriver."
 # The test suite that runs the deterministic simulation of proposals, reads and appends.
 SIMULATION = ("Replication.Tests", "SimulationTests.Cluster")
 # Each defect is (name, edits, suites). An edit is (file, original code, defective code). A suite is (test project,
-# test filter). The prefixes G1 to G7 refer to the guards in src/Vectron.PlacementDriver.Replication/DESIGN.md.
+# test filter). The prefixes G1 to G7 refer to the guards in src/Vectron.PlacementDriver.Replication/Raft/DESIGN.md.
 DEFECTS = [
     ("an append is acknowledged before it is flushed",
      [("Replication/Wal/SegmentLog.cs",
