@@ -29,12 +29,17 @@ internal sealed record SafetyRules
     /// <summary>The differences that scrubs have found. They never end, because nothing refills a copy.</summary>
     public ImmutableArray<CopyDifference> Findings { get; set; } = [];
 
-    /// <summary>Checks that the route has each initial member that takes part, unless there is evidence against it.</summary>
+    /// <summary>
+    /// Checks that the route has each initial member that takes part, unless there is evidence against it or a scrub
+    /// found that it lacks something.
+    /// </summary>
     public void CheckRoute(World world)
     {
         bool TakesPart(ulong id) => world.Group.Find(id) is { NamedLeader: true, HasEvidence: false } worker && worker.HeardUnixMs == world.UnixMs;
         if (ChecksScrubs && world.Shard is { Move: null } shard
-            && shard.Replicas.Intersect(shard.BootstrapMembers).Where(TakesPart).Except(ShardRouter.GetRoute(world.State, shard).Targets.Select(worker => worker.Id)).Any())
+            && shard.Replicas.Intersect(shard.BootstrapMembers).Where(TakesPart)
+                .Except(Findings.Select(finding => finding.WorkerId))
+                .Except(ShardRouter.GetRoute(world.State, shard).Targets.Select(worker => worker.Id)).Any())
         {
             Violation ??= ViolationKind.LeftOutOfRoute;
         }

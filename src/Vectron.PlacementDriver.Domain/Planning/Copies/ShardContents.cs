@@ -9,9 +9,10 @@ public static class ShardContents
     /// <summary>Whether the shard is known never to have held a vector.</summary>
     public static bool WasNeverWritten(IPlacementState state, Shard shard) => CopyProof.WasNeverWrittenTo(state, shard);
 
-    /// <summary>Whether a replica is a newcomer, or a late member that no recorded move has added.</summary>
-    public static bool HasJoinedUnproven(in Replica replica) =>
-        replica is { IsNewcomer: true } or { IsInitialMember: false, Reason: CopyReason.Late };
+    /// <summary>
+    /// Whether a replica is a newcomer or late. An import lists late copies among the initial members, so these count.
+    /// </summary>
+    public static bool HasJoinedUnproven(in Replica replica) => replica.IsNewcomer || replica.Reason == CopyReason.Late;
 
     /// <summary>
     /// Whether every replica that has its disk is known to be complete. Without full snapshots even a proven replica is
