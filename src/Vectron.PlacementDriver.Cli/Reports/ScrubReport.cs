@@ -47,6 +47,13 @@ internal sealed record ScrubReport(
     /// <summary>Which replica lacks something that another one holds.</summary>
     internal ImmutableArray<(ulong ShardId, CopyDifference Pair)> Differences { get; init; } = [];
 
+    /// <summary>The ways in which the replicas of each shard disagree.</summary>
+    internal ImmutableArray<Dispute> Disputes { get; init; } = [];
+
+    /// <summary>All shards of the workers that may need a refill, whether they were scrubbed or not.</summary>
+    internal IReadOnlyDictionary<ulong, ImmutableArray<ShardCopies>> ShardsByWorker { get; init; } =
+        new Dictionary<ulong, ImmutableArray<ShardCopies>>();
+
     /// <inheritdoc/>
     [JsonIgnore]
     public override ExitCode ExitCode => Clean ? ExitCode.Done : ExitCode.No;
@@ -63,6 +70,7 @@ internal sealed record ScrubReport(
         Breaks = [.. reports.SelectMany(report => report.Breaks)],
         SkippedShards = reports.Sum(report => report.SkippedShards),
         Differences = [.. reports.SelectMany(report => report.Differences)],
+        Disputes = [.. reports.SelectMany(report => report.Disputes)],
     };
 
     /// <inheritdoc/>
@@ -132,22 +140,7 @@ internal sealed record ScrubReport(
             yield return $"Compared {DescribeSample()}; more may be missing.";
         }
 
-        var (anyLacking, anyStale) = (Copies.Any(copy => copy.Status == CopyStatus.Lacking), Copies.Any(copy => copy.Status == CopyStatus.Stale));
-        if (anyLacking || anyStale)
-        {
-            yield return DryRun ? "Dry run: nothing was marked."
-                : MarkFailure is not null ? $"Not all of these copies could be marked, so gateways may still use them: {MarkFailure}"
-                : Copies.Any(copy => copy is { Status: CopyStatus.Stale, Marked: false }) ? "Copies that lack vectors are marked. Below feature level 5, stale ones are not, so gateways may still use them."
-                : $"The copies that {(!anyStale ? "lack vectors" : anyLacking ? "lack vectors or are stale" : "are stale")} are marked. Routes avoid them as long as their shards have a better replica.";
-        }
-
-        if (Copies.Any(copy => copy.Status == CopyStatus.Differs))
-        {
-            yield return "Where replicas only differ, no majority shows which is right, so none is marked. "
-                + "Compare the vectors that --output json lists with your source, and see docs/vectron-workers.md.";
-        }
-
-        foreach (var advice in GetRepairAdvice().Concat(DescribeRefillLosses()).Concat(GetIndexAdvice()))
+        foreach (var advice in DescribeMarks().Concat(GetRepairAdvice()).Concat(GetIndexAdvice()))
         {
             yield return advice;
         }
@@ -168,19 +161,52 @@ internal sealed record ScrubReport(
             yield return $"No sampled vector is missing from any copy (vectors: {Sampled}, shards: {Shards - EmptyShardIds.Length}). Sampling cannot prove that a copy is complete.";
             foreach (var worker in Copies.Where(copy => copy.Marked).Select(copy => copy.WorkerId).Distinct().Order())
             {
-                yield return $"Worker {worker} is still marked by an earlier scrub. If you have refilled it, run 'vectron-pd worker confirm {worker}'.";
+                yield return $"Worker {worker} is still marked by an earlier scrub. "
+                    + $"If it was the target or the donor of a refill, run 'vectron-pd worker confirm {worker}'.";
             }
         }
     }
 
-    // A refill replaces the target's copies of all shards, also the good ones.
-    private IEnumerable<string> DescribeRefillLosses()
+    private IEnumerable<string> DescribeMarks()
     {
-        var targetIds = Copies.Where(copy => copy.Marked || !copy.Examples.IsEmpty).Select(copy => copy.WorkerId);
-        return Differences.DistinctBy(loss => (loss.Pair.HolderId, loss.Pair.WorkerId))
-            .Join(targetIds.Distinct(), loss => loss.Pair.HolderId, id => id, (loss, id) =>
-                $"Refilling worker {id} from worker {loss.Pair.WorkerId} would lose vectors of shard {loss.ShardId}, "
-                + $"such as '{loss.Pair.VectorId}'.");
+        if (Copies.Any(copy => copy.Status is CopyStatus.Lacking or CopyStatus.Stale))
+        {
+            yield return DescribeMarking();
+        }
+
+        if (Copies.Any(copy => copy.Status == CopyStatus.Differs))
+        {
+            yield return "Where replicas only differ, the vote does not show which is right, so it marks none.";
+        }
+    }
+
+    private string DescribeMarking()
+    {
+        if (DryRun)
+        {
+            return "Dry run: nothing was marked.";
+        }
+
+        if (MarkFailure is not null)
+        {
+            return $"Not all of these copies could be marked, so gateways may still use them: {MarkFailure}";
+        }
+
+        if (Copies.Any(copy => copy is { Status: CopyStatus.Stale, Marked: false }))
+        {
+            return "Copies that lack vectors are marked. "
+                + "Below feature level 5, stale ones are not, so gateways may still use them.";
+        }
+
+        var anyLacking = Copies.Any(copy => copy.Status == CopyStatus.Lacking);
+        var anyStale = Copies.Any(copy => copy.Status == CopyStatus.Stale);
+        var fault = (anyLacking, anyStale) switch
+        {
+            (true, true) => "lack vectors or are stale",
+            (true, false) => "lack vectors",
+            _ => "are stale",
+        };
+        return $"The copies that {fault} are marked. Routes avoid them as long as their shards have a better replica.";
     }
 
     private IEnumerable<string> GetIndexAdvice()
@@ -197,31 +223,20 @@ internal sealed record ScrubReport(
         }
     }
 
-    // A refill overwrites a worker's vectors with those of another replica. So recommend a refill only if every
-    // replica was read and there is a better replica to copy from.
     private IEnumerable<string> GetRepairAdvice()
     {
-        var replicas = Copies.Where(copy => !copy.SearchOnly).ToArray();
-        var unrepairableShardIds = replicas.GroupBy(copy => copy.ShardId)
+        var allBlamedShardIds = Copies.Where(copy => !copy.SearchOnly).GroupBy(copy => copy.ShardId)
             .Where(shard => shard.All(copy => copy.Status is CopyStatus.Lacking or CopyStatus.Stale))
             .Select(shard => shard.Key).ToArray();
-        if (unrepairableShardIds.Length > 0)
+        if (allBlamedShardIds.Length > 0)
         {
-            yield return $"In {Plural.Of(unrepairableShardIds.Length, "shard")}, every replica lacks vectors or "
-                + $"later changes (for example, in shard {unrepairableShardIds[0]}). Gateways still use them. "
-                + "Do not refill the replicas. Load the vectors from your source into a new collection.";
+            yield return $"In {Plural.Of(allBlamedShardIds.Length, "shard")}, every replica lacks vectors or "
+                + $"is stale (for example, in shard {allBlamedShardIds[0]}). Gateways still use them.";
         }
-        else if (replicas.Any(copy => copy.Status is CopyStatus.Lacking or CopyStatus.Stale))
-        {
-            if (replicas.Any(copy => copy.Stale > 0))
-            {
-                yield return "Some vectors exist on only some replicas, and a refill will remove them. "
-                    + "If they were not meant to be deleted, load a new collection instead.";
-            }
 
-            yield return replicas.Any(copy => copy.Failure is not null)
-                ? "Do not refill any worker yet. Scrub again when every replica answers."
-                : "Refill the worker as docs/vectron-workers.md describes, then run 'vectron-pd worker confirm ID'.";
+        foreach (var line in RefillAdvice.Describe(this))
+        {
+            yield return line;
         }
 
         if (Copies.Any(copy => copy is { SearchOnly: true, Status: CopyStatus.Lacking }))

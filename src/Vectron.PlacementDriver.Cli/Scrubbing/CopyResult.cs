@@ -61,7 +61,8 @@ internal sealed record CopyResult(
     public string Describe() => $"shard {ShardId} on worker {WorkerId} " + Status switch
     {
         CopyStatus.Lacking => $"lacks {Missing} of {Sampled} sampled vectors, such as '{Examples[0]}'",
-        CopyStatus.Stale => $"holds {Plural.Of(Stale, "vector")} that other replicas have deleted or changed, such as '{Examples[0]}'",
+        CopyStatus.Stale => $"holds {Plural.Of(Stale, "vector")} that other replicas may have deleted or changed, "
+            + $"such as '{Examples[0]}'",
         CopyStatus.Differs => $"differs from another replica in {DifferingIds.Length} of {Sampled} sampled vectors, such as '{Examples[0]}'",
         CopyStatus.Unchecked => $"was not checked: {Failure}",
         CopyStatus.PoorIndex when Sought == 0 => "had a poor index, and no stored vector was found to check it again",

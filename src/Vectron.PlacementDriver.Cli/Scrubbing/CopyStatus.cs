@@ -9,7 +9,7 @@ internal enum CopyStatus
     /// <summary>The copy lacks vectors that other replicas hold.</summary>
     Lacking,
 
-    /// <summary>The copy holds vectors that the other replicas have deleted or changed.</summary>
+    /// <summary>The copy holds vectors that most replicas lack, or hold with another value.</summary>
     Stale,
 
     /// <summary>The copy could not be read.</summary>

@@ -53,6 +53,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
             Breaks = [.. gate.Breaks],
             SkippedShards = (await comparison).Length - outcomes.Length,
             Differences = [.. outcomes.SelectMany(each => each.Differences.Select(pair => (each.Shard.ShardId, pair)))],
+            Disputes = [.. outcomes.SelectMany(outcome => outcome.Disputes)],
         };
     }
 

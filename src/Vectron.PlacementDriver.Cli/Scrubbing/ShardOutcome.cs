@@ -9,12 +9,16 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <param name="Differences">Which replica lacks something that another one holds.</param>
 internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult> Copies, ImmutableArray<CopyDifference> Differences)
 {
+    /// <summary>The ways in which the replicas disagree.</summary>
+    public ImmutableArray<Dispute> Disputes { get; init; } = [];
+
     /// <summary>Whether the driver stores the whole result. Below feature level 5, it takes only marks for lacking copies.</summary>
     public bool IsStoredInFull => Shard.ScrubStart is not null;
 
     /// <summary>Whether the outcome must be recorded without delay, because it changes routes or a removal relies on its age.</summary>
     public bool IsUrgent => Shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done
         || Copies.Any(ShouldMark)
+        || Copies.Any(copy => !copy.DifferingIds.IsEmpty)
         || Copies.Zip(Shard.Copies).Any(pair => pair.First.PoorIndex != pair.Second.PoorIndex);
 
     /// <summary>Whether no replica returned a vector, although the shard may have been written to.</summary>

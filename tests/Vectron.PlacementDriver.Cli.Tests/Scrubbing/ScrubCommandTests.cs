@@ -133,7 +133,8 @@ public sealed class ScrubCommandTests
 
         (await fixture.ScrubAsync()).Should().Be((7, "3:stale"));
 
-        (await fixture.RunAsync("scrub", "docs")).Output.Should().Contain("Some vectors exist on only some replicas");
+        (await fixture.RunAsync("scrub", "docs")).Output.Should()
+            .Contain("If they were deleted, refill worker 3 from worker 1.");
         var route = (await fixture.RunAsync("route", "docs", id)).Output;
         fixture.Workers.All.Where(worker => route.Contains(worker.Address, StringComparison.Ordinal)).Select(worker => worker.Id).Should().BeSubsetOf(routedWorkerIds);
         (await fixture.GetCopiesAsync()).Where(copy => copy.Marked).Select(copy => copy.WorkerId).Should().Equal(new ulong[] { 1, 2, 3 }.Except(routedWorkerIds));

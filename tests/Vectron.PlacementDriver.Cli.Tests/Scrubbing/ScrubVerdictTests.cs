@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 public sealed class ScrubVerdictTests
 {
     [Fact]
-    public async Task Scrub_CountsTheVoteOfAMarkedCopy_AndSaysWhatARefillWouldLose()
+    public async Task Scrub_IgnoresAnAbsenceFromAMarkedCopy_AndSaysWhatARefillWouldLose()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
         var id = fixture.Docs.Write(20)[0];
@@ -18,8 +18,10 @@ public sealed class ScrubVerdictTests
 
         fixture.Workers[1].LoseVector(id);
 
-        (await fixture.ScrubAsync()).Should().Be((7, "1:stale"));
-        (await ConfirmAsync(fixture, "1")).ExitCode.Should().Be(5);
+        (await fixture.ScrubAsync()).Should().Be((7, "1:differs 2:differs 3:differs"));
+        var refused = await ConfirmAsync(fixture, "3");
+        refused.ExitCode.Should().Be(5);
+        refused.Output.Should().Contain("with inserts only, refill workers 2 and 3 from worker 1.");
         var loss = $"Refilling worker 1 from worker 2 would lose vectors of shard {fixture.Docs.GetShardId(id)}";
         (await fixture.RunAsync("scrub", "docs")).Output.Should().ContainAll(loss, id);
         (await fixture.RunAsync("doctor", "-o", "json")).Output.Should().ContainAll(loss, id);
@@ -35,13 +37,14 @@ public sealed class ScrubVerdictTests
 
         (await fixture.ScrubAsync()).Should().Be((7, "1:differs 2:differs 3:differs"));
 
-        (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3);
+        (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1);
         (await fixture.RunAsync("doctor")).Output.Should().Contain("the copies of 2 shards (1, 2) differ on workers 1, 2 and 3");
         (await ConfirmAsync(fixture, "2")).ExitCode.Should().Be(5);
 
         fixture.Docs.Update(lostIds);
         (await fixture.ScrubAsync()).Should().Be((0, ""));
         (await fixture.RunAsync("doctor")).Output.Should().NotContain("differ");
+        (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2, 3);
     }
 
     [Fact]

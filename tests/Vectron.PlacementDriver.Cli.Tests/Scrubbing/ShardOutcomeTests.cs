@@ -19,4 +19,13 @@ public sealed class ShardOutcomeTests
 
         record.CheckedWorkerIds.Should().HaveCount(expectedCheckedCount);
     }
+
+    [Fact]
+    public void IsUrgent_ForADifference_BecauseItChangesRoutes()
+    {
+        var copy = new CopyResult(1, 1, "w:1", false, default, 5, 100, [], [], [], null, false, null, 0, 0, false);
+
+        new ShardOutcome(new ShardCopies(), [copy], []).IsUrgent.Should().BeFalse();
+        new ShardOutcome(new ShardCopies(), [copy with { DifferingIds = ["a"] }], []).IsUrgent.Should().BeTrue();
+    }
 }

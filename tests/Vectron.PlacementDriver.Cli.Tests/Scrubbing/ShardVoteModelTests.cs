@@ -6,8 +6,9 @@ namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
 /// <remarks>
 /// A reading has a character for each replica: a digit for a value, <c>-</c> for an absence, <c>n</c> for a newcomer's
 /// absence, <c>e</c> for an empty copy, which may have lost its store, and <c>?</c> for a lost or silent one.
+/// A newcomer stands for any copy with evidence, because the vote does not know whether that copy started empty.
 /// </remarks>
-public sealed class ShardVoteModelTests
+public sealed partial class ShardVoteModelTests
 {
     // Vectors from before the first replacement, which newcomers lack, and from after the last, which all hold.
     private static readonly (int Old, int New)[] Backgrounds = [(0, 0), (0, 2), (5, 2)];
@@ -26,10 +27,26 @@ public sealed class ShardVoteModelTests
             from alike in GroupByReading(replicas, silent, hasOtherVectors: background.New > 0)
             let blamed = Vote(alike.Key, background)
             from i in Enumerable.Range(0, replicas - silent)
+            where !IsEmptyAndMayBeRight(alike, i)
             where blamed[i] != ShouldBlame(alike, i, background.Old > 0)
             select $"{alike.Key} beside {background}: replica {i} is {(blamed[i] ? "blamed" : "spared")}";
 
         mistakes.Should().BeEmpty();
+    }
+
+    // An empty copy is right if the holders missed the delete of every vector. But a lost store reads the same.
+    [Theory]
+    [InlineData(3, "1ee")]
+    [InlineData(5, "11eee 12eee 1eeee")]
+    public void Vote_AsAnException_BlamesEmptyCopiesThatMayBeRight(int replicas, string expected)
+    {
+        var exceptions =
+            from alike in GroupByReading(replicas, silent: 0, hasOtherVectors: false)
+            let blamed = Vote(alike.Key, background: (0, 0))
+            where Enumerable.Range(0, replicas).Any(i => blamed[i] && IsEmptyAndMayBeRight(alike, i))
+            select Sort(alike.Key.Reading);
+
+        exceptions.Distinct().Should().BeEquivalentTo(expected.Split(' '));
     }
 
     // An 'e' or a '?' leaves the same questions open as an 'n'.
@@ -44,15 +61,12 @@ public sealed class ShardVoteModelTests
             .Order(StringComparer.Ordinal)
             .Should().Equal(expected.Split(' '));
 
+    private static bool IsEmptyAndMayBeRight(IGrouping<View, VectorHistory> alike, int copy) =>
+        alike.Key.Reading[copy] == 'e' && alike.Any(history => history.Truth == '-');
+
     private static bool ShouldBlame(IGrouping<View, VectorHistory> alike, int copy, bool hasOldVectors)
     {
         var (view, reading) = (alike.Key, alike.Key.Reading);
-
-        // An empty copy is right if the holders missed the delete of every vector. A lost store reads the same.
-        if (reading[copy] == 'e')
-        {
-            return true;
-        }
 
         // Newcomers alone do not condemn a copy that holds far more than they do, even for an old value.
         var isSpared = hasOldVectors && char.IsDigit(reading[copy]) && !view.IsNewcomer(copy)
@@ -73,7 +87,7 @@ public sealed class ShardVoteModelTests
         string Fill(bool isOld) => string.Concat(
             view.Reading.Select((answer, i) => answer == '?' ? '?' : isOld && view.IsNewcomer(i) ? '-' : '1'));
         var tally = ShardVoteTests.Vote(
-            string.Concat(view.Reading.Select((_, i) => view.IsNewcomer(i) ? 'n' : 'o')),
+            string.Concat(view.Reading.Select((_, i) => view.IsNewcomer(i) ? 'e' : 'o')),
             [
                 view.Reading.Replace('n', '-').Replace('e', '-'),
                 .. Enumerable.Repeat(Fill(isOld: true), background.Old),

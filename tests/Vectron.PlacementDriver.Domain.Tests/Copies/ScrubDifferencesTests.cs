@@ -35,6 +35,29 @@ public sealed class ScrubDifferencesTests
         fixture.RouteTargets.Should().Equal(1);
     }
 
+    // An import lists the copies that the former driver added late among the initial members.
+    [Fact]
+    public void LateInitialMembersThatLackVectors_RankBelowANearlyCompleteMarkedCopy()
+    {
+        fixture.Cluster.SetReasons(1, CopyReason.Late, 2, 3);
+
+        fixture.Scrub(Mark, [.. MissedWrite, .. MissedDelete]);
+
+        fixture.RouteTargets.Should().Equal(1);
+        fixture.State.GetFindingsText("copies-differ").Should().ContainAll("refill nothing yet", "scrub --all");
+    }
+
+    [Theory]
+    [InlineData(CopyVerdict.Lacking, false, "refill the worker")]
+    [InlineData(CopyVerdict.Lacking, true, "refill nothing yet")]
+    [InlineData(CopyVerdict.Stale, false, "refill nothing yet")]
+    public void Advice_WhereTheMarkedCopyMayBeTheBest_RefersToTheScrub(CopyVerdict verdict, bool holdsMore, string text)
+    {
+        fixture.Scrub([new(1, verdict, HeldPercent: 95)], holdsMore ? [.. MissedWrite, .. MissedDelete] : MissedWrite);
+
+        fixture.State.GetFindingsText("copies-marked").Should().ContainAll(text, "scrub --all");
+    }
+
     [Fact]
     public void GapAfterTheComparison_EndsTheBetterRank()
     {

@@ -53,6 +53,11 @@ internal static class ScrubCommand
         }
 
         var report = ScrubReport.Combine(options.DryRun, reports);
+        if (!session.IsJsonOutput)
+        {
+            report = await RefillAdvice.PrepareAsync(report, session.Admin, cancellationToken);
+        }
+
         CommandOutput.Show(report, session.IsJsonOutput);
         return report.ExitCode;
     }

@@ -42,6 +42,11 @@ internal static class ConfirmCommand
             .RunWithProgressAsync(ExcludeOtherSearchOnlyCopies(listing, workerId), cancellationToken);
         if (FindObstacle(scrubReport, workerId, session.Get(AllowEmpty)) is { } obstacle)
         {
+            if (!session.IsJsonOutput)
+            {
+                scrubReport = await RefillAdvice.PrepareAsync(scrubReport, session.Admin, cancellationToken);
+            }
+
             CommandOutput.Show(scrubReport, session.IsJsonOutput);
             CommandOutput.WriteError($"worker {workerId} is not confirmed: {obstacle}");
             return scrubReport.Break is null ? ExitCode.Refused : ExitCode.No;

@@ -4,7 +4,7 @@ await_newest_level
 as=workers extra='--vectors 1000 --dimension 4' example getting-started.md 'serve --outage' >>workers.log &
 await grep 'Serving for' workers.log
 await vectron-pd can-stop 2
-exits=7 example roughly vectron-workers.md 'scrub docs'
+exits=7 example roughly scrub.md 'scrub docs'
 
 # Do not wait half a minute for gateways.
 vectron-pd() {

@@ -25,9 +25,9 @@ internal sealed class DifferingCopyChecker : ShardChecker
         return new Violation(
             Severity.Warning,
             $"a scrub found that the copies of {Wording.FormatShards(shardIds)} differ on {Wording.FormatWorkers(workerIds)}, and could not tell which are right",
-            "'vectron-pd scrub --output json' lists the vectors, for example for collection "
-                + $"{QuotedText.Of(shards[0].Collection)}: compare them with your source, "
-                + "repair the copies as docs/vectron-workers.md describes, then scrub again"
+            "refill nothing yet: a lost insert and a missed delete look the same. Run 'vectron-pd scrub --all', "
+                + "which says what to do in each case, for example in collection "
+                + $"{QuotedText.Of(shards[0].Collection)}. Repair as docs/scrub.md describes, then scrub again"
                 + ScrubDifferences.DescribeRefillLosses(context.Snapshot, workerIds));
     }
 

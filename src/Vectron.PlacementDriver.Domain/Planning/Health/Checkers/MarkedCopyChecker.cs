@@ -13,6 +13,13 @@ internal sealed class MarkedCopyChecker : ShardChecker
     private const string NoDonorAdvice = "where all replicas are marked, each may hold vectors that a refill would "
         + "overwrite, so load the vectors from their source into a new collection. Otherwise ";
 
+    private const string RefillAdvice = "run 'vectron-pd scrub --all' to find a donor. If it names one, "
+        + "refill the worker as docs/scrub.md describes, then run 'vectron-pd worker confirm ID'";
+
+    private const string UndecidedAdvice = "refill nothing yet: a marked worker may hold vectors that others have "
+        + "lost. Run 'vectron-pd scrub --all', which says what to do if they should exist, and if they were deleted. "
+        + "Repair as docs/scrub.md describes, then run 'vectron-pd worker confirm ID'";
+
     public override string Name => "copies-marked";
 
     public override bool DegradesCluster => true;
@@ -34,12 +41,19 @@ internal sealed class MarkedCopyChecker : ShardChecker
         var workers = new SortedSet<ulong>(shards.SelectMany(shard => FindWorkersWithMarkedCopy(context.Snapshot, shard)));
         ulong[] fullyMarkedShardIds = [.. shards.Where(shard => CopyRule.AreAllMarked(context.Snapshot, shard)).Select(shard => shard.Id)];
         var hasStaleCopy = shards.Any(shard => shard.CopyRecords?.Any(record => record.Reason == CopyReason.Stale) == true);
-        return new Violation(
-            Severity.Error,
-            $"a scrub found that {Wording.FormatShards(shardIds, "lacks", "lack")} vectors{(hasStaleCopy ? " or later changes" : "")} on {Wording.FormatWorkers(workers)}"
-                + (fullyMarkedShardIds.Length == 0 ? "" : $"; {Wording.FormatShards(fullyMarkedShardIds, "has", "have")} no complete replica, so gateways use marked ones"),
-            (fullyMarkedShardIds.Length == 0 ? "" : NoDonorAdvice)
-                + "refill the worker as docs/vectron-workers.md describes, then run 'vectron-pd worker confirm ID'"
-                + ScrubDifferences.DescribeRefillLosses(context.Snapshot, workers));
+        var problem = $"a scrub found that {Wording.FormatShards(shardIds, "lacks", "lack")} "
+            + $"{(hasStaleCopy ? "vectors or later changes" : "vectors")} on {Wording.FormatWorkers(workers)}";
+
+        // The records do not show whether the vectors that only a marked worker holds were deleted.
+        var losses = ScrubDifferences.DescribeRefillLosses(context.Snapshot, workers);
+        var advice = hasStaleCopy || losses.Length > 0 ? UndecidedAdvice : RefillAdvice;
+        if (fullyMarkedShardIds.Length > 0)
+        {
+            problem += $"; {Wording.FormatShards(fullyMarkedShardIds, "has", "have")} no complete replica, "
+                + "so gateways use marked ones";
+            advice = NoDonorAdvice + advice;
+        }
+
+        return new Violation(Severity.Error, problem, advice + losses);
     }
 }

@@ -1,0 +1,109 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Tests.Scrubbing;
+
+/// <summary>
+/// Tests the advice for workers 1 to 3. Voters and readings are written as in <see cref="ShardVoteTests"/>, and each
+/// reading is in a shard of its own.
+/// </summary>
+public sealed class RefillAdviceTests
+{
+    private const string IfExisting = "If they should exist, as always with inserts only, ";
+    private const string IfDeleted = "If they were deleted, ";
+    private const string NoDonor = "a new collection from your source: no donor is right in every shard of ";
+
+    private static readonly ulong[] WorkerIds = [1, 2, 3];
+
+    [Theory]
+    [InlineData("ooo", "11-", "Refill worker 3 from worker 1.")]
+    [InlineData("eoo", "11-", "Refill worker 3 from worker 2.")]
+    [InlineData("ooo", "11- -11", "Refill workers 1 and 3 from worker 2.")]
+    [InlineData("ooo", "11- -11 1-1", "Load " + NoDonor + "workers 1, 2 and 3.")]
+    [InlineData("ooo", "122", "Refill worker 1 from worker 2.")]
+    [InlineData("ooe", "12-", "Refill worker 3 only from a donor whose values match your source.")]
+    [InlineData("ooo", "1--", IfExisting + "refill workers 2 and 3 from worker 1.")]
+    [InlineData("ooo", "1--", IfDeleted + "refill worker 1 from worker 2.")]
+    [InlineData("oee", "1--", IfExisting + "refill workers 2 and 3 from worker 1.")]
+    [InlineData("oee", "1-- -11", IfExisting + "load " + NoDonor + "workers 1, 2 and 3.")]
+    [InlineData("oee", "1-- -11", IfDeleted + "refill worker 1 from worker 2.")]
+    [InlineData("ooo", "12-", IfDeleted + "refill workers 1 and 2 from worker 3.")]
+    public void Advice_SaysWhatApplies(string voters, string readings, string line) =>
+        RefillAdvice.Describe(Scrub(voters, readings.Split(' '))).Should().Contain(line);
+
+    [Theory]
+    [InlineData("123", "In a tie, the donor must match your source*")]
+    [InlineData("11- 123", "In a tie, the donor must match your source*")]
+    [InlineData("11- 11?", "Find a donor for worker 3 first*")]
+    [InlineData("1-?", "*find a donor for worker 2 first*")]
+    public void Advice_InATieOrWithoutAnAnswer_NamesNoDonor(string readings, string pattern) =>
+        RefillAdvice.Describe(Scrub("ooo", readings.Split(' ')))
+            .Should().ContainMatch(pattern).And.NotContainMatch("*efill * from worker*");
+
+    [Fact]
+    public void Donor_InEveryPairOfReadings_HoldsAllThatExists()
+    {
+        const string Answers = "1-";
+        string[] readings = [.. from a in Answers from b in Answers from c in Answers select $"{a}{b}{c}"];
+        var refills = (
+            from voters in (string[])["ooo", "ooe", "oee", "eee"]
+            from first in readings[..^1]
+            from second in readings[..^1]
+            let plan = new RefillPlan(Scrub(voters, first, second), assumesDeletes: false)
+            from refill in plan.TargetIds.Select(plan.FindDonor)
+            where refill.Outlook == RefillOutlook.Possible
+            select (First: first, Second: second, Donor: (int)refill.DonorId - 1)).ToList();
+
+        refills.Should().NotBeEmpty()
+            .And.OnlyContain(refill => refill.First[refill.Donor] == '1' && refill.Second[refill.Donor] == '1');
+    }
+
+    [Fact]
+    public void Donor_HasNeitherAPoorIndexNorAnEarlierLoss()
+    {
+        var report = Scrub("ooo", "11-");
+        report = report with { Copies = report.Copies.SetItem(0, report.Copies[0] with { PoorIndex = true }) };
+        FindDonorOfWorker3(report).Should().Be((RefillOutlook.Possible, 2));
+
+        report.ShardsByWorker[3][0].Copies[1].Reason = "lacking";
+        FindDonorOfWorker3(report).Should().Be((RefillOutlook.NoDonor, 0));
+    }
+
+    [Theory]
+    [InlineData("eeo", 0)]
+    [InlineData("eee", 1)]
+    [InlineData("ooe", 1)]
+    public void Donor_InAShardThatSeemsEmpty_HasNoMoreEvidenceThanTheTarget(string voters, ulong donorId) =>
+        FindDonorOfWorker3(Scrub(voters, "11-", "???") with { EmptyShardIds = [2] }).DonorId.Should().Be(donorId);
+
+    private static (RefillOutlook Outlook, ulong DonorId) FindDonorOfWorker3(ScrubReport report) =>
+        new RefillPlan(report, assumesDeletes: false).FindDonor(3);
+
+    private static ScrubReport Scrub(string voters, params string[] readings)
+    {
+        var (shards, results, disputes) = (new List<ShardCopies>(), new List<CopyResult>(), new List<Dispute>());
+        foreach (var reading in readings)
+        {
+            var shard = new ShardCopies { ShardId = (ulong)shards.Count + 1 };
+            shard.Copies.AddRange(WorkerIds.Select((id, i) => new CopyDescription
+            {
+                WorkerId = id,
+                Proven = voters[i] == 'o',
+                Obstacle = reading[i] == '?' ? "it sends no heartbeats" : "",
+            }));
+            shards.Add(shard);
+            results.AddRange(shard.Copies.Select(copy => new CopyProbe(shard, copy, worker: null!).ToResult()));
+            var equal = string.Concat(reading.Select(answer => answer == '?' ? '?' : '1'));
+            var tally = ShardVoteTests.Vote(voters, [reading, equal, equal]);
+            disputes.AddRange(tally.GetDisputes(shard.ShardId, WorkerIds));
+        }
+
+        return new ScrubReport(DryRun: false, shards.Count, [.. results], null, null, [])
+        {
+            Disputes = [.. disputes],
+            ShardsByWorker = WorkerIds.ToDictionary(id => id, _ => shards.ToImmutableArray()),
+        };
+    }
+}
