@@ -108,7 +108,7 @@ services:
     security_opt:
       - no-new-privileges:true
 
-  # Compares the copies on the workers all the time: docs/vectron-workers.md. It dials each worker's -grpc-addr from
+  # Compares the copies on the workers all the time: docs/scrub.md. It dials each worker's -grpc-addr from
   # this container, so workers on this machine must use the machine's IP address, not localhost.
   scrub:
     <<: *node
