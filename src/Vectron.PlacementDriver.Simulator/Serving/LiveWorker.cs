@@ -14,16 +14,19 @@ public sealed class LiveWorker : IAsyncDisposable
     private readonly SemaphoreSlim heartbeatLock = new(1);
     private readonly SimulatedWorker worker;
     private readonly ShardGroups groups;
-    private readonly PlacementDriverClient driver;
+    private readonly PlacementDriverClientOptions clientOptions;
     private readonly TimeProvider time;
     private readonly WorkerEndpoint endpoint;
+    private PlacementDriverClient driver;
     private WorkerListener? listener;
     private BackgroundLoop? heartbeatLoop;
 
     /// <summary>Creates a worker without starting it. It gets its addresses when it first starts.</summary>
-    internal LiveWorker(WorkerProfile profile, ShardGroups groups, PlacementDriverClient driver, TimeProvider time)
+    internal LiveWorker(
+        WorkerProfile profile, ShardGroups groups, PlacementDriverClientOptions clientOptions, TimeProvider time)
     {
-        (this.groups, this.driver, this.time) = (groups, driver, time);
+        (this.groups, this.clientOptions, this.time) = (groups, clientOptions, time);
+        driver = new PlacementDriverClient(clientOptions);
         worker = new SimulatedWorker(profile, new WorkerDisk(), groups, new WorkerTally());
         endpoint = new WorkerEndpoint(worker, gate, groups, time);
     }
@@ -49,7 +52,7 @@ public sealed class LiveWorker : IAsyncDisposable
         if (heartbeatLoop is not null)
         {
             // A crash leaves the heartbeat loop behind.
-            await StopAsync();
+            await StopAsync(cancellationToken);
         }
 
         if (listener is null)
@@ -73,11 +76,24 @@ public sealed class LiveWorker : IAsyncDisposable
         heartbeatLoop = new BackgroundLoop(worker.Profile.HeartbeatInterval, TrySendHeartbeatAsync);
     }
 
-    /// <summary>Stops the worker and keeps its disk. Calls fail with UNAVAILABLE from now on.</summary>
-    public async Task StopAsync()
+    /// <summary>
+    /// Stops the worker and keeps its disk. Calls fail with UNAVAILABLE from now on. Its connection to the driver
+    /// closes, as that of a real worker does, so the driver soon suspects it.
+    /// </summary>
+    public async Task StopAsync(CancellationToken cancellationToken = default)
+    {
+        await StopSilentlyAsync(cancellationToken);
+        await driver.DisposeAsync();
+
+        // The new client connects only when the worker starts again.
+        driver = new PlacementDriverClient(clientOptions);
+    }
+
+    /// <summary>Stops the worker but closes no connection, as in a power cut. Only its silence shows that.</summary>
+    public async Task StopSilentlyAsync(CancellationToken cancellationToken = default)
     {
         // Let any heartbeat in flight finish first, so that it cannot arrive after the worker has restarted.
-        await heartbeatLock.WaitAsync();
+        await heartbeatLock.WaitAsync(cancellationToken);
         lock (gate)
         {
             worker.Stop();
@@ -208,6 +224,7 @@ public sealed class LiveWorker : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         using (heartbeatLock)
+        await using (driver)
         await using (listener)
         {
             await StopHeartbeatsAsync();

@@ -16,6 +16,7 @@ public sealed class LiveWorkers : IAsyncDisposable
 
     private readonly List<LiveWorker> workers = [];
     private readonly TimeProvider time;
+    private readonly PlacementDriverClientOptions clientOptions;
     private readonly PlacementDriverClient driver;
     private readonly ShardGroups groups;
 
@@ -25,7 +26,8 @@ public sealed class LiveWorkers : IAsyncDisposable
     public LiveWorkers(IEnumerable<string> addresses, TimeProvider? time = null)
     {
         this.time = time ?? TimeProvider.System;
-        driver = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [.. addresses], CallTimeout = TimeSpan.FromMinutes(1) });
+        clientOptions = new() { Addresses = [.. addresses], CallTimeout = TimeSpan.FromMinutes(1) };
+        driver = new PlacementDriverClient(clientOptions);
         groups = new ShardGroups(seed: 1, this.time);
     }
 
@@ -97,7 +99,7 @@ public sealed class LiveWorkers : IAsyncDisposable
 
     private async Task<LiveWorker> AddAsync(WorkerProfile profile, CancellationToken cancellationToken)
     {
-        var worker = new LiveWorker(profile with { HeartbeatInterval = HeartbeatInterval }, groups, driver, time);
+        var worker = new LiveWorker(profile with { HeartbeatInterval = HeartbeatInterval }, groups, clientOptions, time);
         workers.Add(worker);
         await worker.StartAsync(cancellationToken);
         return worker;

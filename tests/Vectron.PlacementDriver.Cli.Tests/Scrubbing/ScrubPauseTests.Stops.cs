@@ -38,7 +38,7 @@ public sealed partial class ScrubPauseTests
             time.Skip(TimeSpan.FromSeconds(1));
             return false;
         }));
-        await stopped.StopAsync();
+        await stopped.StopSilentlyAsync();
 
         (await RunRoundAsync(collection)).Should().Contain("paused on 2 workers");
 

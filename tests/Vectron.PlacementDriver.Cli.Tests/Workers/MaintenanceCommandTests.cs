@@ -65,7 +65,7 @@ public sealed class MaintenanceCommandTests
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync(featureLevel: 4);
         await fixture.RunAsync("worker", "maintenance", "1", "10m");
         (await fixture.RunAsync("worker", "maintenance", "2", "10m")).ExitCode.Should().Be(0);
-        await fixture.Workers[0].StopAsync();
+        await fixture.Workers[0].StopSilentlyAsync();
         await fixture.RunAsync("worker", "maintenance", "1", "0");
 
         var run = await StartMaintenanceAsync(fixture, 2);
