@@ -18,6 +18,7 @@ public sealed class ProjectReferenceTests
         ["Simulator"] = ["Client"],
         ["Cli"] = ["Client"],
         ["Samples"] = ["Client"],
+        ["Demo"] = ["Cli", "Server", "Simulator"],
     };
 
     // Packages that only certain projects may use, by name prefix.
@@ -64,6 +65,8 @@ public sealed class ProjectReferenceTests
     [InlineData("Domain", "Microsoft.Extensions")]
     [InlineData("Client", "Vectron.PlacementDriver.Domain")]
     [InlineData("Simulator", "Vectron.PlacementDriver.Domain")]
+    [InlineData("Demo", "Vectron.PlacementDriver.Domain")]
+    [InlineData("Demo", "Vectron.PlacementDriver.Replication")]
     public void Usings_AvoidForbiddenNamespaces(string project, string forbiddenNamespace)
     {
         var offenders = Repository.GetCSharpFiles($"src/{Repository.ProjectPrefix}{project}")

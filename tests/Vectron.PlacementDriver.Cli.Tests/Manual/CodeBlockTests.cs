@@ -30,6 +30,7 @@ public sealed class CodeBlockTests
         ],
         ["builds, packs or tests the repository, as .ci/run does"] =
         [
+            ("README.md", "tests/run"),
             ("changing-decisions.md", "--filter GoldenFileTests"),
             ("CONTRIBUTING.md", "dotnet format"),
             ("CONTRIBUTING.md", ".ci/native"),

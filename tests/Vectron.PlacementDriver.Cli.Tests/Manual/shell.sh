@@ -78,9 +78,6 @@ start_node() { as=$1 vectron-placementdriver "${@:2}" >>"$1.log" & }
 # Waits until a simulator has seen the leaders of this many shards, and has looked up a vector.
 await_leaders() { await grep -E "shards $2 with a leader.* lookups [1-9]" "$1.log"; }
 
-# The README's test command is skipped. CI runs it.
-tests/run() { :; }
-
 # Starts the programs that were built with the tests.
 # Sessions stop a simulation when they are done, so it must not end after the manual's two minutes.
 dotnet() {
@@ -90,6 +87,7 @@ dotnet() {
     run\ *src/Vectron.PlacementDriver.Cli\ *) program=vectron-pd ;;
     run\ *src/Vectron.PlacementDriver.Simulator\ *) program=vectron-simulator ;;
     run\ *src/Vectron.PlacementDriver.Samples\ *) program=vectron-pd-samples ;;
+    run\ *src/Vectron.PlacementDriver.Demo*) program=vectron-pd-demo ;;
     *) echo "no stand-in for: dotnet $*" >&2; return 1 ;;
   esac
   while [ $# -gt 0 ] && [ "$1" != -- ]; do shift; done
@@ -113,6 +111,8 @@ install_program vectron-placementdriver "$SERVER"
 install_program vectron-pd "$CLI" '--timeout $cli_timeout'
 install_program vectron-simulator "$ASSEMBLIES/vectron-simulator.dll"
 install_program vectron-pd-samples "$REPOSITORY/src/Vectron.PlacementDriver.Samples/bin/${ASSEMBLIES##*/bin/}/vectron-pd-samples.dll"
+install_program vectron-pd-demo \
+  "$REPOSITORY/src/Vectron.PlacementDriver.Demo/bin/${ASSEMBLIES##*/bin/}/vectron-pd-demo.dll"
 
 needs ip curl
 ip link set lo up

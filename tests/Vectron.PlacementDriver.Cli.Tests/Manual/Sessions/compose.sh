@@ -6,8 +6,8 @@ await_ready pd{1,2,3}:8001
 await prints ^pd vectron-pd leader --address pd:6001
 docker compose up demo
 await_leaders demo 96
-example roughly README.md 'route products'
 example getting-started.md 'export COMPOSE_PROFILES'
+example roughly getting-started.md '$ pd route'
 await prints '112 full\); 0 without leader' pd status
 
 # Move all replicas in one round, and none afterwards.

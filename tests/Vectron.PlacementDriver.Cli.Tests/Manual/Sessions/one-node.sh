@@ -1,5 +1,5 @@
 # The first steps with one node, and what its data directory then holds.
-as=node example README.md 'dotnet run' >>node.log &
+as=node example README.md 'PlacementDriver.Server' >>node.log &
 await_newest_level
 stop node
 
@@ -12,7 +12,7 @@ as=simulator extra='--beat 500ms' example getting-started.md '--workers 5' &
 simulation=$!
 await_leaders simulator 32
 prints '^0 of 1000 local lookups differ' example api.md 'gateway localhost:6001'
-example getting-started.md 'route products'
+example getting-started.md 'alias vectron-pd'
 example connect.md 'route trial'
 stop simulator
 wait $simulation

@@ -1,0 +1,69 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace Vectron.PlacementDriver.Demo;
+
+/// <summary>
+/// The loopback ports of all nodes. Node 1 usually has 6001, 7001 and 8001. If any port of the block is taken, the
+/// whole block moves up by ten, so that the demo never fills a gap in someone's cluster.
+/// </summary>
+internal sealed class PortBlock : IDisposable
+{
+    private const int GrpcBase = 6000;
+    private const int RaftBase = 7000;
+    private const int HttpBase = 8000;
+    private const int OffsetStep = 10;
+    private const int OffsetLimit = 1000;
+
+    private readonly int offset;
+
+    // Demos claim a block by binding one UDP port. That keeps them apart even while their nodes do not listen.
+    private readonly Socket claim = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+
+    private PortBlock(int offset) => this.offset = offset;
+
+    /// <summary>Returns the first free block. No other demo takes it until it is disposed.</summary>
+    public static PortBlock Reserve()
+    {
+        for (var offset = 0; offset < OffsetLimit; offset += OffsetStep)
+        {
+            var block = new PortBlock(offset);
+            if (block.TryClaim())
+            {
+                return block;
+            }
+
+            block.Dispose();
+        }
+
+        throw new DemoException($"127.0.0.1 has too few free ports from {GrpcBase} to {HttpBase + OffsetLimit}.");
+    }
+
+    public IPEndPoint Grpc(int nodeId) => new(IPAddress.Loopback, GrpcBase + offset + nodeId);
+
+    public IPEndPoint Raft(int nodeId) => new(IPAddress.Loopback, RaftBase + offset + nodeId);
+
+    public IPEndPoint Http(int nodeId) => new(IPAddress.Loopback, HttpBase + offset + nodeId);
+
+    public void Dispose() => claim.Dispose();
+
+    private bool TryClaim()
+    {
+        try
+        {
+            claim.Bind(Grpc(1));
+            foreach (var address in DemoCluster.NodeIds.SelectMany(id => new[] { Grpc(id), Raft(id), Http(id) }))
+            {
+                // The probe listens instead of connecting, so it disturbs nobody who has the port.
+                using var probe = new TcpListener(address);
+                probe.Start();
+            }
+
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,155 @@
+using System.Diagnostics;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Simulator.Serving;
+using Vectron.PlacementDriver.Simulator.Workers;
+
+namespace Vectron.PlacementDriver.Demo;
+
+/// <summary>The steps of the demo. Each says what it does, and then reports what the driver answered.</summary>
+internal sealed class Tour(DemoCluster cluster, CancellationToken cancellationToken)
+{
+    public const string Collection = "products";
+
+    private const int WorkerCount = 6;
+    private const int Dimension = 768;
+    private const string Distance = "cosine";
+
+    private static readonly string[] VectorIds = ["chair", "table", "sofa"];
+
+    private readonly ClusterObserver observer = new(cluster.Driver, cancellationToken);
+    private readonly Stopwatch stepClock = new();
+    private int stepNumber;
+
+    private string StepTime => $"{stepClock.Elapsed.TotalSeconds:F2} s";
+
+    public async Task RunAsync()
+    {
+        var clock = Stopwatch.StartNew();
+        Console.WriteLine("A tour of the placement driver. The nodes are real; the workers are simulated.\n");
+
+        await StartNodesAsync();
+        await StartWorkersAsync();
+        await CreateCollectionAsync();
+        await ShowRoutesAsync();
+        var node = await KillLeaderAsync();
+        var worker = await StopWorkerAsync();
+        await RestartAsync(node, worker);
+
+        Console.WriteLine($"\nThe tour took {clock.Elapsed.TotalSeconds:F1} s.");
+    }
+
+    private async Task StartNodesAsync()
+    {
+        BeginStep($"Start the nodes on {string.Join(", ", cluster.Nodes.Select(node => node.GrpcAddress))}");
+        await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync(cancellationToken)));
+        var status = await observer.WaitForStatusAsync(
+            "all nodes to serve at the newest feature level",
+            status => AllNodesServe(status) && status.FeatureLevel == status.NewestFeatureLevel);
+        Report($"After {StepTime}, {status.Nodes.Count} nodes serve, and node {status.LeaderNodeId} leads.");
+    }
+
+    private async Task StartWorkersAsync()
+    {
+        BeginStep("Start the simulated workers");
+        await cluster.Workers.AddAsync(WorkerCount, WorkerKind.FullSnapshots, cancellationToken);
+        var status = await observer.WaitForStatusAsync(
+            "the heartbeats of all workers", status => status.Counts.HealthyWorkers >= WorkerCount);
+        Report($"After {StepTime}, {status.Counts.HealthyWorkers} workers have registered and send heartbeats.");
+    }
+
+    private async Task CreateCollectionAsync()
+    {
+        BeginStep($"Create the collection '{Collection}'");
+        await cluster.Workers.CreateCollectionAsync(Collection, Dimension, Distance, cancellationToken);
+        var shards = await observer.WaitForShardsAsync("all shards to be ready", all => all.All(shard => shard.Ready));
+        Report($"After {StepTime}, {shards.Count} shards are ready, with {shards[0].Replicas.Count} replicas each.");
+
+        var replicas = shards.SelectMany(shard => shard.Replicas).ToArray();
+        var counts = cluster.Workers.All.Select(worker => replicas.Count(id => id == worker.Id));
+        Report($"The {replicas.Length} replicas are spread over the workers: {string.Join(", ", counts)}.");
+    }
+
+    private async Task ShowRoutesAsync()
+    {
+        BeginStep("Ask for the routes of some vectors, as a gateway does");
+        foreach (var vectorId in VectorIds)
+        {
+            await ReportRouteAsync(vectorId);
+        }
+    }
+
+    private async Task<DemoNode> KillLeaderAsync()
+    {
+        var before = await observer.WaitForLeaderAsync();
+        var leader = cluster.Nodes.Single(node => node.Id == before.LeaderNodeId);
+
+        BeginStep($"Kill the leader, node {leader.Id}, and create another collection at once");
+        await leader.KillAsync();
+        var request = new CreateCollectionRequest { Name = "reviews", Dimension = Dimension, Distance = Distance };
+        await cluster.Driver.CreateCollectionAsync(request, cancellationToken: cancellationToken);
+        var writeTime = StepTime;
+
+        var after = await observer.WaitForLeaderAsync();
+        Report($"After {writeTime}, that write has succeeded, and node {after.LeaderNodeId} leads.");
+        return leader;
+    }
+
+    private async Task<LiveWorker> StopWorkerAsync()
+    {
+        // Workers may have new connections since the failover. A node takes a closed connection for a crash only if it
+        // has carried two heartbeats.
+        await cluster.Workers.SendHeartbeatsAsync(cancellationToken);
+        await cluster.Workers.SendHeartbeatsAsync(cancellationToken);
+        var (_, worker) = await GetRouteAsync(VectorIds[0]);
+
+        BeginStep($"Stop worker {worker.Id} without telling the driver");
+        await worker.StopAsync(cancellationToken);
+        await observer.WaitForShardsAsync($"routes without worker {worker.Id}", shards => !IsRouted(worker, shards));
+        Report($"After {StepTime}, the routes avoid it.");
+        await ReportRouteAsync(VectorIds[0]);
+        return worker;
+    }
+
+    private async Task RestartAsync(DemoNode node, LiveWorker worker)
+    {
+        BeginStep($"Start node {node.Id} and worker {worker.Id} again");
+        await node.StartAsync(cancellationToken);
+        await worker.StartAsync(cancellationToken);
+        await observer.WaitForShardsAsync($"routes with worker {worker.Id}", shards => IsRouted(worker, shards));
+        var status = await observer.WaitForStatusAsync(
+            "a healthy cluster", status => AllNodesServe(status) && status.Health.Status == "healthy");
+        Report($"After {StepTime}, the cluster is {status.Health.Status}, and the routes use worker {worker.Id}.");
+    }
+
+    private async Task ReportRouteAsync(string vectorId)
+    {
+        var (shardId, worker) = await GetRouteAsync(vectorId);
+        Report($"'{vectorId}' is in shard {shardId}, served by worker {worker.Id}.");
+    }
+
+    private async Task<(uint ShardId, LiveWorker Worker)> GetRouteAsync(string vectorId)
+    {
+        var request = new GetWorkerRequest { Collection = Collection, VectorId = vectorId };
+        var route = (await cluster.Driver.GetWorkerAsync(request, cancellationToken: cancellationToken)).Value;
+        var worker = cluster.Workers.All.FirstOrDefault(worker => worker.Address == route.GrpcAddress)
+            ?? throw new DemoException($"a worker that it did not start has registered from {route.GrpcAddress}.");
+        return (route.ShardId, worker);
+    }
+
+    private bool AllNodesServe(GetClusterStatusResponse status) =>
+        status.Nodes.Count(node => node is { Member: true, Problem: "", WaitingFor: "" }) == cluster.Nodes.Length;
+
+    private static bool IsRouted(LiveWorker worker, IList<ShardStatus> shards) =>
+        shards.Any(shard => shard.ReplicaGrpcAddresses.Contains(worker.Address));
+
+    private void BeginStep(string title)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        stepNumber++;
+        Console.WriteLine($"{stepNumber}. {title}");
+        stepClock.Restart();
+    }
+
+    private static void Report(string result) => Console.WriteLine($"   {result}");
+}
