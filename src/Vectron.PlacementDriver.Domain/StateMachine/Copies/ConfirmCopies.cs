@@ -27,8 +27,15 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray<CheckedShard> Shards) : Command
 {
     /// <inheritdoc/>
-    public override string? Validate() =>
-        Shards.IsDefault ? "the list of shards is missing" : Revision < 1 ? "revision is required" : null;
+    public override string? Validate()
+    {
+        if (Shards.IsDefault)
+        {
+            return "the list of shards is missing";
+        }
+
+        return Revision < 1 ? "revision is required" : null;
+    }
 
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel() => FeatureLevels.MarkedCopies;
@@ -49,7 +56,8 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         }
 
         ImmutableArray<Shard> heldShards = [.. WorkerCopies.GetShards(draft, worker)];
-        if ((FindWorkerChange(draft, worker, heldShards) ?? FindShardChange(draft, worker, heldShards)) is { } change)
+        var change = FindWorkerChange(draft, worker, heldShards) ?? FindShardChange(draft, worker, heldShards);
+        if (change is not null)
         {
             return CommandOutcome.Rejected(RejectionReason.Outdated, change);
         }
@@ -61,8 +69,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
 
         foreach (var shard in heldShards)
         {
-            if (draft.GetReplica(shard, worker) is { IsMarked: true } or { Reason: not CopyReason.None, Worker.IsSearchOnly: false }
-                || (worker.IsSearchOnly && !SearchCopies.CanBeComplete(draft, shard, worker)))
+            if (NeedsConfirmation(draft, shard, worker))
             {
                 var cleared = shard.WithoutMark(WorkerId);
                 draft.Put(worker.IsSearchOnly ? SearchCopies.WithCopy(draft, cleared, worker) : cleared.WithProof(draft, WorkerId));
@@ -72,6 +79,17 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         draft.Put(ReplicaIndexes.ResetToCurrent(draft, worker));
         draft.AddHistoryEntry(HistorySubject.Worker, MessageCode.CopiesConfirmed.With(WorkerId, heldShards.Length), WorkerId);
         return CommandOutcome.Accepted((ulong)heldShards.Length);
+    }
+
+    private static bool NeedsConfirmation(PlacementDraft draft, Shard shard, Worker worker)
+    {
+        var copy = draft.GetReplica(shard, worker);
+        if (copy.IsMarked)
+        {
+            return true;
+        }
+
+        return worker.IsSearchOnly ? !SearchCopies.CanBeComplete(draft, shard, worker) : copy.Reason != CopyReason.None;
     }
 
     // The history records every event in which the worker could have lost vectors: a restart, silence, a hang, or a
@@ -85,9 +103,13 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
 
         var history = draft.History;
         var dependsOnReplicas = worker.IsSearchOnly && draft.FeatureLevel >= FeatureLevels.SearchCopies;
-        var laterEntries = history.Entries.Where(entry => entry.Revision > Revision && entry.Text.Code != MessageCode.IndexGoodAgain);
-        if (laterEntries.FirstOrDefault(entry => entry.WorkerId == WorkerId
-            || (dependsOnReplicas && heldShards.Any(shard => shard.Replicas.Contains(entry.WorkerId)))) is { } laterEntry)
+        bool IsReplica(ulong id) => heldShards.Any(shard => shard.Replicas.Contains(id));
+        bool AffectsCopies(ulong id) => id == WorkerId || (dependsOnReplicas && IsReplica(id));
+
+        var laterEntry = history.Entries
+            .Where(entry => entry.Revision > Revision && entry.Text.Code != MessageCode.IndexGoodAgain)
+            .FirstOrDefault(entry => AffectsCopies(entry.WorkerId));
+        if (laterEntry is not null)
         {
             return MessageCode.ConfirmedWorkerChanged.With(WorkerId, laterEntry.Text);
         }
@@ -106,15 +128,26 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
 
         foreach (var shard in heldShards)
         {
-            MessageCode? change = !epochs.TryGetValue(shard.Id, out var epoch) ? MessageCode.ConfirmedShardUnchecked
-                : epoch != shard.Epoch || shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp or MovePhase.Removing }
-                    ? MessageCode.ConfirmedShardChanged
-                : draft.GetReplica(shard, worker) is { IsStopped: true } or { IsHung: true } ? MessageCode.ConfirmedShardStopped
-                : shard.FindRecord(WorkerId)?.Revision > Revision ? MessageCode.ConfirmedCopyOutdated
-                : null;
-            if (change is { } code)
+            if (!epochs.TryGetValue(shard.Id, out var checkedEpoch))
             {
-                return code.With(WorkerId, shard.Id);
+                return MessageCode.ConfirmedShardUnchecked.With(WorkerId, shard.Id);
+            }
+
+            var isChanging = shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp or MovePhase.Removing };
+            if (checkedEpoch != shard.Epoch || isChanging)
+            {
+                return MessageCode.ConfirmedShardChanged.With(WorkerId, shard.Id);
+            }
+
+            var copy = draft.GetReplica(shard, worker);
+            if (copy.IsStopped || copy.IsHung)
+            {
+                return MessageCode.ConfirmedShardStopped.With(WorkerId, shard.Id);
+            }
+
+            if (shard.FindRecord(WorkerId)?.Revision > Revision)
+            {
+                return MessageCode.ConfirmedCopyOutdated.With(WorkerId, shard.Id);
             }
         }
 

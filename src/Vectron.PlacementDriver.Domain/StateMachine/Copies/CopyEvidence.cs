@@ -27,7 +27,12 @@ internal static class CopyEvidence
     /// <summary>Records a worker's restart: a gap in each copy that is far behind. Earlier scrubs no longer release replicas.</summary>
     public static void HandleRestart(PlacementDraft draft, Worker worker)
     {
-        foreach (var replica in draft.FeatureLevel < FeatureLevels.CopyReasons ? [] : GetReplicas(draft, worker))
+        if (draft.FeatureLevel < FeatureLevels.CopyReasons)
+        {
+            return;
+        }
+
+        foreach (var replica in GetReplicas(draft, worker))
         {
             var reason = replica is { AppliedIndex: 0, LeaderView: 0 } ? CopyReason.Late : CopyReason.Gap;
             Update(draft, replica.Shard, SurplusRule.RequireNewScrub(draft, WithLag(draft, replica, replica.AppliedIndex, reason)));
@@ -48,9 +53,18 @@ internal static class CopyEvidence
 
         foreach (var own in GetReplicas(draft, before))
         {
-            Update(draft, own.Shard, draft.GetReplicas(own.Shard)
-                .Where(other => other is { TakesPart: false, Worker: { Healthy: true, IsSuspect: false } } && other.WorkerId != before.Id)
-                .Aggregate(own.Shard, (shard, other) => WithLag(draft, draft.GetReplica(shard, other.WorkerId), other.AppliedIndex, CopyReason.Doubt)));
+            var shard = own.Shard;
+            foreach (var other in draft.GetReplicas(own.Shard))
+            {
+                var isReturning = other is { TakesPart: false, Worker: { Healthy: true, IsSuspect: false } };
+                if (isReturning && other.WorkerId != before.Id)
+                {
+                    var returning = draft.GetReplica(shard, other.WorkerId);
+                    shard = WithLag(draft, returning, other.AppliedIndex, CopyReason.Doubt);
+                }
+            }
+
+            Update(draft, own.Shard, shard);
         }
     }
 
@@ -84,8 +98,11 @@ internal static class CopyEvidence
                 shard = shard.WithReason(draft, worker.Id, CopyReason.Doubt);
             }
 
-            Update(draft, replica.Shard, shard.CopyRecords is null || replica.IsStopped ? shard : CopyProof.ApplyReport(draft.GetReplica(shard, worker)));
-            if ((!earlier.TakesPart || replica.AppliedIndex == 0 || shard.NeedsScrub) && IsFarBehind(replica, replica.AppliedIndex))
+            var mayProve = shard.CopyRecords is not null && !replica.IsStopped;
+            Update(draft, replica.Shard, mayProve ? CopyProof.ApplyReport(draft.GetReplica(shard, worker)) : shard);
+
+            var mayIndexBeOutdated = !earlier.TakesPart || replica.AppliedIndex == 0 || shard.NeedsScrub;
+            if (mayIndexBeOutdated && IsFarBehind(replica, replica.AppliedIndex))
             {
                 (outdatedShardIds ??= []).Add(shard.Id);
             }
@@ -110,22 +127,53 @@ internal static class CopyEvidence
         }
 
         // After a restore or import, a missing index is unknown rather than 0.
+        var isIndexKnown = index > 0 || shard.Epoch < EpochBump.Increment;
         var isEvidence = reason > CopyReason.Doubt
             && CopyProof.GetHighestAppliedIndex(draft, shard) >= CompactionStartIndex
-            && (index > 0 || shard.Epoch < EpochBump.Increment)
+            && isIndexKnown
             && !CopyProof.ReceivesFullSnapshots(replica, sender => sender.Reason <= CopyReason.Doubt);
 
         // Vector counts can prove a late copy. They must not once it has missed writes, because it may hold old values.
-        reason = replica.Reason == CopyReason.Late && index > 0 ? CopyReason.Gap : isEvidence ? reason : CopyReason.Doubt;
+        if (replica.Reason == CopyReason.Late && index > 0)
+        {
+            reason = CopyReason.Gap;
+        }
+        else if (!isEvidence)
+        {
+            reason = CopyReason.Doubt;
+        }
+
         return SurplusRule.RequireNewScrub(draft, shard.WithReason(draft, replica.WorkerId, reason));
     }
 
     // Whether an initial member got its first list before gateways got their first routes, and started the shard at once.
-    private static bool HasStartedInTime(Replica earlier) =>
-        earlier is { AppliedIndex: 0, LeaderView: 0, IsInitialMember: true, HasRunSinceCreation: true, Worker: { IsSuspect: false, LastHeartbeatUnixMs: var heardUnixMs } }
-        && heardUnixMs - earlier.State.FindCollection(earlier.Shard.Collection)!.CreatedUnixMs <= FirstRoutesWaitMs
-        && (!earlier.IsStopped || (earlier.StoppedSinceUnixMs == heardUnixMs && !earlier.State.GetReplicas(earlier.Shard).Any(
-            other => other.AppliedIndex > MaxMissedEntries && other.Worker!.LastHeartbeatUnixMs < heardUnixMs + ElectionMs)));
+    private static bool HasStartedInTime(Replica earlier)
+    {
+        var isFirstStart =
+            earlier is { AppliedIndex: 0, LeaderView: 0, IsInitialMember: true, HasRunSinceCreation: true };
+        if (!isFirstStart || earlier.Worker is not { IsSuspect: false })
+        {
+            return false;
+        }
+
+        var heardUnixMs = earlier.Worker.LastHeartbeatUnixMs;
+        var createdUnixMs = earlier.State.FindCollection(earlier.Shard.Collection)!.CreatedUnixMs;
+        if (heardUnixMs - createdUnixMs > FirstRoutesWaitMs)
+        {
+            return false;
+        }
+
+        if (!earlier.IsStopped)
+        {
+            return true;
+        }
+
+        var hasJustGotShard = earlier.StoppedSinceUnixMs == heardUnixMs;
+        return hasJustGotShard && !earlier.State.GetReplicas(earlier.Shard).Any(WasAlreadyFarAhead);
+
+        bool WasAlreadyFarAhead(Replica other) =>
+            other.AppliedIndex > MaxMissedEntries && other.Worker!.LastHeartbeatUnixMs < heardUnixMs + ElectionMs;
+    }
 
     private static IEnumerable<Replica> GetReplicas(PlacementDraft draft, Worker worker)
     {

@@ -19,11 +19,22 @@ internal static class CopyProof
         state.FeatureLevel >= FeatureLevels.CompleteCopies && !state.Settings.TrustsReplicas;
 
     /// <summary>Proves a replica that has caught up, if it was sent all vectors or counts as many. Returns the updated shard.</summary>
-    public static Shard Evaluate(in Replica replica) =>
-        replica.State.FeatureLevel < FeatureLevels.CopyReasons ? Level4Proof.Evaluate(replica)
-        : IsProvable(replica) && (WasSentAllVectors(replica) || HasEqualVectorCount(replica))
+    public static Shard Evaluate(in Replica replica)
+    {
+        if (replica.State.FeatureLevel < FeatureLevels.CopyReasons)
+        {
+            return Level4Proof.Evaluate(replica);
+        }
+
+        if (!IsProvable(replica))
+        {
+            return replica.Shard;
+        }
+
+        return WasSentAllVectors(replica) || HasEqualVectorCount(replica)
             ? replica.Shard.WithProof(replica.State, replica.WorkerId) with { CopyFailedUnixMs = null }
             : replica.Shard;
+    }
 
     /// <summary>Applies the report of a running replica. If it shows that the shard is unwritten, no member has missed anything.</summary>
     public static Shard ApplyReport(in Replica reporter)
@@ -34,8 +45,12 @@ internal static class CopyProof
             foreach (var replica in state.GetReplicas(shard))
             {
                 // A replica that names a leader is in contact with its group.
-                var hasJoined = replica is { IsLive: true, LeaderView: not 0 } && !(replica.IsCatchingUp && shard.Move!.Phase == MovePhase.Adding);
-                shard = hasJoined && IsProvable(replica) ? shard.WithProof(state, replica.WorkerId) : shard;
+                var isInContact = replica is { IsLive: true, LeaderView: not 0 };
+                var isBeingAdded = replica.IsCatchingUp && shard.Move!.Phase == MovePhase.Adding;
+                if (isInContact && !isBeingAdded && IsProvable(replica))
+                {
+                    shard = shard.WithProof(state, replica.WorkerId);
+                }
             }
         }
 
@@ -43,15 +58,23 @@ internal static class CopyProof
     }
 
     /// <summary>Whether a scrub that finds nothing wrong with a copy clears its reason.</summary>
-    public static bool CanScrubProve(in Replica replica) => replica.Reason == CopyReason.Doubt
-        || (replica.Reason is CopyReason.Late or CopyReason.Gap && replica.Shard.Replicas.Length > 1 && HaveAllFullSnapshots(replica.State, replica.Shard));
+    public static bool CanScrubProve(in Replica replica) => replica.Reason switch
+    {
+        CopyReason.Doubt => true,
+        CopyReason.Late or CopyReason.Gap =>
+            replica.Shard.Replicas.Length > 1 && HaveAllFullSnapshots(replica.State, replica.Shard),
+        _ => false,
+    };
 
     /// <summary>Applies a scrub that began at a revision and compared all replicas. Returns the updated shard.</summary>
     public static Shard ApplyScrub(IPlacementState state, Shard shard, long revision)
     {
         // A vector that only a copy with evidence lacks does not speak against its holder.
+        bool SpeaksAgainstHolder(CopyDifference found) =>
+            state.GetReplica(shard, found.WorkerId).Reason <= CopyReason.Doubt;
+
         bool Differs(ulong id) => (shard.Scrub!.Differences ?? []).Any(
-            found => found.WorkerId == id || (found.HolderId == id && state.GetReplica(shard, found.WorkerId).Reason <= CopyReason.Doubt));
+            found => found.WorkerId == id || (found.HolderId == id && SpeaksAgainstHolder(found)));
         return state.GetReplicas(shard)
             .Where(replica => CanScrubProve(replica) && !replica.IsCatchingUp && !replica.IsDiskLost)
             .Where(replica => shard.FindRecord(replica.WorkerId)!.Value.Revision <= revision && !Differs(replica.WorkerId))
@@ -78,8 +101,19 @@ internal static class CopyProof
         var leaderId = receiver.Shard.LeaderId;
         foreach (var replica in receiver.State.GetReplicas(receiver.Shard))
         {
-            var mayBeSender = replica.WorkerId != receiver.WorkerId && (replica.WorkerId == leaderId || receiver.WorkerId == leaderId);
-            if (replica.Worker is not { HasFullSnapshots: true } || (mayBeSender && (replica.IsMarked || !hasAllVectors(replica))))
+            if (replica.Worker is not { HasFullSnapshots: true })
+            {
+                return false;
+            }
+
+            var isEitherLeader = replica.WorkerId == leaderId || receiver.WorkerId == leaderId;
+            var mayBeSender = replica.WorkerId != receiver.WorkerId && isEitherLeader;
+            if (!mayBeSender)
+            {
+                continue;
+            }
+
+            if (replica.IsMarked || !hasAllVectors(replica))
             {
                 return false;
             }
@@ -112,18 +146,36 @@ internal static class CopyProof
     /// Whether a replica would know of any write to its shard. A worker reports only the writes since its start, so this
     /// takes an initial member that has run since before the shard existed. Basic workers never report writes.
     /// </summary>
-    public static bool CanWitnessWrites(in Replica replica) =>
-        replica is { IsInitialMember: true, IsLive: true, Worker: { } worker }
-        && replica.Shard.Replicas.Contains(worker.Id)
-        && ReplicaIndexes.AreTracked(worker)
-        && replica.HasRunSinceCreation
-        && (worker.Protocol == WorkerProtocol.Extended || BasicWorkers.FindBasicHost(replica.State, replica.Shard) == 0);
+    public static bool CanWitnessWrites(in Replica replica)
+    {
+        if (replica is not { IsInitialMember: true, IsLive: true, Worker: { } worker })
+        {
+            return false;
+        }
+
+        var hasSeenAllWrites = replica.Shard.Replicas.Contains(worker.Id)
+            && ReplicaIndexes.AreTracked(worker)
+            && replica.HasRunSinceCreation;
+        if (!hasSeenAllWrites)
+        {
+            return false;
+        }
+
+        return worker.Protocol == WorkerProtocol.Extended
+            || BasicWorkers.FindBasicHost(replica.State, replica.Shard) == 0;
+    }
 
     /// <summary>Whether two replicas count the same vectors at the same moment. An empty one could reach an older count by new writes.</summary>
-    public static bool HaveEqualCounts(in Replica replica, in Replica other) =>
-        other is { IsLive: true, IsHung: false }
-        && other.VectorCount == replica.VectorCount
-        && (other.AppliedIndex == replica.AppliedIndex || other.AppliedIndex == 0 || replica.AppliedIndex == 0);
+    public static bool HaveEqualCounts(in Replica replica, in Replica other)
+    {
+        var isCountCurrent = other is { IsLive: true, IsHung: false };
+        if (!isCountCurrent || other.VectorCount != replica.VectorCount)
+        {
+            return false;
+        }
+
+        return other.AppliedIndex == replica.AppliedIndex || other.AppliedIndex == 0 || replica.AppliedIndex == 0;
+    }
 
     private static bool IsProvable(in Replica replica) => IsRequired(replica.State) && replica is { Reason: not CopyReason.None, IsMarked: false };
 
@@ -132,9 +184,19 @@ internal static class CopyProof
         replica.WasSentFullSnapshots && replica.State.GetReplicas(replica.Shard).Any(other => other.Reason == CopyReason.None);
 
     // Counts prove only a late copy: one that returns may hold old values. If all copies are late, none is better than the others.
-    private static bool HasEqualVectorCount(Replica replica) =>
-        replica is { Reason: CopyReason.Late, VectorCount: not null, Shard.Replicas.Length: > 1 }
-        && replica.State.GetReplicas(replica.Shard) is var replicas
-        && (replicas.Any(other => other.IsProven && HaveEqualCounts(replica, other))
-            || !replicas.Any(other => other.Reason != CopyReason.Late || !HaveEqualCounts(replica, other)));
+    private static bool HasEqualVectorCount(Replica replica)
+    {
+        if (replica is not { Reason: CopyReason.Late, VectorCount: not null, Shard.Replicas.Length: > 1 })
+        {
+            return false;
+        }
+
+        var replicas = replica.State.GetReplicas(replica.Shard);
+        if (replicas.Any(other => other.IsProven && HaveEqualCounts(replica, other)))
+        {
+            return true;
+        }
+
+        return !replicas.Any(other => other.Reason != CopyReason.Late || !HaveEqualCounts(replica, other));
+    }
 }

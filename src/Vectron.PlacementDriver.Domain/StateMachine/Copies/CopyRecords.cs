@@ -51,9 +51,11 @@ public static class CopyRecords
     /// <summary>Returns the shard with a reason against a copy, unless it has a stronger one. Earlier scrubs can no longer clear it.</summary>
     internal static Shard WithReason(this Shard shard, PlacementDraft draft, ulong workerId, CopyReason reason)
     {
-        var record = shard.FindRecord(workerId) is { } earlier && earlier.Reason >= reason ? earlier : new CopyRecord(workerId, reason, 0);
+        var earlier = shard.FindRecord(workerId);
+        var record = earlier?.Reason >= reason ? earlier.Value : new CopyRecord(workerId, reason, 0);
         var updated = shard.WithRecord(workerId, record with { Revision = draft.CurrentRevision + 1 });
-        return shard.LeaderId == workerId && shard.Move?.TargetId != workerId ? updated.WithoutSentVectors() : updated;
+        var isSender = shard.LeaderId == workerId && shard.Move?.TargetId != workerId;
+        return isSender ? updated.WithoutSentVectors() : updated;
     }
 
     /// <summary>Returns the shard with what a scrub found about a copy. Without a verdict, an earlier mark only gets the new share.</summary>
@@ -88,11 +90,14 @@ public static class CopyRecords
     /// <param name="draft">The state.</param>
     /// <param name="workerId">The replica's worker.</param>
     /// <param name="isNewcomer">Whether the replica is expendable, because nothing has ever relied on it.</param>
-    internal static Shard WithNewReplica(this Shard shard, PlacementDraft draft, ulong workerId, bool isNewcomer = true) =>
-        (draft.FeatureLevel < FeatureLevels.CopyReasons ? shard : shard.WithReason(draft, workerId, CopyReason.Late)) with
-        {
-            Newcomers = isNewcomer && draft.FeatureLevel >= FeatureLevels.ProvenRemovals ? (shard.Newcomers ?? []).Add(workerId).Sort() : shard.Newcomers,
-        };
+    internal static Shard WithNewReplica(this Shard shard, PlacementDraft draft, ulong workerId, bool isNewcomer = true)
+    {
+        var updated = draft.FeatureLevel < FeatureLevels.CopyReasons
+            ? shard
+            : shard.WithReason(draft, workerId, CopyReason.Late);
+        var isListed = isNewcomer && draft.FeatureLevel >= FeatureLevels.ProvenRemovals;
+        return updated with { Newcomers = isListed ? (shard.Newcomers ?? []).Add(workerId).Sort() : shard.Newcomers };
+    }
 
     /// <summary>Returns the shard with the index of the given worker's replica recorded as poor or good.</summary>
     internal static Shard WithPoorIndex(this Shard shard, ulong workerId, bool isPoor) => shard with
@@ -118,13 +123,23 @@ public static class CopyRecords
     private static Shard WithRecord(this Shard shard, ulong workerId, CopyRecord? record)
     {
         var others = (shard.CopyRecords ?? []).RemoveAll(other => other.WorkerId == workerId);
-        return shard with { CopyRecords = record is { } added ? [.. others.Append(added).OrderBy(each => each.WorkerId)] : others.IsEmpty ? null : others };
+        if (record is { } added)
+        {
+            return shard with { CopyRecords = [.. others.Append(added).OrderBy(each => each.WorkerId)] };
+        }
+
+        return shard with { CopyRecords = others.IsEmpty ? null : others };
     }
 
     private static Shard WithMissingVector(this Shard shard, ulong workerId, string? vectorId)
     {
         var others = (shard.MissingVectors ?? []).RemoveAll(vector => vector.WorkerId == workerId);
-        return shard with { MissingVectors = vectorId is not null ? others.Add(new(workerId, vectorId)) : others.IsEmpty ? null : others };
+        if (vectorId is not null)
+        {
+            return shard with { MissingVectors = others.Add(new(workerId, vectorId)) };
+        }
+
+        return shard with { MissingVectors = others.IsEmpty ? null : others };
     }
 
     private static Shard WithoutSentVectors(this Shard shard) =>

@@ -19,9 +19,21 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, ImmutableArray<string>? VectorIds = null) : Command
 {
     /// <inheritdoc/>
-    public override string? Validate() => ShardIds.IsDefaultOrEmpty ? "shard_ids is required"
-        : VectorIds is { } ids && (ids.Length != ShardIds.Length || ids.Contains(null!)) ? "vector_ids must have one entry for each of shard_ids"
-        : null;
+    public override string? Validate()
+    {
+        if (ShardIds.IsDefaultOrEmpty)
+        {
+            return "shard_ids is required";
+        }
+
+        if (VectorIds is not { } ids)
+        {
+            return null;
+        }
+
+        var hasOnePerShard = ids.Length == ShardIds.Length && !ids.Contains(null!);
+        return hasOnePerShard ? null : "vector_ids must have one entry for each of shard_ids";
+    }
 
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel() => FeatureLevels.MarkedCopies;
@@ -44,9 +56,13 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, 
         var markedShardIds = new List<ulong>();
         foreach (var (i, id) in ShardIds.Index())
         {
-            if (draft.FindShard(id) is { Retiring: false } shard
-                && (worker.IsSearchOnly || shard.Replicas.Contains(WorkerId))
-                && !draft.GetReplica(shard, worker).IsMarked)
+            if (draft.FindShard(id) is not { Retiring: false } shard)
+            {
+                continue;
+            }
+
+            var holdsCopy = worker.IsSearchOnly || shard.Replicas.Contains(WorkerId);
+            if (holdsCopy && !draft.GetReplica(shard, worker).IsMarked)
             {
                 var vectorId = VectorIds?[i] is { Length: > 0 and <= MissingVector.MaxIdLength } missingId ? missingId : null;
                 draft.Put(shard.WithFinding(draft, new CopyFinding(WorkerId, CopyVerdict.Lacking, HeldPercent: 0, vectorId)));

@@ -15,14 +15,29 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
 {
     /// <inheritdoc/>
-    public override string? Validate() => Shards.IsDefaultOrEmpty ? "shards is required"
-        : Shards.Select(shard => shard is null ? "a list of workers is missing" : shard.Validate()).FirstOrDefault(error => error is not null);
+    public override string? Validate()
+    {
+        if (Shards.IsDefaultOrEmpty)
+        {
+            return "shards is required";
+        }
+
+        return Shards
+            .Select(shard => shard is null ? "a list of workers is missing" : shard.Validate())
+            .FirstOrDefault(error => error is not null);
+    }
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() =>
-        Shards.IsDefault || Shards.All(shard => shard?.Result is null) ? FeatureLevels.ScrubRecords
-        : Shards.Any(shard => shard?.Result?.IsEmpty is not null) ? FeatureLevels.EmptiedShards
-        : FeatureLevels.ContinuousScrubs;
+    public override int GetRequiredFeatureLevel()
+    {
+        if (Shards.IsDefault || Shards.All(shard => shard?.Result is null))
+        {
+            return FeatureLevels.ScrubRecords;
+        }
+
+        var reportsEmptiness = Shards.Any(shard => shard?.Result?.IsEmpty is not null);
+        return reportsEmptiness ? FeatureLevels.EmptiedShards : FeatureLevels.ContinuousScrubs;
+    }
 
     /// <inheritdoc/>
     public override int EstimateBytes()
@@ -55,12 +70,14 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
 
             var isComparison = scrubbed.Epoch == shard.Epoch
                 && shard.Replicas.All(id => scrubbed.CheckedWorkerIds.Contains(id) || draft.GetReplica(shard, id).IsDiskLost);
-            var updated = ApplyIndexes(draft, isComparison && shard.NeedsScrub ? shard with { ScrubbedEpoch = shard.Epoch } : shard, scrubbed, events);
+            var updated = isComparison && shard.NeedsScrub ? shard with { ScrubbedEpoch = shard.Epoch } : shard;
+            updated = ApplyIndexes(draft, updated, scrubbed, events);
 
             // A revision that this cluster has not reached was read from another one.
             if (scrubbed.Result is { } result && result.Revision <= draft.CurrentRevision)
             {
-                updated = ApplyResult(draft, ApplyFindings(draft, updated, result, events), scrubbed, result, isComparison);
+                updated = ApplyFindings(draft, updated, result, events);
+                updated = ApplyResult(draft, updated, scrubbed, result, isComparison);
             }
 
             if (!ReferenceEquals(updated, shard))
@@ -77,7 +94,11 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
             }
         }
 
-        foreach (var group in events.GroupBy(each => (each.WorkerId, each.Code), each => each.ShardId).OrderBy(group => group.Key.WorkerId).ThenByDescending(group => group.Key.Code))
+        var groups = events
+            .GroupBy(each => (each.WorkerId, each.Code), each => each.ShardId)
+            .OrderBy(group => group.Key.WorkerId)
+            .ThenByDescending(group => group.Key.Code);
+        foreach (var group in groups)
         {
             var (workerId, code) = group.Key;
             draft.AddHistoryEntry(HistorySubject.Worker, code.With(workerId, group.Count(), group.First()), workerId);
@@ -166,18 +187,27 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
     private static ScrubRecord WithDifferences(PlacementDraft draft, ScrubRecord record, Shard shard, ScrubbedShard scrubbed, ScrubResult result)
     {
         var wereKnown = result.Revision >= record.DifferencesRevision;
-        var kept = (record.Differences ?? []).Where(old => !(wereKnown && scrubbed.CheckedWorkerIds.Contains(old.WorkerId) && scrubbed.CheckedWorkerIds.Contains(old.HolderId)));
+        var kept = (record.Differences ?? []).Where(old => !WasReadAgain(old));
         ImmutableArray<CopyDifference> differences =
         [
             .. result.Differences.Concat(kept)
                 .Where(difference => HasDisk(difference.WorkerId) && HasDisk(difference.HolderId))
                 .DistinctBy(difference => (difference.WorkerId, difference.HolderId)),
         ];
+        if (differences.IsEmpty)
+        {
+            return record with { Differences = null, DifferencesRevision = null };
+        }
+
         return record with
         {
-            Differences = differences.IsEmpty ? null : differences,
-            DifferencesRevision = differences.IsEmpty ? null : result.Differences.IsEmpty ? record.DifferencesRevision : draft.CurrentRevision + 1,
+            Differences = differences,
+            DifferencesRevision = result.Differences.IsEmpty ? record.DifferencesRevision : draft.CurrentRevision + 1,
         };
+
+        bool WasReadAgain(CopyDifference old) => wereKnown
+            && scrubbed.CheckedWorkerIds.Contains(old.WorkerId)
+            && scrubbed.CheckedWorkerIds.Contains(old.HolderId);
 
         bool HasDisk(ulong id) => shard.Replicas.Contains(id) && !draft.GetReplica(shard, id).IsDiskLost;
     }

@@ -13,13 +13,40 @@ public sealed record ScrubResult(long Revision, ulong AppliedIndex, ImmutableArr
     public bool? IsEmpty { get; init; }
 
     /// <summary>Returns an error message if the result is malformed; otherwise null.</summary>
-    internal string? Validate() => Revision < 1 ? "revision is required"
-        : Findings.IsDefault || Differences.IsDefault ? "a list of results is missing"
-        : Findings.Any(finding => finding.HeldPercent is < 0 or > 100) ? "held_percent must be from 0 to 100"
-        : Findings.Any(finding => !Enum.IsDefined(finding.Verdict)) ? "verdict is unknown"
-        : Differences.Any(difference => difference.WorkerId == difference.HolderId) ? "a difference must name two workers"
-        : GetVectorIds().Any(id => id.Length is 0 or > MissingVector.MaxIdLength) ? "a vector id is empty or too long"
-        : null;
+    internal string? Validate()
+    {
+        if (Revision < 1)
+        {
+            return "revision is required";
+        }
+
+        if (Findings.IsDefault || Differences.IsDefault)
+        {
+            return "a list of results is missing";
+        }
+
+        if (Findings.Any(finding => finding.HeldPercent is < 0 or > 100))
+        {
+            return "held_percent must be from 0 to 100";
+        }
+
+        if (Findings.Any(finding => !Enum.IsDefined(finding.Verdict)))
+        {
+            return "verdict is unknown";
+        }
+
+        if (Differences.Any(difference => difference.WorkerId == difference.HolderId))
+        {
+            return "a difference must name two workers";
+        }
+
+        if (GetVectorIds().Any(id => id.Length is 0 or > MissingVector.MaxIdLength))
+        {
+            return "a vector id is empty or too long";
+        }
+
+        return null;
+    }
 
     /// <summary>Estimates the result's size in a log entry. Assumes that JSON escapes every character.</summary>
     internal int EstimateBytes()

@@ -12,10 +12,25 @@ public sealed record ScrubbedShard(
     ulong ShardId, ulong Epoch, ImmutableArray<ulong> CheckedWorkerIds, ImmutableArray<ulong> PoorIndexWorkerIds, ScrubResult? Result = null)
 {
     /// <summary>Returns an error message if the record is malformed; otherwise null.</summary>
-    internal string? Validate() => CheckedWorkerIds.IsDefault || PoorIndexWorkerIds.IsDefault ? "a list of workers is missing"
-        : PoorIndexWorkerIds.Except(CheckedWorkerIds).Any() ? "poor_index_worker_ids must be among checked_worker_ids"
-        : Result is { IsEmpty: true } && !CheckedWorkerIds.IsEmpty ? "an empty result cannot have checked_worker_ids"
-        : Result?.Validate();
+    internal string? Validate()
+    {
+        if (CheckedWorkerIds.IsDefault || PoorIndexWorkerIds.IsDefault)
+        {
+            return "a list of workers is missing";
+        }
+
+        if (PoorIndexWorkerIds.Except(CheckedWorkerIds).Any())
+        {
+            return "poor_index_worker_ids must be among checked_worker_ids";
+        }
+
+        if (Result is { IsEmpty: true } && !CheckedWorkerIds.IsEmpty)
+        {
+            return "an empty result cannot have checked_worker_ids";
+        }
+
+        return Result?.Validate();
+    }
 
     /// <summary>Returns the record as if the scrub had not reached a worker.</summary>
     internal ScrubbedShard Without(ulong workerId) => this with

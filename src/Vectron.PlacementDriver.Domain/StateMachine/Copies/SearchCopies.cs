@@ -20,10 +20,17 @@ internal static class SearchCopies
         && CanBeComplete(state, shard, worker);
 
     /// <summary>Whether a search-only worker can have received all writes to a shard.</summary>
-    public static bool CanBeComplete(IPlacementState state, Shard shard, Worker worker) =>
-        state.FeatureLevel < FeatureLevels.SearchCopies
-        || worker.Capabilities.Contains(WorkerCapability.Backfill)
-        || (shard.SearchCopies?.Contains(worker.Id) ?? state.GetReplica(shard, worker).HasRunSinceCreation);
+    public static bool CanBeComplete(IPlacementState state, Shard shard, Worker worker)
+    {
+        if (state.FeatureLevel < FeatureLevels.SearchCopies || worker.Capabilities.Contains(WorkerCapability.Backfill))
+        {
+            return true;
+        }
+
+        return shard.SearchCopies is { } workerIds
+            ? workerIds.Contains(worker.Id)
+            : state.GetReplica(shard, worker).HasRunSinceCreation;
+    }
 
     /// <summary>
     /// The replica that search-only workers copy from. This is the leader, unless the leader may be incomplete and

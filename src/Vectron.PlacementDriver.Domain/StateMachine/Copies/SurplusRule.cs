@@ -32,9 +32,21 @@ internal static class SurplusRule
     /// Whether such a scrub still counts. It does as long as a member could catch up on all later writes from the log. A busy
     /// shard passes that point at once, so there the scrub counts for just long enough to remove one replica.
     /// </summary>
-    public static bool HasFreshScrub(IPlacementState state, Shard shard) => WasCompared(state, shard)
-        && (CopyProof.GetHighestAppliedIndex(state, shard) <= shard.Scrub!.AppliedIndex + CopyEvidence.MaxMissedEntries
-            || state.ClockUnixMs - shard.Scrub.ComparedUnixMs <= ScrubLifetimeMs + RouteGrace.GetDurationMs(state));
+    public static bool HasFreshScrub(IPlacementState state, Shard shard)
+    {
+        if (!WasCompared(state, shard))
+        {
+            return false;
+        }
+
+        var scrub = shard.Scrub!;
+        if (CopyProof.GetHighestAppliedIndex(state, shard) <= scrub.AppliedIndex + CopyEvidence.MaxMissedEntries)
+        {
+            return true;
+        }
+
+        return state.ClockUnixMs - scrub.ComparedUnixMs <= ScrubLifetimeMs + RouteGrace.GetDurationMs(state);
+    }
 
     /// <summary>Explains why a replica must wait for a scrub, or stays because of one; null if neither.</summary>
     public static CodedMessage? FindObstacle(in Replica leaving)
@@ -46,24 +58,39 @@ internal static class SurplusRule
         }
 
         // A finding is the better explanation, even if its scrub has expired.
-        return (WasCompared(state, shard) ? FindLoss(state, shard, leavingId) : null)
-            ?? (HasFreshScrub(state, shard) ? null : MessageCode.RemovalAwaitsScrub.With(shard.Id, shard.Collection));
+        if (WasCompared(state, shard) && FindLoss(state, shard, leavingId) is { } loss)
+        {
+            return loss;
+        }
+
+        return HasFreshScrub(state, shard) ? null : MessageCode.RemovalAwaitsScrub.With(shard.Id, shard.Collection);
     }
 
     /// <summary>Whether an operator's <c>--accept-loss</c> releases a replica. Even then, copies with evidence go first.</summary>
-    public static bool IsLossAccepted(in Replica replica) =>
-        replica.Shard.Surplus is { AcceptsLoss: true }
-        && HasSurplus(replica.Shard)
-        && (replica.HasEvidence || !replica.State.GetReplicas(replica.Shard).Any(other => other.HasEvidence));
+    public static bool IsLossAccepted(in Replica replica)
+    {
+        if (replica.Shard.Surplus is not { AcceptsLoss: true } || !HasSurplus(replica.Shard))
+        {
+            return false;
+        }
+
+        return replica.HasEvidence || !replica.State.GetReplicas(replica.Shard).Any(other => other.HasEvidence);
+    }
 
     /// <summary>Counts the replicas that hold something that this one lacks, as far as scrubs have found.</summary>
     public static int CountBetterCopies(Replica replica) => replica.Shard.Replicas.Count(id => replica.Shard.Scrub?.Lacks(replica.WorkerId, id) == true);
 
     /// <summary>Returns the shard with its earlier scrubs no longer counting for removals.</summary>
-    public static Shard RequireNewScrub(PlacementDraft draft, Shard shard, bool? acceptsLoss = null) =>
-        draft.FeatureLevel >= FeatureLevels.CopyReasons && shard.Replicas.Length > shard.ReplicationFactor
-            ? shard with { Surplus = new(draft.CurrentRevision + 1, acceptsLoss ?? shard.Surplus?.AcceptsLoss ?? false) }
-            : shard.Surplus is null ? shard : shard with { Surplus = null };
+    public static Shard RequireNewScrub(PlacementDraft draft, Shard shard, bool? acceptsLoss = null)
+    {
+        if (draft.FeatureLevel >= FeatureLevels.CopyReasons && shard.Replicas.Length > shard.ReplicationFactor)
+        {
+            var acceptedLossBefore = shard.Surplus is { AcceptsLoss: true };
+            return shard with { Surplus = new(draft.CurrentRevision + 1, acceptsLoss ?? acceptedLossBefore) };
+        }
+
+        return shard.Surplus is null ? shard : shard with { Surplus = null };
+    }
 
     private static CodedMessage? FindLoss(IPlacementState state, Shard shard, ulong leavingId)
     {
@@ -76,12 +103,30 @@ internal static class SurplusRule
                 .Take(shard.ReplicationFactor)
                 .Select(other => other.WorkerId),
         ];
-        return shard.Replicas.Except(remainingIds)
-            .SelectMany(holderId => remainingIds.Where(id => shard.Scrub!.Lacks(id, holderId)).Select(id => MessageCode.RemovalWouldLoseVectors.With(shard.Id, id, holderId)))
-            .FirstOrDefault();
+        foreach (var holderId in shard.Replicas.Except(remainingIds))
+        {
+            foreach (var id in remainingIds)
+            {
+                if (shard.Scrub!.Lacks(id, holderId))
+                {
+                    return MessageCode.RemovalWouldLoseVectors.With(shard.Id, id, holderId);
+                }
+            }
+        }
+
+        return null;
     }
 
     // The replica that a move has added is no surplus: either it or the move's source is about to leave.
-    private static bool HasSurplus(Shard shard) =>
-        shard.Replicas.Length - (shard.Move is { } move && shard.Replicas.Contains(move.IsRollBack ? move.SourceId : move.TargetId) ? 1 : 0) > shard.ReplicationFactor;
+    private static bool HasSurplus(Shard shard)
+    {
+        var count = shard.Replicas.Length;
+        if (shard.Move is { } move)
+        {
+            var addedId = move.IsRollBack ? move.SourceId : move.TargetId;
+            count -= shard.Replicas.Contains(addedId) ? 1 : 0;
+        }
+
+        return count > shard.ReplicationFactor;
+    }
 }

@@ -23,10 +23,17 @@ public static class WorkerCopies
     /// The shards of the given workers, in order of id. If these are many, it returns all shards, because a scan is
     /// faster than merging the workers' lists.
     /// </summary>
-    internal static IEnumerable<Shard> GetShardsToScan(PlacementSnapshot snapshot, IReadOnlyCollection<Worker> workers) =>
-        workers.Sum(worker => (long)worker.Shards.Count + worker.Copies.Count) > snapshot.Shards.Count / 4
-            ? snapshot.Shards.Values
-            : workers.SelectMany(worker => worker.Shards.Concat(worker.Copies)).Distinct().Order().Select(snapshot.FindShard).OfType<Shard>();
+    internal static IEnumerable<Shard> GetShardsToScan(PlacementSnapshot snapshot, IReadOnlyCollection<Worker> workers)
+    {
+        var copyCount = workers.Sum(worker => (long)worker.Shards.Count + worker.Copies.Count);
+        if (copyCount > snapshot.Shards.Count / 4)
+        {
+            return snapshot.Shards.Values;
+        }
+
+        var shardIds = workers.SelectMany(worker => worker.Shards.Concat(worker.Copies)).Distinct().Order();
+        return shardIds.Select(snapshot.FindShard).OfType<Shard>();
+    }
 
     /// <summary>The search-only workers that run a shard, in order of id.</summary>
     public static IEnumerable<Worker> FindSearchOnlyWorkers(PlacementSnapshot snapshot, ulong shardId) => snapshot.SearchOnlyWorkerIds.IsEmpty
@@ -37,9 +44,17 @@ public static class WorkerCopies
     /// Whether there is no evidence against a replica, whatever <c>trust_replicas</c> says. Below
     /// feature level 5 it takes a proof, and the result is false for a few seconds after the worker restarts.
     /// </summary>
-    public static bool IsProvenComplete(IPlacementState state, Shard shard, Worker worker) =>
-        state.GetReplica(shard, worker) is { IsDiskLost: false, HasJustRestarted: false } replica
-        && replica.Reason <= (state.FeatureLevel < FeatureLevels.CopyReasons ? CopyReason.None : CopyReason.Doubt);
+    public static bool IsProvenComplete(IPlacementState state, Shard shard, Worker worker)
+    {
+        var replica = state.GetReplica(shard, worker);
+        if (replica.IsDiskLost || replica.HasJustRestarted)
+        {
+            return false;
+        }
+
+        var worstAllowedReason = state.FeatureLevel < FeatureLevels.CopyReasons ? CopyReason.None : CopyReason.Doubt;
+        return replica.Reason <= worstAllowedReason;
+    }
 
     /// <summary>Explains why a copy cannot be compared with the others now; null if it can be compared.</summary>
     public static string? FindObstacleToComparison(in Replica replica) => replica switch

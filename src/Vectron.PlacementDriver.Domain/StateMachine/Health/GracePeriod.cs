@@ -28,12 +28,22 @@ internal static class GracePeriod
         // A replica that was already dead when an outage began gets no grace period. Otherwise a flapping member could
         // delay the repair forever.
         var diedUnixMs = state.GetReplica(shard, deadWorker).DeathDeadlineUnixMs;
-        var endUnixMs = shard.Replicas
-            .Select(id => !state.IsLive(shard, id) ? long.MaxValue
-                : state.FindWorker(id)!.LastReturn is { } lastReturn && lastReturn.SilentFromUnixMs < diedUnixMs ? lastReturn.GraceUntilUnixMs
-                : 0)
-            .Order()
-            .ElementAt(shard.Replicas.Length / 2);
+        var endUnixMs = shard.Replicas.Select(GetGraceEndUnixMs).Order().ElementAt(shard.Replicas.Length / 2);
         return endUnixMs > state.ClockUnixMs ? endUnixMs : 0;
+
+        long GetGraceEndUnixMs(ulong workerId)
+        {
+            if (!state.IsLive(shard, workerId))
+            {
+                return long.MaxValue;
+            }
+
+            if (state.FindWorker(workerId)!.LastReturn is not { } lastReturn)
+            {
+                return 0;
+            }
+
+            return lastReturn.SilentFromUnixMs < diedUnixMs ? lastReturn.GraceUntilUnixMs : 0;
+        }
     }
 }

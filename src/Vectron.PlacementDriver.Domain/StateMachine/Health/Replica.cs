@@ -43,8 +43,7 @@ public readonly struct Replica
     /// Like <see cref="Health"/>, but assumes that a replica runs if its shard is new or it claims to lead. Routes and
     /// reports may rely on that. Membership changes may not.
     /// </summary>
-    public ReplicaHealth ExpectedHealth =>
-        Worker is { IsServing: true } && (!IsStopped || !Shard.Bootstrapped || ClaimsToLead) ? RunningHealth : Health;
+    public ReplicaHealth ExpectedHealth => Worker is { IsServing: true } && IsAssumedToRun ? RunningHealth : Health;
 
     /// <summary>Whether the replica counts towards the majority of its group.</summary>
     public bool IsLive => Health.Allows(Permission.Vote);
@@ -98,7 +97,19 @@ public readonly struct Replica
     public bool IsInitialMember => Shard.BootstrapMembers.AsSpan().Contains(WorkerId);
 
     /// <summary>The leader that the replica named in its last heartbeat; 0 for none.</summary>
-    public ulong LeaderView => !Shard.LeaderViews.IsEmpty && Shard.IndexOfMember(WorkerId) is >= 0 and var position ? Shard.LeaderViews[position] : 0;
+    public ulong LeaderView
+    {
+        get
+        {
+            if (Shard.LeaderViews.IsEmpty)
+            {
+                return 0;
+            }
+
+            var position = Shard.IndexOfMember(WorkerId);
+            return position >= 0 ? Shard.LeaderViews[position] : 0;
+        }
+    }
 
     /// <summary>Whether the replica named itself as the leader in its last heartbeat.</summary>
     public bool ClaimsToLead => LeaderView == WorkerId;
@@ -113,18 +124,49 @@ public readonly struct Replica
     /// The number of vectors that the replica reported; null if it reports none. Protocol buffers send a missing count
     /// as 0, so 0 proves nothing.
     /// </summary>
-    public long? VectorCount => Worker?.CountVectors(Shard.Id) is { } count && (count > 0 || State.FeatureLevel < FeatureLevels.ProvenRemovals) ? count : null;
+    public long? VectorCount
+    {
+        get
+        {
+            var count = Worker?.CountVectors(Shard.Id);
+            return count > 0 || State.FeatureLevel < FeatureLevels.ProvenRemovals ? count : null;
+        }
+    }
 
     /// <summary>Why the copy may not hold all vectors, regardless of a lost disk and <c>trust_replicas</c>.</summary>
-    public CopyReason Reason => State.FeatureLevel < FeatureLevels.CopyReasons
-        ? this.DerivedReason
-        : Shard.FindRecord(WorkerId)?.Reason ?? (Shard.IndexOfMember(WorkerId) >= 0 ? CopyReason.None : CopyReason.Late);
+    public CopyReason Reason
+    {
+        get
+        {
+            if (State.FeatureLevel < FeatureLevels.CopyReasons)
+            {
+                return this.DerivedReason;
+            }
+
+            if (Shard.FindRecord(WorkerId) is { } record)
+            {
+                return record.Reason;
+            }
+
+            var isMember = Shard.IndexOfMember(WorkerId) >= 0;
+            return isMember ? CopyReason.None : CopyReason.Late;
+        }
+    }
 
     /// <summary>Whether the replica holds all vectors of its shard, as far as the driver can tell.</summary>
-    public CopyHealth Copy =>
-        IsDiskLost || IsMarked ? CopyHealth.Incomplete
-        : CopyProof.IsRequired(State) && Reason > CopyReason.Doubt ? CopyHealth.Unverified
-        : CopyHealth.Complete;
+    public CopyHealth Copy
+    {
+        get
+        {
+            if (IsDiskLost || IsMarked)
+            {
+                return CopyHealth.Incomplete;
+            }
+
+            var needsProof = CopyProof.IsRequired(State) && Reason > CopyReason.Doubt;
+            return needsProof ? CopyHealth.Unverified : CopyHealth.Complete;
+        }
+    }
 
     /// <summary>Whether there is evidence against the copy: a reason other than a doubt, or a lost disk.</summary>
     public bool HasEvidence => Copy != CopyHealth.Complete;
@@ -168,14 +210,25 @@ public readonly struct Replica
         Worker!.MaintenanceUntilUnixMs,
         Worker.IsServing ? GetStoppedDeadlineUnixMs(Worker) : Worker.LastHeartbeatUnixMs + State.Settings.EffectiveDownAfterMs);
 
-    private ReplicaHealth RunningHealth => IsCatchingUp ? ReplicaHealth.CatchingUp : IsHung ? ReplicaHealth.Hung : ReplicaHealth.Live;
+    private bool IsAssumedToRun => !IsStopped || !Shard.Bootstrapped || ClaimsToLead;
+
+    private ReplicaHealth RunningHealth => this switch
+    {
+        { IsCatchingUp: true } => ReplicaHealth.CatchingUp,
+        { IsHung: true } => ReplicaHealth.Hung,
+        _ => ReplicaHealth.Live,
+    };
 
     // A worker gets all shards of a new collection together. If it runs the one before or after, it has tried this one too.
     private bool RunsNeighbour(int offset)
     {
         var position = Worker!.Shards.IndexOf(Shard.Id) + offset;
-        return position >= 0 && position < Worker.Shards.Count
-            && State.FindShard(Worker.Shards[position]) is { } neighbour
+        if (position < 0 || position >= Worker.Shards.Count)
+        {
+            return false;
+        }
+
+        return State.FindShard(Worker.Shards[position]) is { } neighbour
             && neighbour.Collection == Shard.Collection
             && !State.GetReplica(neighbour, Worker).IsStopped;
     }
