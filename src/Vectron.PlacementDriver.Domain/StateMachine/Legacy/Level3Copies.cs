@@ -27,9 +27,12 @@ internal static class Level3Copies
         var target = draft.GetReplica(shard, shard.Move!.TargetId);
         var areSendersProven = !draft.GetReplicas(shard).Any(other => !other.HasProof, exceptId: target.WorkerId)
             && (shard.LeavingWorkerId == 0 || draft.GetReplica(shard, shard.LeavingWorkerId).IsInitialMember);
-        return !areSendersProven ? shard with { Move = shard.Move with { SentVectors = false } }
-            : target is { IsCatchingUp: false, IsRecordedAsComplete: true } ? Level4Proof.Evaluate(target)
-            : shard;
+        if (!areSendersProven)
+        {
+            return shard with { Move = shard.Move with { SentVectors = false } };
+        }
+
+        return target is { IsCatchingUp: false, IsRecordedAsComplete: true } ? Level4Proof.Evaluate(target) : shard;
     }
 
     // Keeps the proofs of shards whose present and former members always had full_snapshots.
@@ -39,10 +42,12 @@ internal static class Level3Copies
             draft.History.Entries.Where(entry => entry.Text.HasCode(MessageCode.WorkerRegistered)).Select(entry => (entry.WorkerId, entry.UnixMs)));
         foreach (var shard in draft.AllShards.Where(shard => shard.Epoch is > 1 and < EpochBump.Increment).ToArray())
         {
-            var memberIds = shard.Replicas.Concat(shard.FormerHosts.Where(former => former.WasMember).Select(former => former.WorkerId)).Append(shard.LeavingWorkerId);
+            var formerIds = shard.FormerHosts.Where(former => former.WasMember).Select(former => former.WorkerId);
+            var memberIds = shard.Replicas.Concat(formerIds).Append(shard.LeavingWorkerId);
             if (memberIds.All(id => id == 0 || AlwaysHadFullSnapshots(shard, id)))
             {
-                draft.Put(draft.GetReplicas(shard).Where(replica => replica.IsRecordedAsComplete).Aggregate(shard, (proven, replica) => proven.WithListedProof(draft, replica.WorkerId)));
+                var complete = draft.GetReplicas(shard).Where(replica => replica.IsRecordedAsComplete);
+                draft.Put(complete.Aggregate(shard, (proven, copy) => proven.WithListedProof(draft, copy.WorkerId)));
             }
         }
 

@@ -19,16 +19,35 @@ internal static class Level3CopyRule
     private const ulong SafeReplacementIndex = 50;
 
     /// <summary>Whether a new replica might lack vectors, or might never be proven complete.</summary>
-    public static bool NewReplicaMayBeEmpty(IPlacementState state, Shard shard, Worker? target = null) =>
-        MayGetEmptySnapshot(state, shard, target, CopyEvidence.CompactionStartIndex) && !(shard.CopyFailedUnixMs is null && CopyProof.HasReferenceVectorCount(state, shard));
+    public static bool NewReplicaMayBeEmpty(IPlacementState state, Shard shard, Worker? target = null)
+    {
+        if (!MayGetEmptySnapshot(state, shard, target, CopyEvidence.CompactionStartIndex))
+        {
+            return false;
+        }
+
+        var canCountsProve = shard.CopyFailedUnixMs is null && CopyProof.HasReferenceVectorCount(state, shard);
+        return !canCountsProve;
+    }
 
     // Whether a new replica might get a snapshot without vectors. Reported vector counts are ignored, because they can
     // only be compared after the new replica exists.
-    private static bool MayGetEmptySnapshot(IPlacementState state, Shard shard, Worker? target, ulong compactionIndex) =>
-        CopyProof.IsRequired(state)
-        && !(CopyProof.GetHighestAppliedIndex(state, shard) is var highestIndex && highestIndex > 0 && highestIndex < compactionIndex)
-        && !CopyProof.WasNeverWrittenTo(state, shard)
-        && !(CopyProof.CanSendAllVectors(state, shard, shard.LeaderId) && target?.HasFullSnapshots != false);
+    private static bool MayGetEmptySnapshot(IPlacementState state, Shard shard, Worker? target, ulong compactionIndex)
+    {
+        if (!CopyProof.IsRequired(state))
+        {
+            return false;
+        }
+
+        var highestIndex = CopyProof.GetHighestAppliedIndex(state, shard);
+        var hasShortLog = highestIndex > 0 && highestIndex < compactionIndex;
+        if (hasShortLog || CopyProof.WasNeverWrittenTo(state, shard))
+        {
+            return false;
+        }
+
+        return !CopyProof.CanSendAllVectors(state, shard, shard.LeaderId) || target is { HasFullSnapshots: false };
+    }
 
     /// <summary>Whether a replica may be replaced by one on another worker.</summary>
     public static bool MayReplace(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target) =>
@@ -37,8 +56,16 @@ internal static class Level3CopyRule
     /// <summary>
     /// Whether a replica would be kept if its worker went silent, because its replacement might be empty.
     /// </summary>
-    public static bool IsKeptWhileSilent(IPlacementState state, Shard shard, ulong workerId) =>
-        !DoMarksAllowRemoval(state, shard, workerId) || (!IsSafeToRemove(state, shard, workerId) && MayGetEmptySnapshot(state, shard, target: null, SafeReplacementIndex));
+    public static bool IsKeptWhileSilent(IPlacementState state, Shard shard, ulong workerId)
+    {
+        if (!DoMarksAllowRemoval(state, shard, workerId))
+        {
+            return true;
+        }
+
+        return !IsSafeToRemove(state, shard, workerId)
+            && MayGetEmptySnapshot(state, shard, target: null, SafeReplacementIndex);
+    }
 
     /// <summary>Finds the reason why the source of a move must not leave the shard yet; null if it may.</summary>
     public static CodedMessage? FindObstacleToLeaving(IPlacementState state, Shard shard, ShardMove move)
@@ -53,30 +80,56 @@ internal static class Level3CopyRule
             return move.TargetId != 0 ? MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id) : MessageCode.CopyUnproven.With(shard.Id);
         }
 
-        if (!CopyProof.IsRequired(state) || move.IsRollBack || IsSafeToRemove(state, shard, move.SourceId)
-            || (shard.Replicas.Contains(move.TargetId) && state.IsComplete(shard, move.TargetId)))
+        if (!CopyProof.IsRequired(state) || move.IsRollBack || IsSafeToRemove(state, shard, move.SourceId))
         {
             return null;
         }
 
-        return state.IsLive(shard, move.SourceId) && move.TargetId != 0
-            ? MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id)
-            : MayGetEmptySnapshot(state, shard, state.FindWorker(move.TargetId), SafeReplacementIndex) ? MessageCode.CopyUnproven.With(shard.Id) : null;
+        if (shard.Replicas.Contains(move.TargetId) && state.IsComplete(shard, move.TargetId))
+        {
+            return null;
+        }
+
+        if (state.IsLive(shard, move.SourceId) && move.TargetId != 0)
+        {
+            return MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id);
+        }
+
+        return MayGetEmptySnapshot(state, shard, state.FindWorker(move.TargetId), SafeReplacementIndex)
+            ? MessageCode.CopyUnproven.With(shard.Id)
+            : null;
     }
 
     /// <summary>
     /// While a shard has a marked replica, a replica may be removed in only two cases: its disk is lost, or it is marked
     /// itself and another replica holds all the vectors.
     /// </summary>
-    public static bool DoMarksAllowRemoval(IPlacementState state, Shard shard, ulong workerId) =>
-        shard.FindMarkedReplica() == 0
-        || state.GetReplica(shard, workerId).IsDiskLost
-        || (state.GetReplica(shard, workerId).IsMarked && state.GetReplicas(shard).Any(other => other.IsComplete));
+    public static bool DoMarksAllowRemoval(IPlacementState state, Shard shard, ulong workerId)
+    {
+        if (shard.FindMarkedReplica() == 0 || state.GetReplica(shard, workerId).IsDiskLost)
+        {
+            return true;
+        }
 
-    private static bool IsReplaceable(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target) =>
-        (kind is MoveKind.Repair or MoveKind.Trim && IsSafeToRemove(state, shard, sourceId))
-        || (!(kind == MoveKind.Trim && IsOnlyCompleteCopy(state, shard, sourceId))
-            && !(state.IsLive(shard, sourceId) ? NewReplicaMayBeEmpty(state, shard, target) : MayGetEmptySnapshot(state, shard, target, SafeReplacementIndex)));
+        return state.GetReplica(shard, workerId).IsMarked && state.GetReplicas(shard).Any(other => other.IsComplete);
+    }
+
+    private static bool IsReplaceable(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target)
+    {
+        if (kind is MoveKind.Repair or MoveKind.Trim && IsSafeToRemove(state, shard, sourceId))
+        {
+            return true;
+        }
+
+        if (kind == MoveKind.Trim && IsOnlyCompleteCopy(state, shard, sourceId))
+        {
+            return false;
+        }
+
+        return state.IsLive(shard, sourceId)
+            ? !NewReplicaMayBeEmpty(state, shard, target)
+            : !MayGetEmptySnapshot(state, shard, target, SafeReplacementIndex);
+    }
 
     // A replica can be removed in three cases: (1) its disk is lost; (2) it was never proven complete, and another
     // replica is complete; (3) enough complete replicas remain. Case 2 does not apply to an initial member that is
@@ -90,9 +143,15 @@ internal static class Level3CopyRule
             otherCompleteCount += id != workerId && state.IsComplete(shard, id) ? 1 : 0;
         }
 
-        return state.FindWorker(workerId) is not { IsRetired: false }
-            || (otherCompleteCount > 0 && !state.GetReplica(shard, workerId).WasComplete && !IsOfflineInitialMember(state, shard, workerId))
-            || otherCompleteCount >= shard.ReplicationFactor;
+        if (state.FindWorker(workerId) is not { IsRetired: false })
+        {
+            return true;
+        }
+
+        var isWorseThanAnother = otherCompleteCount > 0
+            && !state.GetReplica(shard, workerId).WasComplete
+            && !IsOfflineInitialMember(state, shard, workerId);
+        return isWorseThanAnother || otherCompleteCount >= shard.ReplicationFactor;
     }
 
     // Whether this is the only replica that may hold all vectors. Such a replica is never removed, because any new

@@ -222,21 +222,32 @@ internal static class Level4Evidence
     // A worker reports an index for a shard only after a write to that shard. If the worker has run the shard ever
     // since its creation, a missing index means 0; otherwise the index is unknown. A basic worker never reports an
     // index.
-    private static ulong? FindAppliedIndex(IPlacementState state, Worker worker, Shard shard) =>
-        ReplicaIndexes.Find(worker.Indexes, shard.Id) is var appliedIndex and > 0 ? appliedIndex
-        : !worker.IsBasic && shard.BootstrapMembers.Contains(worker.Id) && WasRegisteredBeforeShardCreation(state.GetReplica(shard, worker)) ? 0
-        : null;
+    private static ulong? FindAppliedIndex(IPlacementState state, Worker worker, Shard shard)
+    {
+        var appliedIndex = ReplicaIndexes.Find(worker.Indexes, shard.Id);
+        if (appliedIndex > 0)
+        {
+            return appliedIndex;
+        }
+
+        var wouldHaveReportedWrites = !worker.IsBasic
+            && shard.BootstrapMembers.Contains(worker.Id)
+            && WasRegisteredBeforeShardCreation(state.GetReplica(shard, worker));
+        return wouldHaveReportedWrites ? 0 : null;
+    }
 
     // A restarted worker reports no index for a shard until the next write. Until then, keep the index from before the
     // restart.
-    private static ImmutableArray<ReplicaIndex> MergeIndexes(PlacementDraft draft, Worker worker, ImmutableArray<ReplicaIndex> earlierIndexes) =>
-    [
-        .. earlierIndexes.Where(index => index.Applied > 0
-            && ReplicaIndexes.Find(worker.Indexes, index.ShardId) == 0
+    private static ImmutableArray<ReplicaIndex> MergeIndexes(
+        PlacementDraft draft, Worker worker, ImmutableArray<ReplicaIndex> earlierIndexes)
+    {
+        var kept = earlierIndexes.Where(index => index.Applied > 0 && IsStillValid(index));
+        return [.. kept.Concat(worker.Indexes ?? []).OrderBy(index => index.ShardId)];
+
+        bool IsStillValid(ReplicaIndex index) => ReplicaIndexes.Find(worker.Indexes, index.ShardId) == 0
             && draft.FindShard(index.ShardId) is { } shard
-            && !Level4Guess.MayNeedSnapshot(draft, shard, worker.Id, index.Applied))
-            .Concat(worker.Indexes ?? []).OrderBy(index => index.ShardId),
-    ];
+            && !Level4Guess.MayNeedSnapshot(draft, shard, worker.Id, index.Applied);
+    }
 
     // Skip a joining replica: MoveSteps checks that replica once it has caught up. Until then the replica may be empty,
     // and the leader that it copies from may change.

@@ -16,17 +16,27 @@ internal static class Level4Guess
     public static bool IsProbablyComplete(in Replica replica)
     {
         var appliedIndex = replica.AppliedIndex;
-        return CopyProof.WasNeverWrittenTo(replica.State, replica.Shard)
-            || replica.WasSentFullSnapshots
-            || ((appliedIndex == 0 || !MayNeedSnapshot(replica.State, replica.Shard, replica.WorkerId, appliedIndex))
-                && (HasShortLog(replica) || HasHighestVectorCount(replica)));
+        if (CopyProof.WasNeverWrittenTo(replica.State, replica.Shard) || replica.WasSentFullSnapshots)
+        {
+            return true;
+        }
+
+        if (appliedIndex != 0 && MayNeedSnapshot(replica.State, replica.Shard, replica.WorkerId, appliedIndex))
+        {
+            return false;
+        }
+
+        return HasShortLog(replica) || HasHighestVectorCount(replica);
     }
 
     /// <summary>
     /// Whether a replica at the given applied index is so far behind that it probably gets a snapshot instead of log entries.
     /// </summary>
-    public static bool MayNeedSnapshot(IPlacementState state, Shard shard, ulong workerId, ulong appliedIndex) =>
-        CopyProof.GetHighestAppliedIndex(state, shard, exceptId: workerId) is >= CopyEvidence.CompactionStartIndex and var highest && highest > appliedIndex + CopyEvidence.MaxMissedEntries;
+    public static bool MayNeedSnapshot(IPlacementState state, Shard shard, ulong workerId, ulong appliedIndex)
+    {
+        var highest = CopyProof.GetHighestAppliedIndex(state, shard, exceptId: workerId);
+        return highest >= CopyEvidence.CompactionStartIndex && highest > appliedIndex + CopyEvidence.MaxMissedEntries;
+    }
 
     // The id of a configuration change is its true log index, so it can show that a log is longer than it seems.
     private static bool HasShortLog(in Replica replica) =>

@@ -32,11 +32,18 @@ internal static class Level4Proof
             return shard;
         }
 
-        return state.FeatureLevel >= FeatureLevels.ProvenRemovals && (WasSentAllVectors(replica) || HasEqualVectorCount(replica))
-            ? shard.WithListedProof(state, replica.WorkerId) with { CopyFailedUnixMs = null }
-            : !replica.IsRecordedAsComplete && Level4Guess.IsProbablyComplete(replica)
-            ? shard.WithGuess(state, replica.WorkerId, isComplete: true) with { CopyFailedUnixMs = null }
-            : shard;
+        var recordsProofs = state.FeatureLevel >= FeatureLevels.ProvenRemovals;
+        if (recordsProofs && (WasSentAllVectors(replica) || HasEqualVectorCount(replica)))
+        {
+            return shard.WithListedProof(state, replica.WorkerId) with { CopyFailedUnixMs = null };
+        }
+
+        if (!replica.IsRecordedAsComplete && Level4Guess.IsProbablyComplete(replica))
+        {
+            return shard.WithGuess(state, replica.WorkerId, isComplete: true) with { CopyFailedUnixMs = null };
+        }
+
+        return shard;
     }
 
     /// <summary>
@@ -46,8 +53,14 @@ internal static class Level4Proof
     public static Shard ProveIfUnwritten(in Replica witness)
     {
         var (state, shard) = (witness.State, witness.Shard);
-        if (state.FeatureLevel < FeatureLevels.ProvenRemovals || !CopyProof.IsRequired(state) || AreAllProven(state, shard)
-            || !CopyProof.CanWitnessWrites(witness) || CopyProof.GetHighestAppliedIndex(state, shard) != 0)
+        var recordsProofs = state.FeatureLevel >= FeatureLevels.ProvenRemovals && CopyProof.IsRequired(state);
+        if (!recordsProofs || AreAllProven(state, shard))
+        {
+            return shard;
+        }
+
+        var isUnwritten = CopyProof.CanWitnessWrites(witness) && CopyProof.GetHighestAppliedIndex(state, shard) == 0;
+        if (!isUnwritten)
         {
             return shard;
         }
@@ -55,8 +68,12 @@ internal static class Level4Proof
         foreach (var replica in state.GetReplicas(witness.Shard))
         {
             // A replica that names a leader is in contact with its group.
-            var hasJoined = replica.LeaderView != 0 && !(replica.IsCatchingUp && shard.Move!.Phase == MovePhase.Adding);
-            shard = hasJoined && replica is { HasProof: false, IsLive: true } ? shard.WithListedProof(state, replica.WorkerId) : shard;
+            var isBeingAdded = replica.IsCatchingUp && shard.Move!.Phase == MovePhase.Adding;
+            var hasJoined = replica.LeaderView != 0 && !isBeingAdded;
+            if (hasJoined && replica is { HasProof: false, IsLive: true })
+            {
+                shard = shard.WithListedProof(state, replica.WorkerId);
+            }
         }
 
         return shard;
@@ -67,14 +84,24 @@ internal static class Level4Proof
     /// heartbeat shows them, so even one missed write may have been replaced by a snapshot. Returns the updated shard.
     /// </summary>
     /// <param name="before">The replica as its worker was before the heartbeat. The state already contains the heartbeat.</param>
-    public static Shard RevokeIfWritesWereMissed(in Replica before) =>
-        before.State.FeatureLevel >= FeatureLevels.ProvenRemovals
-        && WasAway(before)
-        && before is { HasProof: true, Shard.Retiring: false }
-        && CopyProof.GetHighestAppliedIndex(before.State, before.Shard) > before.HighestAppliedIndex
-        && !CopyProof.ReceivesFullSnapshots(before, IsProvenSender)
-            ? before.Shard.WithGuess(before.State, before.WorkerId, isComplete: true)
-            : before.Shard;
+    public static Shard RevokeIfWritesWereMissed(in Replica before)
+    {
+        var (state, shard) = (before.State, before.Shard);
+        if (state.FeatureLevel < FeatureLevels.ProvenRemovals || !WasAway(before))
+        {
+            return shard;
+        }
+
+        if (!before.HasProof || shard.Retiring)
+        {
+            return shard;
+        }
+
+        var hasMissedWrites = CopyProof.GetHighestAppliedIndex(state, shard) > before.HighestAppliedIndex;
+        return hasMissedWrites && !CopyProof.ReceivesFullSnapshots(before, IsProvenSender)
+            ? shard.WithGuess(state, before.WorkerId, isComplete: true)
+            : shard;
+    }
 
     /// <summary>Whether all replicas of a shard are recorded as proven.</summary>
     public static bool AreAllProven(IPlacementState state, Shard shard)
@@ -92,10 +119,25 @@ internal static class Level4Proof
     }
 
     // An initial member that is about to start for the first time was not away. Level4Evidence handles a late start.
-    private static bool WasAway(in Replica before) =>
-        before is { Worker.IsServing: false } or { HasJustRestarted: true } or { IsHung: true }
-        || (before.IsStopped && !(before.AppliedIndex == 0 && before.IsInitialMember && Level4Evidence.WasRegisteredBeforeShardCreation(before)))
-        || (before.LeaderView == 0 && before.AppliedIndex == before.State.GetReplica(before.Shard, before.WorkerId).AppliedIndex);
+    private static bool WasAway(in Replica before)
+    {
+        if (before is { Worker.IsServing: false } or { HasJustRestarted: true } or { IsHung: true })
+        {
+            return true;
+        }
+
+        if (before.IsStopped && !IsFirstStart(before))
+        {
+            return true;
+        }
+
+        // A replica that named no leader, and has applied nothing since, was cut off from its group.
+        return before.LeaderView == 0
+            && before.AppliedIndex == before.State.GetReplica(before.Shard, before.WorkerId).AppliedIndex;
+    }
+
+    private static bool IsFirstStart(in Replica before) =>
+        before.AppliedIndex == 0 && before.IsInitialMember && Level4Evidence.WasRegisteredBeforeShardCreation(before);
 
     private static bool IsProvenSender(Replica replica) => replica.HasProof || WasSentAllVectors(replica);
 

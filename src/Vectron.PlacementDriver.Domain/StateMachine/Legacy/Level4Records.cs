@@ -25,11 +25,23 @@ internal static class Level4Records
         public bool HasJustRestarted => replica.Worker is { HasJustRestarted: true } && replica.State.FeatureLevel < FeatureLevels.CopyReasons;
 
         /// <summary>The reason that comes closest to what the lists say. They do not tell why a copy is unverified.</summary>
-        public CopyReason DerivedReason =>
-            replica.IsMarked ? CopyReason.Lacking
-            : !replica.IsRecordedAsComplete ? (replica.IsNewcomer || replica.IsCatchingUp ? CopyReason.Late : CopyReason.Gap)
-            : replica.HasProof ? CopyReason.None
-            : CopyReason.Doubt;
+        public CopyReason DerivedReason
+        {
+            get
+            {
+                if (replica.IsMarked)
+                {
+                    return CopyReason.Lacking;
+                }
+
+                if (!replica.IsRecordedAsComplete)
+                {
+                    return replica.IsNewcomer || replica.IsCatchingUp ? CopyReason.Late : CopyReason.Gap;
+                }
+
+                return replica.HasProof ? CopyReason.None : CopyReason.Doubt;
+            }
+        }
     }
 
     /// <summary>The workers whose copies are recorded as proven. Below feature level 4, a guess counts as proof.</summary>
@@ -57,7 +69,8 @@ internal static class Level4Records
     public static Shard WithListedMark(this Shard shard, ulong workerId, bool isMarked)
     {
         var otherMarkedIds = (shard.MarkedCopies ?? []).Remove(workerId);
-        return shard with { MarkedCopies = isMarked ? otherMarkedIds.Add(workerId).Sort() : otherMarkedIds.IsEmpty ? null : otherMarkedIds };
+        var markedIds = isMarked ? otherMarkedIds.Add(workerId).Sort() : otherMarkedIds;
+        return shard with { MarkedCopies = markedIds.IsEmpty ? null : markedIds };
     }
 
     /// <summary>Returns the shard with a replica that is being removed in none of the lists.</summary>

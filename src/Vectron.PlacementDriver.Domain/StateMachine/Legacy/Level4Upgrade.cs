@@ -36,10 +36,21 @@ internal static class Level4Upgrade
     }
 
     /// <summary>Returns a shard with its reasons as lists, for a backup that an older release can read.</summary>
-    public static Shard ConvertToLists(Shard shard) => shard.CopyRecords is null && shard.Replicas.All(shard.BootstrapMembers.Contains) ? shard : shard with
+    public static Shard ConvertToLists(Shard shard)
     {
-        CompleteCopies = [.. shard.Replicas.Where(id => shard.FindRecord(id) is null or { Reason: CopyReason.Doubt }).Order()],
-        ProvenCopies = [.. shard.Replicas.Where(id => shard.FindRecord(id) is null).Order()],
-        MarkedCopies = shard.GetMarkedWorkerIds() is [_, ..] markedIds ? markedIds : null,
-    };
+        if (shard.CopyRecords is null && shard.Replicas.All(shard.BootstrapMembers.Contains))
+        {
+            return shard;
+        }
+
+        var completeIds = shard.Replicas.Where(id => shard.FindRecord(id) is null or { Reason: CopyReason.Doubt });
+        var provenIds = shard.Replicas.Where(id => shard.FindRecord(id) is null);
+        var markedIds = shard.GetMarkedWorkerIds();
+        return shard with
+        {
+            CompleteCopies = [.. completeIds.Order()],
+            ProvenCopies = [.. provenIds.Order()],
+            MarkedCopies = markedIds.IsEmpty ? null : markedIds,
+        };
+    }
 }
