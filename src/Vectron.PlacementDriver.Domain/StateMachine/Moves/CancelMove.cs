@@ -62,7 +62,14 @@ public sealed record CancelMove(ulong ShardId) : Command
         _ => null,
     };
 
-    private static bool WouldLoseBetterCopy(PlacementDraft draft, Shard shard, ShardMove move) =>
-        draft.GetReplica(shard, move.TargetId).Copy.Allows(Permission.Redundancy)
-        && !(draft.IsLive(shard, move.SourceId) && draft.GetReplica(shard, move.SourceId).Copy.Allows(Permission.Redundancy));
+    private static bool WouldLoseBetterCopy(PlacementDraft draft, Shard shard, ShardMove move)
+    {
+        if (!draft.GetReplica(shard, move.TargetId).Copy.Allows(Permission.Redundancy))
+        {
+            return false;
+        }
+
+        var source = draft.GetReplica(shard, move.SourceId);
+        return !source.IsLive || !source.Copy.Allows(Permission.Redundancy);
+    }
 }

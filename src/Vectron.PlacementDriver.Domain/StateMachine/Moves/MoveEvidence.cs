@@ -144,9 +144,12 @@ internal static class MoveEvidence
             return shard with { Published = null, Move = move with { ServedLeaderId = leaderId } };
         }
 
-        return reportedEpoch == 0
-            ? shard
-            : shard with { Published = reportedEpoch >= shard.Epoch ? null : FindMembership(move, reportedEpoch) };
+        if (reportedEpoch == 0)
+        {
+            return shard;
+        }
+
+        return shard with { Published = reportedEpoch >= shard.Epoch ? null : FindMembership(move, reportedEpoch) };
     }
 
     private static Membership? FindMembership(ShardMove move, ulong epoch)
@@ -167,11 +170,12 @@ internal static class MoveEvidence
         var quietSinceUnixMs = highestMemberIndex > move.CatchUpGoal ? draft.ClockUnixMs : move.QuietSinceUnixMs;
         var waitedMs = draft.ClockUnixMs - Math.Max(move.PhaseSinceUnixMs, targetEvidence.RunningSinceUnixMs);
         var quietMs = Math.Min(waitedMs, draft.ClockUnixMs - quietSinceUnixMs);
-        var hasCaughtUp = highestMemberIndex == 0
-            ? waitedMs >= draft.Settings.CatchUpWaitMs
-            : targetEvidence.AppliedIndex > 0
-                ? move.HasReachedCatchUpGoal(move.TargetId)
-                : quietMs >= draft.Settings.CatchUpIdleMs;
+        var hasCaughtUp = (highestMemberIndex, targetIndex: targetEvidence.AppliedIndex) switch
+        {
+            { highestMemberIndex: 0 } => waitedMs >= draft.Settings.CatchUpWaitMs,
+            { targetIndex: 0 } => quietMs >= draft.Settings.CatchUpIdleMs,
+            _ => move.HasReachedCatchUpGoal(move.TargetId),
+        };
         var updated = shard with { Move = move with { CatchUpGoal = highestMemberIndex, QuietSinceUnixMs = quietSinceUnixMs } };
         if (hasCaughtUp)
         {

@@ -119,7 +119,9 @@ public static class MoveObstacle
 
     private static CodedMessage? FindAddObstacle(IPlacementState state, Shard shard, ShardMove move)
     {
-        if (state.FindWorker(move.TargetId) is not { IsServing: true } target || (target.IsSuspect && state.FeatureLevel >= FeatureLevels.Participation))
+        var target = state.FindWorker(move.TargetId);
+        var isSuspect = target is { IsSuspect: true } && state.FeatureLevel >= FeatureLevels.Participation;
+        if (target is not { IsServing: true } || isSuspect)
         {
             return MessageCode.TargetSilent.With(move.TargetId);
         }
@@ -151,15 +153,20 @@ public static class MoveObstacle
     private static CodedMessage? FindMajorityObstacle(IPlacementState state, Shard shard, ShardMove move)
     {
         var remainingCount = shard.Replicas.Length - 1;
-        if (state.FeatureLevel >= FeatureLevels.Participation
-            && state.GetReplicas(shard).Count(replica => replica.TakesPart, exceptId: move.SourceId) is var count && count <= remainingCount / 2)
+        if (state.FeatureLevel >= FeatureLevels.Participation)
         {
-            return MessageCode.TooFewTakePart.With(count, remainingCount, move.SourceId);
+            var count = state.GetReplicas(shard).Count(replica => replica.TakesPart, exceptId: move.SourceId);
+            if (count <= remainingCount / 2)
+            {
+                return MessageCode.TooFewTakePart.With(count, remainingCount, move.SourceId);
+            }
         }
 
-        var heardCount = state.GetReplicas(shard).Count(
-            replica => IsReliable(replica) && replica.Worker!.LastHeartbeatUnixMs >= move.PhaseSinceUnixMs && move.GetEvidence(replica.WorkerId).RunningSinceUnixMs != 0,
-            exceptId: move.SourceId);
+        bool WasHeardInThisPhase(Replica replica) => IsReliable(replica)
+            && replica.Worker!.LastHeartbeatUnixMs >= move.PhaseSinceUnixMs
+            && move.GetEvidence(replica.WorkerId).RunningSinceUnixMs != 0;
+
+        var heardCount = state.GetReplicas(shard).Count(WasHeardInThisPhase, exceptId: move.SourceId);
         return heardCount > remainingCount / 2 || state.FeatureLevel < FeatureLevels.ProvenRemovals
             ? null
             : MessageCode.MembersNotHeardSinceMove.With(heardCount, remainingCount, move.SourceId);
@@ -223,8 +230,11 @@ public static class MoveObstacle
         var changesInProgress = 0;
         foreach (var id in leader.MovingShards)
         {
-            changesInProgress += state.FindShard(id) is { Move.Phase: MovePhase.Adding or MovePhase.Removing } other
-                && other.LeaderId == leader.Id ? 1 : 0;
+            var other = state.FindShard(id);
+            if (other is { Move.Phase: MovePhase.Adding or MovePhase.Removing } && other.LeaderId == leader.Id)
+            {
+                changesInProgress++;
+            }
         }
 
         return changesInProgress < state.Settings.MaxMovesPerLeader
@@ -235,12 +245,14 @@ public static class MoveObstacle
     private static CodedMessage DescribeCatchUp(ShardMove move)
     {
         var targetEvidence = move.GetEvidence(move.TargetId);
+        if (targetEvidence.RunningSinceUnixMs == 0)
+        {
+            return MessageCode.CatchUpNotRunning.With(move.TargetId);
+        }
 
         // If no member reports its progress, there is no catch-up goal. The target then gets a fixed time to catch up.
-        return targetEvidence.RunningSinceUnixMs == 0
-            ? MessageCode.CatchUpNotRunning.With(move.TargetId)
-            : move.CatchUpGoal == 0
-                ? MessageCode.CatchUpByTime.With(move.TargetId)
-                : MessageCode.CatchUpProgress.With(move.TargetId, targetEvidence.AppliedIndex, move.CatchUpGoal);
+        return move.CatchUpGoal == 0
+            ? MessageCode.CatchUpByTime.With(move.TargetId)
+            : MessageCode.CatchUpProgress.With(move.TargetId, targetEvidence.AppliedIndex, move.CatchUpGoal);
     }
 }

@@ -25,9 +25,14 @@ public sealed record MoveReplica(ulong ShardId, ulong SourceId, ulong TargetId) 
             return CommandOutcome.Rejected(RejectionReason.NotFound, MessageCode.ShardNotFound.With(ShardId));
         }
 
-        if (draft.FindWorker(SourceId) is not { } source || draft.FindWorker(TargetId) is null)
+        if (draft.FindWorker(SourceId) is not { } source)
         {
-            return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(draft.FindWorker(SourceId) is null ? SourceId : TargetId));
+            return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(SourceId));
+        }
+
+        if (draft.FindWorker(TargetId) is null)
+        {
+            return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(TargetId));
         }
 
         if (draft.Freeze is { } freeze)
@@ -37,7 +42,9 @@ public sealed record MoveReplica(ulong ShardId, ulong SourceId, ulong TargetId) 
 
         var kind = source.IsDraining ? MoveKind.Drain : MoveKind.Rebalance;
         var plannedMove = new MoveStart(ShardId, kind, SourceId, TargetId, shard.Epoch, MessageCode.RequestedByOperator.With());
-        if ((StartMoves.FindRefusal(draft, new PlacementContext(draft), plannedMove) ?? MoveStartRule.ExplainIfNotIntact(draft, shard)) is { } refusal)
+        var refusal = StartMoves.FindRefusal(draft, new PlacementContext(draft), plannedMove)
+            ?? MoveStartRule.ExplainIfNotIntact(draft, shard);
+        if (refusal is not null)
         {
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, refusal);
         }

@@ -46,18 +46,21 @@ internal static class MoveSteps
         draft.Put(WithPhase(draft, shard, phase));
 
     /// <summary>Adds the target to the replicas.</summary>
-    public static void AddTarget(PlacementDraft draft, Shard shard) => ChangeMembership(draft, ShardLeadership.AddView(shard).WithNewReplica(draft, shard.Move!.TargetId) with
+    public static void AddTarget(PlacementDraft draft, Shard shard)
     {
-        Move = draft.FeatureLevel < FeatureLevels.CompleteCopies
-            ? shard.Move
-            : shard.Move! with
-            {
-                // SentVectors means that the target is certain to receive all vectors. This requires the target to
-                // support full snapshots now. A later upgrade is not enough: an empty snapshot could arrive first.
-                SentVectors = CopyProof.CanSendAllVectors(draft, shard, shard.LeaderId)
-                    && draft.FindWorker(shard.Move.TargetId) is { HasFullSnapshots: true },
-            },
-    }, shard.Replicas.Add(shard.Move!.TargetId), MovePhase.Adding);
+        var move = shard.Move!;
+        var updated = ShardLeadership.AddView(shard).WithNewReplica(draft, move.TargetId);
+        if (draft.FeatureLevel >= FeatureLevels.CompleteCopies)
+        {
+            // SentVectors means that the target is certain to receive all vectors. This requires the target to
+            // support full snapshots now. A later upgrade is not enough: an empty snapshot could arrive first.
+            var getsAllVectors = CopyProof.CanSendAllVectors(draft, shard, shard.LeaderId)
+                && draft.FindWorker(move.TargetId) is { HasFullSnapshots: true };
+            move = move with { SentVectors = getsAllVectors };
+        }
+
+        ChangeMembership(draft, updated with { Move = move }, shard.Replicas.Add(move.TargetId), MovePhase.Adding);
+    }
 
     /// <summary>Removes the source from the replicas. This cannot be undone.</summary>
     public static void RemoveSource(PlacementDraft draft, Shard shard)
@@ -116,7 +119,8 @@ internal static class MoveSteps
     {
         var move = shard.Move!;
         var updated = shard.JoiningWorkerId == 0 ? shard : RecordFormerHost(draft, shard, move.TargetId, wasMember: false);
-        var placedByHand = isCompleted && move.IsByHand && draft.FeatureLevel >= FeatureLevels.PatientPlanning
+        var pinsTarget = isCompleted && move.IsByHand && draft.FeatureLevel >= FeatureLevels.PatientPlanning;
+        var placedByHand = pinsTarget
             ? [.. shard.Replicas.Where(id => id == move.TargetId || shard.PlacedByHand?.Contains(id) == true)]
             : shard.PlacedByHand;
         draft.Put(updated with { Move = null, Published = null, PlacedByHand = placedByHand });

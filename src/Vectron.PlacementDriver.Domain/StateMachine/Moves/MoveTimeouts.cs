@@ -53,7 +53,8 @@ public static class MoveTimeouts
     {
         // Check again for basic workers, which cannot report membership changes. The driver can recognize a basic
         // worker only after it starts running a replica, and this move may have given the worker its first replica.
-        if ((FindTargetRefusal(state, move.TargetId) ?? BasicWorkers.FindObstacle(state, shard)) is { } refusal)
+        var refusal = FindTargetRefusal(state, move.TargetId) ?? BasicWorkers.FindObstacle(state, shard);
+        if (refusal is not null)
         {
             return new MoveVerdict(MoveAction.GiveUp, refusal);
         }
@@ -64,14 +65,12 @@ public static class MoveTimeouts
             {
                 // The dead replica must be replaced before any other replica is moved. The target is not at fault, and
                 // the repair may need it.
-                return new MoveVerdict(
-                    state.FeatureLevel >= FeatureLevels.RepairsFirst ? MoveAction.Cancel : MoveAction.GiveUp, MessageCode.ReplicaDiedFirst.With(replicaId));
+                var action = state.FeatureLevel >= FeatureLevels.RepairsFirst ? MoveAction.Cancel : MoveAction.GiveUp;
+                return new MoveVerdict(action, MessageCode.ReplicaDiedFirst.With(replicaId));
             }
         }
 
-        return nowUnixMs >= move.DeadlineUnixMs && move.Attempts >= MoveLimits.MaxStartAttempts
-            ? new MoveVerdict(MoveAction.GiveUp, MoveObstacle.Find(state, shard) ?? MessageCode.LeaderDidNotReport.With())
-            : RetryIfOverdue(move, nowUnixMs);
+        return RetryOrGiveUp(state, shard, move, nowUnixMs, MoveLimits.MaxStartAttempts);
     }
 
     private static MoveVerdict EvaluateAddingOrCatchingUp(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
@@ -86,11 +85,18 @@ public static class MoveTimeouts
             return RetryIfOverdue(move, nowUnixMs);
         }
 
-        return move.Phase == MovePhase.Adding
-            ? new MoveVerdict(MoveAction.RollBack, MessageCode.MemberNotReported.With(move.TargetId, move.Attempts))
-            : state.GetReplica(shard, move.TargetId).IsHung && CanAnotherWorkerJoin(state, shard)
-                ? new MoveVerdict(MoveAction.RollBack, MessageCode.TargetHangs.With(move.TargetId))
-                : RetryIfOverdue(move, nowUnixMs);
+        if (move.Phase == MovePhase.Adding)
+        {
+            var reason = MessageCode.MemberNotReported.With(move.TargetId, move.Attempts);
+            return new MoveVerdict(MoveAction.RollBack, reason);
+        }
+
+        if (state.GetReplica(shard, move.TargetId).IsHung && CanAnotherWorkerJoin(state, shard))
+        {
+            return new MoveVerdict(MoveAction.RollBack, MessageCode.TargetHangs.With(move.TargetId));
+        }
+
+        return RetryIfOverdue(move, nowUnixMs);
     }
 
     // Roll back only if another worker can take the replica. Otherwise wait for the hung target to restart, because a
@@ -105,15 +111,7 @@ public static class MoveTimeouts
     {
         if (move.RemovesFirst)
         {
-            // If the source replica is live again, it no longer needs to be removed.
-            return state.IsLive(shard, move.SourceId)
-                ? new MoveVerdict(MoveAction.GiveUp, MessageCode.SourceBack.With(move.SourceId))
-                : move.TargetId != 0 && FindTargetRefusal(state, move.TargetId) is { } refusal
-                    ? new MoveVerdict(MoveAction.GiveUp, refusal)
-                    : nowUnixMs >= move.DeadlineUnixMs && move.Attempts >= MoveLimits.MaxMembershipChangeAttempts
-                        ? new MoveVerdict(
-                            MoveAction.GiveUp, MoveObstacle.Find(state, shard) ?? MessageCode.LeaderDidNotReport.With())
-                        : RetryIfOverdue(move, nowUnixMs);
+            return EvaluateRemovalFirst(state, shard, move, nowUnixMs);
         }
 
         if (move.Kind == MoveKind.Trim
@@ -128,28 +126,63 @@ public static class MoveTimeouts
 
         foreach (var replicaId in shard.Replicas)
         {
-            if (replicaId != move.SourceId
-                && state.IsDead(shard, replicaId)
-                && !state.IsDead(shard, move.SourceId)
-                && GracePeriod.FindEndUnixMs(state, shard, replicaId) == 0
-                && (replicaId == move.TargetId || CopyRule.MayReplace(state, shard, MoveKind.Repair, replicaId, target: null)))
+            var hasDiedInsteadOfSource =
+                replicaId != move.SourceId && state.IsDead(shard, replicaId) && !state.IsDead(shard, move.SourceId);
+            if (!hasDiedInsteadOfSource || GracePeriod.FindEndUnixMs(state, shard, replicaId) != 0)
             {
-                // A replica other than the source has died. Roll back if it is the target; otherwise remove the dead
-                // replica instead of the source.
-                return replicaId == move.TargetId
-                    ? new MoveVerdict(MoveAction.RollBack, MessageCode.WorkerDied.With(replicaId))
-                    : new MoveVerdict(
-                        MoveAction.RemoveInstead,
-                        MessageCode.ReplicaDiedInstead.With(replicaId, move.SourceId),
-                        replicaId);
+                continue;
+            }
+
+            if (replicaId == move.TargetId)
+            {
+                return new MoveVerdict(MoveAction.RollBack, MessageCode.WorkerDied.With(replicaId));
+            }
+
+            if (CopyRule.MayReplace(state, shard, MoveKind.Repair, replicaId, target: null))
+            {
+                var reason = MessageCode.ReplicaDiedInstead.With(replicaId, move.SourceId);
+                return new MoveVerdict(MoveAction.RemoveInstead, reason, replicaId);
             }
         }
 
-        return nowUnixMs >= move.DeadlineUnixMs
-            && !CopyRule.MayYetBeProven(state.GetReplica(shard, move.TargetId))
-            && CopyRule.FindObstacleToLeaving(state, shard, move) is { } copyObstacle
-            ? new MoveVerdict(move.TargetId != 0 ? MoveAction.RollBack : MoveAction.GiveUp, copyObstacle)
-            : RetryIfOverdue(move, nowUnixMs);
+        var isOverdue = nowUnixMs >= move.DeadlineUnixMs;
+        var isWaitInVain = isOverdue && !CopyRule.MayYetBeProven(state.GetReplica(shard, move.TargetId));
+        if (isWaitInVain && CopyRule.FindObstacleToLeaving(state, shard, move) is { } copyObstacle)
+        {
+            return new MoveVerdict(move.TargetId != 0 ? MoveAction.RollBack : MoveAction.GiveUp, copyObstacle);
+        }
+
+        return RetryIfOverdue(move, nowUnixMs);
+    }
+
+    private static MoveVerdict EvaluateRemovalFirst(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
+    {
+        // If the source replica is live again, it no longer needs to be removed.
+        if (state.IsLive(shard, move.SourceId))
+        {
+            return new MoveVerdict(MoveAction.GiveUp, MessageCode.SourceBack.With(move.SourceId));
+        }
+
+        var hasTarget = move.TargetId != 0;
+        if (hasTarget && FindTargetRefusal(state, move.TargetId) is { } refusal)
+        {
+            return new MoveVerdict(MoveAction.GiveUp, refusal);
+        }
+
+        return RetryOrGiveUp(state, shard, move, nowUnixMs, MoveLimits.MaxMembershipChangeAttempts);
+    }
+
+    private static MoveVerdict RetryOrGiveUp(
+        IPlacementState state, Shard shard, ShardMove move, long nowUnixMs, int maxAttempts)
+    {
+        var isOverdue = nowUnixMs >= move.DeadlineUnixMs;
+        if (isOverdue && move.Attempts >= maxAttempts)
+        {
+            var reason = MoveObstacle.Find(state, shard) ?? MessageCode.LeaderDidNotReport.With();
+            return new MoveVerdict(MoveAction.GiveUp, reason);
+        }
+
+        return RetryIfOverdue(move, nowUnixMs);
     }
 
     private static MoveVerdict RetryIfOverdue(ShardMove move, long nowUnixMs) =>

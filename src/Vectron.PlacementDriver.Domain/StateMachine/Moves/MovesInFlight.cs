@@ -80,44 +80,30 @@ public sealed class MovesInFlight
     /// <returns>The limit that is reached; null if there is none.</returns>
     internal CodedMessage? FindReachedLimit(MoveKind? kind, ulong leaderId = 0, ulong sourceId = 0, Worker? target = null)
     {
-        var settings = state.Settings;
-        var bypassed = kind is MoveKind.Repair or MoveKind.FillUp && !IsSlowTarget(target?.Id ?? 0) ? stalled : null;
-        return IsReached(Total, bypassed?.Total, settings.MaxMoves, out var limit) ? MessageCode.TooManyMoves.With(limit)
-            : leaderId != 0 && IsLeaderLimitReached(out limit) ? MessageCode.TooManyMovesOfLeader.With(leaderId, limit)
-            : sourceId != 0 && IsReached(CountForWorker(sourceId), bypassed?.CountForWorker(sourceId), settings.MaxMovesPerWorker, out limit)
-                ? MessageCode.TooManyMovesOfWorker.With(sourceId, limit)
-            : target is null ? null
-            : IsReached(CountForWorker(target.Id), bypassed?.CountForWorker(target.Id), settings.MaxMovesPerWorker, out limit)
-                ? MessageCode.TooManyMovesOfWorker.With(target.Id, limit)
-            : IsReached(CountIntoZone(target.Location), bypassed?.CountIntoZone(target.Location), settings.MaxMovesPerZone, out limit)
-                ? MessageCode.TooManyMovesIntoZone.With(target.Location.Zone, limit)
-            : null;
-
-        // Optional moves leave a quarter of the slots free. If stalled moves hold all slots, a repair gets an extra one.
-        bool IsReached(int count, int? stalledCount, int setting, out int limit)
+        var isRepair = kind is MoveKind.Repair or MoveKind.FillUp;
+        var bypassed = isRepair && !IsSlowTarget(target?.Id ?? 0) ? stalled : null;
+        var totalLimit = GetLimit(kind, state.Settings.MaxMoves, bypassed?.Total);
+        if (Total >= totalLimit)
         {
-            limit = IsOptional(kind) && reservesRepairSlots
-                ? Math.Max(setting * 3 / 4, 1)
-                : Math.Clamp((stalledCount ?? 0) + 1, setting, 2 * setting);
-            return count >= limit;
+            return MessageCode.TooManyMoves.With(totalLimit);
         }
 
-        // One worker often leads all shards of a collection, and a move spends most of its time waiting for reports. So
-        // optional moves overlap: those that have added their target leave their slots to others. Repairs and drains get
-        // a quarter of the slots on top.
-        bool IsLeaderLimitReached(out int limit)
+        if (leaderId != 0 && CheckLeaderLimit(kind, leaderId, bypassed) is { } leaderLimit)
         {
-            var (count, setting) = (CountForLeader(leaderId), settings.MaxMovesPerLeader);
-            var isReached = IsReached(count, bypassed?.CountForLeader(leaderId), setting, out limit);
-            if (state.FeatureLevel < FeatureLevels.ExtraLeaderSlots)
-            {
-                return isReached;
-            }
-
-            var (optional, pastAdding) = optionalMovesByLeader.GetValueOrDefault(leaderId);
-            limit = IsOptional(kind) ? setting + Math.Min(pastAdding, setting) : Math.Max(limit, optional + ((setting + 3) / 4));
-            return count >= limit;
+            return leaderLimit;
         }
+
+        if (sourceId != 0 && CheckWorkerLimit(kind, sourceId, bypassed) is { } sourceLimit)
+        {
+            return sourceLimit;
+        }
+
+        if (target is null)
+        {
+            return null;
+        }
+
+        return CheckWorkerLimit(kind, target.Id, bypassed) ?? CheckZoneLimit(kind, target.Location, bypassed);
     }
 
     /// <summary>Counts a move that is about to begin.</summary>
@@ -125,6 +111,41 @@ public sealed class MovesInFlight
         AddToCounts(shard, kind, sourceId, targetId, isLeaving: sourceId != 0, isArriving: targetId != 0);
 
     private static bool IsOptional(MoveKind? kind) => kind is MoveKind.Rebalance or MoveKind.Rule;
+
+    // Optional moves leave a quarter of the slots free. If stalled moves hold all slots, a repair gets an extra one.
+    private int GetLimit(MoveKind? kind, int setting, int? stalledCount) => IsOptional(kind) && reservesRepairSlots
+        ? Math.Max(setting * 3 / 4, 1)
+        : Math.Clamp((stalledCount ?? 0) + 1, setting, 2 * setting);
+
+    // One worker often leads all shards of a collection, and a move spends most of its time waiting for reports. So
+    // optional moves overlap: those that have added their target leave their slots to others. Repairs and drains get
+    // a quarter of the slots on top.
+    private CodedMessage? CheckLeaderLimit(MoveKind? kind, ulong leaderId, MovesInFlight? bypassed)
+    {
+        var setting = state.Settings.MaxMovesPerLeader;
+        var limit = GetLimit(kind, setting, bypassed?.CountForLeader(leaderId));
+        if (state.FeatureLevel >= FeatureLevels.ExtraLeaderSlots)
+        {
+            var (optional, pastAdding) = optionalMovesByLeader.GetValueOrDefault(leaderId);
+            limit = IsOptional(kind)
+                ? setting + Math.Min(pastAdding, setting)
+                : Math.Max(limit, optional + ((setting + 3) / 4));
+        }
+
+        return CountForLeader(leaderId) >= limit ? MessageCode.TooManyMovesOfLeader.With(leaderId, limit) : null;
+    }
+
+    private CodedMessage? CheckWorkerLimit(MoveKind? kind, ulong workerId, MovesInFlight? bypassed)
+    {
+        var limit = GetLimit(kind, state.Settings.MaxMovesPerWorker, bypassed?.CountForWorker(workerId));
+        return CountForWorker(workerId) >= limit ? MessageCode.TooManyMovesOfWorker.With(workerId, limit) : null;
+    }
+
+    private CodedMessage? CheckZoneLimit(MoveKind? kind, WorkerLocation location, MovesInFlight? bypassed)
+    {
+        var limit = GetLimit(kind, state.Settings.MaxMovesPerZone, bypassed?.CountIntoZone(location));
+        return CountIntoZone(location) >= limit ? MessageCode.TooManyMovesIntoZone.With(location.Zone, limit) : null;
+    }
 
     private void AddRunning(Shard shard, ShardMove move)
     {

@@ -26,24 +26,36 @@ internal static class ObsoleteMoves
 
         // A planner's reason has the cause of the move as its first argument, and then says why it chose the target.
         var cause = move.Reason is { Code: MessageCode.PlanTarget, Arguments: [var first, ..] } ? first.Message?.Code : null;
-        return state.FindWorker(move.SourceId) switch
+        if (state.FindWorker(move.SourceId) is not { } source)
         {
-            null when cause == MessageCode.PlanReplicasWanted && shard.Replicas.Length >= shard.ReplicationFactor =>
-                MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor),
-            { IsDraining: false } source when rules.Allows(source) && !move.IsByHand => cause switch
-            {
-                MessageCode.DeciderDraining => MessageCode.DrainEnded.With(source.Id),
-                MessageCode.PlanLack => MessageCode.RulesChanged.With(shard.Collection),
-                MessageCode.PlanFullDisk when source.Load.DiskMilliPercent < state.Settings.DiskHighWaterMilliPercent => MessageCode.DiskHasRoomAgain.With(source.Id),
-                _ => move.Kind == MoveKind.Rebalance ? FindChange(state, shard, move) : null,
-            },
-            _ => null,
+            var hasEnoughReplicas = shard.Replicas.Length >= shard.ReplicationFactor;
+            return cause == MessageCode.PlanReplicasWanted && hasEnoughReplicas
+                ? MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor)
+                : null;
+        }
+
+        var mustSourceLeave = source.IsDraining || !rules.Allows(source) || move.IsByHand;
+        if (mustSourceLeave)
+        {
+            return null;
+        }
+
+        var hasRoom = source.Load.DiskMilliPercent < state.Settings.DiskHighWaterMilliPercent;
+        return cause switch
+        {
+            MessageCode.DeciderDraining => MessageCode.DrainEnded.With(source.Id),
+            MessageCode.PlanLack => MessageCode.RulesChanged.With(shard.Collection),
+            MessageCode.PlanFullDisk when hasRoom => MessageCode.DiskHasRoomAgain.With(source.Id),
+            _ => move.Kind == MoveKind.Rebalance ? FindChange(state, shard, move) : null,
         };
     }
 
     // The spread of a shard depends on all its replicas, not only on the one that moves.
-    private static CodedMessage? FindChange(IPlacementState state, Shard shard, ShardMove move) =>
-        shard.Replicas.Append(move.TargetId).FirstOrDefault(id => state.FindWorker(id)?.LastChange?.UnixMs > move.StartedUnixMs) is var changedId and not 0
-            ? MessageCode.WorkerChangedSincePlan.With(changedId)
-            : null;
+    private static CodedMessage? FindChange(IPlacementState state, Shard shard, ShardMove move)
+    {
+        var changedId = shard.Replicas
+            .Append(move.TargetId)
+            .FirstOrDefault(id => state.FindWorker(id)?.LastChange?.UnixMs > move.StartedUnixMs);
+        return changedId == 0 ? null : MessageCode.WorkerChangedSincePlan.With(changedId);
+    }
 }

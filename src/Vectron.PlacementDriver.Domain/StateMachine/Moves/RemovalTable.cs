@@ -17,7 +17,7 @@ internal static class RemovalTable
         { IsDiskLost: true } => RemovalVerdict.DiskLost,
         _ when IsUnprovenRollBack(replica) => RemovalVerdict.RolledBack,
         _ when SurplusRule.IsLossAccepted(replica) => RemovalVerdict.LossAccepted,
-        _ when replica.Shard.FindMarkedReplica() != 0 && !(replica.IsMarked && HasProvenOthers(replica, 1)) => RemovalVerdict.KeptForMark,
+        _ when replica.Shard.FindMarkedReplica() != 0 && !IsExpendableMarkedCopy(replica) => RemovalVerdict.KeptForMark,
         _ when replica.State.Settings.TrustsReplicas => RemovalVerdict.Trusted,
         _ when replacement != Replacement.Proven && SurplusRule.FindObstacle(replica) is not null => RemovalVerdict.KeptForScrub,
         { IsNewcomer: true } when HasProvenOthers(replica, 1) => RemovalVerdict.NeverProven,
@@ -39,11 +39,26 @@ internal static class RemovalTable
         replica.Shard.Replicas.Length - replica.Shard.Replicas.AsSpan().Count(replica.WorkerId) >= count && CountProvenOthers(replica) >= count;
 
     // A rollback restores the members from before the move, unless the new replica seems to be the only complete one.
-    private static bool IsUnprovenRollBack(in Replica replica) =>
-        replica is { Shard.Move: { IsRollBack: true } move }
-        && move.SourceId == replica.WorkerId
-        && (replica.State.FeatureLevel < FeatureLevels.CopyReasons
-            ? Level4CopyRule.MayRollBack(replica)
-            : replica.Reason > CopyReason.Doubt
-                || (replica.Reason == CopyReason.Doubt && replica.State.GetReplicas(replica.Shard).Any(other => !other.HasEvidence, exceptId: replica.WorkerId)));
+    private static bool IsUnprovenRollBack(in Replica replica)
+    {
+        if (replica.Shard.Move is not { IsRollBack: true } move || move.SourceId != replica.WorkerId)
+        {
+            return false;
+        }
+
+        if (replica.State.FeatureLevel < FeatureLevels.CopyReasons)
+        {
+            return Level4CopyRule.MayRollBack(replica);
+        }
+
+        if (replica.Reason > CopyReason.Doubt)
+        {
+            return true;
+        }
+
+        return replica.Reason == CopyReason.Doubt
+            && replica.State.GetReplicas(replica.Shard).Any(other => !other.HasEvidence, exceptId: replica.WorkerId);
+    }
+
+    private static bool IsExpendableMarkedCopy(in Replica replica) => replica.IsMarked && HasProvenOthers(replica, 1);
 }

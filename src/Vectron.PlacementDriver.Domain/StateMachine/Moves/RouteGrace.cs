@@ -19,9 +19,8 @@ internal static class RouteGrace
     public static Shard Update(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
-        var sinceUnixMs = IsNeeded(draft, shard, move) && MoveObstacle.FindRemovalRisk(draft, shard, move) is null
-            ? move.UnroutedSinceUnixMs ?? draft.ClockUnixMs
-            : (long?)null;
+        var isUnrouted = IsNeeded(draft, shard, move) && MoveObstacle.FindRemovalRisk(draft, shard, move) is null;
+        long? sinceUnixMs = isUnrouted ? move.UnroutedSinceUnixMs ?? draft.ClockUnixMs : null;
         if (sinceUnixMs != move.UnroutedSinceUnixMs)
         {
             shard = shard with { Move = move with { UnroutedSinceUnixMs = sinceUnixMs } };
@@ -32,10 +31,16 @@ internal static class RouteGrace
     }
 
     /// <summary>Explains that cached routes may still name the source; null if they have expired.</summary>
-    public static CodedMessage? FindObstacle(IPlacementState state, Shard shard, ShardMove move) =>
-        IsNeeded(state, shard, move) && state.ClockUnixMs - (move.UnroutedSinceUnixMs ?? state.ClockUnixMs) < GetDurationMs(state)
-            ? MessageCode.SourceInCachedRoutes.With(move.SourceId)
-            : null;
+    public static CodedMessage? FindObstacle(IPlacementState state, Shard shard, ShardMove move)
+    {
+        if (!IsNeeded(state, shard, move))
+        {
+            return null;
+        }
+
+        var unroutedMs = move.UnroutedSinceUnixMs is { } sinceUnixMs ? state.ClockUnixMs - sinceUnixMs : 0;
+        return unroutedMs < GetDurationMs(state) ? MessageCode.SourceInCachedRoutes.With(move.SourceId) : null;
+    }
 
     // A source that is not live is in the routes only if no other replica can be.
     private static bool IsNeeded(IPlacementState state, Shard shard, ShardMove move) =>

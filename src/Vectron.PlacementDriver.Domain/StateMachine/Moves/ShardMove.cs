@@ -117,9 +117,13 @@ public sealed record ShardMove
             position++;
         }
 
-        return position < Evidence.Length && Evidence[position].WorkerId == evidence.WorkerId
-            ? Evidence[position] == evidence ? this : this with { Evidence = Evidence.SetItem(position, evidence) }
-            : this with { Evidence = Evidence.Insert(position, evidence) };
+        var isListed = position < Evidence.Length && Evidence[position].WorkerId == evidence.WorkerId;
+        if (!isListed)
+        {
+            return this with { Evidence = Evidence.Insert(position, evidence) };
+        }
+
+        return Evidence[position] == evidence ? this : this with { Evidence = Evidence.SetItem(position, evidence) };
     }
 
     /// <summary>

@@ -20,8 +20,15 @@ internal static class StalledMoves
     }
 
     /// <summary>Whether a shard's move is stalled because its target is slow to start the replica or to catch up.</summary>
-    public static bool WaitsForTarget(IPlacementState state, Shard shard) =>
-        shard is { IsMoving: true, Move: { } move }
-        && (move.Phase == MovePhase.CatchingUp || (move.Phase == MovePhase.Starting && move.GetEvidence(move.TargetId).RunningSinceUnixMs == 0))
-        && IsStalled(state, move);
+    public static bool WaitsForTarget(IPlacementState state, Shard shard)
+    {
+        if (shard is not { IsMoving: true, Move: { } move })
+        {
+            return false;
+        }
+
+        var awaitsStart = move.Phase == MovePhase.Starting && move.GetEvidence(move.TargetId).RunningSinceUnixMs == 0;
+        var awaitsTarget = move.Phase == MovePhase.CatchingUp || awaitsStart;
+        return awaitsTarget && IsStalled(state, move);
+    }
 }

@@ -44,9 +44,16 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
     }
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => EndsNewcomerWait is not null ? FeatureLevels.PatientPlanning
-        : !Moves.IsDefault && Moves.Any(start => start is { Reason.Code: not null }) ? FeatureLevels.CodedMessages
-        : FeatureLevels.First;
+    public override int GetRequiredFeatureLevel()
+    {
+        if (EndsNewcomerWait is not null)
+        {
+            return FeatureLevels.PatientPlanning;
+        }
+
+        var hasCodedReason = !Moves.IsDefault && Moves.Any(start => start is { Reason.Code: not null });
+        return hasCodedReason ? FeatureLevels.CodedMessages : FeatureLevels.First;
+    }
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
@@ -77,33 +84,66 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
             NewcomerWait.End(draft);
         }
 
-        return startedCount == 0 && firstRefusal is not null && EndsNewcomerWait != true
+        var hadEffect = startedCount > 0 || EndsNewcomerWait == true;
+        return !hadEffect && firstRefusal is not null
             ? CommandOutcome.Rejected(RejectionReason.Outdated, firstRefusal)
             : CommandOutcome.Accepted(startedCount);
     }
 
     /// <summary>Explains why a move may not start now; null when it may.</summary>
-    internal static CodedMessage? FindRefusal(PlacementDraft draft, PlacementContext context, MoveStart start) =>
-        draft.FindShard(start.ShardId) is not { } shard
-            ? MessageCode.ShardGone.With(start.ShardId)
-            : FindObstacle(draft, shard, start)
-                ?? (start.TargetId == 0 ? FindRemovalRefusal(context, shard, start) : FindTargetRefusal(draft, context, shard, start));
+    internal static CodedMessage? FindRefusal(PlacementDraft draft, PlacementContext context, MoveStart start)
+    {
+        if (draft.FindShard(start.ShardId) is not { } shard)
+        {
+            return MessageCode.ShardGone.With(start.ShardId);
+        }
 
-    private static CodedMessage? FindObstacle(PlacementDraft draft, Shard shard, MoveStart start) =>
-        shard.Epoch != start.Epoch
-            ? MessageCode.PlanOutdated.With(shard.Id, shard.Epoch, start.Epoch)
-        : MoveStartRule.FindObstacle(draft, shard)
-            ?? (start.SourceId == 0 && start.TargetId == 0
-                ? MessageCode.MoveWithoutWorkers.With(shard.Id)
-            : start.SourceId != 0 && !shard.Replicas.Contains(start.SourceId)
-                ? MessageCode.NoReplicaToMove.With(start.SourceId, shard.Id)
-            : null);
+        if (FindObstacle(draft, shard, start) is { } obstacle)
+        {
+            return obstacle;
+        }
 
-    private static CodedMessage? FindRemovalRefusal(PlacementContext context, Shard shard, MoveStart start) =>
-        context.InFlight.FindReachedLimit(start.Kind, shard.LeaderId, start.SourceId)
-        ?? (CopyRule.MayReplace(context.State, shard, start.Kind, start.SourceId, target: null)
+        return start.TargetId == 0
+            ? FindRemovalRefusal(context, shard, start)
+            : FindTargetRefusal(draft, context, shard, start);
+    }
+
+    private static CodedMessage? FindObstacle(PlacementDraft draft, Shard shard, MoveStart start)
+    {
+        if (shard.Epoch != start.Epoch)
+        {
+            return MessageCode.PlanOutdated.With(shard.Id, shard.Epoch, start.Epoch);
+        }
+
+        if (MoveStartRule.FindObstacle(draft, shard) is { } obstacle)
+        {
+            return obstacle;
+        }
+
+        if (start.SourceId == 0 && start.TargetId == 0)
+        {
+            return MessageCode.MoveWithoutWorkers.With(shard.Id);
+        }
+
+        if (start.SourceId != 0 && !shard.Replicas.Contains(start.SourceId))
+        {
+            return MessageCode.NoReplicaToMove.With(start.SourceId, shard.Id);
+        }
+
+        return null;
+    }
+
+    private static CodedMessage? FindRemovalRefusal(PlacementContext context, Shard shard, MoveStart start)
+    {
+        if (context.InFlight.FindReachedLimit(start.Kind, shard.LeaderId, start.SourceId) is { } limit)
+        {
+            return limit;
+        }
+
+        return CopyRule.MayReplace(context.State, shard, start.Kind, start.SourceId, target: null)
             ? null
-            : CopyRule.ExplainWhyKept(context.State, shard, start.SourceId));
+            : CopyRule.ExplainWhyKept(context.State, shard, start.SourceId);
+    }
 
     private static CodedMessage? FindTargetRefusal(
         PlacementDraft draft, PlacementContext context, Shard shard, MoveStart start)

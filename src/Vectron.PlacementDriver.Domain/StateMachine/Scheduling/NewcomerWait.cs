@@ -14,8 +14,16 @@ internal static class NewcomerWait
     public const long DefaultMs = 3_600_000;
 
     /// <summary>When a worker stops being a newcomer, by the cluster clock; 0 if it is none.</summary>
-    public static long GetEndUnixMs(IPlacementState state, Worker worker) =>
-        worker.JoinedUnixMs + (state.Settings.NewcomerWaitMs ?? DefaultMs) is { } endUnixMs && endUnixMs > state.ClockUnixMs ? endUnixMs : 0;
+    public static long GetEndUnixMs(IPlacementState state, Worker worker)
+    {
+        if (worker.JoinedUnixMs is not { } joinedUnixMs)
+        {
+            return 0;
+        }
+
+        var endUnixMs = joinedUnixMs + (state.Settings.NewcomerWaitMs ?? DefaultMs);
+        return endUnixMs > state.ClockUnixMs ? endUnixMs : 0;
+    }
 
     /// <summary>Whether automatic balancing must wait before it moves a shard to a worker.</summary>
     public static bool Holds(IPlacementState state, MatchingWorkers workers, Shard shard, Worker target) =>

@@ -25,7 +25,9 @@ internal static class LeaderAbsence
         var updated = shard with { Outsiders = FindOutsiders(reporter) };
 
         // Routes are cached until the shard changes, so the end of the wait is stored and not derived from the clock.
-        updated = updated with { Leaderless = reporter.LeaderView == 0 && (shard.Leaderless == true || IsOverdue(draft, updated)) ? true : null };
+        var namesNoLeader = reporter.LeaderView == 0;
+        var isLeaderless = namesNoLeader && (shard.Leaderless == true || IsOverdue(draft, updated));
+        updated = updated with { Leaderless = isLeaderless ? true : null };
         if (updated != shard)
         {
             draft.Put(updated);

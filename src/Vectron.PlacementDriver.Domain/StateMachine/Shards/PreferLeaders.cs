@@ -25,10 +25,18 @@ public sealed record PreferLeaders(ImmutableArray<LeaderPreference> Preferences)
 
         foreach (var preference in Preferences)
         {
-            if (draft.FindShard(preference.ShardId) is { Retiring: false, Move: null } shard
-                && shard.Epoch == preference.Epoch
-                && shard.PreferredLeaderId != preference.LeaderId
-                && (preference.LeaderId == 0 || CanTransferTo(draft, shard, preference.LeaderId)))
+            if (draft.FindShard(preference.ShardId) is not { Retiring: false, Move: null } shard)
+            {
+                continue;
+            }
+
+            if (shard.Epoch != preference.Epoch || shard.PreferredLeaderId == preference.LeaderId)
+            {
+                continue;
+            }
+
+            var withdrawsRequest = preference.LeaderId == 0;
+            if (withdrawsRequest || CanTransferTo(draft, shard, preference.LeaderId))
             {
                 draft.Put(shard with { PreferredLeaderId = preference.LeaderId });
                 draft.MarkListsChanged(shard, requiresAction: true);

@@ -52,9 +52,10 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
 
     private static void Replace(PlacementDraft draft, Shard oldShard, Collection collection, EligibleWorkers eligible)
     {
-        var suitableWorkers = draft.FeatureLevel >= FeatureLevels.CollectionOptions && collection.Placement.Filter(eligible.Workers) is { IsEmpty: false } allowedWorkers
-            ? allowedWorkers
+        var allowedWorkers = draft.FeatureLevel >= FeatureLevels.CollectionOptions
+            ? collection.Placement.Filter(eligible.Workers)
             : eligible.Workers;
+        var suitableWorkers = allowedWorkers.IsEmpty ? eligible.Workers : allowedWorkers;
 
         // Avoid workers that failed to start the old shard. They hold few shards and would be chosen first, but might
         // fail again.

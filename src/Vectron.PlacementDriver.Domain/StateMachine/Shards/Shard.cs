@@ -258,12 +258,20 @@ public sealed record Shard
     public int IndexOfMember(ulong workerId)
     {
         var position = Replicas.AsSpan().IndexOf(workerId);
-        return position >= 0 || workerId == 0 || workerId != LeavingWorkerId ? position : Replicas.Length;
+        var isLeaving = position < 0 && workerId != 0 && workerId == LeavingWorkerId;
+        return isLeaving ? Replicas.Length : position;
     }
 
     /// <summary>Whether a worker is assigned this shard.</summary>
-    public bool IsHost(ulong workerId) =>
-        Replicas.Contains(workerId) || (workerId != 0 && (workerId == LeavingWorkerId || workerId == JoiningWorkerId));
+    public bool IsHost(ulong workerId)
+    {
+        if (Replicas.Contains(workerId))
+        {
+            return true;
+        }
+
+        return workerId != 0 && (workerId == LeavingWorkerId || workerId == JoiningWorkerId);
+    }
 
     /// <summary>Whether a worker used to be assigned this shard.</summary>
     public bool IsFormerHost(ulong workerId)

@@ -59,12 +59,22 @@ public static class ShardBootstrap
             aliveCount += state.FindWorker(member) is { IsDown: false } worker && !HasMissedStartDeadline(state, shard, worker) ? 1 : 0;
         }
 
-        var majority = (shard.BootstrapMembers.Length / 2) + 1;
-        return aliveCount >= majority
-            ? InvariantText.Of($"shard {shard.Id} has never had a leader, but {aliveCount} of its {shard.BootstrapMembers.Length} initial members are alive and may still elect one")
-            : shard.StartedBy.Length >= majority
-                ? InvariantText.Of($"shard {shard.Id} has never reported a leader, but {shard.StartedBy.Length} of its {shard.BootstrapMembers.Length} initial members ran it, so data may exist: bring those workers back or delete the collection")
-                : null;
+        var memberCount = shard.BootstrapMembers.Length;
+        var majority = (memberCount / 2) + 1;
+        if (aliveCount >= majority)
+        {
+            return InvariantText.Of($"shard {shard.Id} has never had a leader, but {aliveCount} of its {memberCount} ")
+                + "initial members are alive and may still elect one";
+        }
+
+        if (shard.StartedBy.Length >= majority)
+        {
+            return InvariantText.Of($"shard {shard.Id} has never reported a leader, ")
+                + InvariantText.Of($"but {shard.StartedBy.Length} of its {memberCount} initial members ran it, ")
+                + "so data may exist: bring those workers back or delete the collection";
+        }
+
+        return null;
     }
 
     /// <summary>Whether a worker has run out of time to start a shard.</summary>

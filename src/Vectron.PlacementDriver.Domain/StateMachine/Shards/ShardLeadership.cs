@@ -93,10 +93,15 @@ internal static class ShardLeadership
         }
     }
 
-    private static bool ShouldAccept(PlacementDraft draft, Shard shard, ulong candidateId) =>
-        shard.LeaderId == 0
-        || HasMajority(shard.LeaderViews, candidateId)
-        || (draft.GetReplica(shard, candidateId).ClaimsToLead && !IsCurrentLeaderStillActive(draft, shard));
+    private static bool ShouldAccept(PlacementDraft draft, Shard shard, ulong candidateId)
+    {
+        if (shard.LeaderId == 0 || HasMajority(shard.LeaderViews, candidateId))
+        {
+            return true;
+        }
+
+        return draft.GetReplica(shard, candidateId).ClaimsToLead && !IsCurrentLeaderStillActive(draft, shard);
+    }
 
     private static bool HasMajority(ImmutableArray<ulong> views, ulong candidateId)
     {

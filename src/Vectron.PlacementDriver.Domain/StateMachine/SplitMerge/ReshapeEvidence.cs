@@ -51,11 +51,13 @@ internal static class ReshapeEvidence
         var readyIds = reshape.Ready;
         foreach (var id in reshape.Successors)
         {
-            if (!readyIds.Contains(id)
-                && draft.FindShard(id) is { } successor
-                && successor.LeaderId == worker.Id
-                && draft.GetReplica(successor, worker).ClaimsToLead
-                && reshape.Origins.All(origin => IsPhaseComplete(draft, reshape, reports, id, origin)))
+            if (readyIds.Contains(id) || draft.FindShard(id) is not { } successor)
+            {
+                continue;
+            }
+
+            var isLeader = successor.LeaderId == worker.Id && draft.GetReplica(successor, worker).ClaimsToLead;
+            if (isLeader && reshape.Origins.All(origin => IsPhaseComplete(draft, reshape, reports, id, origin)))
             {
                 readyIds = readyIds.Add(id);
             }

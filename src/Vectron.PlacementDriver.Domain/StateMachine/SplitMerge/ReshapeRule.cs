@@ -106,14 +106,20 @@ public static class ReshapeRule
         if (start.Kind == ReshapeKind.Merge)
         {
             var second = state.FindShard(start.Origins[1])!;
-            return second.Collection != first.Collection || first.Range.End == ulong.MaxValue || second.Range.Start != first.Range.End + 1
-                ? MessageCode.ShardsNotNeighbours.With(first.Id, second.Id)
-                : null;
+            var areNeighbours = second.Collection == first.Collection
+                && first.Range.End != ulong.MaxValue
+                && second.Range.Start == first.Range.End + 1;
+            return areNeighbours ? null : MessageCode.ShardsNotNeighbours.With(first.Id, second.Id);
         }
 
-        return first.Range.Start == first.Range.End ? MessageCode.ShardHasOneKey.With(first.Id)
-            : collection.Routes.ShardIds.Length >= MaxShardsPerCollection
-                ? MessageCode.CollectionHasMostShards.With(collection.Name, collection.Routes.ShardIds.Length) // The shard limit is reached.
+        if (first.Range.Start == first.Range.End)
+        {
+            return MessageCode.ShardHasOneKey.With(first.Id);
+        }
+
+        var shardCount = collection.Routes.ShardIds.Length;
+        return shardCount >= MaxShardsPerCollection
+            ? MessageCode.CollectionHasMostShards.With(collection.Name, shardCount)
             : null;
     }
 

@@ -29,10 +29,10 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
         foreach (var start in Reshapes)
         {
             var originCount = start.Kind == ReshapeKind.Split ? 1 : 2;
-            if (!Enum.IsDefined(start.Kind)
-                || start.Origins.IsDefault || start.Origins.Length != originCount
-                || start.Epochs.IsDefault || start.Epochs.Length != originCount
-                || start.Reason.Validate("reason", MaxReasonBytes) is not null)
+            var hasOrigins = !start.Origins.IsDefault && start.Origins.Length == originCount;
+            var hasEpochs = !start.Epochs.IsDefault && start.Epochs.Length == originCount;
+            var isWellFormed = Enum.IsDefined(start.Kind) && hasOrigins && hasEpochs;
+            if (!isWellFormed || start.Reason.Validate("reason", MaxReasonBytes) is not null)
             {
                 return InvariantText.Of(
                     $"a split names one shard and its epoch, a merge two, and the reason is text of at most {MaxReasonBytes} bytes");
@@ -80,10 +80,12 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
     private static CodedMessage? FindExceededLimit(PlacementDraft draft, ReshapeStart start)
     {
         var successorCount = start.Kind == ReshapeKind.Split ? 2 : 1;
-        return draft.ShardCount + successorCount > draft.Settings.MaxShards
-            ? MessageCode.TooManyShards.With(draft.ShardCount, draft.Settings.MaxShards)
-            : draft.NextShardId + (uint)successorCount - 1 > uint.MaxValue
-                ? MessageCode.ShardIdsUsedUp.With((ulong)uint.MaxValue)
-                : null;
+        if (draft.ShardCount + successorCount > draft.Settings.MaxShards)
+        {
+            return MessageCode.TooManyShards.With(draft.ShardCount, draft.Settings.MaxShards);
+        }
+
+        var lastShardId = draft.NextShardId + (uint)successorCount - 1;
+        return lastShardId > uint.MaxValue ? MessageCode.ShardIdsUsedUp.With((ulong)uint.MaxValue) : null;
     }
 }
