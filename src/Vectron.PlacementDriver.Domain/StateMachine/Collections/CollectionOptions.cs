@@ -19,8 +19,18 @@ public sealed record CollectionOptions(int Shards, int ReplicationFactor, Collec
     private const string ShardsSetting = "shards_per_collection";
 
     /// <summary>Returns an error message for the first invalid value; null when all are valid.</summary>
-    internal string? Validate() =>
-        (Shards == 0 ? null : SettingsRule.Validate([new SettingValue(ShardsSetting, Shards)])?.Replace(ShardsSetting, "shards", StringComparison.Ordinal))
-        ?? (ReplicationFactor == 0 ? null : CollectionRule.ValidateReplicationFactor(ReplicationFactor, Forced))
-        ?? Placement.Validate();
+    internal string? Validate()
+    {
+        if (Shards != 0 && SettingsRule.Validate([new SettingValue(ShardsSetting, Shards)]) is { } shardsError)
+        {
+            return shardsError.Replace(ShardsSetting, "shards", StringComparison.Ordinal);
+        }
+
+        if (ReplicationFactor != 0 && CollectionRule.ValidateReplicationFactor(ReplicationFactor, Forced) is { } error)
+        {
+            return error;
+        }
+
+        return Placement.Validate();
+    }
 }

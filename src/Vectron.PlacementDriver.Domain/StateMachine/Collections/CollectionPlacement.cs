@@ -47,10 +47,14 @@ public sealed record CollectionPlacement(
             }
         }
 
-        // LacksOtherZone: the worker is in a forbidden zone. LacksZones: the worker is in none of the allowed zones.
-        return UseZones.IsEmpty || UseZones.Contains(zone)
-            ? AvoidZones.Contains(zone) ? MessageCode.LacksOtherZone.With(zone) : null
-            : MessageCode.LacksZones.With(UseZones);
+        var isInAllowedZone = UseZones.IsEmpty || UseZones.Contains(zone);
+        if (!isInAllowedZone)
+        {
+            return MessageCode.LacksZones.With(UseZones);
+        }
+
+        var isInForbiddenZone = AvoidZones.Contains(zone);
+        return isInForbiddenZone ? MessageCode.LacksOtherZone.With(zone) : null;
     }
 
     /// <summary>Whether a worker satisfies the rules. Unlike <see cref="FindUnmetRequirement"/>, this allocates nothing.</summary>

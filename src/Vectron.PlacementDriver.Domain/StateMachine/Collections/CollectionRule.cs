@@ -24,8 +24,19 @@ public static class CollectionRule
     public static CodedMessage CreateNotFoundMessage(string name) => MessageCode.CollectionNotFound.With(name);
 
     /// <summary>Returns an error message for an invalid replication factor; null when it is valid.</summary>
-    internal static string? ValidateReplicationFactor(int factor, bool isForced) =>
-        factor is < 1 or > 7 ? InvariantText.Of($"replication_factor {factor} must be from 1 to 7")
-        : factor % 2 == 0 && !isForced ? InvariantText.Of($"replication_factor {factor} must be odd: an even number of replicas adds no safety; force it if you must")
-        : null;
+    internal static string? ValidateReplicationFactor(int factor, bool isForced)
+    {
+        if (factor is < 1 or > 7)
+        {
+            return InvariantText.Of($"replication_factor {factor} must be from 1 to 7");
+        }
+
+        if (factor % 2 == 0 && !isForced)
+        {
+            return InvariantText.Of($"replication_factor {factor} must be odd: ")
+                + "an even number of replicas adds no safety; force it if you must";
+        }
+
+        return null;
+    }
 }

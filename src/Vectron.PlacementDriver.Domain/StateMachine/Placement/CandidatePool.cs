@@ -90,10 +90,25 @@ internal sealed class CandidatePool
     /// Returns a candidate that represents the location of an existing replica, even if its worker is not eligible.
     /// </summary>
     /// <returns>Null if the worker's zone has no candidates, in which case the location does not matter.</returns>
-    public Candidate? FindCandidateAtLocationOf(Worker worker) => Find(worker.Id) is { } candidate ? candidate
-        : racksByLocation.TryGetValue(worker.Location, out var rack) ? new Candidate(worker, 0, 1, rack)
-        : zonesByLocation.TryGetValue(worker.Location, out var zone) ? new Candidate(worker, 0, 1, new Rack(zone))
-        : null;
+    public Candidate? FindCandidateAtLocationOf(Worker worker)
+    {
+        if (Find(worker.Id) is { } candidate)
+        {
+            return candidate;
+        }
+
+        if (racksByLocation.TryGetValue(worker.Location, out var rack))
+        {
+            return new Candidate(worker, 0, 1, rack);
+        }
+
+        if (zonesByLocation.TryGetValue(worker.Location, out var zone))
+        {
+            return new Candidate(worker, 0, 1, new Rack(zone));
+        }
+
+        return null;
+    }
 
     /// <summary>Adds a replica to a candidate, and keeps the pool sorted.</summary>
     public void AddReplica(Candidate candidate) => UpdateAndReorder(candidate, static one => one.AddReplica());
@@ -190,10 +205,19 @@ internal sealed class CandidatePool
                 break;
             }
 
-            if (separation != Separation.Zone || HasNoChosenCandidate(zone, chosen))
+            if (separation == Separation.Zone && !HasNoChosenCandidate(zone, chosen))
             {
-                best = FindBestInZone(zone, chosen, separation, donor, isAcceptable) is { } found
-                    && (best is null || LoadComparer.Instance.Compare(found, best) < 0) ? found : best;
+                continue;
+            }
+
+            if (FindBestInZone(zone, chosen, separation, donor, isAcceptable) is not { } found)
+            {
+                continue;
+            }
+
+            if (best is null || LoadComparer.Instance.Compare(found, best) < 0)
+            {
+                best = found;
             }
         }
 
@@ -218,8 +242,12 @@ internal sealed class CandidatePool
 
             foreach (var candidate in rack.Candidates)
             {
-                if ((best is not null && LoadComparer.Instance.Compare(best, candidate) < 0)
-                    || (donor is not null && !donor.CanOffloadTo(candidate)))
+                if (best is not null && LoadComparer.Instance.Compare(best, candidate) < 0)
+                {
+                    break;
+                }
+
+                if (donor is not null && !donor.CanOffloadTo(candidate))
                 {
                     break;
                 }

@@ -32,7 +32,9 @@ internal sealed class CollectionSpread
         replicas.Sort();
         foreach (var id in replicas)
         {
-            Add(workerIds is [.., var last] && last == id ? workerIds.Count - 1 : ~workerIds.Count, id, 1);
+            // The ids are sorted, so a binary search would end at the last entry or just behind it.
+            var isListed = workerIds is [.., var last] && last == id;
+            Add(isListed ? workerIds.Count - 1 : ~workerIds.Count, id, 1);
         }
     }
 
@@ -42,7 +44,13 @@ internal sealed class CollectionSpread
         for (var position = 0; position < counts.Count; position++)
         {
             // The count is checked first, because that is much cheaper than computing the share.
-            if (counts[position] >= minExcess && counts[position] - GetShare(workerIds[position]) is var excess && excess >= minExcess)
+            if (counts[position] < minExcess)
+            {
+                continue;
+            }
+
+            var excess = counts[position] - GetShare(workerIds[position]);
+            if (excess >= minExcess)
             {
                 yield return (workerIds[position], excess);
             }

@@ -22,11 +22,21 @@ internal static class CopyRule
     /// <param name="state">The state.</param>
     /// <param name="shard">A shard of that state.</param>
     /// <param name="target">The worker that gets the replica; null if none is chosen yet.</param>
-    public static bool NewReplicaMayBeEmpty(IPlacementState state, Shard shard, Worker? target = null) => IsLegacy(state)
-        ? Level3CopyRule.NewReplicaMayBeEmpty(state, shard, target)
-        : CopyProof.IsRequired(state)
-            && !WillGetAllVectors(state, shard, target)
-            && !(shard.CopyFailedUnixMs is null && CopyProof.HasReferenceVectorCount(state, shard));
+    public static bool NewReplicaMayBeEmpty(IPlacementState state, Shard shard, Worker? target = null)
+    {
+        if (IsLegacy(state))
+        {
+            return Level3CopyRule.NewReplicaMayBeEmpty(state, shard, target);
+        }
+
+        if (!CopyProof.IsRequired(state) || WillGetAllVectors(state, shard, target))
+        {
+            return false;
+        }
+
+        var canCountsProve = shard.CopyFailedUnixMs is null && CopyProof.HasReferenceVectorCount(state, shard);
+        return !canCountsProve;
+    }
 
     /// <summary>Whether a move may start to replace or remove a replica.</summary>
     /// <param name="state">The state.</param>
@@ -41,31 +51,56 @@ internal static class CopyRule
             return Level3CopyRule.MayReplace(state, shard, kind, sourceId, target);
         }
 
-        // A live source stays until its replacement is proven, so it is enough that a proof is possible.
         var source = state.GetReplica(shard, sourceId);
-        var replacement = !source.IsLive ? ForecastReplacement(state, shard, target)
-            : kind == MoveKind.Trim || NewReplicaMayBeEmpty(state, shard, target) ? Replacement.None
-            : Replacement.Proven;
+        var replacement = Replacement.None;
+        if (!source.IsLive)
+        {
+            replacement = ForecastReplacement(state, shard, target);
+        }
+        else if (kind != MoveKind.Trim && !NewReplicaMayBeEmpty(state, shard, target))
+        {
+            // A live source stays until its replacement is proven, so it is enough that a proof is possible.
+            replacement = Replacement.Proven;
+        }
+
         return sourceId == 0 || RemovalTable.Decide(source, replacement).AllowsRemoval();
     }
 
     /// <summary>Explains why <see cref="MayReplace"/> does not allow a replica to be replaced.</summary>
-    public static CodedMessage ExplainWhyKept(IPlacementState state, Shard shard, ulong workerId) =>
-        FindMarkObstacle(state, shard, workerId)
-        ?? SurplusRule.FindObstacle(state.GetReplica(shard, workerId))
-        ?? (!IsLegacy(state) && shard.Replicas.Length > shard.ReplicationFactor && shard.Move is null or { TargetId: 0 }
-            ? MessageCode.TooFewProvenCopies.With(shard.Id, workerId, RemovalTable.CountProvenOthers(state.GetReplica(shard, workerId)), shard.ReplicationFactor)
-            : MessageCode.CopyUnproven.With(shard.Id));
+    public static CodedMessage ExplainWhyKept(IPlacementState state, Shard shard, ulong workerId)
+    {
+        var replica = state.GetReplica(shard, workerId);
+        var obstacle = FindMarkObstacle(state, shard, workerId) ?? SurplusRule.FindObstacle(replica);
+        if (obstacle is not null)
+        {
+            return obstacle;
+        }
+
+        var isSurplus = shard.Replicas.Length > shard.ReplicationFactor && shard.Move is null or { TargetId: 0 };
+        if (IsLegacy(state) || !isSurplus)
+        {
+            return MessageCode.CopyUnproven.With(shard.Id);
+        }
+
+        var provenCount = RemovalTable.CountProvenOthers(replica);
+        return MessageCode.TooFewProvenCopies.With(shard.Id, workerId, provenCount, shard.ReplicationFactor);
+    }
 
     /// <summary>Explains why a scrub's marks prevent a replica's removal; null if they do not.</summary>
-    public static CodedMessage? FindMarkObstacle(IPlacementState state, Shard shard, ulong workerId) =>
-        (IsLegacy(state)
+    public static CodedMessage? FindMarkObstacle(IPlacementState state, Shard shard, ulong workerId)
+    {
+        var isKeptForMark = IsLegacy(state)
             ? !Level3CopyRule.DoMarksAllowRemoval(state, shard, workerId)
-            : RemovalTable.Decide(state.GetReplica(shard, workerId), Replacement.None) == RemovalVerdict.KeptForMark)
-        ? state.FeatureLevel >= FeatureLevels.CopyReasons && AreAllMarked(state, shard)
+            : RemovalTable.Decide(state.GetReplica(shard, workerId), Replacement.None) == RemovalVerdict.KeptForMark;
+        if (!isKeptForMark)
+        {
+            return null;
+        }
+
+        return state.FeatureLevel >= FeatureLevels.CopyReasons && AreAllMarked(state, shard)
             ? MessageCode.AllReplicasMarked.With(shard.Id)
-            : MessageCode.ShardHasMarkedReplica.With(shard.FindMarkedReplica(), shard.Id)
-        : null;
+            : MessageCode.ShardHasMarkedReplica.With(shard.FindMarkedReplica(), shard.Id);
+    }
 
     /// <summary>Whether every replica that has its disk is marked. A refill would then overwrite vectors that only one of them holds.</summary>
     public static bool AreAllMarked(IPlacementState state, Shard shard) =>
@@ -86,9 +121,16 @@ internal static class CopyRule
 
         var (source, target) = (state.GetReplica(shard, move.SourceId), state.GetReplica(shard, move.TargetId));
         var hasTargetJoined = shard.Replicas.Contains(move.TargetId);
-        var replacement = hasTargetJoined && target is { IsProven: true, IsLive: true } ? Replacement.Proven
-            : source.IsLive || hasTargetJoined ? Replacement.None
-            : ForecastReplacement(state, shard, target.Worker);
+        var replacement = Replacement.None;
+        if (hasTargetJoined && target is { IsProven: true, IsLive: true })
+        {
+            replacement = Replacement.Proven;
+        }
+        else if (!source.IsLive && !hasTargetJoined)
+        {
+            replacement = ForecastReplacement(state, shard, target.Worker);
+        }
+
         return RemovalTable.Decide(source, replacement) switch
         {
             var verdict when verdict.AllowsRemoval() => null,
@@ -101,17 +143,42 @@ internal static class CopyRule
     /// Whether a move should keep waiting for its new replica instead of being rolled back, because heartbeats may yet
     /// prove the replica. A removed member cannot rejoin.
     /// </summary>
-    public static bool MayYetBeProven(in Replica target) => target.State.FeatureLevel < FeatureLevels.CopyReasons
-        ? Level4CopyRule.MayYetBeProven(target, MaxWaitsForEqualCounts)
-        : !target.IsDiskLost && (target.Reason == CopyReason.None
-            || (target is { Reason: CopyReason.Doubt } or { Reason: CopyReason.Late, VectorCount: not null } && target.Shard.Move!.Attempts < MaxWaitsForEqualCounts));
+    public static bool MayYetBeProven(in Replica target)
+    {
+        if (target.State.FeatureLevel < FeatureLevels.CopyReasons)
+        {
+            return Level4CopyRule.MayYetBeProven(target, MaxWaitsForEqualCounts);
+        }
+
+        if (target.IsDiskLost)
+        {
+            return false;
+        }
+
+        if (target.Reason == CopyReason.None)
+        {
+            return true;
+        }
+
+        var isProvable = target is { Reason: CopyReason.Doubt } or { Reason: CopyReason.Late, VectorCount: not null };
+        return isProvable && target.Shard.Move!.Attempts < MaxWaitsForEqualCounts;
+    }
 
     /// <summary>
     /// Whether the move's new replica caught up but could not be proven. Called when the move is rolled back.
     /// </summary>
-    public static bool HasCopyFailed(IPlacementState state, Shard shard, ShardMove move) =>
-        CopyProof.IsRequired(state) && move.Phase == MovePhase.RemovalDue && state.GetReplica(shard, move.TargetId) is var target
-        && (state.FeatureLevel < FeatureLevels.CopyReasons ? Level4CopyRule.IsUnproven(target) : target.Reason != CopyReason.None);
+    public static bool HasCopyFailed(IPlacementState state, Shard shard, ShardMove move)
+    {
+        if (!CopyProof.IsRequired(state) || move.Phase != MovePhase.RemovalDue)
+        {
+            return false;
+        }
+
+        var target = state.GetReplica(shard, move.TargetId);
+        return state.FeatureLevel < FeatureLevels.CopyReasons
+            ? Level4CopyRule.IsUnproven(target)
+            : target.Reason != CopyReason.None;
+    }
 
     private static bool IsLegacy(IPlacementState state) => state.FeatureLevel < FeatureLevels.ProvenRemovals;
 

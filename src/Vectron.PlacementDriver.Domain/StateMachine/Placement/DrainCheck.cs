@@ -29,22 +29,34 @@ internal static class DrainCheck
             }
         }
 
-        // Use CannotDrainCopies if a target was rejected because a new replica there might not get the shard's data.
-        return firstStuckShard is null
-            ? null
-            : (BasicWorkers.FindObstacle(draft, firstStuckShard) ?? CopyRule.FindMarkObstacle(draft, firstStuckShard, worker.Id)) is { } obstacle
-            ? MessageCode.CannotDrainBecause.With(worker.Id, obstacle)
-            : otherWorkers.Workers.Any(otherWorker => DeciderChain.FindObjectingDecider(CreateRequest(context, firstStuckShard, otherWorker, worker)) is CopyDecider)
-            ? MessageCode.CannotDrainCopies.With(worker.Id, stuckCount, worker.Shards.Count, firstStuckShard.Id)
-            : MessageCode.CannotDrain.With(
-                worker.Id,
-                stuckCount,
-                worker.Shards.Count,
-                firstStuckShard.Id,
-                firstStuckShard.Replicas,
-                otherWorkers.Workers.Length,
-                otherWorkers.ExplainIneligible(),
-                ExplainRejections(context, firstStuckShard, worker, otherWorkers));
+        if (firstStuckShard is null)
+        {
+            return null;
+        }
+
+        var obstacle = BasicWorkers.FindObstacle(draft, firstStuckShard)
+            ?? CopyRule.FindMarkObstacle(draft, firstStuckShard, worker.Id);
+        if (obstacle is not null)
+        {
+            return MessageCode.CannotDrainBecause.With(worker.Id, obstacle);
+        }
+
+        var mightTargetLackData = otherWorkers.Workers.Any(target =>
+            DeciderChain.FindObjectingDecider(CreateRequest(context, firstStuckShard, target, worker)) is CopyDecider);
+        if (mightTargetLackData)
+        {
+            return MessageCode.CannotDrainCopies.With(worker.Id, stuckCount, worker.Shards.Count, firstStuckShard.Id);
+        }
+
+        return MessageCode.CannotDrain.With(
+            worker.Id,
+            stuckCount,
+            worker.Shards.Count,
+            firstStuckShard.Id,
+            firstStuckShard.Replicas,
+            otherWorkers.Workers.Length,
+            otherWorkers.ExplainIneligible(),
+            ExplainRejections(context, firstStuckShard, worker, otherWorkers));
     }
 
     // Requires a target for every replica that is leaving the shard, not only for the drained worker's replica, because
@@ -59,7 +71,9 @@ internal static class DrainCheck
                 return true;
             }
 
-            neededTargets -= otherWorker.Id == drainedWorker.Id || DeciderChain.EvaluateShard(CreateRequest(context, shard, otherWorker, drainedWorker)) == Verdict.No ? 0 : 1;
+            var canBeTarget = otherWorker.Id != drainedWorker.Id
+                && DeciderChain.EvaluateShard(CreateRequest(context, shard, otherWorker, drainedWorker)) != Verdict.No;
+            neededTargets -= canBeTarget ? 1 : 0;
         }
 
         return neededTargets <= 0;
@@ -69,7 +83,8 @@ internal static class DrainCheck
     private static int CountRemainingReplicas(PlacementContext context, Shard shard, Worker drainedWorker)
     {
         var (sourceId, targetId) = (shard.Move?.SourceId ?? 0, shard.Move?.TargetId ?? 0);
-        var remaining = targetId != 0 && !shard.Replicas.Contains(targetId) && KeepsReplica(targetId) ? 1 : 0;
+        var isTargetYetToJoin = targetId != 0 && !shard.Replicas.Contains(targetId);
+        var remaining = isTargetYetToJoin && KeepsReplica(targetId) ? 1 : 0;
         foreach (var replica in shard.Replicas)
         {
             remaining += replica != sourceId && KeepsReplica(replica) ? 1 : 0;

@@ -39,9 +39,15 @@ internal sealed class FairShares
         var (replicasLeft, capacityLeft) = ((uint)replicationFactor, domains.Aggregate(UInt128.Zero, (sum, domain) => sum + domain.Capacity));
         foreach (var (positions, isNamed, capacity) in domains)
         {
+            // A domain whose capacity would earn it too many replicas gets the maximum. The others share the rest.
             var isCapped = isNamed && replicasLeft * capacity > maxPerDomain * capacityLeft;
             var (replicas, sharedBy) = isCapped ? (maxPerDomain, capacity) : (replicasLeft, capacityLeft);
-            (replicasLeft, capacityLeft) = isCapped ? (replicasLeft - maxPerDomain, capacityLeft - capacity) : (replicasLeft, capacityLeft);
+            if (isCapped)
+            {
+                replicasLeft -= maxPerDomain;
+                capacityLeft -= capacity;
+            }
+
             foreach (var position in positions)
             {
                 var share = ((((UInt128)replicas * capacities[position]) << FractionBits) + sharedBy - 1) / sharedBy;

@@ -19,8 +19,13 @@ internal static class InitialWorkers
     /// <param name="replicationFactor">The number of replicas that each shard should have.</param>
     public static ImmutableArray<Worker> Choose(IPlacementState state, ImmutableArray<Worker> eligible, CollectionPlacement rules, int replicationFactor)
     {
-        var present = state.FeatureLevel < FeatureLevels.FirstPlacement ? eligible : eligible.RemoveAll(worker => worker.IsSuspect);
-        if (present.Length >= replicationFactor || state.FeatureLevel < FeatureLevels.FirstPlacement)
+        if (state.FeatureLevel < FeatureLevels.FirstPlacement)
+        {
+            return FrequentRestartDecider.PreferStableWorkers(state, eligible, replicationFactor);
+        }
+
+        var present = eligible.RemoveAll(worker => worker.IsSuspect);
+        if (present.Length >= replicationFactor)
         {
             return FrequentRestartDecider.PreferStableWorkers(state, present, replicationFactor);
         }
@@ -36,7 +41,14 @@ internal static class InitialWorkers
 
         // If no worker can start now, the suspicion is probably wrong, and no other choice would start sooner.
         var startingCount = chosen.Count(CanStart);
-        return startingCount == 0 ? eligible : [.. chosen.Take((2 * startingCount) - 1).OrderBy(worker => worker.Id)];
+        if (startingCount == 0)
+        {
+            return eligible;
+        }
+
+        // The workers that can start must be a majority.
+        var maxCount = (2 * startingCount) - 1;
+        return [.. chosen.Take(maxCount).OrderBy(worker => worker.Id)];
     }
 
     private static bool CanStart(Worker worker) => worker is { IsServing: true, IsSuspect: false };
@@ -54,10 +66,13 @@ internal static class InitialWorkers
     private static ImmutableArray<Worker> FindInMaintenance(IPlacementState state)
     {
         var context = new PlacementContext(state);
-        return
-        [
-            .. state.AllWorkers.Where(worker => worker is { IsInMaintenance: true, IsDown: false } && DeciderChain.EvaluateWorker(
-                new PlacementRequest(context, worker with { MaintenanceUntilUnixMs = 0, Healthy = true, State = WorkerState.Ready })) == Verdict.Yes),
-        ];
+        var inMaintenance = state.AllWorkers.Where(worker => worker is { IsInMaintenance: true, IsDown: false });
+        return [.. inMaintenance.Where(IsEligibleAfterwards)];
+
+        bool IsEligibleAfterwards(Worker worker)
+        {
+            var returned = worker with { MaintenanceUntilUnixMs = 0, Healthy = true, State = WorkerState.Ready };
+            return DeciderChain.EvaluateWorker(new PlacementRequest(context, returned)) == Verdict.Yes;
+        }
     }
 }

@@ -61,7 +61,12 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     public int CountSpareWorkers(Shard shard)
     {
         var index = eligibleIndex ??= new WorkerIndex([.. EligibleWorkers]);
-        var spareCount = EligibleWorkers.Length - (shard.Move is { } move && !shard.IsHost(move.TargetId) ? CountIfEligible(move.TargetId) : 0);
+        var spareCount = EligibleWorkers.Length;
+        if (shard.Move is { } move && !shard.IsHost(move.TargetId))
+        {
+            spareCount -= CountIfEligible(move.TargetId);
+        }
+
         foreach (var hostId in shard.Hosts)
         {
             spareCount -= CountIfEligible(hostId);
@@ -69,7 +74,10 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
 
         foreach (var formerHost in shard.FormerHosts)
         {
-            spareCount -= formerHost.WasMember && !shard.IsHost(formerHost.WorkerId) ? CountIfEligible(formerHost.WorkerId) : 0;
+            if (formerHost.WasMember && !shard.IsHost(formerHost.WorkerId))
+            {
+                spareCount -= CountIfEligible(formerHost.WorkerId);
+            }
         }
 
         return spareCount;
@@ -81,10 +89,11 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     private bool HasSpareWorkers(Shard shard, int count) =>
         EligibleWorkers.Length >= shard.Replicas.Length + shard.FormerHosts.Length + 2 + count || CountSpareWorkers(shard) >= count;
 
-    private Topology Exclude(Topology all, Predicate<Worker> isExcluded) =>
-        all.Workers.RemoveAll(isExcluded) is var remaining && remaining.Length == all.Count
-            ? all
-            : CreateTopology(remaining);
+    private Topology Exclude(Topology all, Predicate<Worker> isExcluded)
+    {
+        var remaining = all.Workers.RemoveAll(isExcluded);
+        return remaining.Length == all.Count ? all : CreateTopology(remaining);
+    }
 
     private Topology CreateTopology(ImmutableArray<Worker> workers) => new(workers, context.State.FeatureLevel);
 }

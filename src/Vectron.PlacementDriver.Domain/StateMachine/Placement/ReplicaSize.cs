@@ -27,7 +27,11 @@ internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBy
             if (state.FindWorker(id) is { Shards.IsEmpty: false } worker)
             {
                 var usedBytesPerShard = (long)((Int128)worker.Resources.DiskBytes * worker.Load.DiskMilliPercent / 100_000) / worker.Shards.Count;
-                bytesPerReplica = usedBytesPerShard > 0 && (bytesPerReplica == 0 || usedBytesPerShard < bytesPerReplica) ? usedBytesPerShard : bytesPerReplica;
+                var isLowestSoFar = bytesPerReplica == 0 || usedBytesPerShard < bytesPerReplica;
+                if (usedBytesPerShard > 0 && isLowestSoFar)
+                {
+                    bytesPerReplica = usedBytesPerShard;
+                }
             }
         }
 

@@ -52,9 +52,14 @@ internal sealed class Topology
         var (inZone, inRack) = (0, 0);
         foreach (var id in shard.Replicas)
         {
-            if (id != excludedId && id != secondExcludedId && state.FindWorker(id) is { } worker
-                && (usesSettledLocations ? WorkerChange.GetSettledLocation(state, worker) : worker.Location) is var other
-                && LocationComparer.GetZoneKey(other, level) == zone)
+            var isExcluded = id == excludedId || id == secondExcludedId;
+            if (isExcluded || state.FindWorker(id) is not { } worker)
+            {
+                continue;
+            }
+
+            var other = usesSettledLocations ? WorkerChange.GetSettledLocation(state, worker) : worker.Location;
+            if (LocationComparer.GetZoneKey(other, level) == zone)
             {
                 inZone++;
                 inRack += LocationComparer.GetRackKey(other, level) == rack ? 1 : 0;
@@ -132,8 +137,18 @@ internal sealed class Topology
         }
 
         var (inZone, inRack) = CountNeighbours(state, shard, location, sourceId);
-        return (location.Zone.Length > 0 || state.FindWorker(sourceId)?.Location.Zone is null or "")
-            && (inZone < maxNeighbours.InZone || (inZone == maxNeighbours.InZone && inRack < maxNeighbours.InRack && location.Rack.Length > 0));
+        var areZonesComparable = location.Zone.Length > 0 || state.FindWorker(sourceId)?.Location.Zone is null or "";
+        if (!areZonesComparable)
+        {
+            return false;
+        }
+
+        if (inZone != maxNeighbours.InZone)
+        {
+            return inZone < maxNeighbours.InZone;
+        }
+
+        return inRack < maxNeighbours.InRack && location.Rack.Length > 0;
     }
 
     private int CountReplicasInRack(Shard shard, WorkerLocation rack)

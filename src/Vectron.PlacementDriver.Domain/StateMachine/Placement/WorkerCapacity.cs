@@ -51,12 +51,21 @@ internal static class WorkerCapacity
         sizes.Where(size => size > 0).Order().ToArray() is [_, ..] sorted ? sorted[(sorted.Length - 1) / 2] : null;
 
     // Uses the first size that all workers report. If there is none, they count as equal.
-    private static Func<Worker, ulong> ChooseCommonMeasure(ImmutableArray<Worker> workers, int featureLevel) =>
-        workers.All(worker => worker.Resources.MemoryBytes >= (featureLevel >= FeatureLevels.IgnoreImplausibleMemory ? MinPlausibleMemoryBytes : 1))
-            ? worker => RoundToSignificantBits((ulong)worker.Resources.MemoryBytes)
-            : workers.All(worker => worker.Resources.DiskBytes > 0)
-                ? worker => RoundToSignificantBits((ulong)worker.Resources.DiskBytes)
-                : _ => 1;
+    private static Func<Worker, ulong> ChooseCommonMeasure(ImmutableArray<Worker> workers, int featureLevel)
+    {
+        var minMemoryBytes = featureLevel >= FeatureLevels.IgnoreImplausibleMemory ? MinPlausibleMemoryBytes : 1;
+        if (workers.All(worker => worker.Resources.MemoryBytes >= minMemoryBytes))
+        {
+            return worker => RoundToSignificantBits((ulong)worker.Resources.MemoryBytes);
+        }
+
+        if (workers.All(worker => worker.Resources.DiskBytes > 0))
+        {
+            return worker => RoundToSignificantBits((ulong)worker.Resources.DiskBytes);
+        }
+
+        return _ => 1;
+    }
 
     // Identical machines report slightly different values. Keeping only the leading bits makes them equal.
     private static ulong RoundToSignificantBits(ulong bytes)

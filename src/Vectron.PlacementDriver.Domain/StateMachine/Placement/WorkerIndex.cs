@@ -22,6 +22,11 @@ internal readonly struct WorkerIndex(Worker[] workers)
         }
 
         var expectedPosition = id - ids[0];
-        return expectedPosition < (ulong)ids.Length && ids[expectedPosition] == id ? (int)expectedPosition : Math.Max(-1, ids.AsSpan().BinarySearch(id));
+        if (expectedPosition < (ulong)ids.Length && ids[expectedPosition] == id)
+        {
+            return (int)expectedPosition;
+        }
+
+        return Math.Max(-1, ids.AsSpan().BinarySearch(id));
     }
 }

@@ -16,9 +16,12 @@ internal sealed class CollectionRulesDecider : IDecider
         request.Context.GetMatchingWorkers(request.Shard!).Rules.Allows(request.Worker) ? Verdict.Yes : Verdict.No;
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementRequest request) =>
-        // Either name the requirement that the worker does not meet, or say that it meets all of them.
-        request.Context.GetMatchingWorkers(request.Shard!).Rules.FindUnmetRequirement(request.Worker.Capabilities, request.Worker.Location.Zone) is { } unmetRequirement
-            ? MessageCode.DeciderLacks.With(request.Worker.Id, unmetRequirement, request.Shard!.Collection)
-            : MessageCode.DeciderHasAll.With(request.Worker.Id, request.Shard!.Collection);
+    public CodedMessage Explain(in PlacementRequest request)
+    {
+        var (worker, shard) = (request.Worker, request.Shard!);
+        var rules = request.Context.GetMatchingWorkers(shard).Rules;
+        return rules.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is { } unmetRequirement
+            ? MessageCode.DeciderLacks.With(worker.Id, unmetRequirement, shard.Collection)
+            : MessageCode.DeciderHasAll.With(worker.Id, shard.Collection);
+    }
 }

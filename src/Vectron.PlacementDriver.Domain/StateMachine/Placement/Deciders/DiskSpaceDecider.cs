@@ -36,13 +36,30 @@ internal sealed class DiskSpaceDecider : IDecider
     public static bool IsTooFullToBalance(PlacementContext context, Worker worker)
     {
         var (state, usedMilliPercent) = (context.State, (long)worker.Load.DiskMilliPercent);
-        return state.FeatureLevel >= FeatureLevels.PlacementFixes
-            && (usedMilliPercent >= GetLimitMilliPercent(state, MoveKind.Rebalance) || (worker.DiskWasFull == true && WouldRefill()));
+        if (state.FeatureLevel < FeatureLevels.PlacementFixes)
+        {
+            return false;
+        }
+
+        if (usedMilliPercent >= GetLimitMilliPercent(state, MoveKind.Rebalance))
+        {
+            return true;
+        }
+
+        if (worker.DiskWasFull != true)
+        {
+            return false;
+        }
 
         // If the disk was full before, balancing adds only one replica at a time, because the reported disk usage does
         // not yet show the effect of a move in progress.
-        bool WouldRefill() => context.InFlight.CountForWorker(worker.Id) > 0
-            || (!worker.Shards.IsEmpty && usedMilliPercent + (usedMilliPercent / worker.Shards.Count) >= state.Settings.DiskHighWaterMilliPercent);
+        if (context.InFlight.CountForWorker(worker.Id) > 0)
+        {
+            return true;
+        }
+
+        return !worker.Shards.IsEmpty
+            && usedMilliPercent + (usedMilliPercent / worker.Shards.Count) >= state.Settings.DiskHighWaterMilliPercent;
     }
 
     /// <inheritdoc/>
@@ -62,10 +79,20 @@ internal sealed class DiskSpaceDecider : IDecider
         var limit = GetLimitMilliPercent(context.State, kind);
         var reportedBytes = worker.Resources.DiskBytes > 0 ? ReplicaSize.GetReportedBytes(context.State, request.Shard!) : 0;
         var incoming = context.InFlight.GetIncomingSize(worker.Id);
-        return GetUsageAfterAdding(worker, reportedBytes + (context.EnforcesMoveLimits ? 0 : incoming.ReportedBytes)) >= limit ? Verdict.No
-            : context.EnforcesMoveLimits && incoming.EstimatedBytes > 0
-                && GetUsageAfterAdding(worker, incoming.Add(ReplicaSize.Of(context.State, request.Shard!)).EstimatedBytes) >= limit ? Verdict.Throttle
-            : Verdict.Yes;
+        var leastBytes = reportedBytes + (context.EnforcesMoveLimits ? 0 : incoming.ReportedBytes);
+        if (GetUsageAfterAdding(worker, leastBytes) >= limit)
+        {
+            return Verdict.No;
+        }
+
+        var canWaitForEarlierMoves = context.EnforcesMoveLimits && incoming.EstimatedBytes > 0;
+        if (!canWaitForEarlierMoves)
+        {
+            return Verdict.Yes;
+        }
+
+        var estimatedBytes = incoming.Add(ReplicaSize.Of(context.State, request.Shard!)).EstimatedBytes;
+        return GetUsageAfterAdding(worker, estimatedBytes) >= limit ? Verdict.Throttle : Verdict.Yes;
     }
 
     /// <inheritdoc/>

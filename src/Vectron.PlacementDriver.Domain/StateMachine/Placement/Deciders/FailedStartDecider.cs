@@ -44,17 +44,25 @@ internal sealed class FailedStartDecider : IDecider
     }
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementRequest request) =>
-        Evaluate(request) == Verdict.Yes
-            // The worker is allowed. The message says whether a shard has recently failed to start on it.
-            ? (ShouldAvoid(request.Context.State, request.Worker) ? MessageCode.DeciderAvoidedAfterFailedStart : MessageCode.DeciderStartsWell).With(request.Worker.Id)
-            : WasOnlyCancelled(request)
-            ? MessageCode.DeciderMoveEndedLately.With(request.Worker.Id, request.Shard!.Id, MoveLimits.FailureCooldownMs / 60_000)
-            : MessageCode.DeciderStartFailed.With(
-                request.Worker.Id,
-                request.Shard!.Id,
-                MoveLimits.FailureCooldownMs / 60_000,
-                MoveLimits.BalancingCooldownMs / 60_000);
+    public CodedMessage Explain(in PlacementRequest request)
+    {
+        var workerId = request.Worker.Id;
+        if (Evaluate(request) == Verdict.Yes)
+        {
+            return ShouldAvoid(request.Context.State, request.Worker)
+                ? MessageCode.DeciderAvoidedAfterFailedStart.With(workerId)
+                : MessageCode.DeciderStartsWell.With(workerId);
+        }
+
+        var cooldownMinutes = MoveLimits.FailureCooldownMs / 60_000;
+        if (WasOnlyCancelled(request))
+        {
+            return MessageCode.DeciderMoveEndedLately.With(workerId, request.Shard!.Id, cooldownMinutes);
+        }
+
+        return MessageCode.DeciderStartFailed.With(
+            workerId, request.Shard!.Id, cooldownMinutes, MoveLimits.BalancingCooldownMs / 60_000);
+    }
 
     // StartFailedUnixMs is reset to 0 when a move to the worker completes.
     private static bool HasRecentFailure(Worker worker, long nowUnixMs) =>

@@ -19,11 +19,17 @@ internal sealed class FormerMemberDecider : IDecider
         WasMember(request) || IsAddressInUse(request) ? Verdict.No : Verdict.Yes;
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementRequest request) =>
-        Evaluate(request) == Verdict.Yes
-            ? MessageCode.DeciderNeverMember.With(request.Worker.Id, request.Shard!.Id)
-            : (WasMember(request) || !IdentifiesMembersByIdOnly(request) ? MessageCode.DeciderFormerMember : MessageCode.DeciderAddressInUse)
-                .With(request.Worker.Id, request.Worker.RaftAddress, request.Shard!.Id);
+    public CodedMessage Explain(in PlacementRequest request)
+    {
+        if (Evaluate(request) == Verdict.Yes)
+        {
+            return MessageCode.DeciderNeverMember.With(request.Worker.Id, request.Shard!.Id);
+        }
+
+        var countsAsFormerMember = WasMember(request) || !IdentifiesMembersByIdOnly(request);
+        var code = countsAsFormerMember ? MessageCode.DeciderFormerMember : MessageCode.DeciderAddressInUse;
+        return code.With(request.Worker.Id, request.Worker.RaftAddress, request.Shard!.Id);
+    }
 
     private static bool WasMember(in PlacementRequest request)
     {
@@ -31,7 +37,13 @@ internal sealed class FormerMemberDecider : IDecider
         var matchesByIdOnly = IdentifiesMembersByIdOnly(request);
         foreach (var formerHost in request.Shard!.FormerHosts)
         {
-            if (formerHost.WasMember && (formerHost.WorkerId == worker.Id || (!matchesByIdOnly && formerHost.RaftAddress == worker.RaftAddress)))
+            if (!formerHost.WasMember)
+            {
+                continue;
+            }
+
+            var matchesByAddress = !matchesByIdOnly && formerHost.RaftAddress == worker.RaftAddress;
+            if (formerHost.WorkerId == worker.Id || matchesByAddress)
             {
                 return true;
             }
@@ -46,10 +58,18 @@ internal sealed class FormerMemberDecider : IDecider
     {
         foreach (var hostId in request.Shard!.Hosts)
         {
-            if (hostId != request.Worker.Id
-                && request.Context.State.FindWorker(hostId) is { } otherWorker
-                && otherWorker.RaftAddress == request.Worker.RaftAddress
-                && !(IdentifiesMembersByIdOnly(request) && hostId == request.SourceId && otherWorker.IsRetired))
+            if (hostId == request.Worker.Id || request.Context.State.FindWorker(hostId) is not { } host)
+            {
+                continue;
+            }
+
+            if (host.RaftAddress != request.Worker.RaftAddress)
+            {
+                continue;
+            }
+
+            var isBeingReplaced = IdentifiesMembersByIdOnly(request) && hostId == request.SourceId && host.IsRetired;
+            if (!isBeingReplaced)
             {
                 return true;
             }

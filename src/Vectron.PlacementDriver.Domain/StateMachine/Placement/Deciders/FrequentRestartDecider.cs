@@ -20,8 +20,12 @@ internal sealed class FrequentRestartDecider : IDecider
     /// remain for the replication factor. Using such a worker now is safer than starting with too few replicas, because
     /// a replica that is added later might not receive the shard's data.
     /// </summary>
-    public static ImmutableArray<Worker> PreferStableWorkers(IPlacementState state, ImmutableArray<Worker> workers, int replicationFactor) =>
-        workers.RemoveAll(worker => worker.IsUnstableAt(state.ClockUnixMs)) is var stableWorkers && stableWorkers.Length >= replicationFactor ? stableWorkers : workers;
+    public static ImmutableArray<Worker> PreferStableWorkers(
+        IPlacementState state, ImmutableArray<Worker> workers, int replicationFactor)
+    {
+        var stableWorkers = workers.RemoveAll(worker => worker.IsUnstableAt(state.ClockUnixMs));
+        return stableWorkers.Length >= replicationFactor ? stableWorkers : workers;
+    }
 
     /// <inheritdoc/>
     public Verdict Evaluate(in PlacementRequest request) =>

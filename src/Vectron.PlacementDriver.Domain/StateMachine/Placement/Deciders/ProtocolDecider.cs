@@ -25,8 +25,10 @@ internal sealed class ProtocolDecider : IDecider
         ? MessageCode.BasicWorkerInShard.With(id, request.Shard!.Id)
         : MessageCode.DeciderReportsMembers.With(request.Shard!.Id);
 
-    private static ulong FindBasicWorkerId(in PlacementRequest request) =>
-        request.Kind is null ? 0
-        : request.Worker.IsBasic ? request.Worker.Id
-        : BasicWorkers.FindBasicHost(request.Context.State, request.Shard!);
+    private static ulong FindBasicWorkerId(in PlacementRequest request) => request switch
+    {
+        { Kind: null } => 0,
+        { Worker.IsBasic: true } => request.Worker.Id,
+        _ => BasicWorkers.FindBasicHost(request.Context.State, request.Shard!),
+    };
 }

@@ -30,18 +30,30 @@ internal sealed class SpareWorkerDecider : IDecider
     }
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementRequest request) =>
-        request.Kind != MoveKind.Rebalance || !ReservesSpareWorker(request.Context.State) || CountSpareWorkers(request.Context, request.Shard!) >= 2
-            ? Verdict.Yes
-            : Verdict.No;
+    public Verdict Evaluate(in PlacementRequest request)
+    {
+        if (request.Kind != MoveKind.Rebalance || !ReservesSpareWorker(request.Context.State))
+        {
+            return Verdict.Yes;
+        }
+
+        return CountSpareWorkers(request.Context, request.Shard!) >= 2 ? Verdict.Yes : Verdict.No;
+    }
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementRequest request) => request.Kind != MoveKind.Rebalance
+    public CodedMessage Explain(in PlacementRequest request)
+    {
         // Any move other than a rebalancing move may use the last spare worker.
-        ? MessageCode.DeciderMayUseLast.With()
+        if (request.Kind != MoveKind.Rebalance)
+        {
+            return MessageCode.DeciderMayUseLast.With();
+        }
+
         // A rebalancing move must leave one spare worker unused, but only if the cluster reserves one.
-        : (ReservesSpareWorker(request.Context.State) ? MessageCode.DeciderUnused : MessageCode.DeciderMayUseSpare)
-            .With(CountSpareWorkers(request.Context, request.Shard!), request.Shard!.Id);
+        var isReserved = ReservesSpareWorker(request.Context.State);
+        var code = isReserved ? MessageCode.DeciderUnused : MessageCode.DeciderMayUseSpare;
+        return code.With(CountSpareWorkers(request.Context, request.Shard!), request.Shard!.Id);
+    }
 
     private static bool ReservesSpareWorker(IPlacementState state) =>
         state.FeatureLevel < FeatureLevels.LastSpareWorker || state.Settings.ReserveSpareWorker == 1;

@@ -29,9 +29,12 @@ internal sealed class WorkerDecider(
     /// <summary>Rejects workers that are draining or in maintenance.</summary>
     public static WorkerDecider Staying { get; } = new("staying", MessageCode.WorkersStaying,
         accepts: (worker, _) => !worker.IsDraining && !worker.IsInMaintenance,
-        explain: (worker, _) => worker.IsDraining ? MessageCode.DeciderDraining.With(worker.Id)
-            : worker.IsInMaintenance ? MessageCode.DeciderInMaintenance.With(worker.Id)
-            : MessageCode.DeciderStays.With(worker.Id));
+        explain: (worker, _) => worker switch
+        {
+            { IsDraining: true } => MessageCode.DeciderDraining.With(worker.Id),
+            { IsInMaintenance: true } => MessageCode.DeciderInMaintenance.With(worker.Id),
+            _ => MessageCode.DeciderStays.With(worker.Id),
+        });
 
     /// <summary>Rejects search-only workers, which never hold replicas.</summary>
     public static WorkerDecider Role { get; } = new("role", MessageCode.WorkersSearchOnly,
@@ -41,9 +44,12 @@ internal sealed class WorkerDecider(
     /// <summary>Rejects workers whose disk holds data from another cluster, or data that is newer than this cluster's state.</summary>
     public static WorkerDecider History { get; } = new("history", MessageCode.WorkersOfAnotherHistory,
         accepts: (worker, _) => !worker.AreAssignmentsWithheld,
-        explain: (worker, _) => worker.StrangeShardId != 0 ? MessageCode.DeciderStrangeShard.With(worker.Id, worker.StrangeShardId)
-            : worker is { ShowsLaterState: true } ? MessageCode.WorkerShowsLaterState.With(worker.Id)
-            : MessageCode.DeciderOwnHistory.With(worker.Id));
+        explain: (worker, _) => worker switch
+        {
+            { StrangeShardId: not 0 } => MessageCode.DeciderStrangeShard.With(worker.Id, worker.StrangeShardId),
+            { ShowsLaterState: true } => MessageCode.WorkerShowsLaterState.With(worker.Id),
+            _ => MessageCode.DeciderOwnHistory.With(worker.Id),
+        });
 
     /// <summary>Rejects workers whose disk is nearly full.</summary>
     public static WorkerDecider Disk { get; } = new("disk", MessageCode.WorkersWithFullDisk,
