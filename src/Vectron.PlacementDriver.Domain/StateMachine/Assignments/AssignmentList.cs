@@ -45,8 +45,7 @@ public static class AssignmentList
 
             foreach (var shard in snapshot.Shards.Values)
             {
-                // Search-only workers report no epochs, so they never release a shard. They must not search it under its old name.
-                if (!shard.IsForming && !(snapshot.FeatureLevel >= FeatureLevels.PromptDeletion && ShardRetirement.IsSuperseded(snapshot, shard)))
+                if (IsListedForSearches(snapshot, shard))
                 {
                     WriteSearchOnlyCopy(json, snapshot, shard);
                 }
@@ -62,7 +61,8 @@ public static class AssignmentList
         {
             foreach (var id in worker.Shards)
             {
-                if (snapshot.Shards[id] is var shard && ShardRetirement.IsListed(snapshot, shard, worker.Id))
+                var shard = snapshot.Shards[id];
+                if (ShardRetirement.IsListed(snapshot, shard, worker.Id))
                 {
                     WriteReplica(json, snapshot, shard, worker.Id);
                 }
@@ -70,6 +70,18 @@ public static class AssignmentList
         }
 
         json.WriteEndArray();
+    }
+
+    private static bool IsListedForSearches(PlacementSnapshot snapshot, Shard shard)
+    {
+        if (shard.IsForming)
+        {
+            return false;
+        }
+
+        // Search-only workers report no epochs, so they never release a shard. They must not search it under its old
+        // name.
+        return snapshot.FeatureLevel < FeatureLevels.PromptDeletion || !ShardRetirement.IsSuperseded(snapshot, shard);
     }
 
     private static void WriteReplica(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard, ulong workerId)

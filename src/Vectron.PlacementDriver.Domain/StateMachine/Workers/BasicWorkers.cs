@@ -18,11 +18,20 @@ internal static class BasicWorkers
     /// <summary>
     /// The protocol of a worker after a heartbeat; null until the worker has reported enough to identify its protocol.
     /// </summary>
-    public static WorkerProtocol? DetectProtocol(IPlacementState state, Worker worker, RecordHeartbeat heartbeat) =>
-        state.FeatureLevel < FeatureLevels.BasicWorkers ? null
-        : IsExtended(worker) || HasExtendedFields(heartbeat) ? WorkerProtocol.Extended
-        : heartbeat.Leaders.IsEmpty ? worker.Protocol
-        : WorkerProtocol.Basic;
+    public static WorkerProtocol? DetectProtocol(IPlacementState state, Worker worker, RecordHeartbeat heartbeat)
+    {
+        if (state.FeatureLevel < FeatureLevels.BasicWorkers)
+        {
+            return null;
+        }
+
+        if (IsExtended(worker) || HasExtendedFields(heartbeat))
+        {
+            return WorkerProtocol.Extended;
+        }
+
+        return heartbeat.Leaders.IsEmpty ? worker.Protocol : WorkerProtocol.Basic;
+    }
 
     /// <summary>
     /// Whether a worker uses the extended protocol. In a cluster that has only just started, its heartbeats may have come
@@ -59,8 +68,11 @@ internal static class BasicWorkers
     }
 
     private static bool HasExtendedFields(RecordHeartbeat heartbeat) =>
-        !(heartbeat.RunningShards.IsEmpty && heartbeat.Memberships.IsEmpty && heartbeat.Progress.IsEmpty
-            && heartbeat.ShardLoads.IsEmpty && heartbeat.Origins.IsEmpty)
+        !heartbeat.RunningShards.IsEmpty
+        || !heartbeat.Memberships.IsEmpty
+        || !heartbeat.Progress.IsEmpty
+        || !heartbeat.ShardLoads.IsEmpty
+        || !heartbeat.Origins.IsEmpty
         || HasExtendedFields(heartbeat.Load);
 
     // Checks the worker's registration and the values stored from its earlier heartbeats.

@@ -21,15 +21,27 @@ public sealed record LeftFolders(ImmutableArray<LeftFolder> Folders, long UntilU
     /// <summary>Records the folder of a shard that leaves the lists of hosts that may not be running it.</summary>
     internal static void Record(PlacementDraft draft, Shard shard, IEnumerable<ulong> hostIds)
     {
-        if (draft.FeatureLevel < FeatureLevels.PromptDeletion
-            || (draft.FindCollection(shard.Collection) is not null && !ShardRetirement.IsSuperseded(draft, shard)))
+        if (draft.FeatureLevel < FeatureLevels.PromptDeletion)
+        {
+            return;
+        }
+
+        var isCollectionDeleted =
+            draft.FindCollection(shard.Collection) is null || ShardRetirement.IsSuperseded(draft, shard);
+        if (!isCollectionDeleted)
         {
             return;
         }
 
         foreach (var hostId in hostIds.Except(shard.ReleasedBy))
         {
-            if (draft.FindWorker(hostId) is { IsRetired: false } worker && (worker.LeftFolders?.Folders ?? []) is { Length: < MaxFolders } folders)
+            if (draft.FindWorker(hostId) is not { IsRetired: false } worker)
+            {
+                continue;
+            }
+
+            var folders = worker.LeftFolders?.Folders ?? [];
+            if (folders.Length < MaxFolders)
             {
                 draft.Put(worker with { LeftFolders = new(folders.Add(new LeftFolder(shard.Id, shard.Collection)), UntilUnixMs: 0) });
             }

@@ -34,7 +34,8 @@ public sealed record WorkerChange(long UnixMs)
     {
         var isRelocated = before.Location != after.Location;
         var isResized = WorkerCapacity.Measure(before.Resources) != WorkerCapacity.Measure(after.Resources);
-        if (draft.FeatureLevel < FeatureLevels.PatientPlanning || IsFirstDescription(draft, before) || !(isRelocated || isResized))
+        var hasChanged = isRelocated || isResized;
+        if (draft.FeatureLevel < FeatureLevels.PatientPlanning || IsFirstDescription(draft, before) || !hasChanged)
         {
             return after;
         }

@@ -16,6 +16,12 @@ public sealed record WorkerLocation(string Rack, string Zone, string Region)
     {
         var hash = (KeyHash.Of(Rack) * 31) + (KeyHash.Of(Zone) * 7) + KeyHash.Of(Region);
         ref var slot = ref SharedInstances[hash % (ulong)SharedInstances.Length];
-        return slot is { } shared && shared == this ? shared : slot = this;
+        if (slot is { } shared && shared == this)
+        {
+            return shared;
+        }
+
+        slot = this;
+        return this;
     }
 }

@@ -37,13 +37,15 @@ public static class WorkerRule
     public static string? ValidateId(string text, out ulong id, string field = "worker_id")
     {
         id = 0;
-        return text.Length == 0
-            ? $"{field} is required"
-            : text[0] != '0'
-                && char.IsAsciiDigit(text[^1]) // ulong.TryParse accepts trailing NUL characters.
-                && ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out id)
-                ? null
-                : $"{field} {QuotedText.Of(text)} must be a decimal number from 1 to {ulong.MaxValue}";
+        if (text.Length == 0)
+        {
+            return $"{field} is required";
+        }
+
+        var isValid = text[0] != '0'
+            && char.IsAsciiDigit(text[^1]) // ulong.TryParse accepts trailing NUL characters.
+            && ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out id);
+        return isValid ? null : $"{field} {QuotedText.Of(text)} must be a decimal number from 1 to {ulong.MaxValue}";
     }
 
     /// <summary>The message for an unknown worker.</summary>

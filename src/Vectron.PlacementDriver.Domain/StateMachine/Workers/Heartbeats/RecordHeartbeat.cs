@@ -77,7 +77,8 @@ public sealed record RecordHeartbeat(
     private void Record(PlacementDraft draft, Worker worker, WorkerProtocol? protocol, bool showsNewerState)
     {
         var unassignedShardId = FindUnassignedShard(draft, worker);
-        if ((unassignedShardId != 0 || showsNewerState) != worker.AreAssignmentsWithheld)
+        var withholdsAssignments = unassignedShardId != 0 || showsNewerState;
+        if (withholdsAssignments != worker.AreAssignmentsWithheld)
         {
             draft.MarkListChanged(worker.Id);
         }
@@ -163,16 +164,32 @@ public sealed record RecordHeartbeat(
         ulong unassignedShardId = 0;
         foreach (var id in RunningShards)
         {
-            var isExpected = worker.Shards.Contains(id)
-                || (id > 0 && id < draft.NextShardId
-                    && (worker.IsSearchOnly || IsShardDeleted(draft, id) || draft.FindShard(id)?.IsFormerHost(worker.Id) == true));
-            if (!isExpected && (unassignedShardId == 0 || id < unassignedShardId))
+            var isLowestSoFar = unassignedShardId == 0 || id < unassignedShardId;
+            if (!MayRun(draft, worker, id) && isLowestSoFar)
             {
                 unassignedShardId = Math.Max(id, 1);
             }
         }
 
         return unassignedShardId;
+    }
+
+    private static bool MayRun(PlacementDraft draft, Worker worker, ulong shardId)
+    {
+        if (worker.Shards.Contains(shardId))
+        {
+            return true;
+        }
+
+        var wasIdIssued = shardId > 0 && shardId < draft.NextShardId;
+        if (!wasIdIssued)
+        {
+            return false;
+        }
+
+        return worker.IsSearchOnly
+            || IsShardDeleted(draft, shardId)
+            || draft.FindShard(shardId)?.IsFormerHost(worker.Id) == true;
     }
 
     // Restoring a backup skips a range of shard ids. A shard with an id in that range does not count as deleted,

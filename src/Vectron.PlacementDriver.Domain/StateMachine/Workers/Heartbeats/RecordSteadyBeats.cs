@@ -47,7 +47,8 @@ public sealed record RecordSteadyBeats(
             if (draft.FindWorker(id) is { IsServing: true } worker && heartbeatUnixMs >= worker.LastHeartbeatUnixMs)
             {
                 var updated = worker with { LastHeartbeatUnixMs = heartbeatUnixMs };
-                draft.Put(loadIndex < Loads.Length && Loads[loadIndex].WorkerId == id ? Loads[loadIndex].ApplyTo(updated) : updated);
+                var hasLoad = loadIndex < Loads.Length && Loads[loadIndex].WorkerId == id;
+                draft.Put(hasLoad ? Loads[loadIndex].ApplyTo(updated) : updated);
             }
         }
 

@@ -42,14 +42,17 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
             && (includeMinorChanges || IsSignificantChange(stored.ShardLoads, latest.ShardLoads));
         var (before, after) = (stored.Indexes ?? [], latest.Indexes ?? []);
         var haveIndexesChanged = !before.AsSpan().SequenceEqual(after.AsSpan()) && (includeMinorChanges || IsSignificantChange(before, after));
-        return hasLoadChanged || haveShardLoadsChanged || haveIndexesChanged
-            ? new WorkerLoadUpdate(latest.Id)
-            {
-                Load = hasLoadChanged ? latest.Load : null,
-                ShardLoads = haveShardLoadsChanged ? latest.ShardLoads : null,
-                Indexes = haveIndexesChanged ? after : null,
-            }
-            : null;
+        if (!hasLoadChanged && !haveShardLoadsChanged && !haveIndexesChanged)
+        {
+            return null;
+        }
+
+        return new WorkerLoadUpdate(latest.Id)
+        {
+            Load = hasLoadChanged ? latest.Load : null,
+            ShardLoads = haveShardLoadsChanged ? latest.ShardLoads : null,
+            Indexes = haveIndexesChanged ? after : null,
+        };
     }
 
     /// <summary>Estimates the size of this record in a log entry.</summary>

@@ -97,7 +97,7 @@ public sealed record RegisterWorker(
         }
 
         SearchCopies.HandleRestart(draft, before);
-        RecordRegistration(draft, before, worker.Id);
+        draft.AddHistoryEntry(HistorySubject.Worker, DescribeRegistration(draft, before, worker.Id), worker.Id);
         worker = WorkerChange.Record(draft, before, worker);
         draft.PutAndIndex(worker);
         CopyEvidence.HandleRestart(draft, worker);
@@ -110,18 +110,23 @@ public sealed record RegisterWorker(
         return CommandOutcome.Accepted(worker.Id);
     }
 
-    private void RecordRegistration(PlacementDraft draft, Worker before, ulong id)
+    private CodedMessage DescribeRegistration(PlacementDraft draft, Worker before, ulong id)
     {
-        var wasRegistered = before.RegisteredUnixMs != 0;
+        var isNew = before.RegisteredUnixMs == 0;
+        if (isNew)
+        {
+            return MessageCode.WorkerRegistered.With(id, GrpcAddress, RaftAddress);
+        }
 
-        // The four cases: a new worker, an absent or retired worker that returns, a worker with a new gRPC address, and
-        // any other repeated registration.
-        var message = !wasRegistered ? MessageCode.WorkerRegistered.With(id, GrpcAddress, RaftAddress)
-            : draft.FindWorker(id) is null || before.IsRetired ? MessageCode.WorkerRegisteredAndBack.With(id, GrpcAddress, RaftAddress)
-            : before.GrpcAddress != GrpcAddress
-                ? MessageCode.WorkerRegisteredElsewhere.With(id, GrpcAddress, RaftAddress, before.GrpcAddress)
+        var wasAbsent = draft.FindWorker(id) is null;
+        if (wasAbsent || before.IsRetired)
+        {
+            return MessageCode.WorkerRegisteredAndBack.With(id, GrpcAddress, RaftAddress);
+        }
+
+        return before.GrpcAddress != GrpcAddress
+            ? MessageCode.WorkerRegisteredElsewhere.With(id, GrpcAddress, RaftAddress, before.GrpcAddress)
             : MessageCode.WorkerRegisteredAgain.With(id, GrpcAddress, RaftAddress);
-        draft.AddHistoryEntry(HistorySubject.Worker, message, id);
     }
 
     // A worker that holds replicas cannot become search-only.

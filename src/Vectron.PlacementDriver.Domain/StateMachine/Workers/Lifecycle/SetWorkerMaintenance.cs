@@ -30,7 +30,8 @@ public sealed record SetWorkerMaintenance(ulong WorkerId, long UntilUnixMs) : Co
             return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(WorkerId));
         }
 
-        if (UntilUnixMs != 0 && (UntilUnixMs <= draft.ClockUnixMs || UntilUnixMs - draft.ClockUnixMs > MaxDurationMs))
+        var isInRange = UntilUnixMs > draft.ClockUnixMs && UntilUnixMs - draft.ClockUnixMs <= MaxDurationMs;
+        if (UntilUnixMs != 0 && !isInRange)
         {
             return CommandOutcome.Rejected(
                 RejectionReason.InvalidArgument,

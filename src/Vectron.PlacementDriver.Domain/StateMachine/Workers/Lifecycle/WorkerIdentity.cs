@@ -56,9 +56,13 @@ internal static class WorkerIdentity
     public static Worker? FindKnownWorker(PlacementDraft draft, RegisterWorker registration)
     {
         var known = draft.FindByRaftAddress(registration.RaftAddress);
-        return known is not null && !HasDiskChanged(known, registration.DataIncarnation) ? known
-            : registration.DataIncarnation.Length == 0 ? null
-            : draft.FindRetiredWorker(registration.RaftAddress, registration.DataIncarnation);
+        if (known is not null && !HasDiskChanged(known, registration.DataIncarnation))
+        {
+            return known;
+        }
+
+        var namesDisk = registration.DataIncarnation.Length > 0;
+        return namesDisk ? draft.FindRetiredWorker(registration.RaftAddress, registration.DataIncarnation) : null;
     }
 
     /// <summary>
@@ -80,10 +84,14 @@ internal static class WorkerIdentity
     {
         var isRetired = draft.FindWorker(id) is { IsRetired: true }
             || draft.FindAbsentWorker(id) is { Worker.IsRetired: true };
-        var messageCode = isRetired ? MessageCode.HeartbeatOfRetired
-            : draft.FindAbsentWorker(id) is not null ? MessageCode.HeartbeatOfRemoved
-            : MessageCode.HeartbeatOfUnknown;
-        return messageCode.With(id);
+        if (isRetired)
+        {
+            return MessageCode.HeartbeatOfRetired.With(id);
+        }
+
+        return draft.FindAbsentWorker(id) is not null
+            ? MessageCode.HeartbeatOfRemoved.With(id)
+            : MessageCode.HeartbeatOfUnknown.With(id);
     }
 
     private static bool HasDiskChanged(Worker known, string incarnation) =>

@@ -58,10 +58,15 @@ public static class LivenessCheck
             worker => CanBeForgotten(worker, nowUnixMs, snapshot.Settings));
 
     /// <summary>Whether a worker no longer needs to be listed at the given time.</summary>
-    internal static bool CanBeForgotten(Worker worker, long unixMs, ClusterSettings settings) =>
-        worker.IsDown
-        && worker.Shards.IsEmpty
-        && (worker.IsRetired || unixMs - worker.LastHeartbeatUnixMs >= settings.EffectiveForgottenAfterMs);
+    internal static bool CanBeForgotten(Worker worker, long unixMs, ClusterSettings settings)
+    {
+        if (!worker.IsDown || !worker.Shards.IsEmpty)
+        {
+            return false;
+        }
+
+        return worker.IsRetired || unixMs - worker.LastHeartbeatUnixMs >= settings.EffectiveForgottenAfterMs;
+    }
 
     private static ImmutableArray<SilentWorker> Find(
         PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs, long timeoutMs, Func<Worker, bool> isCandidate)

@@ -44,12 +44,14 @@ public sealed record WorkerRestartHistory(int Restarts, long UnsteadyUntilUnixMs
         }
 
         var uptimeMs = state.ClockUnixMs - before.RegisteredUnixMs;
-        var restarts = uptimeMs < RestartWindowMs ? Math.Min(history?.Restarts ?? 0, int.MaxValue - 1) + 1 : 1;
+        var earlierRestarts = Math.Min(history?.Restarts ?? 0, int.MaxValue - 1);
+        var restarts = uptimeMs < RestartWindowMs ? earlierRestarts + 1 : 1;
 
         // The worker must stay up much longer than it did last time before it counts as stable. Otherwise a
         // crash-looping worker would count as stable just before each crash.
         var requiredUptimeMs = Math.Max(2 * uptimeMs, Math.Min(state.Settings.EffectiveDownAfterMs, RestartWindowMs));
-        return (history ?? None) with { Restarts = restarts, UnsteadyUntilUnixMs = restarts >= UnstableRestartThreshold ? state.ClockUnixMs + requiredUptimeMs : 0 };
+        var unsteadyUntilUnixMs = restarts >= UnstableRestartThreshold ? state.ClockUnixMs + requiredUptimeMs : 0;
+        return (history ?? None) with { Restarts = restarts, UnsteadyUntilUnixMs = unsteadyUntilUnixMs };
     }
 
     /// <summary>
@@ -61,7 +63,8 @@ public sealed record WorkerRestartHistory(int Restarts, long UnsteadyUntilUnixMs
     internal static WorkerRestartHistory? UpdateOnHeartbeat(IPlacementState state, Worker before)
     {
         var silenceMs = state.ClockUnixMs - before.LastHeartbeatUnixMs;
-        if (state.FeatureLevel < FeatureLevels.ReturningWorkers || before.Healthy || before.Shards.IsEmpty || silenceMs < state.Settings.UnhealthyAfterMs)
+        var wasMissed = !before.Healthy && !before.Shards.IsEmpty && silenceMs >= state.Settings.UnhealthyAfterMs;
+        if (state.FeatureLevel < FeatureLevels.ReturningWorkers || !wasMissed)
         {
             return before.LastReturn;
         }

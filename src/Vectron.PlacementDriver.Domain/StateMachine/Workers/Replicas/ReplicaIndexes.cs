@@ -35,17 +35,21 @@ internal static class ReplicaIndexes
                 nextReport++;
             }
 
-            var applied = nextKnown < known.Length && known[nextKnown].ShardId == id ? known[nextKnown].Applied : 0;
-            applied = nextReport < reports.Length && reports[nextReport] is { AppliedIndex: > 0 } report && report.ShardId == id ? report.AppliedIndex : applied;
+            var isKnown = nextKnown < known.Length && known[nextKnown].ShardId == id;
+            var knownIndex = isKnown ? known[nextKnown].Applied : 0;
+            var isReported = nextReport < reports.Length && reports[nextReport].ShardId == id;
+            var reportedIndex = isReported ? reports[nextReport].AppliedIndex : 0;
+            var applied = reportedIndex > 0 ? reportedIndex : knownIndex;
             if (applied > 0)
             {
                 merged.Add(new ReplicaIndex(id, applied));
             }
         }
 
-        return worker.Indexes is not null && merged.Count == known.Length && known.AsSpan().SequenceEqual(merged.ToArray())
-            ? worker.Indexes
-            : merged.ToImmutable();
+        var isUnchanged = worker.Indexes is not null
+            && merged.Count == known.Length
+            && known.AsSpan().SequenceEqual(merged.ToArray());
+        return isUnchanged ? worker.Indexes : merged.ToImmutable();
     }
 
     /// <summary>Whether the worker has sent a heartbeat at a feature level that stores indexes.</summary>
@@ -58,13 +62,16 @@ internal static class ReplicaIndexes
     /// Returns the worker after its copies were confirmed. It gets each shard's current index, so that the driver can
     /// tell after a future outage which writes it missed. The indexes from before a restart are forgotten.
     /// </summary>
-    public static Worker ResetToCurrent(IPlacementState state, Worker worker) => worker with
+    public static Worker ResetToCurrent(IPlacementState state, Worker worker)
     {
-        EarlierIndexes = null,
-        Indexes = worker.IsSearchOnly
-            ? worker.Indexes
-            : [.. worker.Shards.Select(id => new ReplicaIndex(id, CopyProof.GetHighestAppliedIndex(state, state.FindShard(id)!))).Where(index => index.Applied > 0)],
-    };
+        if (worker.IsSearchOnly)
+        {
+            return worker with { EarlierIndexes = null };
+        }
+
+        var indexes = worker.Shards.Select(id => new ReplicaIndex(id, GetCurrentIndex(state, id)));
+        return worker with { EarlierIndexes = null, Indexes = [.. indexes.Where(index => index.Applied > 0)] };
+    }
 
     /// <summary>
     /// Returns the worker with the current index for those of the given replicas that name a leader but report no index.
@@ -75,7 +82,8 @@ internal static class ReplicaIndexes
         var ids = new SortedSet<ulong>(shardIds);
         ids.IntersectWith(heartbeat.Leaders.Where(report => report.LeaderId != 0).Select(report => report.ShardId));
         ids.ExceptWith(heartbeat.Progress.Where(report => report.AppliedIndex != 0).Select(report => report.ShardId));
-        return worker with { Indexes = Merge(worker, [.. ids.Select(id => new ShardProgressReport(id, CopyProof.GetHighestAppliedIndex(state, state.FindShard(id)!), 0))]) };
+        var reports = ids.Select(id => new ShardProgressReport(id, GetCurrentIndex(state, id), ShardEpoch: 0));
+        return worker with { Indexes = Merge(worker, [.. reports]) };
     }
 
     /// <summary>Returns the applied index for one shard, or 0 if it is unknown.</summary>
@@ -94,4 +102,7 @@ internal static class ReplicaIndexes
 
         return reported;
     }
+
+    private static ulong GetCurrentIndex(IPlacementState state, ulong shardId) =>
+        CopyProof.GetHighestAppliedIndex(state, state.FindShard(shardId)!);
 }

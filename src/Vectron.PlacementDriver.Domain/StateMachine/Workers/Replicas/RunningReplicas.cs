@@ -57,7 +57,8 @@ internal static class RunningReplicas
         {
             if (!runningIds.Contains(id))
             {
-                stopped.Add(new StoppedShard(id, worker.GetStoppedSinceUnixMs(id) is var since and not 0 ? since : unixMs));
+                var sinceUnixMs = worker.GetStoppedSinceUnixMs(id);
+                stopped.Add(new StoppedShard(id, sinceUnixMs == 0 ? unixMs : sinceUnixMs));
             }
         }
 
