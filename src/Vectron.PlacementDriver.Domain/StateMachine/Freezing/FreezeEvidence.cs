@@ -140,12 +140,7 @@ internal static class FreezeEvidence
         var freeze = existingFreeze ?? new ClusterFreeze
         {
             SinceUnixMs = draft.ClockUnixMs,
-            Reason = draft.ToStoredForm(WithSender(
-                draft,
-                senderId,
-                workerId != 0 ? MessageCode.LaterWorkerSeen.With(senderId, workerId)
-                : shardId != 0 ? MessageCode.LaterShardSeen.With(senderId, shardId)
-                : MessageCode.LaterShardEpochSeen.With(senderId, epoch))),
+            Reason = draft.ToStoredForm(WithSender(draft, senderId, Describe(senderId, workerId, shardId, epoch))),
         };
         var updated = freeze with
         {
@@ -159,5 +154,17 @@ internal static class FreezeEvidence
         }
 
         draft.SetFreeze(updated);
+    }
+
+    private static CodedMessage Describe(ulong senderId, ulong workerId, ulong shardId, ulong epoch)
+    {
+        if (workerId != 0)
+        {
+            return MessageCode.LaterWorkerSeen.With(senderId, workerId);
+        }
+
+        return shardId != 0
+            ? MessageCode.LaterShardSeen.With(senderId, shardId)
+            : MessageCode.LaterShardEpochSeen.With(senderId, epoch);
     }
 }

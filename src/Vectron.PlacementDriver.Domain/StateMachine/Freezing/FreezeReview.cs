@@ -68,7 +68,9 @@ public sealed record FreezeReview
 
             if (shard.Reported is not { } group)
             {
-                if (((shard.Bootstrapped && !HasFixedMembers(state, shard)) || !HaveAllReplicasHadTimeToReport(state, shard, freeze)) && !CompletedReshapes.IsRedundantSuccessor(state, shard))
+                var mayHaveMoved = shard.Bootstrapped && !HasFixedMembers(state, shard);
+                var awaitsReport = mayHaveMoved || !HaveAllReplicasHadTimeToReport(state, shard, freeze);
+                if (awaitsReport && !CompletedReshapes.IsRedundantSuccessor(state, shard))
                 {
                     unreported.Add(shard.Id);
                 }

@@ -38,7 +38,8 @@ public sealed record LeaveFreeze(bool Force) : Command
         }
 
         var review = FreezeReview.Of(draft, draft.AllShards, freeze, draft.IncomingBackup is not null);
-        if (!review.Obstacles.IsEmpty && (!Force || draft.IncomingBackup is not null))
+        var ignoresObstacles = Force && draft.IncomingBackup is null;
+        if (!review.Obstacles.IsEmpty && !ignoresObstacles)
         {
             return CommandOutcome.Rejected(
                 RejectionReason.FailedPrecondition,

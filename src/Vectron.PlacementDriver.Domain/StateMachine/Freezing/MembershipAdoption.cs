@@ -69,9 +69,13 @@ internal static class MembershipAdoption
 
         // An adopted member is not proven. With full snapshots its copy can be made again, so it is as expendable as a
         // newcomer. Any other may have been proven in the lost state, and stays until the shard's copies are confirmed.
-        return members
-            .Where(member => !shard.Replicas.Contains(member))
-            .Aggregate(shard, (adopting, member) => adopting.WithNewReplica(draft, member, isNewcomer: draft.FindWorker(member)!.HasFullSnapshots)) with
+        var adopted = shard;
+        foreach (var member in members.Where(member => !shard.Replicas.Contains(member)))
+        {
+            adopted = adopted.WithNewReplica(draft, member, isNewcomer: draft.FindWorker(member)!.HasFullSnapshots);
+        }
+
+        return adopted with
         {
             Replicas = members,
             Move = null,

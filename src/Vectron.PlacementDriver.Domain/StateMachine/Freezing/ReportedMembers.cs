@@ -95,11 +95,13 @@ internal static class ReportedMembers
     {
         foreach (var (shardId, leaderId) in LeaderViews.Of(heartbeat))
         {
-            if (leaderId != 0
-                && draft.FindShard(shardId) is { Retiring: false } shard
-                && shard.IndexOfMember(heartbeat.WorkerId) >= 0
-                && shard.IndexOfMember(leaderId) < 0
-                && shard.NamedLeaderId != leaderId)
+            if (leaderId == 0 || draft.FindShard(shardId) is not { Retiring: false } shard)
+            {
+                continue;
+            }
+
+            var memberNamesStranger = shard.IndexOfMember(heartbeat.WorkerId) >= 0 && shard.IndexOfMember(leaderId) < 0;
+            if (memberNamesStranger && shard.NamedLeaderId != leaderId)
             {
                 draft.Put(shard with { NamedLeaderId = leaderId });
             }

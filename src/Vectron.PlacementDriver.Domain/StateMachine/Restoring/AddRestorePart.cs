@@ -24,11 +24,17 @@ public sealed record AddRestorePart(
     public override int EstimateBytes() => base.EstimateBytes() + (Data.Length / 3 * 4);
 
     /// <inheritdoc/>
-    public override string? Validate() => Data.IsDefaultOrEmpty || Data.Length > RestoreRule.MaxPartBytes
-        ? string.Create(
-            CultureInfo.InvariantCulture,
-            $"data of {(Data.IsDefault ? 0 : Data.Length)} bytes must be 1 to {RestoreRule.MaxPartBytes} bytes")
-        : null;
+    public override string? Validate()
+    {
+        var length = Data.IsDefault ? 0 : Data.Length;
+        if (length is 0 or > RestoreRule.MaxPartBytes)
+        {
+            return string.Create(
+                CultureInfo.InvariantCulture, $"data of {length} bytes must be 1 to {RestoreRule.MaxPartBytes} bytes");
+        }
+
+        return null;
+    }
 
     /// <inheritdoc/>
     public override bool IsLowPriority() => true;

@@ -37,8 +37,9 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle);
         }
 
-        var (backup, error) = IncomingBackupReader.Read(draft.IncomingBackup!, Sha256, draft.FeatureLevel);
-        if (backup is null || (error = BackupCheck.Validate(backup)) is not null)
+        var (backup, readError) = IncomingBackupReader.Read(draft.IncomingBackup!, Sha256, draft.FeatureLevel);
+        var error = backup is null ? readError : BackupCheck.Validate(backup);
+        if (backup is null || error is not null)
         {
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.BackupCannotBeRestored.With(error!));
         }

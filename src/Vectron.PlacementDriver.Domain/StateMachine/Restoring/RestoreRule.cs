@@ -61,13 +61,18 @@ public static class RestoreRule
         draft.FeatureLevel >= FeatureLevels.EarlyRerankers && id < draft.NextRerankerId;
 
     /// <summary>Returns a rejection unless the id belongs to the restore in progress.</summary>
-    internal static CommandOutcome? RejectUnlessInProgress(IncomingBackup? incoming, ulong restoreId) => incoming?.Id == restoreId
-        ? null
-        : CommandOutcome.Rejected(
-            RejectionReason.FailedPrecondition,
-            incoming is null
-                ? MessageCode.RestoreNotUnderWay.With(restoreId)
-                : MessageCode.OtherRestoreUnderWay.With(restoreId, incoming.Id));
+    internal static CommandOutcome? RejectUnlessInProgress(IncomingBackup? incoming, ulong restoreId)
+    {
+        if (incoming?.Id == restoreId)
+        {
+            return null;
+        }
+
+        var message = incoming is null
+            ? MessageCode.RestoreNotUnderWay.With(restoreId)
+            : MessageCode.OtherRestoreUnderWay.With(restoreId, incoming.Id);
+        return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, message);
+    }
 
     private static CodedMessage? FindObstacle(
         ClusterIdentity? identity, int featureLevel, (ulong Worker, ulong Shard, ulong Reranker) nextIds)

@@ -8,26 +8,39 @@ namespace Vectron.PlacementDriver.Domain.Takeover;
 internal static class ImportCheck
 {
     /// <summary>Returns why the part is rejected, or null if it can be imported.</summary>
-    public static CommandOutcome? FindRejection(PlacementDraft draft, ImportCluster part) =>
-        ToRejection(FindOrderError(draft, part) ?? FindConflict(draft, part), RejectionReason.FailedPrecondition)
-        ?? ToRejection(FindExceededLimit(draft, part), RejectionReason.LimitReached);
+    public static CommandOutcome? FindRejection(PlacementDraft draft, ImportCluster part)
+    {
+        var error = FindOrderError(draft, part) ?? FindConflict(draft, part);
+        if (error is not null)
+        {
+            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, error);
+        }
 
-    private static CommandOutcome? ToRejection(CodedMessage? message, RejectionReason reason) =>
-        message is null ? null : CommandOutcome.Rejected(reason, message);
+        var limit = FindExceededLimit(draft, part);
+        return limit is null ? null : CommandOutcome.Rejected(RejectionReason.LimitReached, limit);
+    }
 
     private static CodedMessage? FindOrderError(PlacementDraft draft, ImportCluster part)
     {
         var currentImport = draft.Freeze?.Import;
-        return part.Part > 0
-            ? currentImport?.ImportId == part.ImportId && currentImport.NextPart == part.Part
-                ? null
-                : MessageCode.ImportPartNotNext.With(part.Part)
-            : draft.IncomingBackup is not null
-                ? MessageCode.ImportDuringRestore.With()
-            : currentImport is not null || RestoreRule.IsNewCluster(draft)
-                ? null
-                : MessageCode.ImportIntoUsedCluster.With(
-                    draft.WorkerCount, draft.CollectionCount, draft.NextWorkerId - 1, draft.NextShardId - 1);
+        if (part.Part > 0)
+        {
+            var isNextPart = currentImport?.ImportId == part.ImportId && currentImport.NextPart == part.Part;
+            return isNextPart ? null : MessageCode.ImportPartNotNext.With(part.Part);
+        }
+
+        if (draft.IncomingBackup is not null)
+        {
+            return MessageCode.ImportDuringRestore.With();
+        }
+
+        if (currentImport is not null || RestoreRule.IsNewCluster(draft))
+        {
+            return null;
+        }
+
+        return MessageCode.ImportIntoUsedCluster.With(
+            draft.WorkerCount, draft.CollectionCount, draft.NextWorkerId - 1, draft.NextShardId - 1);
     }
 
     // The first part replaces any earlier import, so it is not compared with the existing state.
@@ -99,9 +112,21 @@ internal static class ImportCheck
         var collectionCount = part.Collections.Length + (isFirstPart ? 0 : draft.CollectionCount);
         var shardCount = part.Collections.Sum(collection => collection.Shards.Length) + (isFirstPart ? 0 : draft.ShardCount);
         var settings = draft.Settings;
-        return workerCount > settings.MaxWorkers ? MessageCode.ImportTooManyWorkers.With(workerCount, settings.MaxWorkers)
-            : collectionCount > settings.MaxCollections ? MessageCode.ImportTooManyCollections.With(collectionCount, settings.MaxCollections)
-            : shardCount > settings.MaxShards ? MessageCode.ImportTooManyShards.With(shardCount, settings.MaxShards)
-            : null;
+        if (workerCount > settings.MaxWorkers)
+        {
+            return MessageCode.ImportTooManyWorkers.With(workerCount, settings.MaxWorkers);
+        }
+
+        if (collectionCount > settings.MaxCollections)
+        {
+            return MessageCode.ImportTooManyCollections.With(collectionCount, settings.MaxCollections);
+        }
+
+        if (shardCount > settings.MaxShards)
+        {
+            return MessageCode.ImportTooManyShards.With(shardCount, settings.MaxShards);
+        }
+
+        return null;
     }
 }

@@ -151,7 +151,7 @@ public sealed record ImportCluster(
                 Replicas = imported.Replicas,
                 BootstrapMembers = imported.Replicas,
                 Bootstrapped = true,
-                CopyRecords = hasReasons && completeIds is { } ids ? [.. imported.Replicas.Except(ids).Order().Select(id => new CopyRecord(id, CopyReason.Late, 0))] : null,
+                CopyRecords = hasReasons && completeIds is { } ids ? RecordOthersAsLate(imported, ids) : null,
                 CompleteCopies = hasReasons ? null : completeIds,
                 ProvenCopies = !hasReasons && draft.FeatureLevel >= FeatureLevels.ProvenRemovals ? completeIds : null,
                 LeaderId = imported.LeaderId,
@@ -177,9 +177,18 @@ public sealed record ImportCluster(
     // a single replica, that replica always counts as complete.
     private static ImmutableArray<ulong>? FindCompleteCopies(ImportedShard shard)
     {
-        var membershipChanges = shard.Epoch <= 1 || shard.Replicas.Length == 1 ? 0 : shard.Epoch - 1;
-        return membershipChanges == 0 ? null : [.. shard.Replicas.Take(shard.Replicas.Length - (int)Math.Min(membershipChanges, (ulong)shard.Replicas.Length)).Order()];
+        if (shard.Epoch <= 1 || shard.Replicas.Length == 1)
+        {
+            return null;
+        }
+
+        var newMemberCount = (int)Math.Min(shard.Epoch - 1, (ulong)shard.Replicas.Length);
+        return [.. shard.Replicas.Take(shard.Replicas.Length - newMemberCount).Order()];
     }
+
+    private static ImmutableArray<CopyRecord> RecordOthersAsLate(
+        ImportedShard shard, ImmutableArray<ulong> completeIds) =>
+        [.. shard.Replicas.Except(completeIds).Order().Select(id => new CopyRecord(id, CopyReason.Late, 0))];
 
     private void Finish(PlacementDraft draft)
     {

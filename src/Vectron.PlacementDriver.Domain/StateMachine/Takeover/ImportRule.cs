@@ -31,9 +31,8 @@ public static class ImportRule
     /// <summary>Validates a part.</summary>
     /// <returns>An error message with the field, the value and the bound; null when valid.</returns>
     public static string? Validate(ImportCluster part) =>
-        part.Workers.IsDefault || part.Rerankers.IsDefault || part.Collections.IsDefault ? "a list is missing"
-        : part.Workers.Contains(null!) || part.Rerankers.Contains(null!) || part.Collections.Contains(null!) ? "a list holds a null"
-        : TextRule.ValidateHex("import_id", part.ImportId, 32)
+        ValidateLists(part)
+        ?? TextRule.ValidateHex("import_id", part.ImportId, 32)
         ?? TextRule.ValidateRequired("source", part.Source)
         ?? ValidatePartNumberAndSize(part)
         ?? part.Workers.Select(Validate).FirstOrDefault(error => error is not null)
@@ -47,17 +46,40 @@ public static class ImportRule
         ?? FindDuplicate("collection", part.Collections.Select(collection => collection.Name))
         ?? FindDuplicate("shard id", part.Collections.SelectMany(collection => collection.Shards).Select(shard => shard.Id));
 
+    private static string? ValidateLists(ImportCluster part)
+    {
+        if (part.Workers.IsDefault || part.Rerankers.IsDefault || part.Collections.IsDefault)
+        {
+            return "a list is missing";
+        }
+
+        if (part.Workers.Contains(null!) || part.Rerankers.Contains(null!) || part.Collections.Contains(null!))
+        {
+            return "a list holds a null";
+        }
+
+        return null;
+    }
+
     private static string? ValidatePartNumberAndSize(ImportCluster part)
     {
         var itemCount = part.Workers.Length + part.Rerankers.Length
             + part.Collections.Sum(collection => collection.Shards.IsDefault ? 0 : collection.Shards.Length);
 
         // An import has 1 to MaxParts parts. They are numbered from 0, so Part must be less than Parts.
-        return part.Parts is < 1 or > MaxParts || part.Part < 0 || part.Part >= part.Parts
-            ? InvariantText.Of($"part {part.Part} of {part.Parts} must be from 0 and below a number of parts from 1 to {MaxParts}")
-            : itemCount > MaxItemsPerPart
-                ? InvariantText.Of($"a part holds {itemCount} workers, rerankers and shards, at most {MaxItemsPerPart} are allowed")
-                : null;
+        if (part.Parts is < 1 or > MaxParts || part.Part < 0 || part.Part >= part.Parts)
+        {
+            return InvariantText.Of(
+                $"part {part.Part} of {part.Parts} must be from 0 and below a number of parts from 1 to {MaxParts}");
+        }
+
+        if (itemCount > MaxItemsPerPart)
+        {
+            return InvariantText.Of(
+                $"a part holds {itemCount} workers, rerankers and shards, at most {MaxItemsPerPart} are allowed");
+        }
+
+        return null;
     }
 
     private static string? Validate(ImportedWorker worker) =>
@@ -68,28 +90,62 @@ public static class ImportRule
     private static string? Validate(ImportedReranker reranker) =>
         ValidateId("reranker", reranker.Id) ?? AddressRule.Validate("reranker grpc_address", reranker.GrpcAddress);
 
-    private static string? Validate(ImportedCollection collection) =>
-        CollectionRule.ValidateCollectionName(collection.Name)
-        ?? CollectionRule.ValidateDimension(collection.Dimension)
-        ?? (Enum.IsDefined(collection.Distance) ? null : $"distance must be {DistanceName.Allowed}")
-        ?? (collection.ReplicationFactor is >= 1 and <= MaxReplicas
-            ? null
-            : InvariantText.Of($"replication_factor {collection.ReplicationFactor} must be from 1 to {MaxReplicas}"))
-        ?? (collection.Shards.IsDefaultOrEmpty || collection.Shards.Contains(null!)
-            ? $"collection {QuotedText.Of(collection.Name)} has no shards"
-            : collection.Shards.Select(shard => Validate(shard, collection.ReplicationFactor)).FirstOrDefault(error => error is not null))
-        ?? ValidateKeyRanges(collection);
+    private static string? Validate(ImportedCollection collection)
+    {
+        var error = CollectionRule.ValidateCollectionName(collection.Name)
+            ?? CollectionRule.ValidateDimension(collection.Dimension);
+        if (error is not null)
+        {
+            return error;
+        }
 
-    private static string? Validate(ImportedShard shard, int replicationFactor) =>
-        ValidateId("shard", shard.Id)
-        ?? (shard.Epoch <= MaxEpoch ? null : InvariantText.Of($"shard {shard.Id} has epoch {shard.Epoch}, at most {MaxEpoch} is allowed"))
-        ?? (shard.Replicas.IsDefaultOrEmpty || shard.Replicas.Length > replicationFactor
-            ? InvariantText.Of($"shard {shard.Id} has {(shard.Replicas.IsDefault ? 0 : shard.Replicas.Length)} replicas, must have from 1 to {replicationFactor}")
-            : null)
-        ?? FindDuplicate(InvariantText.Of($"shard {shard.Id}'s replica"), shard.Replicas)
-        ?? (shard.Replicas.Contains(shard.LeaderId)
+        if (!Enum.IsDefined(collection.Distance))
+        {
+            return $"distance must be {DistanceName.Allowed}";
+        }
+
+        var factor = collection.ReplicationFactor;
+        if (factor is < 1 or > MaxReplicas)
+        {
+            return InvariantText.Of($"replication_factor {factor} must be from 1 to {MaxReplicas}");
+        }
+
+        if (collection.Shards.IsDefaultOrEmpty || collection.Shards.Contains(null!))
+        {
+            return $"collection {QuotedText.Of(collection.Name)} has no shards";
+        }
+
+        return collection.Shards.Select(shard => Validate(shard, factor)).FirstOrDefault(found => found is not null)
+            ?? ValidateKeyRanges(collection);
+    }
+
+    private static string? Validate(ImportedShard shard, int replicationFactor)
+    {
+        if (ValidateId("shard", shard.Id) is { } error)
+        {
+            return error;
+        }
+
+        if (shard.Epoch > MaxEpoch)
+        {
+            return InvariantText.Of($"shard {shard.Id} has epoch {shard.Epoch}, at most {MaxEpoch} is allowed");
+        }
+
+        var count = shard.Replicas.IsDefault ? 0 : shard.Replicas.Length;
+        if (count == 0 || count > replicationFactor)
+        {
+            return InvariantText.Of($"shard {shard.Id} has {count} replicas, must have from 1 to {replicationFactor}");
+        }
+
+        if (FindDuplicate(InvariantText.Of($"shard {shard.Id}'s replica"), shard.Replicas) is { } duplicate)
+        {
+            return duplicate;
+        }
+
+        return shard.Replicas.Contains(shard.LeaderId)
             ? null
-            : InvariantText.Of($"shard {shard.Id} is led by worker {shard.LeaderId}, which is none of its replicas"));
+            : InvariantText.Of($"shard {shard.Id} is led by worker {shard.LeaderId}, which is none of its replicas");
+    }
 
     private static string? ValidateKeyRanges(ImportedCollection collection)
     {
