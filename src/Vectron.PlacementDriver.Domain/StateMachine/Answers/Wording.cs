@@ -13,10 +13,17 @@ internal static class Wording
     public static string FormatWorkers(IReadOnlyCollection<ulong> ids) => FormatIdList("worker", ids);
 
     /// <summary>Formats shard ids as "shard 3" or "12 shards (3, 5, 7, 9, 11 and 7 more)".</summary>
-    public static string FormatShards(IReadOnlyCollection<ulong> ids) => ids.Count == 1
-        ? InvariantText.Of($"shard {ids.First()}")
-        : InvariantText.Of($"{ids.Count} shards ({string.Join(", ", ids.Take(MaxListedIds))}")
-            + (ids.Count > MaxListedIds ? InvariantText.Of($" and {ids.Count - MaxListedIds} more)") : ")");
+    public static string FormatShards(IReadOnlyCollection<ulong> ids)
+    {
+        if (ids.Count == 1)
+        {
+            return InvariantText.Of($"shard {ids.First()}");
+        }
+
+        var listed = string.Join(", ", ids.Take(MaxListedIds));
+        var rest = ids.Count > MaxListedIds ? InvariantText.Of($" and {ids.Count - MaxListedIds} more") : "";
+        return InvariantText.Of($"{ids.Count} shards ({listed}{rest})");
+    }
 
     /// <summary>Formats shard ids followed by the singular or plural form of a verb: "shard 3 has".</summary>
     public static string FormatShards(IReadOnlyCollection<ulong> ids, string singular, string plural) => $"{FormatShards(ids)} {(ids.Count == 1 ? singular : plural)}";

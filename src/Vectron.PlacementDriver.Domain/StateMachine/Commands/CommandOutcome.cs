@@ -52,6 +52,9 @@ public sealed record CommandOutcome
     public static CommandOutcome Rejected(RejectionReason reason, string message) => Rejected(reason, CodedMessage.FromText(message));
 
     /// <summary>Converts the outcome to the form that is stored at the given feature level.</summary>
-    internal CommandOutcome ToStoredForm(int featureLevel) =>
-        Message.ToFeatureLevel(featureLevel) is var storedMessage && storedMessage == (object)Message ? this : new CommandOutcome(storedMessage, Id, Reason);
+    internal CommandOutcome ToStoredForm(int featureLevel)
+    {
+        var storedMessage = Message.ToFeatureLevel(featureLevel);
+        return ReferenceEquals(storedMessage, Message) ? this : new CommandOutcome(storedMessage, Id, Reason);
+    }
 }

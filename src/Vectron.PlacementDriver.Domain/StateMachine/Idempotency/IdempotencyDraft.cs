@@ -17,13 +17,22 @@ internal sealed class IdempotencyDraft(IdempotencyLedger initialLedger)
     /// Returns the outcome of the first write that used a key, or null if the key is new. Returns a rejection if the
     /// key was used for a different request.
     /// </summary>
-    public CommandOutcome? FindOutcome(IdempotencyKey key) => recordsByKey.TryGetValue(key.Value, out var firstWrite)
-        ? firstWrite.RequestDigest == key.RequestDigest
-            ? firstWrite.Outcome
-            : CommandOutcome.Rejected(
-                RejectionReason.InvalidArgument,
-                $"idempotency-key '{key.Value}' was used for another request: a new request needs a new key")
-        : null;
+    public CommandOutcome? FindOutcome(IdempotencyKey key)
+    {
+        if (!recordsByKey.TryGetValue(key.Value, out var firstWrite))
+        {
+            return null;
+        }
+
+        if (firstWrite.RequestDigest == key.RequestDigest)
+        {
+            return firstWrite.Outcome;
+        }
+
+        return CommandOutcome.Rejected(
+            RejectionReason.InvalidArgument,
+            $"idempotency-key '{key.Value}' was used for another request: a new request needs a new key");
+    }
 
     /// <summary>Stores the outcome of a key's first write, and drops the oldest keys beyond the limit.</summary>
     public void Add(IdempotencyKey key, CommandOutcome outcome, long unixMs, ClusterSettings settings)

@@ -89,16 +89,35 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     /// Converts the message to the form that is stored at the given feature level. If the message uses a code that does
     /// not exist at that level, the result is plain text.
     /// </summary>
-    internal CodedMessage ToFeatureLevel(int featureLevel) =>
-        Code is null ? this
-        : featureLevel < FeatureLevels.CodedMessages ? FromText(Level1Messages.Table.Render(this))
-        : featureLevel < FeatureLevels.MarkedCopies && UsesCodeAtOrAbove(MessageCode.CopiesMarked) ? FromText(ToString())
-        : featureLevel < FeatureLevels.ProvenRemovals && UsesCodeAtOrAbove(MessageCode.MembersNotHeardSinceMove) ? FromText(ToString())
-        : featureLevel < FeatureLevels.FirstPlacement && UsesCodeAtOrAbove(MessageCode.SecondVoterAlone) ? FromText(ToString())
-        : this;
+    internal CodedMessage ToFeatureLevel(int featureLevel)
+    {
+        if (Code is null)
+        {
+            return this;
+        }
+
+        if (featureLevel < FeatureLevels.CodedMessages)
+        {
+            return FromText(Level1Messages.Table.Render(this));
+        }
+
+        var usesLaterCode = Needs(FeatureLevels.MarkedCopies, MessageCode.CopiesMarked)
+            || Needs(FeatureLevels.ProvenRemovals, MessageCode.MembersNotHeardSinceMove)
+            || Needs(FeatureLevels.FirstPlacement, MessageCode.SecondVoterAlone);
+        return usesLaterCode ? FromText(ToString()) : this;
+
+        bool Needs(int laterLevel, MessageCode firstCode) => featureLevel < laterLevel && UsesCodeAtOrAbove(firstCode);
+    }
 
     private bool UsesCodeAtOrAbove(MessageCode firstCode) => Code >= firstCode || Arguments.Any(argument => UsesCodeAtOrAbove(argument, firstCode));
 
-    private static bool UsesCodeAtOrAbove(MessageArgument argument, MessageCode firstCode) =>
-        argument.Message?.UsesCodeAtOrAbove(firstCode) ?? (!argument.List.IsDefault && argument.List.Any(item => UsesCodeAtOrAbove(item, firstCode)));
+    private static bool UsesCodeAtOrAbove(MessageArgument argument, MessageCode firstCode)
+    {
+        if (argument.Message is { } message)
+        {
+            return message.UsesCodeAtOrAbove(firstCode);
+        }
+
+        return !argument.List.IsDefault && argument.List.Any(item => UsesCodeAtOrAbove(item, firstCode));
+    }
 }

@@ -19,8 +19,14 @@ internal abstract class IntegerRecordConverter<T>(params string[] memberNames) :
         var seenMemberMask = 0;
         if (reader.TokenType == JsonTokenType.StartObject)
         {
-            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName && FindMemberIndex(ref reader, seenMemberMask) is >= 0 and var memberIndex)
+            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
             {
+                var memberIndex = FindMemberIndex(ref reader, seenMemberMask);
+                if (memberIndex < 0)
+                {
+                    break;
+                }
+
                 _ = reader.Read();
                 numbers[memberIndex] = reader.TokenType == JsonTokenType.Number && reader.TryGetUInt64(out var number)
                     ? number
@@ -29,7 +35,8 @@ internal abstract class IntegerRecordConverter<T>(params string[] memberNames) :
             }
         }
 
-        return reader.TokenType == JsonTokenType.EndObject && seenMemberMask == (1 << encodedNames.Length) - 1
+        var hasAllMembers = seenMemberMask == (1 << encodedNames.Length) - 1;
+        return reader.TokenType == JsonTokenType.EndObject && hasAllMembers
             ? Create(numbers)
             : throw new JsonException($"expected an object with exactly these members: {string.Join(", ", memberNames)}");
     }

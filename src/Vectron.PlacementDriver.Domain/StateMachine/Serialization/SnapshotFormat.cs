@@ -76,7 +76,7 @@ internal static class SnapshotFormat
     // Most properties of shards and workers keep their initial values. Omitting them makes a snapshot much smaller.
     private static void OmitInitialValues(JsonTypeInfo type)
     {
-        object? template = type.Type == typeof(Shard) ? DefaultShard : type.Type == typeof(Worker) ? DefaultWorker : null;
+        var template = FindTemplate(type.Type);
         foreach (var property in type.Properties)
         {
             if (template is not null && !property.IsRequired && property.Get?.Invoke(template) is { } initialValue)
@@ -84,6 +84,16 @@ internal static class SnapshotFormat
                 property.ShouldSerialize = (_, value) => value is ICollection collection ? collection.Count > 0 : !initialValue.Equals(value);
             }
         }
+    }
+
+    private static object? FindTemplate(Type type)
+    {
+        if (type == typeof(Shard))
+        {
+            return DefaultShard;
+        }
+
+        return type == typeof(Worker) ? DefaultWorker : null;
     }
 
     private static void OmitMessages(JsonTypeInfo type)

@@ -43,15 +43,11 @@ internal static class VersionedJson
     private static void ValidateVersion(in ReadOnlySequence<byte> utf8, string documentName, int maxVersion)
     {
         var reader = new Utf8JsonReader(utf8);
-        if (!reader.Read()
-            || reader.TokenType != JsonTokenType.StartObject
-            || !reader.Read()
-            || reader.TokenType != JsonTokenType.PropertyName
-            || !reader.ValueTextEquals("version"u8)
-            || !reader.Read()
-            || reader.TokenType != JsonTokenType.Number
-            || !reader.TryGetInt32(out var version)
-            || version < 1)
+        var hasVersion = ReadToken(ref reader, JsonTokenType.StartObject)
+            && ReadToken(ref reader, JsonTokenType.PropertyName)
+            && reader.ValueTextEquals("version"u8)
+            && ReadToken(ref reader, JsonTokenType.Number);
+        if (!hasVersion || !reader.TryGetInt32(out var version) || version < 1)
         {
             throw new UnreadableStateException($"{documentName} does not begin with its version");
         }
@@ -66,4 +62,7 @@ internal static class VersionedJson
             };
         }
     }
+
+    private static bool ReadToken(ref Utf8JsonReader reader, JsonTokenType expected) =>
+        reader.Read() && reader.TokenType == expected;
 }

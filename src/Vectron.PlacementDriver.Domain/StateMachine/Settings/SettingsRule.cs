@@ -15,29 +15,49 @@ public static class SettingsRule
     /// <returns>A message that names each invalid value; null when all are valid.</returns>
     public static string? Validate(IReadOnlyCollection<SettingValue> values)
     {
+        if (values.Count == 0)
+        {
+            return "no setting is named: at least one name and value are needed";
+        }
+
         var seenNames = new SortedSet<string>(StringComparer.Ordinal);
-        // An empty list is an error: the caller must specify at least one setting.
-        return values.Count == 0
-            ? "no setting is named: at least one name and value are needed"
-            : JoinErrors(values.Select(value =>
-                !seenNames.Add(value.Name) ? $"setting {QuotedText.Of(value.Name)} is named twice"
-                : SettingCatalog.Find(value.Name) is { } setting ? ValidateNewValue(setting, value.Value)
-                : $"setting {QuotedText.Of(value.Name)} does not exist"));
+        return JoinErrors(values.Select(ValidateNext));
+
+        string? ValidateNext(SettingValue value)
+        {
+            var isFirstMention = seenNames.Add(value.Name);
+            if (!isFirstMention)
+            {
+                return $"setting {QuotedText.Of(value.Name)} is named twice";
+            }
+
+            return SettingCatalog.Find(value.Name) is { } setting
+                ? ValidateNewValue(setting, value.Value)
+                : $"setting {QuotedText.Of(value.Name)} does not exist";
+        }
     }
 
     private static string? ValidateNewValue(SettingDefinition setting, long value) =>
         setting.DerivedDefault is not null && value == SettingDefinition.FollowDefault ? null : Validate(setting, value);
 
-    private static string? Validate(SettingDefinition setting, long value) =>
-        value < setting.Lowest || value > setting.Highest
-            ? string.Create(
+    private static string? Validate(SettingDefinition setting, long value)
+    {
+        if (value < setting.Lowest || value > setting.Highest)
+        {
+            return string.Create(
                 CultureInfo.InvariantCulture,
-                $"{setting.Name} {value} must be from {setting.Lowest} to {setting.Highest}")
-            : setting.OddOnly && value % 2 == 0
-                ? string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{setting.Name} {value} must be odd: an even number of replicas adds no safety")
-                : null;
+                $"{setting.Name} {value} must be from {setting.Lowest} to {setting.Highest}");
+        }
+
+        if (setting.OddOnly && value % 2 == 0)
+        {
+            return string.Create(
+                CultureInfo.InvariantCulture,
+                $"{setting.Name} {value} must be odd: an even number of replicas adds no safety");
+        }
+
+        return null;
+    }
 
     private static string? JoinErrors(IEnumerable<string?> results)
     {

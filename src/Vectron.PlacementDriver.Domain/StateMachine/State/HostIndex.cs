@@ -70,12 +70,13 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
             return;
         }
 
+        var hungShardIds = isHost ? worker.GetHungShardIds() : worker.GetHungShardIds().Remove(shardId);
         var updated = worker with
         {
             Shards = SetMembership(worker.Shards, shardId, isHost),
             // The worker runs its last deleted shard until it gets the new list. Earlier levels forget that shard at once.
             LastShard = isHost && draft.FeatureLevel < FeatureLevels.PromptDeletion ? null : worker.LastShard,
-            HungShards = worker.GetHungShardIds() is var hung && (isHost ? hung : hung.Remove(shardId)) is { IsEmpty: false } remaining ? remaining : null,
+            HungShards = hungShardIds.IsEmpty ? null : hungShardIds,
             RetiringShards = SetMembership(worker.RetiringShards, shardId, isHost && shard is { Retiring: true }),
             MovingShards = SetMembership(worker.MovingShards, shardId, isHost && shard is { IsMoving: true }),
         };

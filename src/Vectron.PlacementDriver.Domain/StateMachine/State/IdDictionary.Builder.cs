@@ -116,9 +116,17 @@ public sealed partial class IdDictionary<T>
         }
 
         // Copies the node unless this builder already owns it. Owned nodes may be changed in place.
-        private Node EnsureOwned(Node? node) => node is null ? new Node(owner)
-            : ReferenceEquals(node.Owner, owner) ? node
-            : new Node(owner) { Slots = node.Slots, UsedSlotCount = node.UsedSlotCount };
+        private Node EnsureOwned(Node? node)
+        {
+            if (node is null)
+            {
+                return new Node(owner);
+            }
+
+            return ReferenceEquals(node.Owner, owner)
+                ? node
+                : new Node(owner) { Slots = node.Slots, UsedSlotCount = node.UsedSlotCount };
+        }
 
         private Node? RemoveFrom(Node node, int levelShift, ulong id)
         {

@@ -17,16 +17,27 @@ public sealed partial class IdDictionary<T>
 
         void Compare(Node? oldNode, Node? newNode, int levelShift)
         {
-            for (var i = 0; oldNode != newNode && i < SlotsPerNode; i++)
+            if (oldNode == newNode)
+            {
+                return;
+            }
+
+            for (var i = 0; i < SlotsPerNode; i++)
             {
                 var (oldSlot, newSlot) = (before.GetSlot(oldNode, levelShift, i), GetSlot(newNode, levelShift, i));
-                if (oldSlot != newSlot && levelShift > 0)
+                if (oldSlot == newSlot)
+                {
+                    continue;
+                }
+
+                if (levelShift > 0)
                 {
                     Compare((Node?)oldSlot, (Node?)newSlot, levelShift - BitsPerLevel);
                 }
-                else if (oldSlot != newSlot)
+                else
                 {
-                    (changes ??= []).Add(new((T?)oldSlot, (T?)newSlot));
+                    changes ??= [];
+                    changes.Add(new((T?)oldSlot, (T?)newSlot));
                 }
             }
         }

@@ -81,7 +81,13 @@ public sealed record StateChanges(long FromRevision, long Revision)
         var (hasOld, hasCurrent) = (old.MoveNext(), current.MoveNext());
         while (hasOld || hasCurrent)
         {
-            var order = !hasOld ? 1 : !hasCurrent ? -1 : after.KeyComparer.Compare(old.Current.Key, current.Current.Key);
+            // The side with the lower key goes next. Both sides do if their keys are equal.
+            var order = (hasOld, hasCurrent) switch
+            {
+                (false, _) => 1,
+                (_, false) => -1,
+                _ => after.KeyComparer.Compare(old.Current.Key, current.Current.Key),
+            };
             var change = new EntityChange<T>(order <= 0 ? old.Current.Value : null, order >= 0 ? current.Current.Value : null);
             if (!ReferenceEquals(change.Before, change.After))
             {
