@@ -109,17 +109,25 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
         var files = ListDeletableFiles(state, now);
         var surplus = FindSurplus(files, retainedCount);
 
-        // The extra backup is the newest one, so it goes only if its replacement will then fit.
-        if (surplus.Count == 0
-            && files.FindAll(IsExtra) is [_, ..] extras
-            && files.Except(extras).Any(IsIntact)
-            && roomBytes + extras.Sum(GetSizeOnDisk) >= SnapshotCodec.GetLength(state))
+        if (surplus.Count == 0 && MayDeleteExtras(files, state))
         {
-            surplus = extras;
+            surplus = files.FindAll(IsExtra);
         }
 
         surplus.ForEach(File.Delete);
         return surplus.Count;
+    }
+
+    private bool MayDeleteExtras(List<string> files, PlacementSnapshot state)
+    {
+        var extras = files.FindAll(IsExtra);
+        if (extras.Count == 0 || !files.Except(extras).Any(IsIntact))
+        {
+            return false;
+        }
+
+        // The extra backup is the newest one, so it goes only if its replacement will then fit.
+        return roomBytes + extras.Sum(GetSizeOnDisk) >= SnapshotCodec.GetLength(state);
     }
 
     private static bool IsExtra(string file) => file.EndsWith(ExtraSuffix, StringComparison.Ordinal);
@@ -151,15 +159,18 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
         var tail = buffer.AsSpan(0, (int)Math.Min(input.Length, MaxFooterBytes));
         input.Position = input.Length - tail.Length;
         input.ReadExactly(tail);
-        var footer = tail[(tail.TrimEnd((byte)'\n').LastIndexOf((byte)'\n') + 1)..].ToArray();
+        var footerStart = tail.TrimEnd((byte)'\n').LastIndexOf((byte)'\n') + 1;
+        var footer = tail[footerStart..].ToArray();
 
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         input.Position = 0;
-        for (long remaining; (remaining = input.Length - footer.Length - input.Position) > 0;)
+        var remaining = input.Length - footer.Length;
+        while (remaining > 0)
         {
             var part = buffer.AsSpan(0, (int)Math.Min(remaining, buffer.Length));
             input.ReadExactly(part);
             hash.AppendData(part);
+            remaining = input.Length - footer.Length - input.Position;
         }
 
         return Encoding.UTF8.GetString(footer).Contains($"\"{Convert.ToHexStringLower(hash.GetCurrentHash())}\"}}}}", StringComparison.Ordinal);
@@ -225,10 +236,16 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
         foreach (var file in Directory.Exists(path) ? Directory.EnumerateFiles(path) : [])
         {
             var match = FileNameRegex().Match(Path.GetFileName(file));
-            if (match.Groups["owner"].Value == GetOwnerName(state.Identity!)
-                && DateTimeOffset.TryParseExact(match.Groups["time"].Value, TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-                && long.TryParse(match.Groups["index"].Value, CultureInfo.InvariantCulture, out var index)
-                && index <= state.AppliedIndex)
+            if (match.Groups["owner"].Value != GetOwnerName(state.Identity!))
+            {
+                continue;
+            }
+
+            var culture = CultureInfo.InvariantCulture;
+            var hasTime = DateTimeOffset.TryParseExact(
+                match.Groups["time"].Value, TimeFormat, culture, DateTimeStyles.AssumeUniversal, out var time);
+            var hasIndex = long.TryParse(match.Groups["index"].Value, culture, out var index);
+            if (hasTime && hasIndex && index <= state.AppliedIndex)
             {
                 backups.Add((file, time, index));
             }

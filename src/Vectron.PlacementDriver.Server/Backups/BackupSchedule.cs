@@ -80,10 +80,13 @@ internal sealed partial class BackupSchedule : BackgroundService
             return;
         }
 
-        // A failed extra backup does not delay a scheduled one.
         var isExtra = !IsBackupDue();
-        if ((isExtra && !extra.Check(replication.Current))
-            || (lastFailure?.WasExtra == isExtra && time.GetElapsedTime(lastFailure.Value.Timestamp) < RetryDelay))
+        if (isExtra && !extra.Check(replication.Current))
+        {
+            return;
+        }
+
+        if (HasFailedRecently(isExtra))
         {
             return;
         }
@@ -129,12 +132,14 @@ internal sealed partial class BackupSchedule : BackgroundService
     {
         using var timer = new PeriodicTimer(timeout, time);
         var work = Task.Factory.StartNew(useFolder, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        for (var isReported = false; await Task.WhenAny(work, timer.WaitForNextTickAsync(cancellationToken).AsTask()) != work; isReported = true)
+        var isReported = false;
+        while (await Task.WhenAny(work, timer.WaitForNextTickAsync(cancellationToken).AsTask()) != work)
         {
             cancellationToken.ThrowIfCancellationRequested();
             if (!isReported)
             {
                 Log.Hangs(logger, options.BackupDirectory!, (long)timeout.TotalSeconds);
+                isReported = true;
             }
 
             _ = notices.Add($"a scheduled backup to {options.BackupDirectory} hung within the last hour; check the volume");
@@ -143,8 +148,21 @@ internal sealed partial class BackupSchedule : BackgroundService
         await work;
     }
 
-    private bool IsBackupDue() =>
-        newestBackupTime is not { } newest || time.GetUtcNow() - newest is var age && (age >= options.BackupInterval || age < TimeSpan.Zero);
+    // Only a failure of the same kind counts, so that a failed extra backup does not delay a scheduled one.
+    private bool HasFailedRecently(bool isExtra) =>
+        lastFailure?.WasExtra == isExtra && time.GetElapsedTime(lastFailure.Value.Timestamp) < RetryDelay;
+
+    private bool IsBackupDue()
+    {
+        if (newestBackupTime is not { } newest)
+        {
+            return true;
+        }
+
+        var age = time.GetUtcNow() - newest;
+        var wasClockSetBack = age < TimeSpan.Zero;
+        return age >= options.BackupInterval || wasClockSetBack;
+    }
 
     private void SaveIfDue(BackupFolder backups, PlacementSnapshot state, bool isExtra)
     {
@@ -167,7 +185,13 @@ internal sealed partial class BackupSchedule : BackgroundService
         }
 
         // A stopping node must not bring back a folder that an operator is deleting.
-        if (gate.IsClosed || !(isExtra ? extra.Check(state) : IsBackupDue()))
+        if (gate.IsClosed)
+        {
+            return;
+        }
+
+        var isDue = isExtra ? extra.Check(state) : IsBackupDue();
+        if (!isDue)
         {
             return;
         }

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// <summary>Decides when a change is too important to wait for the next scheduled backup.</summary>
 internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider time)
 {
-    // Backups may take one part in this many of the time.
+    // Extra backups wait so that the node spends at most a twentieth of its time on backups.
     private const int TimeShareDivisor = 20;
 
     // Changes come in bursts, and one backup should cover a burst.
@@ -28,9 +28,18 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
             return false;
         }
 
-        unsavedSince ??= HasChanged(lastState, state) ? Now : null;
+        if (unsavedSince is null && HasChanged(lastState, state))
+        {
+            unsavedSince = Now;
+        }
+
         lastState = state;
-        return state.Freeze is null && Now >= unsavedSince + Delay && Now >= pauseEnd;
+        if (state.Freeze is not null || unsavedSince is null)
+        {
+            return false;
+        }
+
+        return Now >= unsavedSince + Delay && Now >= pauseEnd;
     }
 
     /// <summary>Sets the state with which later ones are compared.</summary>

@@ -38,8 +38,10 @@ internal sealed class HealthMetrics
     private IEnumerable<Measurement<int>> ObserveViolations()
     {
         var counts = ClusterVerdict.GetFindings(getStatus().Health).ToLookup(finding => (finding.Check, finding.Severity), finding => finding.Count);
-        return HealthReport.CheckNames.Concat(NodeCheckerList.CheckNames).SelectMany(_ => Severities, (check, severity) => new Measurement<int>(
-            counts[(check, severity)].Sum(), CreateTag("check", check), CreateTag("severity", severity)));
+        return from check in HealthReport.CheckNames.Concat(NodeCheckerList.CheckNames)
+               from severity in Severities
+               select new Measurement<int>(
+                   counts[(check, severity)].Sum(), CreateTag("check", check), CreateTag("severity", severity));
     }
 
     private IEnumerable<Measurement<int>> ObserveOwnViolations()

@@ -22,13 +22,26 @@ internal static class LibraryMetrics
         ["vectron.pd.rpc.duration", "vectron.pd.violations", "kestrel.connection.duration", "kestrel.tls_handshake.duration", "dotnet.exceptions"];
 
     /// <summary>Returns the export configuration for an instrument of any meter; null to use the defaults.</summary>
-    public static MetricStreamConfiguration? ConfigureView(Instrument instrument) =>
+    public static MetricStreamConfiguration? ConfigureView(Instrument instrument)
+    {
         // Drop Kestrel's count of queued requests, because requests never wait in Kestrel's queue. The metric is also
         // costly: it has four labels and is updated twice per call.
-        instrument.Name == "kestrel.queued_requests" ? MetricStreamConfiguration.Drop
-        : HighCardinalityNames.Contains(instrument.Name) ? null
-        : !instrument.Meter.Name.StartsWith("DotNext.", StringComparison.Ordinal) ? new() { CardinalityLimit = MaxSeries }
-        : instrument.Name switch
+        if (instrument.Name == "kestrel.queued_requests")
+        {
+            return MetricStreamConfiguration.Drop;
+        }
+
+        if (HighCardinalityNames.Contains(instrument.Name))
+        {
+            return null;
+        }
+
+        if (!instrument.Meter.Name.StartsWith("DotNext.", StringComparison.Ordinal))
+        {
+            return new MetricStreamConfiguration { CardinalityLimit = MaxSeries };
+        }
+
+        return instrument.Name switch
         {
             "entries-flush-duration" => CreateHistogramView(
                 "vectron.pd.wal.flush.duration", "Duration of one flush of the log to disk, in milliseconds.", MillisecondBuckets),
@@ -40,6 +53,7 @@ internal static class LibraryMetrics
                 "vectron.pd.raft.elections.started", "Elections that this node started."),
             _ => MetricStreamConfiguration.Drop,
         };
+    }
 
     // Drops the library's tags. They hold the node's address or folder, which never change within a process.
     private static MetricStreamConfiguration CreateRenamedView(string name, string description) =>

@@ -16,9 +16,16 @@ internal sealed class LogEscapingEnricher : ILogEventEnricher
         List<LogEventProperty>? escapedProperties = null;
         foreach (var (name, value) in logEvent.Properties)
         {
-            if (value is ScalarValue { Value: string text } && VisibleText.Of(text) is var escaped && !ReferenceEquals(escaped, text))
+            if (value is not ScalarValue { Value: string text })
             {
-                (escapedProperties ??= []).Add(new LogEventProperty(name, new ScalarValue(escaped)));
+                continue;
+            }
+
+            var escaped = VisibleText.Of(text);
+            if (!ReferenceEquals(escaped, text))
+            {
+                escapedProperties ??= [];
+                escapedProperties.Add(new LogEventProperty(name, new ScalarValue(escaped)));
             }
         }
 

@@ -47,10 +47,9 @@ internal sealed class LogQueue : ILogEventSink, ILoggingFailureListener, IAsyncL
     /// <inheritdoc/>
     public void Emit(LogEvent logEvent)
     {
-        if (Volatile.Read(ref hasUnreportedLoss) && !IsFrom(logEvent, typeof(LogLossReporter).FullName)
-            && inspector is { } queue && queue.Count <= queue.BufferSize / 2 && Interlocked.Exchange(ref hasUnreportedLoss, false))
+        if (Volatile.Read(ref hasUnreportedLoss) && !IsFrom(logEvent, typeof(LogLossReporter).FullName))
         {
-            Recovered?.Invoke();
+            ReportLossIfRecovered();
         }
 
         output.Write(logEvent);
@@ -84,6 +83,21 @@ internal sealed class LogQueue : ILogEventSink, ILoggingFailureListener, IAsyncL
     void IAsyncLogEventSinkMonitor.StartMonitoring(IAsyncLogEventSinkInspector inspector) => this.inspector = inspector;
 
     void IAsyncLogEventSinkMonitor.StopMonitoring(IAsyncLogEventSinkInspector inspector) => this.inspector = null;
+
+    private void ReportLossIfRecovered()
+    {
+        var hasAmpleRoom = inspector is { } queue && queue.Count <= queue.BufferSize / 2;
+        if (!hasAmpleRoom)
+        {
+            return;
+        }
+
+        var isFirstToReport = Interlocked.Exchange(ref hasUnreportedLoss, false);
+        if (isFirstToReport)
+        {
+            Recovered?.Invoke();
+        }
+    }
 
     private static bool IsFrom(LogEvent logEvent, string? category) =>
         logEvent.Properties.GetValueOrDefault(Constants.SourceContextPropertyName) is ScalarValue { Value: string source } && source == category;

@@ -63,7 +63,7 @@ internal static class LogSetup
 
     private static void WriteToConsole(LoggerSinkConfiguration sink, LogFormat format)
     {
-        var isText = format == LogFormat.Text || (format == LogFormat.Auto && !Console.IsOutputRedirected);
+        var isText = format == LogFormat.Auto ? !Console.IsOutputRedirected : format == LogFormat.Text;
         ITextFormatter formatter = isText ? new MessageTemplateTextFormatter(PipeOutputTemplate, CultureInfo.InvariantCulture) : new RenderedCompactJsonFormatter();
         if (PipeSink.TryCreate(formatter) is { } pipe)
         {

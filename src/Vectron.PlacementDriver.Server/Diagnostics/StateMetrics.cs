@@ -69,8 +69,13 @@ internal sealed class StateMetrics
     private IEnumerable<Measurement<int>> ObserveWorkersByState()
     {
         var counts = Summary.WorkerCounts;
-        return Enum.GetValues<WorkerState>().SelectMany(_ => (bool[])[true, false], (state, healthy) => new Measurement<int>(
-            counts.GetValueOrDefault((state, healthy)), CreateTag("healthy", healthy ? "true" : "false"), CreateTag("state", state.ToString().ToLowerInvariant())));
+        bool[] healthValues = [true, false];
+        return from state in Enum.GetValues<WorkerState>()
+               from healthy in healthValues
+               select new Measurement<int>(
+                   counts.GetValueOrDefault((state, healthy)),
+                   CreateTag("healthy", healthy ? "true" : "false"),
+                   CreateTag("state", state.ToString().ToLowerInvariant()));
     }
 
     private IEnumerable<Measurement<int>> ObserveWorkersByHealth()

@@ -43,7 +43,12 @@ internal static class TelemetryExport
                 autoGenerateServiceInstanceId: false,
                 string.Create(CultureInfo.InvariantCulture, $"{options.ClusterId}/{options.NodeId}"))
             .AddEnvironmentVariableDetector());
-        return options.OtlpEndpoint is not { } endpoint ? telemetry : telemetry
+        if (options.OtlpEndpoint is not { } endpoint)
+        {
+            return telemetry;
+        }
+
+        return telemetry
             .UseOtlpExporter(OtlpExportProtocol.Grpc, endpoint)
             .WithTracing(tracing => tracing
                 .AddSource(ReplicationTracing.SourceName, GrpcClientSource, HttpClientSource)

@@ -70,9 +70,13 @@ internal static class HealthProbe
     {
         try
         {
-            return reader.ReadOptionalPath(NodeSettings.TlsCert) is { } certificate && reader.ReadOptionalPath(NodeSettings.TlsKey) is { } key
-                ? TlsMaterial.ReadContext(certificate, key, otherIssuers: [])
-                : null;
+            if (reader.ReadOptionalPath(NodeSettings.TlsCert) is not { } certificate)
+            {
+                return null;
+            }
+
+            var key = reader.ReadOptionalPath(NodeSettings.TlsKey);
+            return key is null ? null : TlsMaterial.ReadContext(certificate, key, otherIssuers: []);
         }
         catch (CredentialException)
         {

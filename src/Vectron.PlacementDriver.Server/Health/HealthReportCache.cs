@@ -44,7 +44,12 @@ internal sealed class HealthReportCache(TimeProvider time)
     {
         lock (sync)
         {
-            return latest is { } entry && time.GetElapsedTime(entry.CreatedTimestamp) < entry.Lifetime ? entry.State : GetOrCreate(snapshot);
+            if (latest is not null && time.GetElapsedTime(latest.CreatedTimestamp) < latest.Lifetime)
+            {
+                return latest.State;
+            }
+
+            return GetOrCreate(snapshot);
         }
     }
 

@@ -42,9 +42,16 @@ internal static class HealthSetup
         endpoints.MapMethods("/readyz", ProbeMethods, async context =>
         {
             var failure = await readiness.FindFailureAsync(context.RequestAborted);
-            context.Response.StatusCode = failure is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
-            var text = failure is null ? "ready" : CallerAuthenticator.IsUnauthenticated(context) ? failure.PublicReason : failure.Reason;
-            await context.Response.WriteAsync(text + "\n");
+            if (failure is null)
+            {
+                context.Response.StatusCode = StatusCodes.Status200OK;
+                await context.Response.WriteAsync("ready\n");
+                return;
+            }
+
+            context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+            var reason = CallerAuthenticator.IsUnauthenticated(context) ? failure.PublicReason : failure.Reason;
+            await context.Response.WriteAsync(reason + "\n");
         });
         return endpoints;
     }

@@ -87,7 +87,8 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
     private void LogChanges(Worker? previous, Worker worker, PlacementSnapshot state)
     {
         var health = HealthOf.Worker(worker);
-        if (IsUnhealthy(health) && (previous is null || HealthOf.Worker(previous) != health))
+        var hasHealthChanged = previous is null || HealthOf.Worker(previous) != health;
+        if (IsUnhealthy(health) && hasHealthChanged)
         {
             unhealthyWorkerIds.Add(worker.Id);
             Warn(worker, HealthNames.Of(health), ExplainHealth(worker, state.ClockUnixMs));
@@ -97,9 +98,13 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
             unhealthyWorkerIds.Add(worker.Id);
             Warn(worker, SuspectStatus, "its connection has closed or its heartbeats are overdue, so routes avoid it");
         }
-        else if (health == WorkerHealth.Up && !worker.IsSuspect && unhealthyWorkerIds.Remove(worker.Id) && TryReserveLogLine(UpStatus))
+        else if (health == WorkerHealth.Up && !worker.IsSuspect)
         {
-            Log.WorkerBack(logger, worker.Id, worker.GrpcAddress, worker.RaftAddress);
+            var wasUnhealthy = unhealthyWorkerIds.Remove(worker.Id);
+            if (wasUnhealthy && TryReserveLogLine(UpStatus))
+            {
+                Log.WorkerBack(logger, worker.Id, worker.GrpcAddress, worker.RaftAddress);
+            }
         }
 
         if (worker.IsUnstableAt(state.ClockUnixMs) && previous?.IsUnstableAt(state.ClockUnixMs) != true)
@@ -124,7 +129,11 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
             return true;
         }
 
-        firstSuppressedTimestamp = suppressedCounts.Count == 0 ? time.GetTimestamp() : firstSuppressedTimestamp;
+        if (suppressedCounts.Count == 0)
+        {
+            firstSuppressedTimestamp = time.GetTimestamp();
+        }
+
         suppressedCounts[status] = suppressedCounts.GetValueOrDefault(status) + 1;
         return false;
     }

@@ -36,11 +36,14 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
             KeyFile = reader.ReadOptionalPath(NodeSettings.TlsKey),
             TokenFile = reader.ReadOptionalPath(NodeSettings.TokenFile),
         };
-        if (target is { CaFile: null } and not { CertificateFile: null, TokenFile: null })
+        var hasCertificate = target.CertificateFile is not null;
+        var hasKey = target.KeyFile is not null;
+        var needsTls = hasCertificate || target.TokenFile is not null;
+        if (needsTls && target.CaFile is null)
         {
             errors.Add(values[NodeSettings.TlsCa], "must be set if -tls-cert or -token-file is set: those two flags only work with TLS");
         }
-        else if (target.CertificateFile is null != target.KeyFile is null)
+        else if (hasCertificate != hasKey)
         {
             errors.Add(values[NodeSettings.TlsKey], "must be given together with -tls-cert: set both or neither");
         }
@@ -55,6 +58,7 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
     /// <exception cref="CredentialException">The certificates cannot be used.</exception>
     public GrpcChannel Connect(string address)
     {
+        // A token takes the place of the client certificate.
         var certificate = TokenFile is null && CertificateFile is not null && KeyFile is not null
             ? TlsMaterial.ReadContext(CertificateFile, KeyFile, otherIssuers: [])
             : null;

@@ -20,9 +20,17 @@ internal sealed class ConnectionLimiter(RefusalLog refusalLog)
     /// <summary>The maximum number of connections that the process may accept.</summary>
     /// <param name="configuredLimit">The limit that the operator set.</param>
     /// <param name="maxOpenFiles">How many files the process may have open; null for no limit.</param>
-    public static int ComputeTotalLimit(int configuredLimit, long? maxOpenFiles) => maxOpenFiles is { } fileLimit
-        ? (int)Math.Min(configuredLimit, Math.Max(MinConnections, fileLimit - Math.Max(ReservedFiles, fileLimit / 10)))
-        : configuredLimit;
+    public static int ComputeTotalLimit(int configuredLimit, long? maxOpenFiles)
+    {
+        if (maxOpenFiles is not { } fileLimit)
+        {
+            return configuredLimit;
+        }
+
+        var filesForOtherUses = Math.Max(ReservedFiles, fileLimit / 10);
+        var filesForConnections = Math.Max(MinConnections, fileLimit - filesForOtherUses);
+        return (int)Math.Min(configuredLimit, filesForConnections);
+    }
 
     /// <summary>Serves a connection, or closes it.</summary>
     /// <param name="connection">A connection that was just accepted.</param>

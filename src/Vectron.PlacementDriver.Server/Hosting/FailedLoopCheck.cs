@@ -7,10 +7,16 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 internal sealed class FailedLoopCheck(IServiceProvider services) : LifecycleService
 {
     /// <inheritdoc/>
-    public override Task StoppingAsync(CancellationToken cancellationToken) =>
-        services.GetServices<IHostedService>().OfType<BackgroundService>()
-            .FirstOrDefault(loop => loop.ExecuteTask is { IsFaulted: true }) is { } failed
-            ? Task.FromException(new InvalidOperationException(
-                $"{failed.GetType().Name} failed before the node was stopped", failed.ExecuteTask!.Exception))
-            : Task.CompletedTask;
+    public override Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        var loops = services.GetServices<IHostedService>().OfType<BackgroundService>();
+        var failed = loops.FirstOrDefault(loop => loop.ExecuteTask is { IsFaulted: true });
+        if (failed is null)
+        {
+            return Task.CompletedTask;
+        }
+
+        return Task.FromException(new InvalidOperationException(
+            $"{failed.GetType().Name} failed before the node was stopped", failed.ExecuteTask!.Exception));
+    }
 }

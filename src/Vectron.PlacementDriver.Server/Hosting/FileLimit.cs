@@ -15,11 +15,16 @@ internal static class FileLimit
     /// Parses the soft limit from the lines of <c>/proc/self/limits</c>. Each line has a name, a soft limit, a hard
     /// limit and a unit; see proc_pid_limits(5).
     /// </summary>
-    public static long? Parse(IEnumerable<string> lines) =>
-        lines.FirstOrDefault(line => line.StartsWith(LinePrefix, StringComparison.Ordinal)) is { } limitLine
-        && long.TryParse(
-            limitLine[LinePrefix.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries).FirstOrDefault(),
-            NumberStyles.None, CultureInfo.InvariantCulture, out var limit)
-            ? limit
-            : null;
+    public static long? Parse(IEnumerable<string> lines)
+    {
+        var limitLine = lines.FirstOrDefault(line => line.StartsWith(LinePrefix, StringComparison.Ordinal));
+        if (limitLine is null)
+        {
+            return null;
+        }
+
+        var columns = limitLine[LinePrefix.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var softLimit = columns.FirstOrDefault();
+        return long.TryParse(softLimit, NumberStyles.None, CultureInfo.InvariantCulture, out var limit) ? limit : null;
+    }
 }

@@ -61,7 +61,9 @@ internal sealed class FrameBudget(TimeProvider time)
     {
         if (time.GetElapsedTime(checkpointTimestamp) >= MinAgeForFreeReset)
         {
-            (maxFreeResetStreamId, checkpointStreamId, checkpointTimestamp) = (checkpointStreamId, newestStreamId, time.GetTimestamp());
+            maxFreeResetStreamId = checkpointStreamId;
+            checkpointStreamId = newestStreamId;
+            checkpointTimestamp = time.GetTimestamp();
         }
 
         return maxFreeResetStreamId;
@@ -92,7 +94,10 @@ internal sealed class FrameBudget(TimeProvider time)
         lastRefillTimestamp = now;
         var framesForBytes = Interlocked.Read(ref sentBytes) / SentBytesPerEarnedFrame;
         Interlocked.Add(ref sentBytes, -framesForBytes * SentBytesPerEarnedFrame);
-        balance = Math.Min(MaxBurstFrames, balance + refill + framesForBytes + (newCallCount * FramesPerAnsweredCall)) - frames - ((resets - usedFreeResets) * FramesPerReset);
+        var framesForCalls = newCallCount * FramesPerAnsweredCall;
+        var available = Math.Min(MaxBurstFrames, balance + refill + framesForBytes + framesForCalls);
+        var costOfResets = (resets - usedFreeResets) * FramesPerReset;
+        balance = available - frames - costOfResets;
         return balance >= 0 ? TimeSpan.Zero : TimeSpan.FromSeconds(-balance / FramesPerSecond);
     }
 }

@@ -24,7 +24,12 @@ internal static class GoDriverData
         }
 
         var nodeDirectories = ListNodeDirectories(options.DataDirectory);
-        var goDataPath = FindGoData(options.NodeDirectory) ?? (nodeDirectories.Any(HasOwnData) ? null : nodeDirectories.Select(FindGoData).FirstOrDefault(path => path is not null));
+        var goDataPath = FindGoData(options.NodeDirectory);
+        if (goDataPath is null && !nodeDirectories.Any(HasOwnData))
+        {
+            goDataPath = nodeDirectories.Select(FindGoData).FirstOrDefault(path => path is not null);
+        }
+
         if (goDataPath is not null)
         {
             throw new DataDirectoryException(

@@ -17,10 +17,14 @@ internal sealed partial class HttpPort : IDisposable
     public HttpPort(PlacementDriverOptions options, ILogger<HttpPort> logger)
     {
         Address = options.HttpListen;
-        if (options is { HttpIsOptional: true, HttpListen: { } http }
-            && (http.Overlaps(options.GrpcListen) || http.Overlaps(options.RaftListen) || !TryReserve(http.Port)))
+        if (options is not { HttpIsOptional: true, HttpListen: { } http })
         {
-            // The default port is already in use.
+            return;
+        }
+
+        var isUsedByThisNode = http.Overlaps(options.GrpcListen) || http.Overlaps(options.RaftListen);
+        if (isUsedByThisNode || !TryReserve(http.Port))
+        {
             Log.Taken(logger, http);
             Address = null;
             Dispose();

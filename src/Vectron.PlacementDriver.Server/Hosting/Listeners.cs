@@ -117,16 +117,21 @@ internal static class Listeners
     }
 
     // A machine without IPv6 has no ::1; Kestrel then serves localhost over IPv4 alone.
-    private static bool IsFatalBindError(EndPoint endpoint, SocketError error) =>
-        error is SocketError.AddressAlreadyInUse or SocketError.AccessDenied
-        || endpoint is not IPEndPoint { Address: var address } || !IPAddress.IsLoopback(address);
+    private static bool IsFatalBindError(EndPoint endpoint, SocketError error)
+    {
+        var isLoopback = endpoint is IPEndPoint ip && IPAddress.IsLoopback(ip.Address);
+        return error is SocketError.AddressAlreadyInUse or SocketError.AccessDenied || !isLoopback;
+    }
 
     private static string GetAddressFlag(EndPoint endpoint, PlacementDriverOptions options)
     {
         var port = (endpoint as IPEndPoint)?.Port;
-        return port == options.GrpcListen.Port ? "-" + NodeSettings.GrpcAddr.Flag
-            : port == options.RaftListen.Port ? "-" + NodeSettings.RaftAddr.Flag
-            : "-" + NodeSettings.HttpAddr.Flag;
+        if (port == options.GrpcListen.Port)
+        {
+            return "-" + NodeSettings.GrpcAddr.Flag;
+        }
+
+        return port == options.RaftListen.Port ? "-" + NodeSettings.RaftAddr.Flag : "-" + NodeSettings.HttpAddr.Flag;
     }
 
     private static void SetLimits(KestrelServerLimits limits, PlacementDriverOptions options)

@@ -27,8 +27,13 @@ internal sealed partial class LoopbackNameCheck(
 
     private string? Check(Setting setting, HostPort? address)
     {
-        if (address is not { IsWildcard: false, IsLoopback: false }
-            || FindLoopback(address) is not { } loopback || IsLocalCluster)
+        if (address is null || address.IsWildcard || address.IsLoopback)
+        {
+            return null;
+        }
+
+        var loopback = FindLoopback(address);
+        if (loopback is null || IsLocalCluster)
         {
             return null;
         }
@@ -44,7 +49,8 @@ internal sealed partial class LoopbackNameCheck(
     {
         try
         {
-            return resolve(address.Host) is [var first, ..] all && all.All(IPAddress.IsLoopback) ? first : null;
+            var resolved = resolve(address.Host);
+            return resolved.All(IPAddress.IsLoopback) ? resolved.FirstOrDefault() : null;
         }
         catch (Exception e) when (e is SocketException or ArgumentException)
         {

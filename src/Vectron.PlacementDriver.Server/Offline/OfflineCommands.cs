@@ -40,7 +40,8 @@ internal static class OfflineCommands
     /// <summary>Runs a subcommand.</summary>
     public static async Task<ServerExitCode> RunAsync(string[] args, Stream output, TextWriter error, CancellationToken cancellationToken)
     {
-        if (Array.IndexOf(args, "") is > 0 and var position)
+        var position = Array.IndexOf(args, "");
+        if (position > 0)
         {
             await error.WriteLineAsync($"{args[0]}: argument {position} is empty, so a path or an index is missing");
             return ServerExitCode.WrongSettings;
@@ -117,9 +118,18 @@ internal static class OfflineCommands
         string fromPath, string from, string toPath, string? to, Stream output, CancellationToken cancellationToken)
     {
         // The arguments are either two backup files, or one data directory and the indexes to compare.
-        var isBackupFile = File.Exists(fromPath);
-        var before = await ReadStateAsync(fromPath, isBackupFile ? null : ParseIndex(from), cancellationToken);
-        var after = await ReadStateAsync(isBackupFile ? from : toPath, isBackupFile || to is null ? null : ParseIndex(to), cancellationToken);
+        OfflineState before, after;
+        if (File.Exists(fromPath))
+        {
+            before = await ReadStateAsync(fromPath, index: null, cancellationToken);
+            after = await ReadStateAsync(path: from, index: null, cancellationToken);
+        }
+        else
+        {
+            before = await ReadStateAsync(fromPath, ParseIndex(from), cancellationToken);
+            after = await ReadStateAsync(toPath, to is null ? null : ParseIndex(to), cancellationToken);
+        }
+
         var writer = new StreamWriter(output, leaveOpen: true) { NewLine = "\n" };
         await using var writerScope = writer;
         foreach (var line in StateDifference.Between(before.State, after.State))

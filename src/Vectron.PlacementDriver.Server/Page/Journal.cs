@@ -68,7 +68,7 @@ internal sealed class Journal
     {
         lock (sync)
         {
-            foreach (var member in after.Where(member => before.Any(earlier => earlier.NodeId == member.NodeId && (earlier.Status is null) != (member.Status is null))))
+            foreach (var member in after.Where(member => HasReachabilityChanged(member, before)))
             {
                 var text = member.Status is null ? $"node {member.NodeId} is unreachable" : $"node {member.NodeId} is reachable";
                 Add(nowUnixMs, "node", FormatId(member.NodeId), text, member.Status is null ? $"{member.RaftAddress}: {member.Problem}" : "");
@@ -84,6 +84,12 @@ internal sealed class Journal
             return sequence == lastSeenSequence ? [] : [.. entries.Where(entry => entry.Sequence > lastSeenSequence)];
         }
     }
+
+    private static bool HasReachabilityChanged(MemberReport member, IReadOnlyList<MemberReport> before) => before
+        .Where(earlier => earlier.NodeId == member.NodeId)
+        .Any(earlier => IsReachable(earlier) != IsReachable(member));
+
+    private static bool IsReachable(MemberReport member) => member.Status is not null;
 
     private void RecordCollectionChanges(StateChanges changes, PlacementSnapshot after)
     {
@@ -106,23 +112,49 @@ internal sealed class Journal
     {
         foreach (var (previous, current) in changes.Workers)
         {
-            if ((current is null ? ("removed", "") : DescribeChange(previous, current, after)) is ({ } text, var reason))
+            var (text, reason) = DescribeChange(previous, current, after);
+            if (text is not null)
             {
                 Add(after.ClockUnixMs, "worker", FormatId((current ?? previous)!.Id), text, reason);
             }
         }
     }
 
-    private static (string? Text, string Reason) DescribeChange(Worker? previous, Worker current, PlacementSnapshot after) => previous switch
+    private static (string? Text, string Reason) DescribeChange(
+        Worker? previous, Worker? current, PlacementSnapshot after)
     {
-        null => ($"registered at {current.GrpcAddress}", ""),
-        _ when HealthOf.Worker(current) is var health && health != HealthOf.Worker(previous) =>
-            ($"{HealthNames.Of(HealthOf.Worker(previous))} → {HealthNames.Of(health)}", WorkerHealthLog.ExplainHealth(current, after.ClockUnixMs)),
-        _ when previous.GrpcAddress != current.GrpcAddress => ($"moved from {previous.GrpcAddress} to {current.GrpcAddress}", "it registered again with the same raft address"),
-        { IsInMaintenance: true } when !current.IsInMaintenance
-            && previous.MaintenanceUntilUnixMs <= after.ClockUnixMs => ("its maintenance has run out", ""),
-        _ => (null, ""),
-    };
+        if (current is null)
+        {
+            return ("removed", "");
+        }
+
+        if (previous is null)
+        {
+            return ($"registered at {current.GrpcAddress}", "");
+        }
+
+        var health = HealthOf.Worker(current);
+        var previousHealth = HealthOf.Worker(previous);
+        if (health != previousHealth)
+        {
+            var text = $"{HealthNames.Of(previousHealth)} → {HealthNames.Of(health)}";
+            return (text, WorkerHealthLog.ExplainHealth(current, after.ClockUnixMs));
+        }
+
+        if (previous.GrpcAddress != current.GrpcAddress)
+        {
+            var text = $"moved from {previous.GrpcAddress} to {current.GrpcAddress}";
+            return (text, "it registered again with the same raft address");
+        }
+
+        var hasLeftMaintenance = previous.IsInMaintenance && !current.IsInMaintenance;
+        if (hasLeftMaintenance && previous.MaintenanceUntilUnixMs <= after.ClockUnixMs)
+        {
+            return ("its maintenance has run out", "");
+        }
+
+        return (null, "");
+    }
 
     private void RecordLeaderChanges(StateChanges changes, PlacementSnapshot after)
     {
@@ -148,15 +180,22 @@ internal sealed class Journal
     // collections, because comparing the states already records that.
     private void RecordDecisions(IEnumerable<HistoryEntry> decisions)
     {
-        foreach (var entry in decisions.Where(entry =>
-            entry is not { Subject: HistorySubject.Worker or HistorySubject.Collection, Text.MayIndicateStatus: true }))
+        foreach (var entry in decisions.Where(entry => !IsStatusChange(entry)))
         {
-            var subject = entry.ShardId != 0 ? FormatId(entry.ShardId)
-                : entry.WorkerId != 0 ? FormatId(entry.WorkerId)
-                : entry.Subject == HistorySubject.Collection ? entry.Collection : "";
-            Add(entry.UnixMs, entry.Subject.ToString().ToLowerInvariant(), subject, entry.Text, "");
+            Add(entry.UnixMs, entry.Subject.ToString().ToLowerInvariant(), GetSubjectName(entry), entry.Text, "");
         }
     }
+
+    private static bool IsStatusChange(HistoryEntry entry) =>
+        entry is { Subject: HistorySubject.Worker or HistorySubject.Collection, Text.MayIndicateStatus: true };
+
+    private static string GetSubjectName(HistoryEntry entry) => entry switch
+    {
+        { ShardId: not 0 } => FormatId(entry.ShardId),
+        { WorkerId: not 0 } => FormatId(entry.WorkerId),
+        { Subject: HistorySubject.Collection } => entry.Collection,
+        _ => "",
+    };
 
     private static string DescribeChange(Shard previous, Shard current) => previous.LeaderId == 0
         ? $"worker {current.LeaderId} leads it ({current.Collection})"

@@ -43,11 +43,18 @@ internal sealed class PageApi(IReplicationHost replication, ForecastRunner forec
             return ExplainAsync(context, state, shard, worker: null);
         }
 
-        return !TryParseId(workerParameter, out var workerId)
-            ? WriteErrorAsync(context, StatusCodes.Status400BadRequest, $"worker id '{workerParameter}' must be a whole number")
-            : state.FindWorker(workerId) is not { } worker
-                ? WriteErrorAsync(context, StatusCodes.Status404NotFound, $"worker {workerId} not found")
-                : ExplainAsync(context, state, shard, worker);
+        if (!TryParseId(workerParameter, out var workerId))
+        {
+            return WriteErrorAsync(
+                context, StatusCodes.Status400BadRequest, $"worker id '{workerParameter}' must be a whole number");
+        }
+
+        if (state.FindWorker(workerId) is not { } worker)
+        {
+            return WriteErrorAsync(context, StatusCodes.Status404NotFound, $"worker {workerId} not found");
+        }
+
+        return ExplainAsync(context, state, shard, worker);
     }
 
     /// <summary>Reports the progress of the moves; the response is at most a few seconds old.</summary>
@@ -58,7 +65,7 @@ internal sealed class PageApi(IReplicationHost replication, ForecastRunner forec
     private PageProgress GetProgress(CancellationToken cancellationToken)
     {
         var state = replication.Current;
-        if (cachedProgress is null || (cachedProgress.Revision != state.Revision && time.GetElapsedTime(progressTimestamp) >= MaxProgressAge))
+        if (cachedProgress is null || IsOutdated(cachedProgress, state))
         {
             cachedProgress = PageProgress.Of(state, cancellationToken);
             progressTimestamp = time.GetTimestamp();
@@ -66,6 +73,9 @@ internal sealed class PageApi(IReplicationHost replication, ForecastRunner forec
 
         return cachedProgress;
     }
+
+    private bool IsOutdated(PageProgress progress, PlacementSnapshot state) =>
+        progress.Revision != state.Revision && time.GetElapsedTime(progressTimestamp) >= MaxProgressAge;
 
     private async Task ExplainAsync(HttpContext context, PlacementSnapshot state, Shard shard, Worker? worker)
     {

@@ -72,6 +72,10 @@ internal sealed record PageChange
     {
         var newSnapshot = current.Snapshot;
         var changes = StateChanges.Between(previous?.Snapshot ?? PlacementSnapshot.Empty, newSnapshot);
+        var changedWorkers = GetPresent(changes.Workers)
+            .UnionBy(current.FindWorkersWithChangedCopies(previous ?? current), worker => worker.Id);
+        var changedShards = GetPresent(changes.Shards)
+            .UnionBy(current.FindShardsWithChangedHealth(previous ?? current), shard => shard.Id);
         return new PageChange
         {
             Whole = previous is null,
@@ -83,11 +87,11 @@ internal sealed record PageChange
             Health = PageHealth.Of(current.Source, status.Health),
             Node = node,
             Members = [.. status.GetMembers().Select(member => PageMember.Of(status, member))],
-            Workers = [.. GetPresent(changes.Workers).UnionBy(current.FindWorkersWithChangedCopies(previous ?? current), worker => worker.Id).Select(worker => PageWorker.Of(current, worker))],
+            Workers = [.. changedWorkers.Select(worker => PageWorker.Of(current, worker))],
             WorkersGone = [.. GetRemoved(changes.Workers).Select(worker => worker.Id)],
             Collections = [.. GetPresent(changes.Collections).Select(PageCollection.Of)],
             CollectionsGone = [.. GetRemoved(changes.Collections).Select(collection => collection.Name)],
-            Shards = [.. GetPresent(changes.Shards).UnionBy(current.FindShardsWithChangedHealth(previous ?? current), shard => shard.Id).Select(shard => PageShard.Of(current, shard))],
+            Shards = [.. changedShards.Select(shard => PageShard.Of(current, shard))],
             ShardsGone = [.. GetRemoved(changes.Shards).Select(shard => shard.Id)],
             Journal = journal,
         };

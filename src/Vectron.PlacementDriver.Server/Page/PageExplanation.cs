@@ -52,7 +52,8 @@ internal sealed record PageExplanation(
     {
         var replica = state.GetReplica(shard, workerId);
         var worker = replica.Worker;
-        var locationText = worker?.Location is { } location ? string.Join(" / ", new[] { location.Region, location.Zone, location.Rack }.Where(part => part.Length > 0)) : "";
+        string[] places = worker?.Location is { } location ? [location.Region, location.Zone, location.Rack] : [];
+        var locationText = string.Join(" / ", places.Where(place => place.Length > 0));
         return new PageReplica(
             workerId,
             worker?.GrpcAddress ?? "",

@@ -91,7 +91,8 @@ internal sealed class PageFeed(
             // The first event has the whole state, so its cost says nothing about the next one.
             var elapsed = lastSentState is null ? TimeSpan.Zero : time.GetElapsedTime(startTimestamp);
             lastSentState = state;
-            await Task.Delay(MinEventInterval > elapsed * PauseFactor ? MinEventInterval : elapsed * PauseFactor, time, cancellationToken);
+            var pause = elapsed * PauseFactor;
+            await Task.Delay(pause < MinEventInterval ? MinEventInterval : pause, time, cancellationToken);
         }
     }
 
@@ -100,7 +101,12 @@ internal sealed class PageFeed(
         lock (sync)
         {
             var stateWithHealth = healthReports.GetRecent(replication.Current);
-            return sharedState = sharedState is not null && sharedState.Source == stateWithHealth ? sharedState : new PageState(stateWithHealth);
+            if (sharedState is null || sharedState.Source != stateWithHealth)
+            {
+                sharedState = new PageState(stateWithHealth);
+            }
+
+            return sharedState;
         }
     }
 

@@ -24,13 +24,25 @@ internal static class PageSetup
         var feed = endpoints.ServiceProvider.GetRequiredService<PageFeed>();
         var api = endpoints.ServiceProvider.GetRequiredService<PageApi>();
         endpoints.MapMethods("/", StaticFileMethods, RedirectToRoot);
-        endpoints.MapMethods(RootPath + "{**file}", StaticFileMethods, context => context.Request.Path.Value?.Length < RootPath.Length
-            ? RedirectToRoot(context) // The page's relative links need the trailing slash.
-            : context.RequestServices.GetRequiredService<PageAssets>().ServeAsync(context, context.GetRouteValue("file") as string is { Length: > 0 } file ? file : PageAssets.IndexFileName));
+        endpoints.MapMethods(RootPath + "{**file}", StaticFileMethods, ServeFileAsync);
         endpoints.MapGet(RootPath + "api/feed", feed.ServeAsync);
         endpoints.MapGet(RootPath + "api/shards/{id}", api.ServeExplanationAsync);
         endpoints.MapGet(RootPath + "api/progress", api.ServeProgressAsync);
         return endpoints;
+    }
+
+    private static Task ServeFileAsync(HttpContext context)
+    {
+        // The page's relative links need the trailing slash.
+        var lacksTrailingSlash = context.Request.Path.Value?.Length < RootPath.Length;
+        if (lacksTrailingSlash)
+        {
+            return RedirectToRoot(context);
+        }
+
+        var assets = context.RequestServices.GetRequiredService<PageAssets>();
+        var file = context.GetRouteValue("file") as string;
+        return assets.ServeAsync(context, string.IsNullOrEmpty(file) ? PageAssets.IndexFileName : file);
     }
 
     // The target is relative, because a reverse proxy may publish this node under a path that the node does not see.

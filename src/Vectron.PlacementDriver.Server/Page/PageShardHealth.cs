@@ -18,12 +18,23 @@ internal readonly record struct PageShardHealth(string Status, bool HasLeader, u
     public static PageShardHealth Of(PlacementSnapshot state, Shard shard)
     {
         var tally = ShardTally.Of(state, shard);
-        var notLiveMask = 0UL;
-        for (var i = 0; tally.LiveCount < shard.Replicas.Length && i < shard.Replicas.Length; i++)
+        var areAllLive = tally.LiveCount >= shard.Replicas.Length;
+        var notLiveMask = areAllLive ? 0 : GetNotLiveMask(state, shard);
+        return new PageShardHealth(HealthDescription.GetStatusName(tally), tally.HasLeader, notLiveMask);
+    }
+
+    private static ulong GetNotLiveMask(PlacementSnapshot state, Shard shard)
+    {
+        var mask = 0UL;
+        for (var i = 0; i < shard.Replicas.Length; i++)
         {
-            notLiveMask |= state.GetReplica(shard, shard.Replicas[i]).ExpectedHealth is ReplicaHealth.Stopped or ReplicaHealth.Silent or ReplicaHealth.Dead ? 1UL << i : 0;
+            var health = state.GetReplica(shard, shard.Replicas[i]).ExpectedHealth;
+            if (health is ReplicaHealth.Stopped or ReplicaHealth.Silent or ReplicaHealth.Dead)
+            {
+                mask |= 1UL << i;
+            }
         }
 
-        return new PageShardHealth(HealthDescription.GetStatusName(tally), tally.HasLeader, notLiveMask);
+        return mask;
     }
 }

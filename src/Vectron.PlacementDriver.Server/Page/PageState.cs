@@ -48,10 +48,18 @@ internal sealed class PageState
     /// Finds the shards whose health has changed since an earlier state. A change to a worker can affect a shard's
     /// health even if the shard itself is unchanged.
     /// </summary>
-    public IEnumerable<Shard> FindShardsWithChangedHealth(PageState previous) => ReferenceEquals(previous, this) ? [] : unhealthyShards.Keys.Union(previous.unhealthyShards.Keys)
-        .Where(id => GetShardHealth(id) != previous.GetShardHealth(id))
-        .Select(Snapshot.FindShard)
-        .OfType<Shard>();
+    public IEnumerable<Shard> FindShardsWithChangedHealth(PageState previous)
+    {
+        if (ReferenceEquals(previous, this))
+        {
+            return [];
+        }
+
+        return unhealthyShards.Keys.Union(previous.unhealthyShards.Keys)
+            .Where(id => GetShardHealth(id) != previous.GetShardHealth(id))
+            .Select(Snapshot.FindShard)
+            .OfType<Shard>();
+    }
 
     /// <summary>Counts a worker's copies that are marked, or have probably missed writes.</summary>
     public int CountIncompleteCopies(ulong workerId) => incompleteCopiesByWorker.GetValueOrDefault(workerId);

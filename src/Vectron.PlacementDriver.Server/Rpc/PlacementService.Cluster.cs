@@ -17,11 +17,14 @@ internal sealed partial class PlacementService
         // this node knows the leader's id.
         var snapshot = await calls.ReadAsync(context);
         var leaderId = replication.Status.LeaderNodeId;
-        return snapshot.Peers.TryGetValue(leaderId, out var peer)
-            ? new GetLeaderResponse { LeaderAddress = peer.GrpcAddress }
-            : throw RpcStatus.Unavailable(leaderId == 0
-                ? "no leader is known at the moment"
-                : $"node {leaderId} is the leader, but has not published its address yet");
+        if (snapshot.Peers.TryGetValue(leaderId, out var peer))
+        {
+            return new GetLeaderResponse { LeaderAddress = peer.GrpcAddress };
+        }
+
+        throw RpcStatus.Unavailable(leaderId == 0
+            ? "no leader is known at the moment"
+            : $"node {leaderId} is the leader, but has not published its address yet");
     }
 
     /// <inheritdoc/>
@@ -42,7 +45,10 @@ internal sealed partial class PlacementService
         var (command, message) = await calls.ForecastAsync(snapshot, request, context, token =>
         {
             var planned = MovePlanner.CreateRebalanceCommand(snapshot, token);
-            return (planned, planned is { Moves.IsEmpty: false } ? SpareWorkerWarnings.DescribeAfterMoves(snapshot, planned.Moves) ?? "" : BalanceExplainer.Explain(snapshot));
+            var explanation = planned is { Moves.IsEmpty: false }
+                ? SpareWorkerWarnings.DescribeAfterMoves(snapshot, planned.Moves) ?? ""
+                : BalanceExplainer.Explain(snapshot);
+            return (planned, explanation);
         });
         if (command is not null)
         {

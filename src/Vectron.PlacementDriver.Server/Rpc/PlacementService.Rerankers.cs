@@ -38,14 +38,17 @@ internal sealed partial class PlacementService
     public override async Task<GetRerankerResponse> GetReranker(GetRerankerRequest request, ServerCallContext context)
     {
         var snapshot = await calls.ReadAsync(context);
-        return rerankerPicker.PickNext(snapshot) is { } reranker
-            ? new GetRerankerResponse
-            {
-                RerankerId = reranker.Id.ToString(CultureInfo.InvariantCulture),
-                GrpcAddress = reranker.GrpcAddress,
-            }
-            : throw RpcStatus.Unavailable(snapshot.Rerankers.IsEmpty
+        if (rerankerPicker.PickNext(snapshot) is not { } reranker)
+        {
+            throw RpcStatus.Unavailable(snapshot.Rerankers.IsEmpty
                 ? "no reranker has registered"
                 : $"no reranker is healthy ({snapshot.Rerankers.Count} registered)");
+        }
+
+        return new GetRerankerResponse
+        {
+            RerankerId = reranker.Id.ToString(CultureInfo.InvariantCulture),
+            GrpcAddress = reranker.GrpcAddress,
+        };
     }
 }

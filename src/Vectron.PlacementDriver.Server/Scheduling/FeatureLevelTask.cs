@@ -27,7 +27,7 @@ internal sealed class FeatureLevelTask(IReplicationHost replication, PlacementDr
             return null;
         }
 
-        if (memberQuery is null && (lastQueryTimestamp == 0 || time.GetElapsedTime(lastQueryTimestamp) >= QueryInterval))
+        if (memberQuery is null && IsQueryDue())
         {
             lastQueryTimestamp = time.GetTimestamp();
             memberQuery = replication.DescribeMembersAsync(CancellationToken.None);
@@ -40,10 +40,16 @@ internal sealed class FeatureLevelTask(IReplicationHost replication, PlacementDr
 
         // Use each query result only once, because a member may be downgraded at any moment.
         memberQuery = null;
-        return completedQuery.IsCompletedSuccessfully && GetHighestCommonLevel(completedQuery.GetAwaiter().GetResult()) is var level && level > state.FeatureLevel
-            ? new RaiseFeatureLevel(level)
-            : null;
+        if (!completedQuery.IsCompletedSuccessfully)
+        {
+            return null;
+        }
+
+        var level = GetHighestCommonLevel(completedQuery.GetAwaiter().GetResult());
+        return level > state.FeatureLevel ? new RaiseFeatureLevel(level) : null;
     }
+
+    private bool IsQueryDue() => lastQueryTimestamp == 0 || time.GetElapsedTime(lastQueryTimestamp) >= QueryInterval;
 
     private static int GetHighestCommonLevel(ImmutableArray<MemberReport> members) =>
         members.Select(member => member.MaxFeatureLevel).DefaultIfEmpty().Min();

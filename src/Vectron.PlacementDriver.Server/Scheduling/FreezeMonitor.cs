@@ -19,7 +19,8 @@ internal sealed partial class FreezeMonitor(IReplicationHost replication, TimePr
     public Command? GetNextCommand()
     {
         // Wait until the node has replayed its log: a freeze in the log may have ended long ago.
-        if (replication.Status is not { WaitingFor: "", AppliedIndex: var applied, CommitIndex: var committed } || applied < committed)
+        var status = replication.Status;
+        if (status.WaitingFor.Length > 0 || status.AppliedIndex < status.CommitIndex)
         {
             return null;
         }

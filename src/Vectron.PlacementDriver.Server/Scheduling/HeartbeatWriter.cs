@@ -18,8 +18,13 @@ internal sealed class HeartbeatWriter(IReplicationHost replication, TimeProvider
     public Command? GetNextCommand()
     {
         var state = replication.Current;
-        if (replication.Role != RaftRole.Leader
-            || time.GetElapsedTime(lastCheckTimestamp).TotalMilliseconds < (double)HeartbeatBuffer.GetWriteIntervalMs(state) / ChecksPerInterval)
+        if (replication.Role != RaftRole.Leader)
+        {
+            return null;
+        }
+
+        var checkIntervalMs = (double)HeartbeatBuffer.GetWriteIntervalMs(state) / ChecksPerInterval;
+        if (time.GetElapsedTime(lastCheckTimestamp).TotalMilliseconds < checkIntervalMs)
         {
             return null;
         }

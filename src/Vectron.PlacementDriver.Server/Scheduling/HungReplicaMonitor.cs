@@ -62,7 +62,8 @@ internal sealed class HungReplicaMonitor : IScheduledTask
         }
 
         var state = replication.Current;
-        if (state.FeatureLevel < FeatureLevels.HungReplicas || state.Freeze is not null || observationPeriod.NowUnixMs - observationStartUnixMs < LeaderStallMs)
+        var hasObservedLongEnough = observationPeriod.NowUnixMs - observationStartUnixMs >= LeaderStallMs;
+        if (state.FeatureLevel < FeatureLevels.HungReplicas || state.Freeze is not null || !hasObservedLongEnough)
         {
             return null;
         }
@@ -120,13 +121,29 @@ internal sealed class HungReplicaMonitor : IScheduledTask
         }
         else
         {
-            // Some worker implementations never send membership reports, so check only workers that have sent one.
-            var lastReportUnixMs = Math.Max(reportTimes.GetLastReportUnixMs(shardId), worker.RegisteredUnixMs);
-            progressMarker = observationPeriod.NowUnixMs - lastReportUnixMs >= ReportOverdueMs && (isAlreadyHung || reportTimes.HasReported(worker.Id)) ? lastReportUnixMs : null;
+            progressMarker = FindLastReportIfOverdue(worker, shardId, isAlreadyHung);
+        }
+
+        if (IsStalled((worker.Id, shardId), progressMarker, stallMs))
+        {
+            return true;
         }
 
         // A replica stays marked as hung until it makes progress, even if an earlier driver leader marked it.
-        return IsStalled((worker.Id, shardId), progressMarker, stallMs) || (isAlreadyHung && progressMarker is not null);
+        return isAlreadyHung && progressMarker is not null;
+    }
+
+    private long? FindLastReportIfOverdue(Worker worker, ulong shardId, bool isAlreadyHung)
+    {
+        var lastReportUnixMs = Math.Max(reportTimes.GetLastReportUnixMs(shardId), worker.RegisteredUnixMs);
+        if (observationPeriod.NowUnixMs - lastReportUnixMs < ReportOverdueMs)
+        {
+            return null;
+        }
+
+        // Some worker implementations never send membership reports, so check only workers that have sent one.
+        var isReportExpected = isAlreadyHung || reportTimes.HasReported(worker.Id);
+        return isReportExpected ? lastReportUnixMs : null;
     }
 
     private bool IsStalled((ulong Worker, ulong Shard) key, long? progressMarker, long stallMs)
@@ -148,9 +165,12 @@ internal sealed class HungReplicaMonitor : IScheduledTask
 
     private void ForgetUnassignedReplicas(PlacementSnapshot state)
     {
-        foreach (var (worker, shard) in suspects.Keys.Where(key => state.Workers.GetValueOrDefault(key.Worker)?.Shards.Contains(key.Shard) != true).ToArray())
+        foreach (var key in suspects.Keys.Where(key => !IsAssigned(state, key.Worker, key.Shard)).ToArray())
         {
-            suspects.Remove((worker, shard));
+            suspects.Remove(key);
         }
     }
+
+    private static bool IsAssigned(PlacementSnapshot state, ulong workerId, ulong shardId) =>
+        state.Workers.TryGetValue(workerId, out var worker) && worker.Shards.Contains(shardId);
 }

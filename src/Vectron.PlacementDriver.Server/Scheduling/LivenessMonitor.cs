@@ -18,7 +18,9 @@ internal sealed class LivenessMonitor(IReplicationHost replication, TimeProvider
     private int currentKind;
 
     /// <inheritdoc/>
-    public Command? GetNextCommand() => observationPeriod.TryCheck(CheckInterval) ? FindNextCommand(replication.Current, observationPeriod.NowUnixMs, observationPeriod.SinceUnixMs) : null;
+    public Command? GetNextCommand() => observationPeriod.TryCheck(CheckInterval)
+        ? FindNextCommand(replication.Current, observationPeriod.NowUnixMs, observationPeriod.SinceUnixMs)
+        : null;
 
     // Each check yields at most one command. The kinds of command take turns, so that a flapping worker cannot delay
     // the detection of a worker that is down.

@@ -69,7 +69,12 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
 
         // Shards that hold no data and can never elect a leader are replaced with new shards.
         var replaceableShards = ShardBootstrap.FindReplaceableShards(snapshot);
-        return replaceableShards.IsEmpty || !snapshot.MaySchedule(SchedulingKind.Repair) ? Plan(snapshot) : new ReplaceUnledShards(replaceableShards);
+        if (!replaceableShards.IsEmpty && snapshot.MaySchedule(SchedulingKind.Repair))
+        {
+            return new ReplaceUnledShards(replaceableShards);
+        }
+
+        return Plan(snapshot);
     }
 
     private Command? Plan(PlacementSnapshot snapshot)

@@ -39,12 +39,20 @@ internal sealed class ObservationPeriod(IReplicationHost replication, TimeProvid
         }
 
         var now = replication.NowUnixMs;
-        if (term != status.Term || elapsed > MaxCheckGap || (TimeSpan.FromMilliseconds(now - NowUnixMs) - elapsed).Duration() > MaxClockDrift)
+        var isNewTerm = term != status.Term;
+        var wasPaused = elapsed > MaxCheckGap;
+        if (isNewTerm || wasPaused || HasClockJumped(now, elapsed))
         {
             SinceUnixMs = now;
         }
 
         (term, lastCheckTimestamp, NowUnixMs) = (status.Term, time.GetTimestamp(), now);
         return true;
+    }
+
+    private bool HasClockJumped(long nowUnixMs, TimeSpan elapsed)
+    {
+        var elapsedOnClusterClock = TimeSpan.FromMilliseconds(nowUnixMs - NowUnixMs);
+        return (elapsedOnClusterClock - elapsed).Duration() > MaxClockDrift;
     }
 }

@@ -24,7 +24,13 @@ internal sealed class PeerAnnouncement(IReplicationHost replication, PlacementDr
     public Command? GetNextCommand()
     {
         var state = replication.Current;
-        return state.Identity is null || replication.Status.LeaderNodeId == 0 || state.Peers.GetValueOrDefault(self.NodeId) == self
+        if (state.Identity is null || replication.Status.LeaderNodeId == 0)
+        {
+            return null;
+        }
+
+        var isPublished = state.Peers.GetValueOrDefault(self.NodeId) == self;
+        return isPublished
             ? null
             : new RegisterPeer(self.NodeId, self.GrpcAddress, self.RaftAddress, self.Incarnation, self.Version);
     }

@@ -34,7 +34,7 @@ internal sealed partial class ServingMonitor(IReplicationHost replication, TimeP
         }
 
         outageStartTimestamp ??= time.GetTimestamp();
-        if (time.GetElapsedTime(outageStartTimestamp.Value) >= FirstLogDelay && (lastLogTimestamp is not { } logTimestamp || time.GetElapsedTime(logTimestamp) >= LogInterval))
+        if (time.GetElapsedTime(outageStartTimestamp.Value) >= FirstLogDelay && !HasLoggedRecently())
         {
             lastLogTimestamp = time.GetTimestamp();
             Log.CannotServe(logger, (long)time.GetElapsedTime(outageStartTimestamp.Value).TotalSeconds, reason);
@@ -42,6 +42,8 @@ internal sealed partial class ServingMonitor(IReplicationHost replication, TimeP
 
         return null;
     }
+
+    private bool HasLoggedRecently() => lastLogTimestamp is { } last && time.GetElapsedTime(last) < LogInterval;
 
     private static partial class Log
     {

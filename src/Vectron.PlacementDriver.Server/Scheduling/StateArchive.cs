@@ -65,10 +65,7 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
 
     private void ArchiveIfChanged(PlacementSnapshot state)
     {
-        if (lastArchived is { } before
-            && before.AssignmentsEpoch == state.AssignmentsEpoch
-            && ReferenceEquals(before.History, state.History)
-            && ReferenceEquals(before.MovingShards, state.MovingShards))
+        if (lastArchived is not null && HasSamePlacement(lastArchived, state))
         {
             return;
         }
@@ -80,10 +77,22 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
             // The budget does not count idempotency keys, and no question about the past needs them.
             states.Enqueue((state with { Idempotency = IdempotencyLedger.Empty }, addedBytes));
             bytes += addedBytes;
-            while (states.Count > MaxStates || (states.Count > MinStates && bytes > RetainedMemory.GetBudgetBytes(state)))
+            while (HasTooManyStates(state))
             {
                 bytes -= states.Dequeue().Bytes;
             }
         }
     }
+
+    private static bool HasSamePlacement(PlacementSnapshot before, PlacementSnapshot after) =>
+        before.AssignmentsEpoch == after.AssignmentsEpoch
+        && ReferenceEquals(before.History, after.History)
+        && ReferenceEquals(before.MovingShards, after.MovingShards);
+
+    private bool HasTooManyStates(PlacementSnapshot current) => states.Count switch
+    {
+        > MaxStates => true,
+        > MinStates => bytes > RetainedMemory.GetBudgetBytes(current),
+        _ => false,
+    };
 }

@@ -12,21 +12,37 @@ internal sealed class AuditInterceptor(AuditLog auditLog)
     /// <summary>Wraps a unary method, if it is audited. The method must report failures in the call's status.</summary>
     public UnaryServerMethod<TRequest, TResponse> Intercept<TRequest, TResponse>(IMethod method, UnaryServerMethod<TRequest, TResponse> next)
         where TRequest : class
-        where TResponse : class => !IsAudited(method) ? next : async (request, context) =>
+        where TResponse : class
     {
-        var response = await next(request, context);
-        Audit((IMessage)request, context);
-        return response;
-    };
+        if (!IsAudited(method))
+        {
+            return next;
+        }
+
+        return async (request, context) =>
+        {
+            var response = await next(request, context);
+            Audit((IMessage)request, context);
+            return response;
+        };
+    }
 
     /// <summary>Wraps a streaming method, if it is audited. The method must report failures in the call's status.</summary>
     public ServerStreamingServerMethod<TRequest, TResponse> Intercept<TRequest, TResponse>(IMethod method, ServerStreamingServerMethod<TRequest, TResponse> next)
         where TRequest : class
-        where TResponse : class => !IsAudited(method) ? next : async (request, responseStream, context) =>
+        where TResponse : class
     {
-        await next(request, responseStream, context);
-        Audit((IMessage)request, context);
-    };
+        if (!IsAudited(method))
+        {
+            return next;
+        }
+
+        return async (request, responseStream, context) =>
+        {
+            await next(request, responseStream, context);
+            Audit((IMessage)request, context);
+        };
+    }
 
     private static bool IsAudited(IMethod method) => AccessPolicy.FindMethodRule(method.FullName) is { IsAudited: true };
 

@@ -22,8 +22,12 @@ internal sealed partial class AuditLog(ILoggerFactory loggerFactory)
     public void Ended(Identity? caller, ServerCallContext call, IMessage request, StatusCode outcome, string detail)
     {
         var requestText = request.ToString()!;
-        Log.Ended(
-            logger, caller?.ToString() ?? AnonymousCaller, call.Peer, call.Method, requestText.Length <= MaxRequestLength ? requestText : requestText[..MaxRequestLength] + "…", outcome, detail);
+        if (requestText.Length > MaxRequestLength)
+        {
+            requestText = requestText[..MaxRequestLength] + "…";
+        }
+
+        Log.Ended(logger, caller?.ToString() ?? AnonymousCaller, call.Peer, call.Method, requestText, outcome, detail);
     }
 
     /// <summary>Logs a call that was refused before its request was read.</summary>

@@ -38,10 +38,18 @@ internal sealed class CallerAuthenticator(Credentials credentials, TimeProvider 
             return ReadToken(authorization.ToString()) is { } token ? credentials.Current.Tokens.Authenticate(token) : MalformedHeaderResult;
         }
 
-        return connection is null ? AuthenticationResult.Anonymous
-            : connection.AuthenticationResult.Identity is { } identity && connection.NotAfter < time.GetUtcNow()
-                ? AuthenticationResult.Failure($"the certificate of {identity} has expired: renew it and connect again")
-                : connection.AuthenticationResult;
+        if (connection is null)
+        {
+            return AuthenticationResult.Anonymous;
+        }
+
+        if (connection.AuthenticationResult.Identity is { } identity && connection.NotAfter < time.GetUtcNow())
+        {
+            return AuthenticationResult.Failure(
+                $"the certificate of {identity} has expired: renew it and connect again");
+        }
+
+        return connection.AuthenticationResult;
     }
 
     private static string? ReadToken(string authorization)
@@ -59,10 +67,13 @@ internal sealed class CallerAuthenticator(Credentials credentials, TimeProvider 
         // Some browsers and scrapers support only Basic authentication (RFC 7617). They send "user:password" in Base64,
         // with the token as the password.
         var bytes = new byte[authorization.Length];
-        return Convert.TryFromBase64String(authorization[BasicPrefix.Length..].Trim(), bytes, out var length)
-            && Encoding.UTF8.GetString(bytes, 0, length) is var userAndPassword
-            && userAndPassword.IndexOf(':', StringComparison.Ordinal) is >= 0 and var colonIndex
-                ? userAndPassword[(colonIndex + 1)..]
-                : null;
+        if (!Convert.TryFromBase64String(authorization[BasicPrefix.Length..].Trim(), bytes, out var length))
+        {
+            return null;
+        }
+
+        var userAndPassword = Encoding.UTF8.GetString(bytes, 0, length);
+        var colonIndex = userAndPassword.IndexOf(':', StringComparison.Ordinal);
+        return colonIndex >= 0 ? userAndPassword[(colonIndex + 1)..] : null;
     }
 }

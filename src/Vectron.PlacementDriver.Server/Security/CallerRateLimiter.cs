@@ -26,13 +26,22 @@ internal sealed class CallerRateLimiter : IDisposable
     /// <param name="allowsAnonymous">Whether the call allows anonymous access.</param>
     public bool TryAcquire(Identity? identity, IPAddress? address, bool allowsAnonymous)
     {
-        var remoteAddress = address ?? IPAddress.None;
-        using var lease = limiter.AttemptAcquire((object?)identity ?? (allowsAnonymous ? new AnonymousEndpointKey(remoteAddress) : remoteAddress));
+        using var lease = limiter.AttemptAcquire(GetBucketKey(identity, address ?? IPAddress.None, allowsAnonymous));
         return lease.IsAcquired;
     }
 
     /// <inheritdoc/>
     public void Dispose() => limiter.Dispose();
+
+    private static object GetBucketKey(Identity? identity, IPAddress address, bool allowsAnonymous)
+    {
+        if (identity is not null)
+        {
+            return identity;
+        }
+
+        return allowsAnonymous ? new AnonymousEndpointKey(address) : address;
+    }
 
     private static RateLimitPartition<object> CreateBucket(object caller, int callsPerSecond) =>
         RateLimitPartition.GetTokenBucketLimiter(caller, _ => new TokenBucketRateLimiterOptions

@@ -76,15 +76,20 @@ internal static class CertificateValidator
                 + "If that is an intermediate authority, append its certificate to the certificate's file";
         }
 
-        if (chain.ChainElements.FirstOrDefault(element => element.ChainElementStatus.Any(status => status.Status == X509ChainStatusFlags.NotTimeValid))?.Certificate is { } outdated)
+        var outdated = chain.ChainElements.FirstOrDefault(IsOutsideValidityPeriod)?.Certificate;
+        if (outdated is not null)
         {
-            return string.Create(
-                CultureInfo.InvariantCulture,
-                $"{(outdated.Equals(certificate) ? "" : $"depends on {Describe(outdated)}, which ")}is valid from {outdated.NotBefore.ToUniversalTime():u} to {outdated.NotAfter.ToUniversalTime():u} only");
+            var prefix = outdated.Equals(certificate) ? "" : $"depends on {Describe(outdated)}, which ";
+            var start = outdated.NotBefore.ToUniversalTime();
+            var end = outdated.NotAfter.ToUniversalTime();
+            return string.Create(CultureInfo.InvariantCulture, $"{prefix}is valid from {start:u} to {end:u} only");
         }
 
         return flags.HasFlag(X509ChainStatusFlags.NotValidForUsage)
             ? "may not be used for this side of a TLS connection (extended key usage)"
             : $"is not accepted: {string.Join("; ", chain.ChainStatus.Select(status => status.StatusInformation.Trim()))}";
     }
+
+    private static bool IsOutsideValidityPeriod(X509ChainElement element) =>
+        element.ChainElementStatus.Any(status => status.Status == X509ChainStatusFlags.NotTimeValid);
 }

@@ -43,10 +43,16 @@ internal static class ClientTls
     /// <exception cref="CredentialException">The file cannot be read or is empty.</exception>
     public static string? ReadToken(string? file)
     {
+        if (file is null)
+        {
+            return null;
+        }
+
         try
         {
-            return file is null ? null
-                : File.ReadAllText(file).Trim() is { Length: > 0 } token ? token
+            var token = File.ReadAllText(file).Trim();
+            return token.Length > 0
+                ? token
                 : throw new CredentialException($"{file} (-{NodeSettings.TokenFile.Flag}) is empty");
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)

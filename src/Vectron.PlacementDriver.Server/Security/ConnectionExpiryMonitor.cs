@@ -41,11 +41,13 @@ internal sealed class ConnectionExpiryMonitor(TimeProvider time)
 
     private async Task WaitUntilAsync(DateTimeOffset deadline, CancellationToken cancellationToken)
     {
-        for (TimeSpan remaining; (remaining = deadline - time.GetUtcNow()) > TimeSpan.Zero;)
+        var remaining = deadline - time.GetUtcNow();
+        while (remaining > TimeSpan.Zero)
         {
             // Round up, because timers count whole milliseconds. A delay of less than a millisecond would end at once.
             var delay = remaining < MaxTimerDelay ? TimeSpan.FromMilliseconds(Math.Ceiling(remaining.TotalMilliseconds)) : MaxTimerDelay;
             await Task.Delay(delay, time, cancellationToken);
+            remaining = deadline - time.GetUtcNow();
         }
     }
 }

@@ -16,19 +16,29 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
     {
         using var timer = new PeriodicTimer(PollInterval, time);
         long? lastWarningTimestamp = null;
-        var hasExpired = false;
+        var wasExpiredAtLastWarning = false;
         do
         {
             RefreshCredentials();
             var timeLeft = credentials.Current.Tls.CertificateExpiry - time.GetUtcNow();
-            if (timeLeft < ExpiryWarningThreshold && (hasExpired != timeLeft < TimeSpan.Zero || lastWarningTimestamp is not { } last || time.GetElapsedTime(last) >= WarningInterval))
+            if (timeLeft >= ExpiryWarningThreshold)
             {
-                (lastWarningTimestamp, hasExpired) = (time.GetTimestamp(), timeLeft < TimeSpan.Zero);
+                continue;
+            }
+
+            var isExpired = timeLeft < TimeSpan.Zero;
+            if (isExpired != wasExpiredAtLastWarning || IsWarningDue(lastWarningTimestamp))
+            {
+                lastWarningTimestamp = time.GetTimestamp();
+                wasExpiredAtLastWarning = isExpired;
                 LogExpiry(timeLeft);
             }
         }
         while (await timer.WaitForNextTickAsync(stoppingToken));
     }
+
+    private bool IsWarningDue(long? lastWarningTimestamp) =>
+        lastWarningTimestamp is not { } last || time.GetElapsedTime(last) >= WarningInterval;
 
     private void LogExpiry(TimeSpan timeLeft)
     {

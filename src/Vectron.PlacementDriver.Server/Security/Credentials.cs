@@ -85,9 +85,19 @@ internal sealed class Credentials
 
     // In a one-node cluster, the node calls no other nodes, so a server-only certificate is enough. But a renewed
     // certificate must allow everything that the previous one allowed, because nodes may have been added since startup.
+    private bool NeedsClientUsage(TlsMaterial? previous)
+    {
+        if (hasPeers)
+        {
+            return true;
+        }
+
+        return previous is not null && ValidateClientUsage(previous) is null;
+    }
+
     private string? ValidateUsage(TlsMaterial tls, TlsMaterial? previous)
     {
-        if (ValidateClientUsage(tls) is { } error && (hasPeers || (previous is not null && ValidateClientUsage(previous) is null)))
+        if (ValidateClientUsage(tls) is { } error && NeedsClientUsage(previous))
         {
             return $"{error}; a node also calls other nodes, so its certificate needs both serverAuth and clientAuth";
         }
@@ -100,10 +110,16 @@ internal sealed class Credentials
         return TrialHandshake.FindError(tls) is { } failure ? $"a TLS handshake with it fails: {failure}" : null;
     }
 
-    private string? ValidateClientUsage(TlsMaterial tls) =>
-        CertificateValidator.Validate(tls.Certificate, [.. tls.Context.IntermediateCertificates], tls.Authorities, clusterId, CertificateValidator.ClientAuthentication) is { Identity: null } refused
-            ? refused.FailureReason
-            : null;
+    private string? ValidateClientUsage(TlsMaterial tls)
+    {
+        var result = CertificateValidator.Validate(
+            tls.Certificate,
+            [.. tls.Context.IntermediateCertificates],
+            tls.Authorities,
+            clusterId,
+            CertificateValidator.ClientAuthentication);
+        return result.Identity is null ? result.FailureReason : null;
+    }
 
     private bool CoversAdvertisedHost(TlsMaterial tls) =>
         Uri.CheckHostName(advertisedHost) != UriHostNameType.Unknown && tls.Certificate.MatchesHostname(advertisedHost);

@@ -13,7 +13,8 @@ internal static class ExactMethodPathMiddleware
     /// <summary>Calls the next handler, or refuses the call. Runs between routing and the endpoints.</summary>
     public static Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
-        if (context.GetEndpoint()?.Metadata.GetMetadata<GrpcMethodMetadata>() is not { } call || IsExactPath(context, call.Method.FullName))
+        var call = context.GetEndpoint()?.Metadata.GetMetadata<GrpcMethodMetadata>();
+        if (call is null || IsExactPath(context, call.Method.FullName))
         {
             return next(context);
         }

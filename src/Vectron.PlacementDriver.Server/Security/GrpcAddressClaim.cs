@@ -22,15 +22,18 @@ internal static class GrpcAddressClaim
         var callerHasSameHost = HasSameHost(caller.Name, address);
         foreach (var worker in state.Workers.Values)
         {
-            if (worker.GrpcAddress.Equals(address, StringComparison.OrdinalIgnoreCase)
+            var isRival = worker.GrpcAddress.Equals(address, StringComparison.OrdinalIgnoreCase)
                 && worker.RaftAddress != caller.Name
-                && !worker.IsRetired
-                && (HasSameHost(worker.RaftAddress, address), callerHasSameHost) switch
-                {
-                    (true, false) => true,
-                    (false, true) => false,
-                    _ => IsAlive(worker),
-                })
+                && !worker.IsRetired;
+            if (!isRival)
+            {
+                continue;
+            }
+
+            var rivalHasSameHost = HasSameHost(worker.RaftAddress, address);
+            var isTie = rivalHasSameHost == callerHasSameHost;
+            var rivalWins = isTie ? IsAlive(worker) : rivalHasSameHost;
+            if (rivalWins)
             {
                 return worker;
             }

@@ -73,7 +73,9 @@ internal static class PlainTextRefusal
     {
         var (input, output) = (connection.Transport.Input, connection.Transport.Output);
         var read = await input.ReadAtLeastAsync(Http2Preface.Length, cancellationToken);
-        if (read.Buffer.Length >= Http2Preface.Length && read.Buffer.Slice(0, Http2Preface.Length).ToArray().SequenceEqual(Http2Preface))
+        var isHttp2 = read.Buffer.Length >= Http2Preface.Length
+            && read.Buffer.Slice(0, Http2Preface.Length).ToArray().SequenceEqual(Http2Preface);
+        if (isHttp2)
         {
             input.AdvanceTo(read.Buffer.Start);
             _ = await output.WriteAsync(Http2Settings, cancellationToken);
@@ -89,9 +91,11 @@ internal static class PlainTextRefusal
         await output.CompleteAsync();
 
         // Closing a connection with unread input would discard the response.
-        while (!(read = await input.ReadAsync(cancellationToken)).IsCompleted)
+        read = await input.ReadAsync(cancellationToken);
+        while (!read.IsCompleted)
         {
             input.AdvanceTo(read.Buffer.End);
+            read = await input.ReadAsync(cancellationToken);
         }
     }
 

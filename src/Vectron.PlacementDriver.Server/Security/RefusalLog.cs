@@ -118,7 +118,8 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
         lock (sync)
         {
             windowTimer ??= time.CreateTimer(_ => EndWindow(), state: null, Window, Timeout.InfiniteTimeSpan);
-            var key = sources.ContainsKey(from) || !isSubjectToMaxSources || sources.Count < MaxSources ? from : OtherAddresses;
+            var getsOwnSource = sources.ContainsKey(from) || !isSubjectToMaxSources || sources.Count < MaxSources;
+            var key = getsOwnSource ? from : OtherAddresses;
             if (!sources.TryGetValue(key, out var source))
             {
                 sources[key] = source = new Source();

@@ -40,11 +40,15 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
         _ = expiry?.MonitorAsync(connection, caller!.NotAfter);
         _ = AbortWhenSupersededAsync(connection);
         await next(connection);
+        if (kind == ListenerKind.Http)
+        {
+            return;
+        }
 
         // Kestrel would close the socket right after its GOAWAY. A call that the client is just starting would then
         // fail, instead of moving to a new connection. So at a renewal, let the client close first.
-        if (kind != ListenerKind.Http
-            && (caller is { Credentials.Superseded.IsCompleted: true } || expiry?.IsExpiring(caller!.NotAfter) == true))
+        var hasNodeRenewed = caller is { Credentials.Superseded.IsCompleted: true };
+        if (hasNodeRenewed || expiry?.IsExpiring(caller!.NotAfter) == true)
         {
             await Task.Delay(LingerTime, time, connection.ConnectionClosed)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

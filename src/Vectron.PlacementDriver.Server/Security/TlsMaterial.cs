@@ -55,13 +55,16 @@ internal sealed class TlsMaterial
         var (expiry, current) = (certificate.NotAfter, certificate);
         for (var step = 0; step < issuers.Count; step++)
         {
-            if (issuers.Where(issuer => issuer.SubjectName.RawData.AsSpan().SequenceEqual(current.IssuerName.RawData))
-                .MaxBy(issuer => issuer.NotAfter) is not { } parent)
+            var parent = issuers
+                .Where(issuer => issuer.SubjectName.RawData.AsSpan().SequenceEqual(current.IssuerName.RawData))
+                .MaxBy(issuer => issuer.NotAfter);
+            if (parent is null)
             {
                 break;
             }
 
-            (expiry, current) = (parent.NotAfter < expiry ? parent.NotAfter : expiry, parent);
+            expiry = parent.NotAfter < expiry ? parent.NotAfter : expiry;
+            current = parent;
         }
 
         return new DateTimeOffset(expiry);

@@ -53,17 +53,13 @@ internal sealed class TokenList
                 continue;
             }
 
-            var fields = line.Split((char[])[' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
-            if (fields is not [var role, var name, var hash]
-                || !Identity.TryParse(role.ToLowerInvariant(), name, out var identity)
-                || identity.Role == Role.Peer
-                || hash.Length != SHA256.HashSizeInBytes * 2
-                || !hash.All(char.IsAsciiHexDigit))
+            if (ParseLine(line) is not { } entry)
             {
                 throw new CredentialException(
                     $"{path} line {lineNumber} must be ROLE NAME SHA256 (ROLE is worker, gateway or operator; SHA256 is 64 hexadecimal digits)");
             }
 
+            var (identity, hash) = entry;
             if (EmptyTokenHashes.Contains(hash.ToUpperInvariant()))
             {
                 throw new CredentialException(
@@ -80,10 +76,38 @@ internal sealed class TokenList
     }
 
     /// <summary>Finds the identity that a token belongs to.</summary>
-    public AuthenticationResult Authenticate(string token) =>
-        string.IsNullOrWhiteSpace(token) ? EmptyTokenResult
-        : token.Length <= MaxTokenLength && resultsByHash.TryGetValue(ComputeHash(token), out var known) ? known
-        : UnknownTokenResult;
+    public AuthenticationResult Authenticate(string token)
+    {
+        if (string.IsNullOrWhiteSpace(token))
+        {
+            return EmptyTokenResult;
+        }
+
+        if (token.Length > MaxTokenLength)
+        {
+            return UnknownTokenResult;
+        }
+
+        return resultsByHash.TryGetValue(ComputeHash(token), out var known) ? known : UnknownTokenResult;
+    }
+
+    // Returns null if the line is malformed.
+    private static (Identity Identity, string Hash)? ParseLine(string line)
+    {
+        var fields = line.Split((char[])[' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+        if (fields is not [var role, var name, var hash])
+        {
+            return null;
+        }
+
+        if (!Identity.TryParse(role.ToLowerInvariant(), name, out var identity) || identity.Role == Role.Peer)
+        {
+            return null;
+        }
+
+        var isSha256 = hash.Length == SHA256.HashSizeInBytes * 2 && hash.All(char.IsAsciiHexDigit);
+        return isSha256 ? (identity, hash) : null;
+    }
 
     private static string ComputeHash(string token) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(token)));
 }

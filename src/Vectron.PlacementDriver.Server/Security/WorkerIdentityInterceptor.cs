@@ -70,10 +70,15 @@ internal sealed class WorkerIdentityInterceptor(IReplicationHost replication)
     }
 
     // A worker that is no longer listed keeps its id and may come back with that id.
-    private static string? FindWorkerAddress(PlacementSnapshot snapshot, ulong id) =>
-        snapshot.Workers.TryGetValue(id, out var worker) ? worker.RaftAddress
-        : snapshot.AbsentWorkers.TryGetValue(id, out var absent) ? absent.Worker.RaftAddress
-        : null;
+    private static string? FindWorkerAddress(PlacementSnapshot snapshot, ulong id)
+    {
+        if (snapshot.Workers.TryGetValue(id, out var worker))
+        {
+            return worker.RaftAddress;
+        }
+
+        return snapshot.AbsentWorkers.TryGetValue(id, out var absent) ? absent.Worker.RaftAddress : null;
+    }
 
     private static string? FindRerankerAddress(PlacementSnapshot snapshot, ulong id) =>
         snapshot.Rerankers.TryGetValue(id, out var reranker) ? reranker.GrpcAddress : null;

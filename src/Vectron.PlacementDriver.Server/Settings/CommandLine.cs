@@ -77,16 +77,17 @@ internal sealed record CommandLine
 
             if (NodeSettings.Find(flag) is not { } setting)
             {
-                return new CommandLine { Error = $"unknown flag -{flag}{(Spelling.FindSetting(flag) is { } suggestion ? $" (did you mean -{suggestion.Flag}?)" : "")}" };
+                var hint = Spelling.FindSetting(flag) is { } suggestion ? $" (did you mean -{suggestion.Flag}?)" : "";
+                return new CommandLine { Error = $"unknown flag -{flag}{hint}" };
             }
 
             if (value is null && setting.IsSwitch)
             {
                 value = "true";
             }
-            else if (value is null && ++i < args.Count)
+            else if (value is null && i + 1 < args.Count)
             {
-                value = args[i];
+                value = args[++i];
             }
 
             if (value is null)
@@ -108,7 +109,12 @@ internal sealed record CommandLine
 
     private static bool TryParseFlag(string arg, out string flag, out string? value)
     {
-        flag = arg.StartsWith("--", StringComparison.Ordinal) ? arg[2..] : arg.StartsWith('-') ? arg[1..] : "";
+        flag = arg switch
+        {
+            ['-', '-', ..] => arg[2..],
+            ['-', ..] => arg[1..],
+            _ => "",
+        };
         value = null;
         var equalsIndex = flag.IndexOf('=', StringComparison.Ordinal);
         if (equalsIndex >= 0)

@@ -16,28 +16,47 @@ internal sealed record HostPort(string Host, int Port)
     public const string FormatDescription = "host:port with a port from 1 to 65535, IPv6 addresses in brackets";
 
     /// <summary>Whether this is a wildcard address, which clients cannot connect to.</summary>
-    public bool IsWildcard => Host.Length == 0
-        || (IPAddress.TryParse(Host, out var address) && (address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any)));
+    public bool IsWildcard => Host.Length == 0 || IsAnyAddress(ParseIpAddress());
 
     /// <summary>Whether only this machine can reach the address.</summary>
-    public bool IsLoopback => Host == "localhost" || (IPAddress.TryParse(Host, out var address) && IPAddress.IsLoopback(address));
+    public bool IsLoopback => ParseIpAddress() is { } address ? IPAddress.IsLoopback(address) : Host == "localhost";
 
     /// <summary>Parses a <see cref="PeerAddress"/>, or a port on all interfaces, as in <c>:6001</c>.</summary>
     public static bool TryParse(string text, [NotNullWhen(true)] out HostPort? result)
     {
-        result = PeerAddress.TryParse(text, out var address) ? new HostPort(address.Host, address.Port)
-            : AddressParser.Split(text) is ("", > 0 and var port) ? new HostPort("", port)
-            : null;
+        if (PeerAddress.TryParse(text, out var address))
+        {
+            result = new HostPort(address.Host, address.Port);
+            return true;
+        }
+
+        result = AddressParser.Split(text) is ("", var port and > 0) ? new HostPort("", port) : null;
         return result is not null;
     }
 
     /// <summary>Whether listeners on these two addresses could conflict.</summary>
-    public bool Overlaps(HostPort other) => Port == other.Port
-        && (Host == other.Host || IsWildcard || other.IsWildcard || !IsIpAddress(Host) || !IsIpAddress(other.Host));
+    public bool Overlaps(HostPort other)
+    {
+        if (Port != other.Port)
+        {
+            return false;
+        }
+
+        if (Host == other.Host || IsWildcard || other.IsWildcard)
+        {
+            return true;
+        }
+
+        // A host name may resolve to any address.
+        return ParseIpAddress() is null || other.ParseIpAddress() is null;
+    }
 
     /// <inheritdoc/>
     public override string ToString() =>
         Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]:{Port}" : $"{Host}:{Port}";
 
-    private static bool IsIpAddress(string host) => IPAddress.TryParse(host, out _);
+    private static bool IsAnyAddress(IPAddress? address) =>
+        IPAddress.Any.Equals(address) || IPAddress.IPv6Any.Equals(address);
+
+    private IPAddress? ParseIpAddress() => IPAddress.TryParse(Host, out var address) ? address : null;
 }

@@ -49,9 +49,7 @@ internal static partial class IgnoredSettings
             var warning = $"{SettingErrors.Quote(entry.Key)} in appsettings.json is ignored";
             if (!entry.Key.Equals(NodeSettings.Section, StringComparison.OrdinalIgnoreCase))
             {
-                yield return Spelling.IsClose(entry.Key, NodeSettings.Section) ? $"{warning}; did you mean {NodeSettings.Section}?"
-                    : Spelling.FindSetting(entry.Key) is { } suggestion ? $"{warning}; did you mean {suggestion.Key} in the section {NodeSettings.Section}?"
-                    : $"{warning}: only the section {NodeSettings.Section} is read";
+                yield return AddAdvice(warning, entry.Key);
             }
             else if (!string.IsNullOrEmpty(entry.Value))
             {
@@ -59,10 +57,26 @@ internal static partial class IgnoredSettings
             }
         }
 
-        foreach (var setting in NodeSettings.All.Where(setting => file.GetSection(NodeSettings.Section).GetSection(setting.Key).GetChildren().Any()))
+        var section = file.GetSection(NodeSettings.Section);
+        foreach (var setting in NodeSettings.All.Where(setting => section.GetSection(setting.Key).GetChildren().Any()))
         {
             yield return $"{NodeSettings.Section}:{setting.Key} in appsettings.json is ignored: it must be a single value, in the same format as the flag -{setting.Flag}";
         }
+    }
+
+    private static string AddAdvice(string warning, string key)
+    {
+        if (Spelling.IsClose(key, NodeSettings.Section))
+        {
+            return $"{warning}; did you mean {NodeSettings.Section}?";
+        }
+
+        if (Spelling.FindSetting(key) is { } suggestion)
+        {
+            return $"{warning}; did you mean {suggestion.Key} in the section {NodeSettings.Section}?";
+        }
+
+        return $"{warning}: only the section {NodeSettings.Section} is read";
     }
 
     private static Setting? FindIntendedSetting(string name)
@@ -75,8 +89,12 @@ internal static partial class IgnoredSettings
 
     // Kubernetes sets variables for every service in the namespace. For a service named vectron-pd, they look like this
     // program's settings (for example, VECTRON_PD_SERVICE_HOST).
-    private static bool IsKubernetesServiceVariable(string name, string value) =>
-        ServiceLinkRegex().IsMatch(name) || (name.EndsWith("_PORT", StringComparison.Ordinal) && value.Contains("://", StringComparison.Ordinal));
+    private static bool IsKubernetesServiceVariable(string name, string value)
+    {
+        var isPortUrl = name.EndsWith("_PORT", StringComparison.Ordinal)
+            && value.Contains("://", StringComparison.Ordinal);
+        return ServiceLinkRegex().IsMatch(name) || isPortUrl;
+    }
 
     [GeneratedRegex(@"_SERVICE_(HOST|PORT(_\w+)?)$|_PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?$")]
     private static partial Regex ServiceLinkRegex();

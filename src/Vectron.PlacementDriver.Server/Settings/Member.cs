@@ -15,11 +15,17 @@ internal sealed record Member(ulong NodeId, HostPort RaftAddress)
     public static bool TryParse(string text, [NotNullWhen(true)] out Member? member)
     {
         member = null;
-        var colonIndex = text.IndexOf(':', StringComparison.Ordinal);
-        if (colonIndex < 0
-            || !ulong.TryParse(text.AsSpan(0, colonIndex), NumberStyles.None, CultureInfo.InvariantCulture, out var id)
-            || id == 0
-            || !HostPort.TryParse(text[(colonIndex + 1)..], out var address))
+        if (text.Split(':', 2) is not [var idText, var addressText])
+        {
+            return false;
+        }
+
+        if (!ulong.TryParse(idText, NumberStyles.None, CultureInfo.InvariantCulture, out var id) || id == 0)
+        {
+            return false;
+        }
+
+        if (!HostPort.TryParse(addressText, out var address))
         {
             return false;
         }

@@ -23,8 +23,11 @@ internal sealed class SettingErrors
     public void Add(RawSettingValue value, string rule) => lines.Add($"{value.Name} = {Quote(value.Text)}: {rule}");
 
     /// <summary>Adds an error for an appsettings key that is not a setting.</summary>
-    public void AddUnknownKey(string key) => lines.Add(
-        $"{NodeSettings.Section}:{key} in appsettings.json: there is no such setting{(Spelling.FindSetting(key) is { } suggestion ? $"; did you mean {suggestion.Key}?" : "")}");
+    public void AddUnknownKey(string key)
+    {
+        var hint = Spelling.FindSetting(key) is { } suggestion ? $"; did you mean {suggestion.Key}?" : "";
+        lines.Add($"{NodeSettings.Section}:{key} in appsettings.json: there is no such setting{hint}");
+    }
 
     /// <summary>
     /// Quotes a value and escapes its invisible characters. An editor or a shell may have left a line break, a quote or

@@ -50,8 +50,10 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
             return null;
         }
 
-        if (int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
-            && number >= min && number <= max && !(mustBeOdd && number % 2 == 0))
+        var isNumber = int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number);
+        var isInRange = number >= min && number <= max;
+        var hasWrongParity = mustBeOdd && number % 2 == 0;
+        if (isNumber && isInRange && !hasWrongParity)
         {
             return number;
         }
@@ -164,9 +166,14 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
     {
         Setting[] tlsSettings = [certificate, key, authorities];
         var missing = Array.FindAll(tlsSettings, setting => ReadOptionalPath(setting) is null);
-        if (missing.Length is 0 or 3)
+        if (missing.Length == 0)
         {
-            return missing.Length == 0 ? new TlsFiles(ReadPath(certificate), ReadPath(key), ReadPath(authorities)) : null;
+            return new TlsFiles(ReadPath(certificate), ReadPath(key), ReadPath(authorities));
+        }
+
+        if (missing.Length == tlsSettings.Length)
+        {
+            return null;
         }
 
         foreach (var setting in missing)

@@ -28,8 +28,16 @@ internal sealed class SettingValues
     /// Returns the value of the environment variable that the original Go driver uses for this setting. Returns null
     /// if that variable is not set, or if the setting was given explicitly.
     /// </summary>
-    public string? FindGoValue(Setting setting) =>
-        !values[setting].IsExplicit && setting.GoVariableName is { } name && getVariable(name)?.Trim() is { Length: > 0 } text ? text : null;
+    public string? FindGoValue(Setting setting)
+    {
+        if (values[setting].IsExplicit || setting.GoVariableName is null)
+        {
+            return null;
+        }
+
+        var text = getVariable(setting.GoVariableName)?.Trim();
+        return string.IsNullOrEmpty(text) ? null : text;
+    }
 
     /// <summary>Merges the sources.</summary>
     /// <param name="flags">The values from the command line, keyed by flag name.</param>
@@ -38,14 +46,30 @@ internal sealed class SettingValues
     public static SettingValues Merge(
         IReadOnlyDictionary<string, string> flags, Func<string, string?> getVariable, IConfigurationSection section)
     {
-        var values = NodeSettings.All.ToImmutableDictionary(setting => setting, setting =>
-            flags.TryGetValue(setting.Flag, out var flag) ? new RawSettingValue(setting, flag, SettingSource.CommandLine)
-            : getVariable(setting.Variable) is { } variable ? new RawSettingValue(setting, variable, SettingSource.Environment)
-            : section[setting.Key] is { } key ? new RawSettingValue(setting, key, SettingSource.AppSettings)
-            : new RawSettingValue(setting, setting.Default, SettingSource.Default));
+        var values = NodeSettings.All.ToImmutableDictionary(setting => setting, ReadValue);
 
         var known = NodeSettings.All.Select(setting => setting.Key).ToHashSet(StringComparer.OrdinalIgnoreCase);
         return new SettingValues(
             values, getVariable, [.. section.GetChildren().Select(child => child.Key).Where(key => !known.Contains(key))]);
+
+        RawSettingValue ReadValue(Setting setting)
+        {
+            if (flags.TryGetValue(setting.Flag, out var flag))
+            {
+                return new RawSettingValue(setting, flag, SettingSource.CommandLine);
+            }
+
+            if (getVariable(setting.Variable) is { } variable)
+            {
+                return new RawSettingValue(setting, variable, SettingSource.Environment);
+            }
+
+            if (section[setting.Key] is { } entry)
+            {
+                return new RawSettingValue(setting, entry, SettingSource.AppSettings);
+            }
+
+            return new RawSettingValue(setting, setting.Default, SettingSource.Default);
+        }
     }
 }

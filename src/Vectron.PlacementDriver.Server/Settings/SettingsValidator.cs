@@ -25,7 +25,8 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
 
     private void CheckBackups(PlacementDriverOptions options)
     {
-        if (options.BackupDirectory is null && (values[NodeSettings.BackupInterval].IsExplicit || values[NodeSettings.BackupKeep].IsExplicit))
+        var hasSchedule = values[NodeSettings.BackupInterval].IsExplicit || values[NodeSettings.BackupKeep].IsExplicit;
+        if (options.BackupDirectory is null && hasSchedule)
         {
             errors.Warnings.Add("no backups are taken, because -backup-dir is not set");
         }
@@ -76,7 +77,12 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
                 AddError(setting, "accepts plain text from other machines: turn on TLS (-tls-cert, -tls-key and -tls-ca), use localhost, or set -insecure if the network is trusted");
             }
 
-            foreach (var (other, _) in listeners.Take(i).Where(earlier => address.Port != 0 && earlier.Address.Overlaps(address)))
+            if (IsPlaceholder(address))
+            {
+                continue;
+            }
+
+            foreach (var (other, _) in listeners.Take(i).Where(earlier => earlier.Address.Overlaps(address)))
             {
                 AddError(setting, $"clashes with -{other.Flag} = \"{values[other].Text}\": each needs a port of its own");
             }
@@ -105,8 +111,11 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         if (options.RaftAdvertised.IsWildcard && advertised.Text.Length > 0)
         {
             AddError(NodeSettings.AdvertiseRaftAddr, "is a wildcard, which other nodes cannot dial");
+            return;
         }
-        else if (FindOwnMember(options) is { } entry && entry.RaftAddress != options.RaftAdvertised && options.RaftAdvertised.Port != 0)
+
+        var entry = FindOwnMember(options);
+        if (entry is not null && entry.RaftAddress != options.RaftAdvertised && !IsPlaceholder(options.RaftAdvertised))
         {
             AddError(
                 NodeSettings.AdvertiseRaftAddr,
@@ -147,7 +156,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
 
     private void CheckReachability(PlacementDriverOptions options)
     {
-        if (FindOwnMember(options) is not { } entry || options.RaftListen.Port == 0)
+        if (FindOwnMember(options) is not { } entry || IsPlaceholder(options.RaftListen))
         {
             return;
         }
@@ -191,6 +200,9 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
                 $"must be at most half of -election-timeout-min = \"{values[NodeSettings.ElectionTimeoutMin].Text}\"");
         }
     }
+
+    // An address that could not be read has port 0, and its error has already been reported.
+    private static bool IsPlaceholder(HostPort address) => address.Port == 0;
 
     private static Member? FindOwnMember(PlacementDriverOptions options) =>
         options.InitialMembers.FirstOrDefault(member => member.NodeId == options.NodeId);

@@ -127,7 +127,8 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
         else
         {
             var waiting = Volatile.Read(ref inFlight);
-            overloadDuration = waiting > Math.Max(MinLimit, measuredRate * TargetWait.TotalSeconds) ? overloadDuration + windowLength : TimeSpan.Zero;
+            var isOverloaded = waiting > Math.Max(MinLimit, measuredRate * TargetWait.TotalSeconds);
+            overloadDuration = isOverloaded ? overloadDuration + windowLength : TimeSpan.Zero;
             if (overloadDuration >= ReactionTime)
             {
                 completionsPerSecond = measuredRate;

@@ -25,9 +25,14 @@ internal sealed class LoadSheddingMiddleware
     /// <summary>Calls the next handler, or refuses the call.</summary>
     public Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
-        if (!limiters.IsShedding
-            || limiters.FindRule(context.Request.Path.Value ?? "") is not { } rule
-            || rule.Limiter.FindRefusal(rule.IsBulk) is not { } refusal)
+        if (!limiters.IsShedding)
+        {
+            return next(context);
+        }
+
+        var rule = limiters.FindRule(context.Request.Path.Value ?? "");
+        var refusal = rule?.Limiter.FindRefusal(rule.IsBulk);
+        if (refusal is null)
         {
             return next(context);
         }

@@ -18,12 +18,18 @@ internal static class RetainedMemory
     // Each version of a worker has its own arrays of indexes, loads and stopped shards.
     private const int BytesPerReplica = 48;
 
-    /// <summary>How many bytes one holder of the past may keep. It grows with the state, never with time.</summary>
+    /// <summary>
+    /// How many bytes the watch feed or the state archive may keep. The budget grows with the state, never with time.
+    /// </summary>
     public static long GetBudgetBytes(PlacementSnapshot state) => MinBudgetBytes + ((long)BudgetBytesPerRecord * (state.Workers.Count + state.Shards.Count));
 
     /// <summary>The bytes of the records that a change has replaced.</summary>
-    public static long Estimate(StateChanges changes) =>
-        ((long)BytesPerRecord * (1 + changes.Count - changes.Workers.Length)) + changes.Workers.Sum(change => Estimate((change.Before ?? change.After)!));
+    public static long Estimate(StateChanges changes)
+    {
+        var otherRecordCount = 1 + changes.Count - changes.Workers.Length;
+        var workerBytes = changes.Workers.Sum(change => Estimate((change.Before ?? change.After)!));
+        return ((long)BytesPerRecord * otherRecordCount) + workerBytes;
+    }
 
     /// <summary>The bytes of one version of a worker.</summary>
     public static long Estimate(Worker worker) => BytesPerRecord + ((long)BytesPerReplica * worker.Shards.Count);

@@ -60,7 +60,9 @@ internal sealed class WatchFeed
 
             // A watcher cannot resume from a revision that is too old or too new. Nor can it resume from a revision in
             // the middle of a log entry, because no state was ever published at such a revision.
-            var needsSnapshot = revision < oldestRevision || revision > latestState.Revision || next?.Value.Changes.FromRevision < revision;
+            var isOutOfRange = revision < oldestRevision || revision > latestState.Revision;
+            var isWithinEntry = next?.Value.Changes.FromRevision < revision;
+            var needsSnapshot = isOutOfRange || isWithinEntry;
             return new WatchLookup(needsSnapshot, needsSnapshot ? [] : GetStepsFrom(next), latestState, changeSignal.Task);
         }
     }

@@ -51,10 +51,12 @@ internal sealed class WatchService(
             : new WatchSession(feed, view, confirmer, nodeId, output).RunAsync(resumeRevision, cancellationToken);
     }
 
-    private static long? FindResumeRevision(WatchRequest request, PlacementSnapshot snapshot) =>
-        request.AfterRevision > 0 && request.ClusterUid == snapshot.Identity?.Uid && request.AfterRevision <= snapshot.Revision
-            ? request.AfterRevision
-            : null;
+    private static long? FindResumeRevision(WatchRequest request, PlacementSnapshot snapshot)
+    {
+        var isKnownRevision = request.AfterRevision > 0 && request.AfterRevision <= snapshot.Revision;
+        var isSameCluster = request.ClusterUid == snapshot.Identity?.Uid;
+        return isKnownRevision && isSameCluster ? request.AfterRevision : null;
+    }
 
     private static void ValidateRequest(WatchRequest request)
     {

@@ -48,7 +48,10 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         }
 
         var health = IsFullView && Health is not null ? Health.GetOrCreate(snapshot) : null;
-        foreach (var shards in ToMessages(snapshot.Shards.Values, shard => IsFullView ? ToView(shard, health) : ToView(ShardRouter.GetRoute(snapshot, shard))).Chunk(ObjectsPerPart))
+        var shardViews = IsFullView
+            ? ToMessages(snapshot.Shards.Values, shard => ToView(shard, health))
+            : ToMessages(snapshot.Shards.Values, shard => ToView(ShardRouter.GetRoute(snapshot, shard)));
+        foreach (var shards in shardViews.Chunk(ObjectsPerPart))
         {
             yield return new StateView { Shards = { shards } };
         }
@@ -109,8 +112,15 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         }
     }
 
-    private WorkerView? ToView(Worker worker) =>
-        WorkerId != 0 && worker.Id != WorkerId ? null : IsFullView ? StateMessages.Of(worker) : StateMessages.ToRouteView(worker);
+    private WorkerView? ToView(Worker worker)
+    {
+        if (WorkerId != 0 && worker.Id != WorkerId)
+        {
+            return null;
+        }
+
+        return IsFullView ? StateMessages.Of(worker) : StateMessages.ToRouteView(worker);
+    }
 
     private CollectionView? ToView(Domain.Collections.Collection collection) =>
         Collection.Length > 0 && collection.Name != Collection ? null : StateMessages.Of(collection);
@@ -131,6 +141,13 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     private ShardView? ToView(ShardStatus route) =>
         route.Shard is { Retiring: false, IsForming: false } && IsVisible(route.Shard) ? StateMessages.ToRouteView(route) : null;
 
-    private bool IsVisible(Shard shard) =>
-        (Collection.Length == 0 || shard.Collection == Collection) && (WorkerId == 0 || shard.Replicas.Contains(WorkerId));
+    private bool IsVisible(Shard shard)
+    {
+        if (Collection.Length > 0 && shard.Collection != Collection)
+        {
+            return false;
+        }
+
+        return WorkerId == 0 || shard.Replicas.Contains(WorkerId);
+    }
 }

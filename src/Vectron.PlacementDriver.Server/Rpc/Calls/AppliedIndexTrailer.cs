@@ -14,7 +14,8 @@ internal static class AppliedIndexTrailer
     public static void Set(ServerCallContext call, PlacementSnapshot snapshot)
     {
         var trailers = call.ResponseTrailers;
-        if (FindPosition(trailers) is var position and >= 0)
+        var position = FindPosition(trailers);
+        if (position >= 0)
         {
             trailers.RemoveAt(position);
         }
@@ -47,7 +48,8 @@ internal static class AppliedIndexTrailer
         var cached = Volatile.Read(ref cachedTrailer);
         if (cached.Index != index)
         {
-            Volatile.Write(ref cachedTrailer, cached = new IndexTrailer(index));
+            cached = new IndexTrailer(index);
+            Volatile.Write(ref cachedTrailer, cached);
         }
 
         return cached.Entry;

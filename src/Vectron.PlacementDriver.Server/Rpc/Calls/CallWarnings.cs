@@ -34,7 +34,9 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
     public async Task<ImmutableArray<string>> ForecastAsync(Command command, PlacementSnapshot state, ServerCallContext call)
     {
         var now = time.GetUtcNow();
-        using var timeout = new CancellationTokenSource(TimeSpan.FromTicks(Math.Clamp((call.Deadline - now.UtcDateTime).Ticks / 2, 1, MaxForecastTime.Ticks)), time);
+        var remainingTime = call.Deadline - now.UtcDateTime;
+        var timeLimit = TimeSpan.FromTicks(Math.Clamp(remainingTime.Ticks / 2, 1, MaxForecastTime.Ticks));
+        using var timeout = new CancellationTokenSource(timeLimit, time);
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, call.CancellationToken);
         try
         {
@@ -45,8 +47,11 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
             return ["The driver was too busy to check the effects of this change. 'vectron-pd plan' and 'vectron-pd doctor' show them."];
         }
 
-        ImmutableArray<string> FindWarnings(CancellationToken token) =>
-            DryRunContext.ApplyToCopy(command, state, now.ToUnixTimeMilliseconds()) is ({ IsAccepted: true }, var copy) ? ChangeWarnings.Of(command, state, copy.Current, token) : [];
+        ImmutableArray<string> FindWarnings(CancellationToken token)
+        {
+            var (outcome, copy) = DryRunContext.ApplyToCopy(command, state, now.ToUnixTimeMilliseconds());
+            return outcome.IsAccepted ? ChangeWarnings.Of(command, state, copy.Current, token) : [];
+        }
     }
 
     /// <summary>Stores the warnings about an accepted command, and logs them unless the call is a dry run.</summary>
@@ -57,10 +62,13 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
     public void Record(Command command, ImmutableArray<string> forecast, PlacementSnapshot after, ServerCallContext call)
     {
         // The warnings about a lost disk or a creation need no planning.
-        var warnings = command is DeclareDiskLost || (command is CreateCollection creation
-            && (creation.Options is not null || DryRunContext.Of(call) is not null || ShouldSampleCreation()))
-            ? ChangeWarnings.Of(command, after, after)
-            : forecast;
+        var isCheckedNow = command switch
+        {
+            DeclareDiskLost or CreateCollection { Options: not null } => true,
+            CreateCollection => DryRunContext.Of(call) is not null || ShouldSampleCreation(),
+            _ => false,
+        };
+        var warnings = isCheckedNow ? ChangeWarnings.Of(command, after, after) : forecast;
         if (warnings.IsEmpty)
         {
             return;
@@ -90,9 +98,13 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
     {
         lock (sync)
         {
-            var isDue = lastCreationSampleTimestamp is not { } last || time.GetElapsedTime(last) >= CreationSampleInterval;
-            lastCreationSampleTimestamp = isDue ? time.GetTimestamp() : lastCreationSampleTimestamp;
-            return isDue;
+            if (lastCreationSampleTimestamp is { } last && time.GetElapsedTime(last) < CreationSampleInterval)
+            {
+                return false;
+            }
+
+            lastCreationSampleTimestamp = time.GetTimestamp();
+            return true;
         }
     }
 

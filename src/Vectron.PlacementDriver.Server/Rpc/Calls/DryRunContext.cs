@@ -62,7 +62,12 @@ internal sealed class DryRunContext(bool includePlan)
         if (outcome.IsAccepted)
         {
             RecordChanges(before, copy.Current, copy.LastChanges!);
-            response.Plan.AddRange(includePlan ? await forecasts.RunAsync(token => MovePlan.DescribeChange(before, copy.Current, token), cancellationToken) : []);
+            if (includePlan)
+            {
+                var plan = await forecasts.RunAsync(
+                    token => MovePlan.DescribeChange(before, copy.Current, token), cancellationToken);
+                response.Plan.AddRange(plan);
+            }
         }
 
         return new CommittedCommand(outcome, copy.Current);

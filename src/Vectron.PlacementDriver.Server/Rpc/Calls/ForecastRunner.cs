@@ -47,7 +47,8 @@ internal sealed class ForecastRunner : IDisposable
 
             if (!answersByQuestion.TryGetValue(question, out var answer))
             {
-                answersByQuestion.Add(question, answer = compute(token));
+                answer = compute(token);
+                answersByQuestion.Add(question, answer);
             }
 
             return (T)answer;

@@ -21,9 +21,14 @@ internal static class GrpcTimeout
     /// </returns>
     public static TimeSpan? Parse(StringValues header)
     {
-        if (header.Count != 1
-            || header[0] is not { Length: >= 2 and <= MaxDigits + 1 } text
-            || !int.TryParse(text.AsSpan(0, text.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out var amount))
+        var text = header.Count == 1 ? header[0] : null;
+        if (text is null || text.Length is < 2 or > MaxDigits + 1)
+        {
+            return null;
+        }
+
+        var digits = text.AsSpan(0, text.Length - 1);
+        if (!int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var amount))
         {
             return null;
         }

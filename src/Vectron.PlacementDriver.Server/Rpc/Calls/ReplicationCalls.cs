@@ -152,10 +152,21 @@ internal sealed class ReplicationCalls(
     /// The deadline had already passed when the call arrived. The gRPC library would treat such a call as having no
     /// deadline.
     /// </exception>
-    public CancellationToken GetDeadlineToken(ServerCallContext call) =>
-        call.Deadline != DateTime.MaxValue ? call.CancellationToken
-        : GrpcTimeout.Parse(call.GetHttpContext().Request.Headers[GrpcTimeout.Header]) == TimeSpan.Zero ? throw RpcStatus.DeadlineAlreadyPassed()
-        : sharedDeadline.Token;
+    public CancellationToken GetDeadlineToken(ServerCallContext call)
+    {
+        if (call.Deadline != DateTime.MaxValue)
+        {
+            return call.CancellationToken;
+        }
+
+        var timeout = GrpcTimeout.Parse(call.GetHttpContext().Request.Headers[GrpcTimeout.Header]);
+        if (timeout == TimeSpan.Zero)
+        {
+            throw RpcStatus.DeadlineAlreadyPassed();
+        }
+
+        return sharedDeadline.Token;
+    }
 
     /// <summary>Runs an operation with the token from <see cref="GetDeadlineToken"/>.</summary>
     public ValueTask<T> WithDeadlineAsync<T>(ServerCallContext call, Func<CancellationToken, ValueTask<T>> operation) =>

@@ -106,7 +106,12 @@ internal sealed partial class RpcInterceptor(
         var (httpContext, status) = (context.GetHttpContext(), context.Status.StatusCode);
         AppliedIndexTrailer.SetIfMissing(context, replication.Current);
         context.ResponseTrailers.Add(RoleTrailers[(int)replication.Role]);
-        elapsed -= elapsed >= FirstRoutes.PollInterval ? FirstRoutes.GetWaitedTime(context) : TimeSpan.Zero;
+        if (elapsed >= FirstRoutes.PollInterval)
+        {
+            // The wait for the first routes of a new collection is not the node's latency.
+            elapsed -= FirstRoutes.GetWaitedTime(context);
+        }
+
         metrics.RecordCall(method, status, elapsed);
         if (status != StatusCode.Cancelled)
         {

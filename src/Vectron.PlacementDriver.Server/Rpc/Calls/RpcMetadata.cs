@@ -59,8 +59,15 @@ internal static class RpcMetadata
 
     // Avoid ServerCallContext.RequestHeaders: it copies all headers of the call, and the header needed here is rarely
     // present.
-    private static string? GetSingleHeader(ServerCallContext call, string name) =>
-        !call.GetHttpContext().Request.Headers.TryGetValue(name, out var values) ? null
-        : values.Count == 1 ? values[0]
-        : throw RpcStatus.InvalidArgument($"metadata {name} is given more than once");
+    private static string? GetSingleHeader(ServerCallContext call, string name)
+    {
+        if (!call.GetHttpContext().Request.Headers.TryGetValue(name, out var values))
+        {
+            return null;
+        }
+
+        return values.Count == 1
+            ? values[0]
+            : throw RpcStatus.InvalidArgument($"metadata {name} is given more than once");
+    }
 }

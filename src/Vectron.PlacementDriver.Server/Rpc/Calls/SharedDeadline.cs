@@ -20,7 +20,8 @@ internal sealed class SharedDeadline(TimeSpan timeout, TimeProvider time)
             var current = Volatile.Read(ref currentWindow);
             if (current is null || time.GetElapsedTime(current.StartTimestamp) >= SharingWindow)
             {
-                Volatile.Write(ref currentWindow, current = new Window(time.GetTimestamp(), new CancellationTokenSource(timeout, time).Token));
+                current = new Window(time.GetTimestamp(), new CancellationTokenSource(timeout, time).Token);
+                Volatile.Write(ref currentWindow, current);
             }
 
             return current.Token;

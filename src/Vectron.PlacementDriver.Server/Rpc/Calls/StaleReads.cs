@@ -36,7 +36,11 @@ internal sealed class StaleReads : BackgroundService
     public bool IsEnabled => maxAge > TimeSpan.Zero;
 
     /// <summary>The time since the state was last known to be up to date; the maximum if it never was.</summary>
-    public TimeSpan Age => Volatile.Read(ref confirmedTimestamp) is var timestamp and not Never ? time.GetElapsedTime(timestamp) : TimeSpan.MaxValue;
+    public TimeSpan Age => Volatile.Read(ref confirmedTimestamp) switch
+    {
+        Never => TimeSpan.MaxValue,
+        var timestamp => time.GetElapsedTime(timestamp),
+    };
 
     /// <summary>Makes a linearizable read that does not wait for an election.</summary>
     /// <returns>Null if no leader confirmed the read.</returns>

@@ -48,7 +48,12 @@ internal sealed class ClusterService(IReplicationHost replication, ReplicationCa
         ValidateTimeoutOrder(snapshot.Settings, changes);
         if (request.DryRun)
         {
-            return command.CheckFeatureLevel(snapshot) is { } refusal ? throw RpcStatus.Rejected(refusal) : SettingDescription.Of(snapshot.Revision, changes);
+            if (command.CheckFeatureLevel(snapshot) is { } refusal)
+            {
+                throw RpcStatus.Rejected(refusal);
+            }
+
+            return SettingDescription.Of(snapshot.Revision, changes);
         }
 
         var committed = await calls.ExecuteCommandAsync(command, request, context);

@@ -81,7 +81,10 @@ internal static class OperationsResponses
         response.WorkerIds.AddRange(forecast.WorkerIds.Select(id => id.ToString(CultureInfo.InvariantCulture)));
 
         // Released clients read the first entry of this list whenever the answer is no.
-        response.LosingQuorum.AddRange((forecast.ShardsLosingQuorum.IsEmpty ? forecast.ShardsLosingLastCopy : forecast.ShardsLosingQuorum).Take(MaxListedItems));
+        var endangeredShards = forecast.ShardsLosingQuorum.IsEmpty
+            ? forecast.ShardsLosingLastCopy
+            : forecast.ShardsLosingQuorum;
+        response.LosingQuorum.AddRange(endangeredShards.Take(MaxListedItems));
         return response;
     }
 

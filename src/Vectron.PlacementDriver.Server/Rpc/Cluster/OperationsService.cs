@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Health;
@@ -26,15 +27,9 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         validator.RequireNonNegative("revision", request.Revision);
         validator.EnsureValid();
         var current = await calls.ReadAsync(context);
-        var snapshot = request.Revision == 0 ? current : archive.Find(current, request.Revision)
-            ?? throw new RpcException(new Status(
-                StatusCode.OutOfRange,
-                $"this node does not have revision {request.Revision}: it has revisions from {archive.GetOldestRevision(current)} to {current.Revision}"));
-        var shard = snapshot.FindShard(request.ShardId) ?? throw RpcStatus.NotFound(
-            request.ShardId < snapshot.NextShardId && request.ShardId > 0
-                ? $"shard {request.ShardId} is gone: it was split, merged, or deleted with its collection, and its workers have dropped it"
-                : $"shard {request.ShardId} not found");
-        var worker = workerId == 0 ? null : snapshot.FindWorker(workerId) ?? throw RpcStatus.NotFound(WorkerRule.NotFound(workerId));
+        var snapshot = request.Revision == 0 ? current : GetArchivedState(current, request.Revision);
+        var shard = GetShard(snapshot, request.ShardId);
+        var worker = workerId == 0 ? null : GetWorker(snapshot, workerId);
         return await calls.ForecastAsync(snapshot, request, context, token => OperationsResponses.Of(ShardExplainer.Explain(snapshot, shard, worker, token)));
     }
 
@@ -121,9 +116,13 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         }
 
         var allWorkerIds = requestedIds.Union(workerIdsInZone);
-        return allWorkerIds.IsEmpty
-            ? throw RpcStatus.InvalidArgument("worker_ids or zone is required")
-            : await calls.ForecastAsync(snapshot, request, context, token => OperationsResponses.Of(StopForecaster.Forecast(snapshot, allWorkerIds, token), snapshot.Revision));
+        if (allWorkerIds.IsEmpty)
+        {
+            throw RpcStatus.InvalidArgument("worker_ids or zone is required");
+        }
+
+        return await calls.ForecastAsync(snapshot, request, context, token =>
+            OperationsResponses.Of(StopForecaster.Forecast(snapshot, allWorkerIds, token), snapshot.Revision));
     }
 
     /// <inheritdoc/>
@@ -181,6 +180,32 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         await calls.ExecuteCommandAsync(new LeaveFreeze(request.Force), request, context);
         return new LeaveFreezeResponse();
     }
+
+    private PlacementSnapshot GetArchivedState(PlacementSnapshot current, long revision) =>
+        archive.Find(current, revision) ?? throw new RpcException(new Status(
+            StatusCode.OutOfRange,
+            $"this node does not have revision {revision}: "
+            + $"it has revisions from {archive.GetOldestRevision(current)} to {current.Revision}"));
+
+    private static Shard GetShard(PlacementSnapshot snapshot, ulong shardId)
+    {
+        if (snapshot.FindShard(shardId) is { } shard)
+        {
+            return shard;
+        }
+
+        var hasExisted = shardId > 0 && shardId < snapshot.NextShardId;
+        if (hasExisted)
+        {
+            throw RpcStatus.NotFound($"shard {shardId} is gone: "
+                + "it was split, merged, or deleted with its collection, and its workers have dropped it");
+        }
+
+        throw RpcStatus.NotFound($"shard {shardId} not found");
+    }
+
+    private static Worker GetWorker(PlacementSnapshot snapshot, ulong workerId) =>
+        snapshot.FindWorker(workerId) ?? throw RpcStatus.NotFound(WorkerRule.NotFound(workerId));
 
     private static string DescribeChangedPlan(int moveCount) => moveCount switch
     {

@@ -57,7 +57,7 @@ internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost rep
                 + $"Run a version that supports it on every node, without -max-feature-level, and restore again"));
         }
 
-        // The state machine would refuse too, but its words at the first level can never change.
+        // The state machine would refuse too, but its message at feature level 1 is frozen and lacks this advice.
         if (RestoreRule.IsBlockedByRerankers(state))
         {
             throw Refuse(string.Create(

@@ -34,9 +34,15 @@ internal static class CollectionRequests
     public static async Task CreateAsync(ReplicationCalls calls, CreateCollection command, IMessage request, ServerCallContext context)
     {
         // Do not reject the name of an existing collection here, so that the client still gets ALREADY_EXISTS.
-        if (VisibleText.ContainsSeparatorOrBidiControl(command.Name) && !(await calls.ReadAsync(context)).Collections.ContainsKey(command.Name))
+        if (VisibleText.ContainsSeparatorOrBidiControl(command.Name))
         {
-            throw RpcStatus.InvalidArgument($"collection name {VisibleText.Of(QuotedText.Of(command.Name))} contains a line separator or a text direction mark");
+            var snapshot = await calls.ReadAsync(context);
+            if (!snapshot.Collections.ContainsKey(command.Name))
+            {
+                var name = VisibleText.Of(QuotedText.Of(command.Name));
+                throw RpcStatus.InvalidArgument(
+                    $"collection name {name} contains a line separator or a text direction mark");
+            }
         }
 
         await calls.CreateCollectionAsync(command, request, context);

@@ -32,9 +32,10 @@ internal sealed class CollectionService(ReplicationCalls calls) : Protocol.Admin
             AcceptsLoss = request.AcceptLoss ? true : null,
         });
         var snapshot = await calls.ReadAsync(context);
-        if (request.RequireEnoughWorkers
-            && snapshot.Collections.ContainsKey(command.Name)
-            && ChangeWarnings.DescribeWorkerShortage(snapshot, command.Placement, command.ReplicationFactor) is { } shortage)
+        var shortage = request.RequireEnoughWorkers && snapshot.Collections.ContainsKey(command.Name)
+            ? ChangeWarnings.DescribeWorkerShortage(snapshot, command.Placement, command.ReplicationFactor)
+            : null;
+        if (shortage is not null)
         {
             throw new RpcException(new Status(
                 StatusCode.FailedPrecondition, $"{shortage.TrimEnd('.')}. Nothing was changed: correct the rules, or add --force"));

@@ -46,9 +46,11 @@ internal sealed class CollectionStatusCache
             return cached.Response;
         }
 
-        // A change of a worker invalidates only the shards that it hosts, and a leader may have left its shard.
         var response = CollectionDescription.Of(snapshot, collection);
-        if (collection.Routes.ShardIds.Any(id => snapshot.Shards[id] is { LeaderId: not 0 } shard && !shard.Replicas.Contains(shard.LeaderId)))
+
+        // A change of a worker invalidates only the shards that it hosts. So a response cannot be cached if it names a
+        // leader that has left its shard.
+        if (collection.Routes.ShardIds.Any(id => HasLeaderLeft(snapshot.Shards[id])))
         {
             return response;
         }
@@ -58,6 +60,8 @@ internal sealed class CollectionStatusCache
         Store(snapshot, collection.Name, new Entry(serialized, snapshot.AppliedIndex, bytes));
         return serialized;
     }
+
+    private static bool HasLeaderLeft(Shard shard) => shard.LeaderId != 0 && !shard.Replicas.Contains(shard.LeaderId);
 
     private void Store(PlacementSnapshot snapshot, string name, Entry entry)
     {
@@ -74,7 +78,10 @@ internal sealed class CollectionStatusCache
                 Clear();
             }
 
-            Bytes += entries.TryAdd(name, entry) ? entry.Bytes : 0;
+            if (entries.TryAdd(name, entry))
+            {
+                Bytes += entry.Bytes;
+            }
         }
     }
 
@@ -82,39 +89,59 @@ internal sealed class CollectionStatusCache
     {
         lock (sync)
         {
-            if (changes is not { Settings: null } || state.FeatureLevel != latestState.FeatureLevel || state.Freeze != latestState.Freeze)
+            if (changes is null || AffectsAllRoutes(state, changes))
             {
                 Clear();
             }
             else if (Bytes > 0)
             {
-                foreach (var (before, after) in changes.Collections)
-                {
-                    Remove((before ?? after)!.Name);
-                }
-
-                // Whether a collection is ready also depends on the deleted shards of its name.
-                foreach (var (before, _) in changes.Shards.Where(change => change.After is null))
-                {
-                    Remove(before!.Collection);
-                }
-
-                foreach (var (before, _) in changes.Workers.Where(change => change.Before?.LastShard is { } last && !ReferenceEquals(last, change.After?.LastShard)))
-                {
-                    Remove(before!.LastShard!.Collection);
-                }
-
-                foreach (var shard in RouteChanges.FindAffectedShardIds(state, changes).Select(state.FindShard).OfType<Shard>())
-                {
-                    Remove(shard.Collection);
-                }
+                RemoveAffectedCollections(state, changes);
             }
 
             latestState = state;
         }
     }
 
-    private void Remove(string name) => Bytes -= entries.TryRemove(name, out var entry) ? entry.Bytes : 0;
+    private bool AffectsAllRoutes(PlacementSnapshot state, StateChanges changes) =>
+        changes.Settings is not null
+        || state.FeatureLevel != latestState.FeatureLevel
+        || state.Freeze != latestState.Freeze;
+
+    private void RemoveAffectedCollections(PlacementSnapshot state, StateChanges changes)
+    {
+        foreach (var (before, after) in changes.Collections)
+        {
+            Remove((before ?? after)!.Name);
+        }
+
+        // Whether a collection is ready also depends on the deleted shards of its name.
+        foreach (var (before, _) in changes.Shards.Where(change => change.After is null))
+        {
+            Remove(before!.Collection);
+        }
+
+        foreach (var (before, after) in changes.Workers)
+        {
+            var lastShard = before?.LastShard;
+            if (lastShard is not null && !ReferenceEquals(lastShard, after?.LastShard))
+            {
+                Remove(lastShard.Collection);
+            }
+        }
+
+        foreach (var shard in RouteChanges.FindAffectedShardIds(state, changes).Select(state.FindShard).OfType<Shard>())
+        {
+            Remove(shard.Collection);
+        }
+    }
+
+    private void Remove(string name)
+    {
+        if (entries.TryRemove(name, out var entry))
+        {
+            Bytes -= entry.Bytes;
+        }
+    }
 
     private void Clear()
     {

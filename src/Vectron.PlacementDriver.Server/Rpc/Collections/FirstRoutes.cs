@@ -66,7 +66,10 @@ internal sealed class FirstRoutes
             ? new(snapshot)
             : WaitForRoutesAsync(snapshot, name, call);
 
-    /// <summary>Lets a committed creation take part of the wait for a deleted namesake. Never fails the call.</summary>
+    /// <summary>
+    /// Delays the answer to a committed creation while workers still run a deleted collection of the same name. This
+    /// shortens the wait of the next request for routes. The pause never fails the call.
+    /// </summary>
     public async Task PauseCreationAsync(string name, ServerCallContext call)
     {
         if (IsHeld())
@@ -147,7 +150,8 @@ internal sealed class FirstRoutes
         lock (sync)
         {
             waitingCount += change;
-            var count = waitingByConnection[connectionId] = waitingByConnection.GetValueOrDefault(connectionId) + change;
+            var count = waitingByConnection.GetValueOrDefault(connectionId) + change;
+            waitingByConnection[connectionId] = count;
             if (count == 0)
             {
                 waitingByConnection.Remove(connectionId);

@@ -49,10 +49,21 @@ internal sealed class NewCollections
     private long ElapsedMs => (long)time.GetElapsedTime(startTimestamp).TotalMilliseconds;
 
     /// <summary>Finds why a collection's routes must wait now. Costs one comparison while no collection is new.</summary>
-    public RouteHold FindHold(PlacementSnapshot snapshot, string name) =>
-        snapshot.ClockUnixMs < Volatile.Read(ref quietFromUnixMs) && FindProgress(snapshot.FindCollection(name)) is { IsDone: false } progress
-            ? FindHold(snapshot, snapshot.Collections[name], progress)
-            : RouteHold.None;
+    public RouteHold FindHold(PlacementSnapshot snapshot, string name)
+    {
+        if (snapshot.ClockUnixMs >= Volatile.Read(ref quietFromUnixMs))
+        {
+            return RouteHold.None;
+        }
+
+        var progress = FindProgress(snapshot.FindCollection(name));
+        if (progress is null || progress.IsDone)
+        {
+            return RouteHold.None;
+        }
+
+        return FindHold(snapshot, snapshot.Collections[name], progress);
+    }
 
     private RouteHold FindHold(PlacementSnapshot snapshot, Collection collection, Progress progress)
     {
@@ -68,24 +79,49 @@ internal sealed class NewCollections
                     : null;
             }
 
-            var now = NowUnixMs;
-            var hold = progress.AwaitsDeletion || now < progress.LastDropUnixMs + StopMs ? RouteHold.DeletedShards
-                : now < collection.CreatedUnixMs + startLimitMs && !(now >= progress.LastAnswerUnixMs + ElectionMs) ? RouteHold.Starting
-                : RouteHold.None;
+            var hold = DecideHold(collection, progress);
             progress.IsDone = hold == RouteHold.None;
             return hold;
         }
     }
 
-    private Progress? FindProgress(Collection? collection) => collection is null || NowUnixMs >= collection.CreatedUnixMs + deletionLimitMs
-        ? null
-        : progressByShardId.GetOrAdd(collection.Routes.LowestShardId, static (_, endUnixMs) => new Progress(endUnixMs), collection.CreatedUnixMs + deletionLimitMs);
+    private RouteHold DecideHold(Collection collection, Progress progress)
+    {
+        var now = NowUnixMs;
+        var mayStillBeStopping = now < progress.LastDropUnixMs + StopMs;
+        if (progress.AwaitsDeletion || mayStillBeStopping)
+        {
+            return RouteHold.DeletedShards;
+        }
+
+        var isOutOfTime = now >= collection.CreatedUnixMs + startLimitMs;
+        var hadTimeToElect = now >= progress.LastAnswerUnixMs + ElectionMs;
+        return isOutOfTime || hadTimeToElect ? RouteHold.None : RouteHold.Starting;
+    }
+
+    private Progress? FindProgress(Collection? collection)
+    {
+        if (collection is null)
+        {
+            return null;
+        }
+
+        var endUnixMs = collection.CreatedUnixMs + deletionLimitMs;
+        if (NowUnixMs >= endUnixMs)
+        {
+            return null;
+        }
+
+        return progressByShardId.GetOrAdd(
+            collection.Routes.LowestShardId, static (_, end) => new Progress(end), endUnixMs);
+    }
 
     private void Record(PlacementSnapshot state, StateChanges? changes)
     {
         // The offset must be able to shrink: the cluster clock runs slower after a wall clock was set back.
         Volatile.Write(ref clockOffsetMs, state.ClockUnixMs - ElapsedMs);
-        if (changes is not { Collections.IsEmpty: true })
+        var mayHaveNewCollections = changes is null || !changes.Collections.IsEmpty;
+        if (mayHaveNewCollections)
         {
             Volatile.Write(ref quietFromUnixMs, state.ClockUnixMs + deletionLimitMs);
         }

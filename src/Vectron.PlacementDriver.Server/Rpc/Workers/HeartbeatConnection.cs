@@ -65,7 +65,8 @@ internal sealed class HeartbeatConnection
     {
         lock (sync)
         {
-            return heartbeatCount >= MinHeartbeats && isLastHeartbeatAnswered && !isDisregarded ? lastHeartbeat : null;
+            var suggestsCrash = heartbeatCount >= MinHeartbeats && isLastHeartbeatAnswered && !isDisregarded;
+            return suggestsCrash ? lastHeartbeat : null;
         }
     }
 }

@@ -25,7 +25,12 @@ internal sealed class RaftAddressIndex
 
         lock (sync)
         {
-            return storedAddresses.TryGetValue(address, out var storedAddress) && state.WorkerIdsByRaftAddress.ContainsKey(storedAddress) ? storedAddress : null;
+            if (!storedAddresses.TryGetValue(address, out var storedAddress))
+            {
+                return null;
+            }
+
+            return state.WorkerIdsByRaftAddress.ContainsKey(storedAddress) ? storedAddress : null;
         }
     }
 

@@ -15,10 +15,14 @@ internal static class ScrubRequests
             shard.Epoch,
             [.. shard.CheckedWorkerIds],
             [.. shard.PoorIndexWorkerIds],
-            shard.Result is not { } result ? null
-                : result.Empty && featureLevel >= FeatureLevels.EmptiedShards ? Convert(result) with { IsEmpty = true }
-                : Convert(result))),
+            shard.Result is { } result ? ConvertForLevel(result, featureLevel) : null)),
     ]);
+
+    private static ScrubResult ConvertForLevel(Wire.ScrubResult result, int featureLevel)
+    {
+        var isRecordedAsEmpty = result.Empty && featureLevel >= FeatureLevels.EmptiedShards;
+        return isRecordedAsEmpty ? Convert(result) with { IsEmpty = true } : Convert(result);
+    }
 
     private static ScrubResult Convert(Wire.ScrubResult result) => new(
         result.Start?.Revision ?? 0,

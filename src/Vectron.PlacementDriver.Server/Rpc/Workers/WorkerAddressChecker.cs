@@ -30,13 +30,19 @@ internal sealed partial class WorkerAddressChecker(RaftAddressIndex addressIndex
     public RegisterWorker CheckAndNormalize(PlacementSnapshot state, RegisterWorker registration)
     {
         var storedAddress = addressIndex.FindStoredAddress(state, registration.RaftAddress);
-        if (storedAddress is not null && state.FindWorker(state.WorkerIdsByRaftAddress[storedAddress]) is { } worker
+        if (storedAddress is null)
+        {
+            return registration;
+        }
+
+        var worker = state.FindWorker(state.WorkerIdsByRaftAddress[storedAddress]);
+        if (worker is not null
             && !worker.GrpcAddress.Equals(registration.GrpcAddress, StringComparison.OrdinalIgnoreCase))
         {
             RecordAddressChange(worker, registration.GrpcAddress);
         }
 
-        return storedAddress is null ? registration : registration with { RaftAddress = storedAddress };
+        return registration with { RaftAddress = storedAddress };
     }
 
     private void RecordAddressChange(Worker worker, string newGrpcAddress)

@@ -43,7 +43,12 @@ internal static class WorkerDescriptions
     private static WorkerDescription Describe(PlacementSnapshot snapshot, AbsentWorker absent)
     {
         var description = Describe(snapshot, absent.Worker);
-        description.State = absent.Worker.IsRetired ? "retired" : absent.Removed ? "removed" : "forgotten";
+        description.State = absent switch
+        {
+            { Worker.IsRetired: true } => "retired",
+            { Removed: true } => "removed",
+            _ => "forgotten",
+        };
         description.Health = "";
         description.AbsentSinceUnixMs = absent.SinceUnixMs;
         return description;
@@ -89,5 +94,9 @@ internal static class WorkerDescriptions
         return description;
     }
 
-    private static string GetStateName(Worker worker) => WorkerStateName.Of(worker) is var stateName && stateName == "ready" && !worker.Healthy ? "unhealthy" : stateName;
+    private static string GetStateName(Worker worker)
+    {
+        var name = WorkerStateName.Of(worker);
+        return name == "ready" && !worker.Healthy ? "unhealthy" : name;
+    }
 }

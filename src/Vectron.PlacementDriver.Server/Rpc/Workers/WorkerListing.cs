@@ -48,9 +48,12 @@ internal static class WorkerListing
             RaftAddress = worker.RaftAddress,
             LastHeartbeat = worker.LastHeartbeatUnixMs / 1000,
             Healthy = worker.Healthy,
-            State = worker.IsDraining ? Protocol.V1.WorkerState.Draining
-                : worker.State == WorkerState.Joining ? Protocol.V1.WorkerState.Joining
-                : Protocol.V1.WorkerState.Ready,
+            State = worker switch
+            {
+                { IsDraining: true } => Protocol.V1.WorkerState.Draining,
+                { State: WorkerState.Joining } => Protocol.V1.WorkerState.Joining,
+                _ => Protocol.V1.WorkerState.Ready,
+            },
         };
         if (worker.IsDown)
         {

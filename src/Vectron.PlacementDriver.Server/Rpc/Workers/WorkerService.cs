@@ -43,7 +43,10 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
         DescribeWorkersRequest request, ServerCallContext context)
     {
         var afterWorkerId = 0UL;
-        if (request.AfterWorkerId.Length > 0 && WorkerRule.ValidateId(request.AfterWorkerId, out afterWorkerId, "after_worker_id") is { } error)
+        var error = request.AfterWorkerId.Length > 0
+            ? WorkerRule.ValidateId(request.AfterWorkerId, out afterWorkerId, "after_worker_id")
+            : null;
+        if (error is not null)
         {
             throw RpcStatus.InvalidArgument(error);
         }
