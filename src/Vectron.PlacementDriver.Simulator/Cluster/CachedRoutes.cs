@@ -43,12 +43,14 @@ internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan 
     /// <param name="onCompleted">Receives the final outcome.</param>
     public void CallWithShard(string collection, ulong key, Func<ShardStatus, RequestOutcome?> call, Action<RequestOutcome?> onCompleted)
     {
-        if (resolved.TryGetValue((collection, key), out var cached)
-            && timeline.Elapsed < cached.ExpiresAt
-            && call(cached.Shard) is var outcome and not RequestOutcome.StaleEpoch)
+        if (resolved.TryGetValue((collection, key), out var cached) && timeline.Elapsed < cached.ExpiresAt)
         {
-            onCompleted(outcome);
-            return;
+            var outcome = call(cached.Shard);
+            if (outcome != RequestOutcome.StaleEpoch)
+            {
+                onCompleted(outcome);
+                return;
+            }
         }
 
         CallWithRoutes(collection, ResolveAndCall, onCompleted);
@@ -56,7 +58,8 @@ internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan 
         RequestOutcome? ResolveAndCall(GetCollectionStatusResponse status)
         {
             var shard = FindShard(status, key);
-            resolved[(collection, key)] = (shard, timeline.Elapsed + (resolveLifetime < MaxResolveLifetime ? resolveLifetime : MaxResolveLifetime));
+            var lifetime = resolveLifetime < MaxResolveLifetime ? resolveLifetime : MaxResolveLifetime;
+            resolved[(collection, key)] = (shard, timeline.Elapsed + lifetime);
             return call(shard);
         }
     }
@@ -67,12 +70,14 @@ internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan 
     /// <param name="onCompleted">Receives the final outcome.</param>
     public void CallWithRoutes(string collection, Func<GetCollectionStatusResponse, RequestOutcome?> call, Action<RequestOutcome?> onCompleted)
     {
-        if (routes.TryGetValue(collection, out var cached)
-            && timeline.Elapsed - cached.FetchedAt < routeLifetime
-            && call(cached.Status) is var outcome and not RequestOutcome.StaleEpoch)
+        if (routes.TryGetValue(collection, out var cached) && timeline.Elapsed - cached.FetchedAt < routeLifetime)
         {
-            onCompleted(outcome);
-            return;
+            var outcome = call(cached.Status);
+            if (outcome != RequestOutcome.StaleEpoch)
+            {
+                onCompleted(outcome);
+                return;
+            }
         }
 
         Fetch(collection, status => onCompleted(status is null ? null : call(status)));

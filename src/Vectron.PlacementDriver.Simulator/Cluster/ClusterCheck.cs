@@ -64,7 +64,8 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
             return $"has replicas [{listedReplicas}], but the expected count is {expectedReplicas}";
         }
 
-        if (shard.Replicas.FirstOrDefault(id => !tally.IsUsable(id)) is > 0 and var unusable)
+        var unusable = shard.Replicas.FirstOrDefault(id => !tally.IsUsable(id));
+        if (unusable != 0)
         {
             return $"has a replica on worker {unusable}, which is not usable";
         }
@@ -75,9 +76,13 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
             return $"has replicas [{listedReplicas}], but its group has members [{members}]";
         }
 
-        return cluster.Groups.GetHealth(shard.ShardId) is { Leader: not 0 } health && health.LiveCount == expectedReplicas
-            ? null
-            : $"has {cluster.Groups.GetHealth(shard.ShardId)?.LiveCount ?? 0} of {expectedReplicas} replicas live, or has no leader";
+        var health = cluster.Groups.GetHealth(shard.ShardId).GetValueOrDefault();
+        if (health.Leader == 0 || health.LiveCount != expectedReplicas)
+        {
+            return $"has {health.LiveCount} of {expectedReplicas} replicas live, or has no leader";
+        }
+
+        return null;
     }
 
     private sealed class Tally

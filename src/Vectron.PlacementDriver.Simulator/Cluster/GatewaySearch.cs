@@ -25,11 +25,25 @@ internal sealed class GatewaySearch(Func<string, SimulatedWorker?> findWorker)
     /// <returns>Null if one of the workers was not reached.</returns>
     public RequestOutcome? SearchAllShards(GetCollectionStatusResponse routes, ulong queryHash)
     {
-        var queriedWorkers = routes.Shards.Select(shard => PickAddress(shard, queryHash)).Where(address => address.Length > 0).Distinct().Select(findWorker).ToArray();
-        return queriedWorkers.Length == 0 || queriedWorkers.Contains(null) ? null
-            : Array.Exists(queriedWorkers, worker => worker!.HasDeletedVectors(routes.Name)) ? RequestOutcome.DeletedVectors
-            : routes.Shards.All(shard => Array.Exists(queriedWorkers, worker => worker!.HasCompleteCopyOf(shard.ShardId))) ? RequestOutcome.Served
-            : RequestOutcome.Incomplete;
+        var queriedWorkers = routes.Shards
+            .Select(shard => PickAddress(shard, queryHash))
+            .Where(address => address.Length > 0)
+            .Distinct()
+            .Select(findWorker)
+            .ToArray();
+        if (queriedWorkers.Length == 0 || queriedWorkers.Contains(null))
+        {
+            return null;
+        }
+
+        if (Array.Exists(queriedWorkers, worker => worker!.HasDeletedVectors(routes.Name)))
+        {
+            return RequestOutcome.DeletedVectors;
+        }
+
+        var coversAllShards = routes.Shards.All(
+            shard => Array.Exists(queriedWorkers, worker => worker!.HasCompleteCopyOf(shard.ShardId)));
+        return coversAllShards ? RequestOutcome.Served : RequestOutcome.Incomplete;
     }
 
     private static string PickAddress(ShardStatus shard, ulong queryHash)

@@ -40,9 +40,7 @@ internal sealed class Network(
             RunDelayed(() =>
             {
                 CheckContract(source, request, result);
-                onCompleted(result.Response?.CalculateSize() is > MaxResponseBytes and var size
-                    ? new DriverCallResult(null, StatusCode.ResourceExhausted, $"received message larger than max ({size} vs. {MaxResponseBytes})")
-                    : result);
+                onCompleted(RefuseIfTooLarge(result));
             });
         }));
     }
@@ -55,6 +53,18 @@ internal sealed class Network(
 
     /// <summary>Changes a collection's replication factor.</summary>
     public void SetReplicationFactor(string collection, int replicationFactor) => driver.SetReplicationFactor(collection, replicationFactor);
+
+    private static DriverCallResult RefuseIfTooLarge(DriverCallResult result)
+    {
+        var size = result.Response?.CalculateSize() ?? 0;
+        if (size <= MaxResponseBytes)
+        {
+            return result;
+        }
+
+        return new DriverCallResult(
+            null, StatusCode.ResourceExhausted, $"received message larger than max ({size} vs. {MaxResponseBytes})");
+    }
 
     private void RunDelayed(Action action)
     {

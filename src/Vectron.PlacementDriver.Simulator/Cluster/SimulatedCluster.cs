@@ -89,8 +89,11 @@ internal sealed class SimulatedCluster
     /// <summary>Adds an event to the event log.</summary>
     public void Log(string message) => eventLog.Add(WithTimestamp(message));
 
-    private SimulatedWorker? FindWorkerAt(string grpcAddress) =>
-        Processes.FirstOrDefault(process => process.Worker.Profile.GrpcAddress == grpcAddress)?.Worker is { IsListening: true } worker ? worker : null;
+    private SimulatedWorker? FindWorkerAt(string grpcAddress)
+    {
+        var worker = Processes.FirstOrDefault(process => process.Worker.Profile.GrpcAddress == grpcAddress)?.Worker;
+        return worker is { IsListening: true } ? worker : null;
+    }
 
     private void CollectProblems(WorkerProcess process)
     {

@@ -42,12 +42,14 @@ internal sealed class SimulatedGateway(
     public void WriteFirst(string collection, Action<bool> onCompleted) => routes.Fetch(collection, status =>
     {
         var outcomes = new List<RequestOutcome?>();
-        foreach (var key in status?.Shards.Select(shard => shard.KeyRangeStart) ?? [0UL])
+        // Without routes, the gateway still attempts one write, so that there is an outcome to record.
+        var keys = status?.Shards.Select(shard => shard.KeyRangeStart).ToArray() ?? [0UL];
+        foreach (var key in keys)
         {
             Upsert(collection, key, timeline.Elapsed + UpsertRetryTime, outcome =>
             {
                 outcomes.Add(outcome);
-                if (outcomes.Count == (status?.Shards.Count ?? 1))
+                if (outcomes.Count == keys.Length)
                 {
                     var worst = outcomes.FirstOrDefault(each => each != RequestOutcome.Served, RequestOutcome.Served);
                     FirstWrites.Record(worst, timeline.Elapsed);
@@ -123,14 +125,18 @@ internal sealed class SimulatedGateway(
             }
 
             var keys = writtenVectors.GetKeys(names[index]);
-            var outcomes = keys.Select(key => CallWorker(CachedRoutes.FindShard(status, key), key, isWrite: false)).Where(outcome => outcome != RequestOutcome.Served).ToArray();
-            if (retriesLeft > 0 && outcomes.Contains(RequestOutcome.StaleEpoch))
+            var failures = keys
+                .Select(key => CallWorker(CachedRoutes.FindShard(status, key), key, isWrite: false))
+                .Where(outcome => outcome != RequestOutcome.Served)
+                .ToArray();
+            if (retriesLeft > 0 && failures.Contains(RequestOutcome.StaleEpoch))
             {
                 timeline.Schedule(Interval, () => ReadAll([.. collections], 0, (0, 0), retriesLeft - 1, onCompleted));
                 return;
             }
 
-            ReadAll(names, index + 1, (totals.Missing + outcomes.Length, totals.Total + keys.Count), retriesLeft, onCompleted);
+            var newTotals = (totals.Missing + failures.Length, totals.Total + keys.Count);
+            ReadAll(names, index + 1, newTotals, retriesLeft, onCompleted);
         });
     }
 
@@ -138,9 +144,7 @@ internal sealed class SimulatedGateway(
     {
         foreach (var shard in status?.Shards.Where(shard => !filledShardIds.Contains(shard.ShardId)) ?? [])
         {
-            var width = shard.KeyRangeEnd - shard.KeyRangeStart;
-            var keys = Enumerable.Range(0, vectorsPerShard).Select(_ => shard.KeyRangeStart + (ulong)(random.NextDouble() * width / 2)).ToArray();
-            if (Array.TrueForAll(keys, key => RecordWrite(collection, key, CallWorker(shard, key, isWrite: true))))
+            if (TryFillShard(collection, shard, vectorsPerShard))
             {
                 filledShardIds.Add(shard.ShardId);
             }
@@ -156,6 +160,25 @@ internal sealed class SimulatedGateway(
         }
     });
 
+    private bool TryFillShard(string collection, ShardStatus shard, int vectorCount)
+    {
+        var width = shard.KeyRangeEnd - shard.KeyRangeStart;
+        var keys = Enumerable.Range(0, vectorCount)
+            .Select(_ => shard.KeyRangeStart + (ulong)(random.NextDouble() * width / 2))
+            .ToArray();
+        foreach (var key in keys)
+        {
+            var outcome = CallWorker(shard, key, isWrite: true);
+            RecordWrite(collection, key, outcome);
+            if (outcome != RequestOutcome.Served)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
     private void ReadAndSearch(string collection, ulong queryKey)
     {
         if (writtenVectors.PickRandomKey(collection) is { } earlierKey)
@@ -166,14 +189,12 @@ internal sealed class SimulatedGateway(
         Search(collection, SplitMix.Of(queryKey));
     }
 
-    private bool RecordWrite(string collection, ulong key, RequestOutcome? outcome)
+    private void RecordWrite(string collection, ulong key, RequestOutcome? outcome)
     {
         if (outcome == RequestOutcome.Served && collections.Contains(collection))
         {
             writtenVectors.Add(collection, key);
         }
-
-        return outcome == RequestOutcome.Served;
     }
 
     private void Upsert(string collection, ulong key, TimeSpan retryUntil, Action<RequestOutcome?> onCompleted) =>

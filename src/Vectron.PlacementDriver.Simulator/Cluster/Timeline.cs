@@ -49,8 +49,9 @@ internal sealed class Timeline : TimeProvider
     /// <summary>Runs all events due up to the given time, and advances the clock to that time.</summary>
     public void RunUntil(TimeSpan endTime)
     {
-        while (NextEventTime <= endTime && RunNext())
+        while (NextEventTime <= endTime)
         {
+            RunNext();
         }
 
         Elapsed = endTime > Elapsed ? endTime : Elapsed;

@@ -132,7 +132,8 @@ internal sealed class WorkerProcess(
         {
             // Like a Go ticker: a tick that was missed fires at once, and the later ones keep their times.
             var interval = worker.Profile.HeartbeatInterval;
-            var nextTickAt = tickerStartedAt + TimeSpan.FromTicks(interval.Ticks * (((sentAt - tickerStartedAt).Ticks / interval.Ticks) + 1));
+            var passedIntervals = (sentAt - tickerStartedAt).Ticks / interval.Ticks;
+            var nextTickAt = tickerStartedAt + TimeSpan.FromTicks(interval.Ticks * (passedIntervals + 1));
             Schedule(nextTickAt - timeline.Elapsed, SendHeartbeat);
         }
     }

@@ -55,7 +55,7 @@ internal sealed class ReplayCommand
         route.AcceptOnlyFromAmong("first", "round-robin", "each");
         speed.Validators.Add(result =>
         {
-            if (result.GetValueOrDefault<double>() is not > 0 or > 1000)
+            if (result.GetValueOrDefault<double>() is not (> 0 and <= 1000))
             {
                 result.AddError("--speed must be above 0 and at most 1000");
             }
@@ -112,10 +112,16 @@ internal sealed class ReplayCommand
         _ => ReplayRoute.First,
     };
 
-    private static string? FindProblem(ReplayOptions options) =>
-        SharedOptions.ValidateAddresses(options.Addresses)
-        ?? options.OptionalMethods.Where(name => PlacementMethod.Find(name) is null)
-            .Select(name => $"--allow-unimplemented has '{name}', which is not an RPC").FirstOrDefault();
+    private static string? FindProblem(ReplayOptions options)
+    {
+        if (SharedOptions.ValidateAddresses(options.Addresses) is { } problem)
+        {
+            return problem;
+        }
+
+        var unknownMethod = options.OptionalMethods.FirstOrDefault(name => PlacementMethod.Find(name) is null);
+        return unknownMethod is null ? null : $"--allow-unimplemented has '{unknownMethod}', which is not an RPC";
+    }
 
     private static async Task<ReplayReport> PlayAsync(
         ReplayOptions options, ImmutableArray<TraceCall> calls, CancellationToken cancellationToken)

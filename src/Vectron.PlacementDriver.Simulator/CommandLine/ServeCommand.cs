@@ -67,7 +67,8 @@ internal sealed class ServeCommand
         {
             // Require an empty driver. Otherwise the collection could be placed on workers that this run does not
             // simulate.
-            if (await CountWorkersAsync(addresses, cancellationToken) is > 0 and var workerCount)
+            var workerCount = await CountWorkersAsync(addresses, cancellationToken);
+            if (workerCount > 0)
             {
                 return ReportUsageError($"the driver already has {Plural.Of(workerCount, "worker")}; serve needs an empty driver");
             }

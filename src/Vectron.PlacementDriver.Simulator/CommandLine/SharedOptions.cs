@@ -33,8 +33,13 @@ internal static class SharedOptions
         var option = new Option<int>(name) { Description = description, DefaultValueFactory = _ => defaultValue };
         option.Validators.Add(result =>
         {
-            if (result.Tokens.Count > 0 && (!int.TryParse(result.Tokens[0].Value, out var parsedValue)
-                || parsedValue < min || parsedValue > max))
+            if (result.Tokens.Count == 0)
+            {
+                return;
+            }
+
+            var isValid = int.TryParse(result.Tokens[0].Value, out var value) && value >= min && value <= max;
+            if (!isValid)
             {
                 result.AddError($"{name} is '{result.Tokens[0].Value}', must be {min} to {max}");
             }

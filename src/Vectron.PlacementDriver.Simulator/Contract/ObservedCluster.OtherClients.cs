@@ -40,10 +40,7 @@ internal sealed partial class ObservedCluster
 
         var listedShardIds = list.Items.Select(item => item.ShardId).ToHashSet();
         var droppedCollections = sender.LastAssignments.Values
-            .Where(item => !listedShardIds.Contains(item.ShardId)
-                && !ReshapedShardIds.Contains(item.ShardId)
-                && FindExistingCollection(item.Collection)?.ShardIds.Contains(item.ShardId) == true
-                && Shards[item.ShardId].Replicas.Contains(sender.Id))
+            .Where(item => !listedShardIds.Contains(item.ShardId) && ShouldStayListed(item, sender))
             .Select(item => item.Collection);
         return [.. unknownCollections, .. droppedCollections];
     }
@@ -55,10 +52,13 @@ internal sealed partial class ObservedCluster
         versions[status.Name] = GetCollectionVersion(status.Name) + 1;
         var knownCollection = Collections.GetValueOrDefault(status.Name);
         var currentShards = status.Shards.Select(shard => (ulong)shard.ShardId).ToHashSet();
-        ImmutableArray<ulong> replacedShardIds = [.. knownCollection?.ShardIds.Where(id => !currentShards.Contains(id) && !ReshapedShardIds.Contains(id) && !DeletedShards.ContainsKey(id)) ?? []];
-        if (knownCollection is null or { IsDeleted: true } || knownCollection.Dimension != status.Dimension || knownCollection.Distance != status.Distance)
+        var unlistedShardIds = (knownCollection?.ShardIds ?? []).Except(currentShards);
+        ImmutableArray<ulong> replacedShardIds =
+            [.. unlistedShardIds.Where(id => !ReshapedShardIds.Contains(id) && !DeletedShards.ContainsKey(id))];
+        if (knownCollection is null || !ExistsWithDefinition(knownCollection, status.Dimension, status.Distance))
         {
-            Collections[status.Name] = knownCollection = new ObservedCollection(status.Name, status.Dimension, status.Distance);
+            knownCollection = new ObservedCollection(status.Name, status.Dimension, status.Distance);
+            Collections[status.Name] = knownCollection;
         }
 
         knownCollection.IsUncertain = false;
@@ -88,9 +88,24 @@ internal sealed partial class ObservedCluster
         return deletedShardIds;
     }
 
-    private bool MatchesKnownCollection(Assignment item) => Collections.GetValueOrDefault(item.Collection) is { IsDeleted: false } collection
-        && collection.Dimension == item.Dimension
-        && collection.Distance == item.Distance;
+    private static bool ExistsWithDefinition(ObservedCollection collection, long dimension, string distance) =>
+        !collection.IsDeleted && collection.Dimension == dimension && collection.Distance == distance;
+
+    private bool MatchesKnownCollection(Assignment item) =>
+        Collections.TryGetValue(item.Collection, out var collection)
+        && ExistsWithDefinition(collection, item.Dimension, item.Distance);
+
+    private bool ShouldStayListed(Assignment item, ObservedWorker worker)
+    {
+        if (ReshapedShardIds.Contains(item.ShardId))
+        {
+            return false;
+        }
+
+        var collection = FindExistingCollection(item.Collection);
+        var stillExists = collection is not null && collection.ShardIds.Contains(item.ShardId);
+        return stillExists && Shards[item.ShardId].Replicas.Contains(worker.Id);
+    }
 
     // Records the epoch that each shard had before the deletion. This uses the highest epoch that GetCollectionStatus
     // returned, which always predates the deletion. An epoch from an assignment list is not safe to use, because the

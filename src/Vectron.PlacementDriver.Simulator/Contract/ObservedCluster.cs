@@ -117,9 +117,10 @@ internal sealed partial class ObservedCluster
 
     private void RecordCreation(CreateCollectionRequest request, Exchange exchange)
     {
-        var exists = exchange.Status == StatusCode.OK
-            || (exchange.Status == StatusCode.AlreadyExists && exchange.WasRetried);
-        if ((exists || IsOutcomeUnknown(exchange.Status)) && FindExistingCollection(request.Name) is null)
+        var wasCreatedByEarlierAttempt = exchange.Status == StatusCode.AlreadyExists && exchange.WasRetried;
+        var exists = exchange.Status == StatusCode.OK || wasCreatedByEarlierAttempt;
+        var mayExist = exists || IsOutcomeUnknown(exchange.Status);
+        if (mayExist && FindExistingCollection(request.Name) is null)
         {
             Collections[request.Name] = new ObservedCollection(request.Name, request.Dimension, request.Distance)
             {
@@ -136,13 +137,22 @@ internal sealed partial class ObservedCluster
         }
 
         var isDeleted = exchange.Status is StatusCode.OK or StatusCode.NotFound;
-        foreach (var shard in isDeleted && !collection.IsDeleted ? collection.ShardIds : [])
+        if (!isDeleted)
         {
-            DeletedShards[shard] = new ShardDeletion(Shards[shard].Epoch, ++DeletionCount);
+            collection.IsUncertain |= IsOutcomeUnknown(exchange.Status);
+            return;
         }
 
-        collection.IsDeleted |= isDeleted;
-        collection.IsUncertain = !isDeleted && (collection.IsUncertain || IsOutcomeUnknown(exchange.Status));
+        if (!collection.IsDeleted)
+        {
+            foreach (var shard in collection.ShardIds)
+            {
+                DeletedShards[shard] = new ShardDeletion(Shards[shard].Epoch, ++DeletionCount);
+            }
+        }
+
+        collection.IsDeleted = true;
+        collection.IsUncertain = false;
     }
 
     private void RecordHeartbeat(HeartbeatRequest request, Exchange exchange)

@@ -45,6 +45,11 @@ internal sealed class ObservedWorker(ulong id, string grpcAddress, string raftAd
     /// Whether a heartbeat reports a running shard that was never assigned to the worker. A basic worker does not
     /// report its running shards, so its leader reports are used instead.
     /// </summary>
-    public bool ReportsUnassignedShard(HeartbeatRequest heartbeat) =>
-        !EverAssignedShardIds.IsSupersetOf(heartbeat.RunningShards.Count > 0 ? heartbeat.RunningShards : heartbeat.ShardLeaderInfo.Select(report => report.ShardId));
+    public bool ReportsUnassignedShard(HeartbeatRequest heartbeat)
+    {
+        var reportedShardIds = heartbeat.RunningShards.Count > 0
+            ? heartbeat.RunningShards
+            : heartbeat.ShardLeaderInfo.Select(report => report.ShardId);
+        return !EverAssignedShardIds.IsSupersetOf(reportedShardIds);
+    }
 }

@@ -34,8 +34,9 @@ internal sealed class RedundancyFloor
     /// <returns>The time at which to call this method again; <see cref="DateTimeOffset.MaxValue"/> if not needed.</returns>
     public DateTimeOffset RaiseIfStable(int memberCount, int completeReplicas, DateTimeOffset now)
     {
-        var oddMemberCount = Math.Min(MaxReplicas, memberCount - (1 - (memberCount % 2)));
-        if (Math.Min(completeReplicas, oddMemberCount) <= MinCompleteReplicas)
+        var oddMemberCount = memberCount % 2 == 0 ? memberCount - 1 : memberCount;
+        var newMinimum = Math.Min(completeReplicas, Math.Min(MaxReplicas, oddMemberCount));
+        if (newMinimum <= MinCompleteReplicas)
         {
             return DateTimeOffset.MaxValue;
         }
@@ -45,7 +46,7 @@ internal sealed class RedundancyFloor
             return lastChangeAt + QuietPeriod;
         }
 
-        MinCompleteReplicas = Math.Min(completeReplicas, oddMemberCount);
+        MinCompleteReplicas = newMinimum;
         return DateTimeOffset.MaxValue;
     }
 }

@@ -53,8 +53,16 @@ internal sealed partial class ShardGroup
     /// <returns>
     /// Whether the replica has the vector; null if it cannot answer because it is not a member, hangs, or has no leader.
     /// </returns>
-    public bool? TryRead(ulong workerId, ulong key) =>
-        CanServe(workerId) ? latestPositionByKey.TryGetValue(key, out var position) && !GetMissingEntries(workerId).Any(gap => gap.Contains(position)) : null;
+    public bool? TryRead(ulong workerId, ulong key)
+    {
+        if (!CanServe(workerId))
+        {
+            return null;
+        }
+
+        return latestPositionByKey.TryGetValue(key, out var position)
+            && !GetMissingEntries(workerId).Any(gap => gap.Contains(position));
+    }
 
     /// <summary>
     /// Writes a vector through one replica, which forwards the write to the leader and waits until the write is applied
@@ -70,7 +78,12 @@ internal sealed partial class ShardGroup
     /// </summary>
     public void SetHanging(ulong workerId, bool isHanging)
     {
-        if (replicas.GetValueOrDefault(workerId) is { } replica && (!isHanging || Leader == workerId))
+        if (isHanging && Leader != workerId)
+        {
+            return;
+        }
+
+        if (replicas.GetValueOrDefault(workerId) is { } replica)
         {
             replica.HungAtIndex = isHanging ? LastIndex : null;
         }
@@ -146,5 +159,10 @@ internal sealed partial class ShardGroup
         return [.. replica?.Gaps ?? [], new LogGap(GetAppliedCount(replica), log.Count)];
     }
 
-    private int GetAppliedCount(GroupReplica? replica) => replica is null ? 0 : replica.IsInSync ? log.Count : replica.AppliedCount;
+    private int GetAppliedCount(GroupReplica? replica) => replica switch
+    {
+        null => 0,
+        { IsInSync: true } => log.Count,
+        _ => replica.AppliedCount,
+    };
 }

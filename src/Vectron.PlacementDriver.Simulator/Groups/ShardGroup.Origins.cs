@@ -27,9 +27,10 @@ internal sealed partial class ShardGroup
     /// sealed and its successors have all its data. It is also true if the group holds only copies of data that its
     /// origins still have.
     /// </summary>
-    public bool IsRedundant => wasAbandoned
-        || IsSuperseded
-        || (!origins.IsEmpty && directWriteCount == 0 && origins.All(origin => !origin.wasDeletedAsSuperseded));
+    public bool IsRedundant => wasAbandoned || IsSuperseded || HoldsOnlyCopies;
+
+    private bool HoldsOnlyCopies =>
+        !origins.IsEmpty && directWriteCount == 0 && origins.All(origin => !origin.wasDeletedAsSuperseded);
 
     private bool IsSuperseded
     {

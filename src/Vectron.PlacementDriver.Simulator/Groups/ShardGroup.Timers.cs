@@ -30,16 +30,13 @@ internal sealed partial class ShardGroup
     {
         var hasQuorum = HasQuorum;
         HasFormed |= hasQuorum;
-        if (Leader != 0 && !(hasQuorum && Members.ContainsKey(Leader) && IsLive(Leader)))
-        {
-            Leader = 0;
-        }
-
-        if (Leader != 0)
+        var keepsLeader = Leader != 0 && hasQuorum && Members.ContainsKey(Leader) && IsLive(Leader);
+        if (keepsLeader)
         {
             return;
         }
 
+        Leader = 0;
         var candidates = hasQuorum ? memberIds.Where(IsLive).ToArray() : [];
         // Only the candidates with the longest log can win an election.
         var longestLog = candidates.Select(workerId => GetAppliedCount(replicas[workerId])).DefaultIfEmpty().Max();
@@ -52,7 +49,8 @@ internal sealed partial class ShardGroup
         }
 
         var randomBits = SplitMix.Of(seed ^ (shardId << 20) ^ (term + 1));
-        electionEndsAt ??= now + (timings.ElectionTime * (1 + ((randomBits >> 40) / (double)(1 << 24))));
+        var randomFraction = (randomBits >> 40) / (double)(1 << 24);
+        electionEndsAt ??= now + (timings.ElectionTime * (1 + randomFraction));
         if (now >= electionEndsAt)
         {
             electionEndsAt = null;

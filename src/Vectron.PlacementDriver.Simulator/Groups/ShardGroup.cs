@@ -186,9 +186,7 @@ internal sealed partial class ShardGroup(
         formerMemberIds.Add(workerId);
         Members = Members.Remove(workerId);
         var remainingComplete = memberIds.Count(member => WasPresumedComplete(member, requestedAt));
-        var problem = wasComplete && remainingComplete < redundancyFloor.MinCompleteReplicas
-            ? $"shard {shardId} lost its replica on worker {workerId} and has only {Plural.Of(remainingComplete, "complete replica")} left instead of {redundancyFloor.MinCompleteReplicas}"
-            : remainingComplete < Math.Min(InitialMembers.Count, redundancyFloor.MaxReplicas) && IsIrreplaceableCopy(workerId) ? $"shard {shardId} removed worker {workerId}, whose complete copy cannot be sent to a new member" : null;
+        var problem = FindRemovalProblem(workerId, wasComplete, remainingComplete);
         redundancyFloor.RecordReplicaLoss(memberIds.Count(IsLiveWithoutGaps));
         OnMembershipChanged(now);
         return new(true, problem);
@@ -199,7 +197,9 @@ internal sealed partial class ShardGroup(
     {
         if (Leader == workerId)
         {
-            TryTransferLeadership(memberIds.Where(id => id != workerId && IsLive(id)).OrderBy(id => id < workerId).FirstOrDefault(), now);
+            // The next higher id wins. After the highest id, the lowest one follows.
+            var candidates = memberIds.Where(id => id != workerId && IsLive(id));
+            TryTransferLeadership(candidates.OrderBy(id => id < workerId).FirstOrDefault(), now);
         }
     }
 
@@ -235,6 +235,24 @@ internal sealed partial class ShardGroup(
         return true;
     }
 
+    private string? FindRemovalProblem(ulong workerId, bool wasComplete, int remainingComplete)
+    {
+        if (wasComplete && remainingComplete < redundancyFloor.MinCompleteReplicas)
+        {
+            var remaining = Plural.Of(remainingComplete, "complete replica");
+            return $"shard {shardId} lost its replica on worker {workerId} "
+                + $"and has only {remaining} left instead of {redundancyFloor.MinCompleteReplicas}";
+        }
+
+        var wantedCount = Math.Min(InitialMembers.Count, redundancyFloor.MaxReplicas);
+        if (remainingComplete < wantedCount && IsIrreplaceableCopy(workerId))
+        {
+            return $"shard {shardId} removed worker {workerId}, whose complete copy cannot be sent to a new member";
+        }
+
+        return null;
+    }
+
     private GroupReplica GetOrAddReplica(ulong workerId) =>
         replicas.TryGetValue(workerId, out var replica) ? replica : replicas[workerId] = new GroupReplica();
 
@@ -248,11 +266,29 @@ internal sealed partial class ShardGroup(
 
     // Whether the driver could assume at the time of its request that a replica was complete. This includes a replica
     // that had only just stopped, and a replica that lost its disk after the request.
-    private bool WasPresumedComplete(ulong workerId, DateTimeOffset requestedAt) => replicas.GetValueOrDefault(workerId) is { } replica
-        && (replica.IsRunning
-            ? IsLiveWithoutGaps(workerId) || (replica.WasComplete && replica.StartedAt > requestedAt)
-            : replica.WasComplete && requestedAt - replica.StoppedAt <= FailureDetectionTime);
+    private bool WasPresumedComplete(ulong workerId, DateTimeOffset requestedAt)
+    {
+        if (!replicas.TryGetValue(workerId, out var replica))
+        {
+            return false;
+        }
 
-    private bool WasKnownDown(ulong workerId, DateTimeOffset requestedAt) =>
-        !replicas.TryGetValue(workerId, out var replica) || (!replica.IsRunning && requestedAt - replica.StoppedAt > FailureDetectionTime);
+        if (!replica.IsRunning)
+        {
+            return replica.WasComplete && requestedAt - replica.StoppedAt <= FailureDetectionTime;
+        }
+
+        var wasCompleteBeforeRestart = replica.WasComplete && replica.StartedAt > requestedAt;
+        return IsLiveWithoutGaps(workerId) || wasCompleteBeforeRestart;
+    }
+
+    private bool WasKnownDown(ulong workerId, DateTimeOffset requestedAt)
+    {
+        if (!replicas.TryGetValue(workerId, out var replica))
+        {
+            return true;
+        }
+
+        return !replica.IsRunning && requestedAt - replica.StoppedAt > FailureDetectionTime;
+    }
 }

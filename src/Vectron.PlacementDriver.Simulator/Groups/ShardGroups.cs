@@ -214,7 +214,20 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     /// epoch.
     /// </summary>
     public void SetSealed(ulong shardId, ulong leader, ulong epoch, bool isSealed) => WithGroup(shardId, (group, _) =>
-        group.Leader == leader && epoch > group.SealedEpoch && (isSealed || group.SealedEpoch != 0) && group.TrySeal(isSealed ? epoch : 0));
+    {
+        if (group.Leader != leader || epoch <= group.SealedEpoch)
+        {
+            return false;
+        }
+
+        var isAlreadyOpen = !isSealed && group.SealedEpoch == 0;
+        if (isAlreadyOpen)
+        {
+            return false;
+        }
+
+        return group.TrySeal(isSealed ? epoch : 0);
+    });
 
     /// <summary>
     /// Copies an origin's new entries to a group. Returns whether the group has caught up and, if so, the epoch at

@@ -56,8 +56,7 @@ public sealed class ProbingClient : IDisposable
                 var (response, isStale) = await node.CallAsync(method, request, deadline, cancellationToken);
                 return (new PlacementAnswer<TResponse>((TResponse)response, node.Address, attempt), isStale);
             }
-            catch (RpcException failure) when (attempt == 1
-                && (failure.StatusCode is StatusCode.Unavailable or StatusCode.Internal || request is HeartbeatRequest or RegisterWorkerRequest))
+            catch (RpcException failure) when (attempt == 1 && ShouldRepeat(request, failure.StatusCode))
             {
                 node = await GetNodeAsync(shouldProbe: true, cancellationToken);
             }
@@ -84,12 +83,22 @@ public sealed class ProbingClient : IDisposable
         probeLock.Dispose();
     }
 
+    private static bool ShouldRepeat(IMessage request, StatusCode status) =>
+        status is StatusCode.Unavailable or StatusCode.Internal || request is HeartbeatRequest or RegisterWorkerRequest;
+
     private async Task<NodeConnection> GetNodeAsync(bool shouldProbe, CancellationToken cancellationToken)
     {
         await probeLock.WaitAsync(cancellationToken);
         try
         {
-            return current = shouldProbe || current is null ? await ProbeAsync(cancellationToken) : current;
+            var node = current;
+            if (shouldProbe || node is null)
+            {
+                node = await ProbeAsync(cancellationToken);
+            }
+
+            current = node;
+            return node;
         }
         finally
         {

@@ -45,8 +45,11 @@ internal sealed class NodeStateReader(HttpClient http, TimeProvider time)
                 document.RootElement.GetProperty("stateHash").GetString() ?? "");
         }
         catch (Exception failure) when (failure is HttpRequestException or JsonException or KeyNotFoundException
-            or InvalidOperationException or FormatException
-            || (failure is TaskCanceledException && !cancellationToken.IsCancellationRequested))
+            or InvalidOperationException or FormatException)
+        {
+            return new NodeState(address, 0, "", failure.Message);
+        }
+        catch (TaskCanceledException failure) when (!cancellationToken.IsCancellationRequested)
         {
             return new NodeState(address, 0, "", failure.Message);
         }

@@ -66,7 +66,13 @@ internal sealed class ReplayRun(ReplayOptions options, TimeProvider time)
 
     private async Task WaitUntilDueAsync(TimeSpan recordedOffset, ReplayCaller caller, CancellationToken cancellationToken)
     {
-        if (options.Speed is { } speed && recordedOffset / speed - caller.Elapsed is var wait && wait > TimeSpan.Zero)
+        if (options.Speed is not { } speed)
+        {
+            return;
+        }
+
+        var wait = (recordedOffset / speed) - caller.Elapsed;
+        if (wait > TimeSpan.Zero)
         {
             await Task.Delay(wait, time, cancellationToken);
         }

@@ -16,10 +16,12 @@ internal sealed class DurationJsonConverter : JsonConverter<TimeSpan>
     public override TimeSpan Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
         var text = reader.TokenType == JsonTokenType.String ? reader.GetString() : null;
-        return text == "0s"
-            ? TimeSpan.Zero
-            : Durations.Parse(text)
-                ?? throw new JsonException($"'{text}' must be {ExpectedFormat}");
+        if (text == "0s")
+        {
+            return TimeSpan.Zero;
+        }
+
+        return Durations.Parse(text) ?? throw new JsonException($"'{text}' must be {ExpectedFormat}");
     }
 
     public override void Write(Utf8JsonWriter writer, TimeSpan value, JsonSerializerOptions options) =>

@@ -55,7 +55,12 @@ internal sealed record Scenario
     /// The kind of the scenario's workers. Search-only workers always use <see cref="WorkerKind.Today"/>, which
     /// simulates current Vectron workers.
     /// </summary>
-    public WorkerKind Kind => SpecificationOnly ? WorkerKind.Specification : FullSnapshots ? WorkerKind.FullSnapshots : WorkerKind.Today;
+    public WorkerKind Kind => this switch
+    {
+        { SpecificationOnly: true } => WorkerKind.Specification,
+        { FullSnapshots: true } => WorkerKind.FullSnapshots,
+        _ => WorkerKind.Today,
+    };
 
     /// <summary>The number of vectors written to each initial shard before the steps begin, 0 to 10,000.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]

@@ -65,7 +65,9 @@ internal static class ScenarioFile
         foreach (var step in scenario.Steps)
         {
             EnsureInRange("times", step.Times, 1, MaxStepRepetitions);
-            if ((step.Do is StepKind.Create or StepKind.Delete or StepKind.SetFactor) != (step.Collection.Length > 0))
+            var needsCollection = step.Do is StepKind.Create or StepKind.Delete or StepKind.SetFactor;
+            var hasCollection = step.Collection.Length > 0;
+            if (needsCollection != hasCollection)
             {
                 throw new FormatException($"{step}: collection is '{step.Collection}', but it is required for create, delete and set_factor steps and not allowed for other steps");
             }
@@ -75,13 +77,17 @@ internal static class ScenarioFile
                 throw new FormatException($"{step}: value is {step.Value}, must be 1, 3, 5 or 7");
             }
 
-            if ((step.Do == StepKind.Set) != (step.Setting.Length > 0))
+            var needsSetting = step.Do == StepKind.Set;
+            var hasSetting = step.Setting.Length > 0;
+            if (needsSetting != hasSetting)
             {
                 throw new FormatException($"{step}: setting is '{step.Setting}', but it is required for set steps and not allowed for other steps");
             }
 
-            if (step.Do is not (StepKind.Create or StepKind.Delete or StepKind.Rebalance or StepKind.Set or StepKind.SetFactor or StepKind.Driver))
+            var affectsWholeCluster = step.Do is StepKind.Rebalance or StepKind.Set or StepKind.Driver;
+            if (!needsCollection && !affectsWholeCluster)
             {
+                // This call throws if the selection is invalid.
                 scenario.SelectWorkers(step.Workers);
             }
         }

@@ -157,7 +157,8 @@ internal sealed class ScenarioRun
 
     private void EvaluateCheckResult(ClusterCheckResult result)
     {
-        if ((FindShardCountProblem(result) ?? stepPlayer.UnfinishedAction) is { } problem)
+        var problem = FindShardCountProblem(result) ?? stepPlayer.UnfinishedAction;
+        if (problem is not null)
         {
             result = result with { Problems = result.Problems.Add(problem) };
         }
@@ -188,12 +189,20 @@ internal sealed class ScenarioRun
     }
 
     // Every acknowledged vector must still be readable, whether or not the scenario reached its goal.
-    private void VerifyDataAndFinish(ImmutableArray<string> missedGoals, ClusterCheckResult result) => Cluster.Gateway.ReadAll((unreadableCount, totalCount) => Finish(
-        unreadableCount == 0
-            ? missedGoals
-            : missedGoals.Add(string.Create(CultureInfo.InvariantCulture, $"{unreadableCount} of {totalCount} acknowledged vectors cannot be read at the end")),
-        result,
-        isPermanentFailure: unreadableCount > 0));
+    private void VerifyDataAndFinish(ImmutableArray<string> missedGoals, ClusterCheckResult result) =>
+        Cluster.Gateway.ReadAll((unreadableCount, totalCount) =>
+        {
+            if (unreadableCount == 0)
+            {
+                Finish(missedGoals, result);
+                return;
+            }
+
+            var loss = string.Create(
+                CultureInfo.InvariantCulture,
+                $"{unreadableCount} of {totalCount} acknowledged vectors cannot be read at the end");
+            Finish(missedGoals.Add(loss), result, isPermanentFailure: true);
+        });
 
     private string? FindShardCountProblem(ClusterCheckResult result) =>
         result.ShardCount < scenario.End.LeastShards || result.ShardCount > scenario.End.MostShards
@@ -207,7 +216,7 @@ internal sealed class ScenarioRun
         _ when Cluster.Gateway.Requests.GetCount(RequestOutcome.WrongAnswer) > 0 => "a written vector was not found on the worker that the driver routed to",
         { Problems.Count: > 0 } => "the driver gave a worker an invalid instruction",
         { Inspector.BreachCount: > 0 } => "the driver broke its contract",
-        _ when Cluster.Groups.ShardsWithDataLoss is [var firstShardId, ..] => string.Create(
+        { Groups.ShardsWithDataLoss: [var firstShardId, ..] } => string.Create(
             CultureInfo.InvariantCulture, $"shard {firstShardId} has lost vectors: no member of its group holds them"),
         _ => null,
     };
@@ -240,7 +249,7 @@ internal sealed class ScenarioRun
             IsPermanentFailure = isPermanentFailure,
             Duration = timeline.Elapsed,
             ReadyAt = readyAt ?? TimeSpan.Zero,
-            TimeToHeal = missedGoals.IsEmpty && healedAt is { } since ? TimeSpan.FromTicks(Math.Max(0, (since - StepsEndAt).Ticks)) : null,
+            TimeToHeal = missedGoals.IsEmpty ? GetTimeToHeal() : null,
             Shards = result?.ShardCount ?? 0,
             Moves = moves,
             MinimumMoves = MinimumMoves.Compute(
@@ -255,4 +264,7 @@ internal sealed class ScenarioRun
             EventLog = [.. Cluster.EventLog],
         };
     }
+
+    private TimeSpan? GetTimeToHeal() =>
+        healedAt is { } since ? TimeSpan.FromTicks(Math.Max(0, (since - StepsEndAt).Ticks)) : null;
 }

@@ -33,7 +33,8 @@ internal static class ScenarioSchema
                 break;
             default:
                 var text = value.GetRawText().ReplaceLineEndings(" ");
-                throw new FormatException($"{path} is {(text.Length > MaxShownLength ? text[..MaxShownLength] + "..." : text)}, must be {DescribeExpectedValue(info)}");
+                var shown = text.Length > MaxShownLength ? text[..MaxShownLength] + "..." : text;
+                throw new FormatException($"{path} is {shown}, must be {DescribeExpectedValue(info)}");
         }
     }
 
@@ -46,7 +47,8 @@ internal static class ScenarioSchema
             Check(property.Value, field.PropertyType, $"{path}.{property.Name}");
         }
 
-        if (Array.Find(fields, field => field.IsRequired && !value.TryGetProperty(field.Name, out _)) is { } missing)
+        var missing = Array.Find(fields, field => field.IsRequired && !value.TryGetProperty(field.Name, out _));
+        if (missing is not null)
         {
             throw new FormatException($"{path}.{missing.Name} is missing; it must be {DescribeExpectedValue(ScenarioJson.Options.GetTypeInfo(missing.PropertyType))}");
         }
@@ -56,7 +58,9 @@ internal static class ScenarioSchema
     {
         try
         {
-            return value.Deserialize(type, ScenarioJson.Options) is not null || type != typeof(string) || path == "$.about";
+            // The serializer accepts null for every string, but only the description may be null.
+            var isNullString = value.Deserialize(type, ScenarioJson.Options) is null && type == typeof(string);
+            return !isNullString || path == "$.about";
         }
         catch (JsonException)
         {
@@ -69,9 +73,10 @@ internal static class ScenarioSchema
         { Kind: JsonTypeInfoKind.Object } => "an object",
         { Kind: JsonTypeInfoKind.Enumerable } => "an array",
         { Type.IsEnum: true } => $"one of {string.Join(", ", Enum.GetNames(info.Type).Select(JsonNamingPolicy.SnakeCaseLower.ConvertName))}",
-        _ when info.Type == typeof(TimeSpan) => DurationJsonConverter.ExpectedFormat,
-        _ when info.Type == typeof(string) => "a string",
-        _ when info.Type == typeof(bool) => "true or false",
-        _ => $"a whole number, at most {(info.Type == typeof(long) ? long.MaxValue : int.MaxValue)}",
+        { Type.Name: nameof(TimeSpan) } => DurationJsonConverter.ExpectedFormat,
+        { Type.Name: nameof(String) } => "a string",
+        { Type.Name: nameof(Boolean) } => "true or false",
+        { Type.Name: nameof(Int64) } => $"a whole number, at most {long.MaxValue}",
+        _ => $"a whole number, at most {int.MaxValue}",
     };
 }

@@ -58,7 +58,12 @@ internal sealed record ScenarioStep
             StepKind.SetFactor => FormattableString.Invariant($"set factor {Value} for"),
             _ => Do.ToString(),
         };
-        var target = Workers.Length > 0 ? $" workers {Workers}" : Collection.Length > 0 ? $" '{Collection}'" : "";
+        var target = this switch
+        {
+            { Workers.Length: > 0 } => $" workers {Workers}",
+            { Collection.Length: > 0 } => $" '{Collection}'",
+            _ => "",
+        };
         var duration = For > TimeSpan.Zero ? $" for {For}" : "";
         return $"{action}{target}{duration}";
     }

@@ -21,20 +21,27 @@ internal static class WorkerSelection
                 [.. allNumbers.Where(number => scenario.GetWorkerProfile(number).Zone == text[ZonePrefix.Length..])],
             _ => [.. text.Split(',', StringSplitOptions.TrimEntries).SelectMany(ParseRange).Distinct().Order()],
         };
-        return selected.IsEmpty || selected[0] < 1 || selected[^1] > allNumbers.Count()
-            ? throw new FormatException(
-                $"the workers field is '{text}', but must be numbers from 1 to {allNumbers.Count()}, 'zone:NAME', 'all' or 'spare'")
-            : selected;
+        var workerCount = allNumbers.Count();
+        if (selected.IsEmpty || selected[0] < 1 || selected[^1] > workerCount)
+        {
+            throw new FormatException($"the workers field is '{text}', "
+                + $"but must be numbers from 1 to {workerCount}, 'zone:NAME', 'all' or 'spare'");
+        }
+
+        return selected;
     }
 
     private static IEnumerable<int> ParseRange(string part)
     {
         var bounds = part.Split('-');
-        return bounds.Length <= 2
-            && int.TryParse(bounds[0], NumberStyles.None, CultureInfo.InvariantCulture, out var first)
-            && int.TryParse(bounds[^1], NumberStyles.None, CultureInfo.InvariantCulture, out var last)
-            && first <= last
-                ? Enumerable.Range(first, last - first + 1)
-                : throw new FormatException($"'{part}' in the workers field must be a number or a range like 3-5");
+        var hasFirst = int.TryParse(bounds[0], NumberStyles.None, CultureInfo.InvariantCulture, out var first);
+        var hasLast = int.TryParse(bounds[^1], NumberStyles.None, CultureInfo.InvariantCulture, out var last);
+        var isWellFormed = bounds.Length <= 2 && hasFirst && hasLast;
+        if (!isWellFormed || first > last)
+        {
+            throw new FormatException($"'{part}' in the workers field must be a number or a range like 3-5");
+        }
+
+        return Enumerable.Range(first, last - first + 1);
     }
 }

@@ -109,7 +109,8 @@ public sealed class LiveWorker : IAsyncDisposable
         await heartbeatLock.WaitAsync(cancellationToken);
         try
         {
-            if (WithLock(() => worker.IsListening ? worker.CreateHeartbeat(time.GetUtcNow()) : null) is not { } heartbeat)
+            var heartbeat = WithLock(() => worker.IsListening ? worker.CreateHeartbeat(time.GetUtcNow()) : null);
+            if (heartbeat is null)
             {
                 return;
             }

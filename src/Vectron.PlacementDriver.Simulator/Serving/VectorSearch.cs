@@ -27,11 +27,14 @@ internal static class VectorSearch
     {
         var querySeed = KeyHash.Of(string.Create(CultureInfo.InvariantCulture, $"{workerId} {string.Join(' ', query)}"));
         return index.Chunk(SegmentSize).SelectMany(segment => segment
-            .Where(vector => segment.Length <= MaxResultsPerSegment || SplitMix.Of(querySeed ^ KeyHash.Of(vector.Id)) % VectorsPerMiss != 0)
+            .Where(vector => segment.Length <= MaxResultsPerSegment || !IsMissed(vector, querySeed))
             .Select(vector => (vector.Id, Distance: ComputeDistance(query, vector.Values.AsSpan(), metric)))
             .OrderBy(result => result.Distance)
             .Take(MaxResultsPerSegment));
     }
+
+    private static bool IsMissed(StoredVector vector, ulong querySeed) =>
+        SplitMix.Of(querySeed ^ KeyHash.Of(vector.Id)) % VectorsPerMiss == 0;
 
     private static double ComputeDistance(ReadOnlySpan<float> left, ReadOnlySpan<float> right, string metric)
     {

@@ -62,7 +62,9 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
             BeginCall();
             Require(!worker.Profile.IsSearchOnly, StatusCode.FailedPrecondition, "a search-only worker cannot get a vector");
             RequireEpoch(shardId, request.ShardEpoch);
-            Require(worker.FindAssignment(shardId) is not null && groups.GetLeaderKnownTo(shardId, worker.Id) != 0, StatusCode.Unavailable, $"shard {shardId} is not ready");
+            var runsShard = worker.FindAssignment(shardId) is not null;
+            var isReady = runsShard && groups.GetLeaderKnownTo(shardId, worker.Id) != 0;
+            Require(isReady, StatusCode.Unavailable, $"shard {shardId} is not ready");
             Require(groups.CanServe(shardId, worker.Id), StatusCode.Internal, $"the read from shard {shardId} timed out");
             var found = groups.FindVector(shardId, worker.Id, KeyHash.Of(request.Id))
                 ?? throw new RpcException(new Status(StatusCode.NotFound, $"there is no vector '{request.Id}'"));
@@ -96,7 +98,13 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
             cache.Remove(expiryQueue.Dequeue().Request);
         }
 
-        if (!cache.TryGetValue(request, out var response) && (response = RunSearch(request)).Ids.Count > 0)
+        if (cache.TryGetValue(request, out var cached))
+        {
+            return cached;
+        }
+
+        var response = RunSearch(request);
+        if (response.Ids.Count > 0)
         {
             cache[request] = response;
             expiryQueue.Enqueue((request, time.GetTimestamp()));
@@ -121,7 +129,9 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
             }
         }
 
-        return new SearchResponse { Ids = { found.OrderBy(result => result.Distance).Take(request.K > 0 ? request.K : DefaultResultCount).Select(result => result.Id) } };
+        var resultCount = request.K > 0 ? request.K : DefaultResultCount;
+        var nearest = found.OrderBy(result => result.Distance).Take(resultCount);
+        return new SearchResponse { Ids = { nearest.Select(result => result.Id) } };
     }
 
     // The real worker returns errors from its Raft library and its index unchanged, so gRPC reports them as UNKNOWN.

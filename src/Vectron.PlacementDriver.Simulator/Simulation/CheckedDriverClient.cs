@@ -65,7 +65,7 @@ internal sealed class CheckedDriverClient(
             counters.CountAttempts(result.Attempts);
 
             // The checks hold only for up-to-date answers.
-            if (isStale || (beforeCheck is not null && !await beforeCheck(result.Value)))
+            if (isStale || !await TryPrepareCheckAsync(result.Value))
             {
                 return (null, StatusCode.Unknown, latency);
             }
@@ -92,6 +92,8 @@ internal sealed class CheckedDriverClient(
         {
             return RecordFailure(failure.StatusCode);
         }
+
+        Task<bool> TryPrepareCheckAsync(TResponse response) => beforeCheck?.Invoke(response) ?? Task.FromResult(true);
 
         (TResponse?, StatusCode, TimeSpan) RecordFailure(StatusCode status)
         {

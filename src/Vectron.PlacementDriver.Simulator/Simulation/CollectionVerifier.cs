@@ -21,15 +21,22 @@ internal sealed class CollectionVerifier(CheckedDriverClient calls, ContractInsp
     public async Task<bool> VerifyUnexpectedCollectionsAsync(HeartbeatRequest heartbeat, HeartbeatResponse response, CancellationToken cancellationToken)
     {
         var verifiedNames = new HashSet<string>(StringComparer.Ordinal);
-        while (inspector.GetCollectionsToVerify(heartbeat, response).FirstOrDefault(verifiedNames.Add) is { } name)
+        while (true)
         {
-            if (await VerifyAsync(name, response, cancellationToken) is { Exists: null })
+            var unexpectedNames = inspector.GetCollectionsToVerify(heartbeat, response);
+            var name = unexpectedNames.SkipWhile(verifiedNames.Contains).FirstOrDefault();
+            if (name is null)
+            {
+                return true;
+            }
+
+            verifiedNames.Add(name);
+            var (exists, _) = await VerifyAsync(name, response, cancellationToken);
+            if (exists is null)
             {
                 return false;
             }
         }
-
-        return true;
     }
 
     /// <summary>Asks the driver whether one collection exists, and records the result.</summary>

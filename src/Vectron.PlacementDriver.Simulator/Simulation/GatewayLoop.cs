@@ -140,10 +140,14 @@ internal sealed class GatewayLoop(
 
         counters.CountLookup(latency);
         groups.TryWrite(response.ShardId);
+        if (RouteCheck.FindProblem(cachedRoutes, vectorId, response) is not { } problem)
+        {
+            return;
+        }
+
         // A replica may have moved since the routes were fetched: check against the current routes too.
-        if (RouteCheck.FindProblem(cachedRoutes, vectorId, response) is { } problem
-            && await FetchRoutesAsync(collection, cancellationToken) is { } currentRoutes
-            && RouteCheck.FindProblem(currentRoutes, vectorId, response) is not null)
+        var currentRoutes = await FetchRoutesAsync(collection, cancellationToken);
+        if (currentRoutes is not null && RouteCheck.FindProblem(currentRoutes, vectorId, response) is not null)
         {
             counters.CountWrongLookup();
             inspector.Report(new ContractBreach(
@@ -157,9 +161,14 @@ internal sealed class GatewayLoop(
     // NOT_FOUND is wrong if the collection still has the same shards. A recreated collection would have new shards.
     private async Task CheckNotFoundAsync(string collection, CollectionRoutes? cachedRoutes, CancellationToken cancellationToken)
     {
-        if (await FetchRoutesAsync(collection, cancellationToken) is { } currentRoutes
-            && cachedRoutes is not null
-            && currentRoutes.Shards.Any(shard => cachedRoutes.Shards.Any(cachedShard => cachedShard.Id == shard.Id)))
+        var currentRoutes = await FetchRoutesAsync(collection, cancellationToken);
+        if (currentRoutes is null || cachedRoutes is null)
+        {
+            return;
+        }
+
+        var cachedShardIds = cachedRoutes.Shards.Select(shard => shard.Id);
+        if (currentRoutes.Shards.Any(shard => cachedShardIds.Contains(shard.Id)))
         {
             inspector.Report(new ContractBreach(
                 "lookup", "GetWorker finds every collection that exists.", "NOT_FOUND for a collection that existed throughout the call", collection));

@@ -19,10 +19,14 @@ internal static class RouteCheck
 
         // A leader that is being moved away is no longer listed as a replica, but it serves until a new leader takes
         // over.
-        return response.GrpcAddress.Length > 0
-            && (owner.ReplicaAddresses.Contains(response.GrpcAddress) || owner.LeaderAddress == response.GrpcAddress)
-            ? null
-            : $"'{vectorId}' was routed to {response.GrpcAddress}, but shard {owner.Id} is led by '{owner.LeaderAddress}' and has replicas on "
-                + string.Join(", ", owner.ReplicaAddresses);
+        var address = response.GrpcAddress;
+        var servesShard = owner.ReplicaAddresses.Contains(address) || owner.LeaderAddress == address;
+        if (address.Length > 0 && servesShard)
+        {
+            return null;
+        }
+
+        return $"'{vectorId}' was routed to {address}, but shard {owner.Id} is led by '{owner.LeaderAddress}' "
+            + $"and has replicas on {string.Join(", ", owner.ReplicaAddresses)}";
     }
 }

@@ -149,7 +149,8 @@ internal sealed class SimulationRun : IAsyncDisposable
                 $"the driver already knows {firstWorkerAddress} from an earlier run: choose another --seed or an empty driver");
         }
 
-        if (response.Workers.Count(worker => worker.Healthy) is > 0 and var liveWorkerCount)
+        var liveWorkerCount = response.Workers.Count(worker => worker.Healthy);
+        if (liveWorkerCount > 0)
         {
             throw new DriverNotEmptyException(
                 $"the driver has {Plural.Of(liveWorkerCount, "live worker")} of its own: simulated workers cannot form shard groups with them");

@@ -56,7 +56,13 @@ internal sealed partial class SimulatedWorker
 
     private PendingChange? FindNextChange(Assignment assignment, DateTimeOffset now)
     {
-        if (assignment.Replicas.IsEmpty || groups.GetView(assignment.ShardId) is not { } group || group.Leader != Id)
+        if (assignment.Replicas.IsEmpty)
+        {
+            return null;
+        }
+
+        var group = groups.GetView(assignment.ShardId);
+        if (group is null || group.Leader != Id)
         {
             return null;
         }
@@ -70,9 +76,8 @@ internal sealed partial class SimulatedWorker
         foreach (var replicaId in assignment.Replicas)
         {
             // A replica whose address is not in the assignment cannot be added, so it is skipped.
-            if (!group.Members.ContainsKey(replicaId)
-                && !failedTargets.Contains(replicaId)
-                && assignment.InitialMembers.TryGetValue(replicaId, out var address))
+            var shouldAdd = !group.Members.ContainsKey(replicaId) && !failedTargets.Contains(replicaId);
+            if (shouldAdd && assignment.InitialMembers.TryGetValue(replicaId, out var address))
             {
                 return CreateChange(PendingChangeKind.Add, replicaId, address);
             }

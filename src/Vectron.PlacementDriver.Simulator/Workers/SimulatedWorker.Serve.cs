@@ -10,7 +10,15 @@ internal sealed partial class SimulatedWorker
     public bool IsListening => Id != 0;
 
     /// <summary>Whether an epoch equals the latest one that this worker knows for a shard. Basic workers accept any epoch.</summary>
-    public bool AcceptsEpoch(ulong shardId, ulong epoch) => !Profile.SupportsNewerFields || (epoch != 0 && epochsByShardId.GetValueOrDefault(shardId) == epoch);
+    public bool AcceptsEpoch(ulong shardId, ulong epoch)
+    {
+        if (!Profile.SupportsNewerFields)
+        {
+            return true;
+        }
+
+        return epoch != 0 && epochsByShardId.GetValueOrDefault(shardId) == epoch;
+    }
 
     /// <summary>The latest assignment for a shard, or null if the worker does not run the shard.</summary>
     public Assignment? FindAssignment(ulong shardId) => runningReplicas.GetValueOrDefault(shardId)?.Assignment;
@@ -23,28 +31,62 @@ internal sealed partial class SimulatedWorker
     /// <param name="epoch">The epoch that the gateway knows.</param>
     /// <param name="keyHash">The hash of the vector's id.</param>
     /// <param name="isWrite">Whether to write the vector; otherwise it is read.</param>
-    public RequestOutcome Serve(ulong shardId, ulong epoch, ulong keyHash, bool isWrite) => FindRefusal(shardId, epoch) ?? (isWrite
-        ? groups.TryWrite(shardId, Id, keyHash) ? RequestOutcome.Served : RequestOutcome.NoLeader
-        : groups.TryRead(shardId, Id, keyHash) switch
+    public RequestOutcome Serve(ulong shardId, ulong epoch, ulong keyHash, bool isWrite)
+    {
+        if (FindRefusal(shardId, epoch) is { } refusal)
+        {
+            return refusal;
+        }
+
+        if (isWrite)
+        {
+            return groups.TryWrite(shardId, Id, keyHash) ? RequestOutcome.Served : RequestOutcome.NoLeader;
+        }
+
+        return groups.TryRead(shardId, Id, keyHash) switch
         {
             true => RequestOutcome.Served,
             false => RequestOutcome.WrongAnswer,
             null => RequestOutcome.NoLeader,
-        });
+        };
+    }
 
     /// <summary>Searches the worker's own copy of one shard. No leader is needed.</summary>
-    public RequestOutcome Search(ulong shardId, ulong epoch) => FindRefusal(shardId, epoch)
-        ?? (HasCompleteCopyOf(shardId) ? RequestOutcome.Served : groups.IsLateInitialMember(shardId, Id) ? RequestOutcome.Behind : RequestOutcome.Incomplete);
+    public RequestOutcome Search(ulong shardId, ulong epoch)
+    {
+        if (FindRefusal(shardId, epoch) is { } refusal)
+        {
+            return refusal;
+        }
+
+        if (HasCompleteCopyOf(shardId))
+        {
+            return RequestOutcome.Served;
+        }
+
+        return groups.IsLateInitialMember(shardId, Id) ? RequestOutcome.Behind : RequestOutcome.Incomplete;
+    }
 
     /// <summary>Whether the worker still runs a deleted shard with vectors under this collection name.</summary>
     public bool HasDeletedVectors(string collection) => runningReplicas.Any(pair =>
         pair.Value.Assignment.Collection == collection && groups.IsDeleted(pair.Key) && groups.CountVectors(pair.Key, Id) > 0);
 
     /// <summary>Whether a search of this worker's copy finds everything that any running replica would find.</summary>
-    public bool HasCompleteCopyOf(ulong shardId) =>
-        runningReplicas.TryGetValue(shardId, out var replica)
-            ? !replica.IsOpening && (replica.FirstCopiedPosition == 0 || !groups.HasWorseCopy(shardId, Id))
-            : groups.GetEntryCount(shardId) == 0;
+    public bool HasCompleteCopyOf(ulong shardId)
+    {
+        if (!runningReplicas.TryGetValue(shardId, out var replica))
+        {
+            return groups.GetEntryCount(shardId) == 0;
+        }
+
+        if (replica.IsOpening)
+        {
+            return false;
+        }
+
+        var hasCopiedFromStart = replica.FirstCopiedPosition == 0;
+        return hasCopiedFromStart || !groups.HasWorseCopy(shardId, Id);
+    }
 
     /// <summary>
     /// The searchable vectors of a shard. Null if the worker does not run the shard, still opens it, or is search-only and
@@ -57,6 +99,14 @@ internal sealed partial class SimulatedWorker
         _ => null,
     };
 
-    private RequestOutcome? FindRefusal(ulong shardId, ulong epoch) =>
-        !AcceptsEpoch(shardId, epoch) ? RequestOutcome.StaleEpoch : runningReplicas.GetValueOrDefault(shardId) is { IsOpening: false } ? null : RequestOutcome.NotHere;
+    private RequestOutcome? FindRefusal(ulong shardId, ulong epoch)
+    {
+        if (!AcceptsEpoch(shardId, epoch))
+        {
+            return RequestOutcome.StaleEpoch;
+        }
+
+        var isOpen = runningReplicas.GetValueOrDefault(shardId) is { IsOpening: false };
+        return isOpen ? null : RequestOutcome.NotHere;
+    }
 }

@@ -11,12 +11,13 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
     public WorkerKind Kind { get; init; }
 
     /// <summary>The capabilities that the worker registers with.</summary>
-    public ImmutableArray<string> Capabilities => IsSearchOnly ? ["search_only"] : Kind switch
+    public ImmutableArray<string> Capabilities => this switch
     {
+        { IsSearchOnly: true } => ["search_only"],
         // A worker that implements only the original specification.
-        WorkerKind.Specification => [],
+        { Kind: WorkerKind.Specification } => [],
         // The current Vectron worker, which does not support full snapshots.
-        WorkerKind.Today => SupportsSplits ? ["split", "write"] : ["write"],
+        { Kind: WorkerKind.Today } => SupportsSplits ? ["split", "write"] : ["write"],
         _ => SupportsSplits ? ["full_snapshots", "split", "write"] : ["full_snapshots", "write"],
     };
 

@@ -21,18 +21,25 @@ internal sealed class AssignmentRetentionCheck : IContractCheck
         foreach (var (shardId, previous) in sender.LastAssignments)
         {
             // A restored driver shows its old replicas while it is frozen, but a worker that was told of its removal stays removed.
-            if (!previous.Replicas.Contains(sender.Id) && cluster.Shards.TryGetValue(shardId, out var shard) && shard.FormerReplicas.Contains(sender.Id))
+            var wasToldOfRemoval = !previous.Replicas.Contains(sender.Id)
+                && cluster.Shards.TryGetValue(shardId, out var shard)
+                && shard.FormerReplicas.Contains(sender.Id);
+            if (wasToldOfRemoval)
             {
                 continue;
             }
 
             // A shard may leave the list because of a split or merge. That case is checked elsewhere: the simulated
             // Raft groups know whether the shard's data is still needed.
-            if (list.Items.All(item => item.ShardId != shardId)
-                && !cluster.ReshapedShardIds.Contains(shardId)
-                && cluster.FindExistingCollection(previous.Collection) is { } collection
-                && collection.ShardIds.Contains(shardId)
-                && cluster.Shards[shardId].Replicas.Contains(sender.Id))
+            var isListed = list.Items.Any(item => item.ShardId == shardId);
+            if (isListed || cluster.ReshapedShardIds.Contains(shardId))
+            {
+                continue;
+            }
+
+            var collection = cluster.FindExistingCollection(previous.Collection);
+            var stillExists = collection is not null && collection.ShardIds.Contains(shardId);
+            if (stillExists && cluster.Shards[shardId].Replicas.Contains(sender.Id))
             {
                 yield return
                     $"shard {shardId} of '{previous.Collection}' is missing from the list, so worker {sender.Id} would delete its data";

@@ -14,7 +14,8 @@ internal sealed class BootstrapCheck : IContractCheck
         foreach (var item in exchange.Assignments?.Items ?? [])
         {
             var hadLeader = cluster.Shards.GetValueOrDefault(item.ShardId) is { WasLeaderReported: true };
-            if (item.ShouldBootstrap && (hadLeader || bootstrappedShards.Contains(item.ShardId)))
+            var hasStarted = hadLeader || bootstrappedShards.Contains(item.ShardId);
+            if (item.ShouldBootstrap && hasStarted)
             {
                 yield return $"shard {item.ShardId} has bootstrap = true although "
                     + (hadLeader ? "a leader was reported" : "an earlier list had bootstrap = false");

@@ -34,7 +34,10 @@ internal sealed class CollectionStatusCheck : IContractCheck
 
         foreach (var shard in status.Shards)
         {
-            foreach (var problem in CheckReplicas(shard, cluster).Concat(CheckLeader(status.Name, shard, cluster)).Concat(CheckDeadWorkers(shard, cluster, exchange.CompletedAt)))
+            var problems = CheckReplicas(shard, cluster)
+                .Concat(CheckLeader(status.Name, shard, cluster))
+                .Concat(CheckDeadWorkers(shard, cluster, exchange.CompletedAt));
+            foreach (var problem in problems)
             {
                 yield return $"shard {shard.ShardId} {problem}";
             }
@@ -48,7 +51,8 @@ internal sealed class CollectionStatusCheck : IContractCheck
             yield return $"has no replicas or duplicate replicas: [{string.Join(", ", shard.Replicas)}]";
         }
 
-        if (shard.Replicas.FirstOrDefault(id => !cluster.Workers.ContainsKey(id)) is > 0 and var unknownId)
+        var unknownId = shard.Replicas.FirstOrDefault(id => !cluster.Workers.ContainsKey(id));
+        if (unknownId != 0)
         {
             yield return $"has a replica on worker {unknownId}, which never registered";
         }
@@ -58,7 +62,10 @@ internal sealed class CollectionStatusCheck : IContractCheck
         var listedAddresses = shard.ReplicaGrpcAddresses;
         var memberAddresses = shard.Replicas.Select(id => GetGrpcAddress(id, cluster)).ToArray();
         var searchOnlyAddresses = cluster.Workers.Values.Where(worker => worker.IsSearchOnly).Select(worker => worker.GrpcAddress);
-        if (!listedAddresses.Any(memberAddresses.Contains) || listedAddresses.Distinct().Count() != listedAddresses.Count || listedAddresses.Except(memberAddresses).Except(searchOnlyAddresses).Any())
+        var listsMember = listedAddresses.Any(memberAddresses.Contains);
+        var hasDuplicates = listedAddresses.Distinct().Count() != listedAddresses.Count;
+        var strangeAddresses = listedAddresses.Except(memberAddresses).Except(searchOnlyAddresses);
+        if (!listsMember || hasDuplicates || strangeAddresses.Any())
         {
             yield return $"has addresses [{string.Join(", ", listedAddresses)}], but its replicas are at [{string.Join(", ", memberAddresses)}]";
         }
@@ -66,19 +73,24 @@ internal sealed class CollectionStatusCheck : IContractCheck
 
     private static IEnumerable<string> CheckLeader(string collection, ShardStatus shard, ObservedCluster cluster)
     {
-        if (shard.Ready ? shard.LeaderId == 0 : shard.LeaderId != 0 && !cluster.HasDeletedShards(collection))
+        var hasLeader = shard.LeaderId != 0;
+        var isReadyTooEarly = shard.Ready && !hasLeader;
+        var isUnreadyWithoutReason = !shard.Ready && hasLeader && !cluster.HasDeletedShards(collection);
+        if (isReadyTooEarly || isUnreadyWithoutReason)
         {
             yield return $"has ready = {shard.Ready}, but its leader id is {shard.LeaderId}";
         }
 
-        if (shard.LeaderId != 0 && GetGrpcAddress(shard.LeaderId, cluster) is var address
-            && address != shard.LeaderGrpcAddress
-            && !shard.ReplicaGrpcAddresses.Contains(shard.LeaderGrpcAddress))
+        if (hasLeader)
         {
-            yield return $"has leader {shard.LeaderId} at '{shard.LeaderGrpcAddress}', but that worker registered '{address}'";
+            var address = GetGrpcAddress(shard.LeaderId, cluster);
+            if (address != shard.LeaderGrpcAddress && !shard.ReplicaGrpcAddresses.Contains(shard.LeaderGrpcAddress))
+            {
+                yield return $"has leader {shard.LeaderId} at '{shard.LeaderGrpcAddress}', "
+                    + $"but that worker registered '{address}'";
+            }
         }
-
-        if (shard.LeaderId == 0 && cluster.Shards.GetValueOrDefault(shard.ShardId) is { WasLeaderReported: true })
+        else if (cluster.Shards.GetValueOrDefault(shard.ShardId) is { WasLeaderReported: true })
         {
             yield return "has no leader although one was reported";
         }
@@ -91,8 +103,16 @@ internal sealed class CollectionStatusCheck : IContractCheck
             .Where(worker => shard.ReplicaGrpcAddresses.Contains(worker.GrpcAddress) || shard.LeaderGrpcAddress == worker.GrpcAddress)
             .ToArray();
         var healthy = Array.Find(listedWorkers, worker => !worker.IsSearchOnly && now - worker.LastHeartbeatAt < ObservedWorker.AliveWithin);
-        return listedWorkers.Where(worker => healthy is not null && now - worker.LastHeartbeatAt > ObservedWorker.DeadAfter)
-            .Select(dead => $"lists worker {dead.Id} (silent for {(now - dead.LastHeartbeatAt!.Value).TotalSeconds:0} s) although worker {healthy!.Id} is healthy");
+        if (healthy is null)
+        {
+            yield break;
+        }
+
+        foreach (var dead in listedWorkers.Where(worker => now - worker.LastHeartbeatAt > ObservedWorker.DeadAfter))
+        {
+            var seconds = (now - dead.LastHeartbeatAt!.Value).TotalSeconds;
+            yield return $"lists worker {dead.Id} (silent for {seconds:0} s) although worker {healthy.Id} is healthy";
+        }
     }
 
     private static string GetGrpcAddress(ulong id, ObservedCluster cluster) =>

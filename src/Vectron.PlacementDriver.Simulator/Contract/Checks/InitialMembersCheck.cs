@@ -45,7 +45,8 @@ internal sealed class InitialMembersCheck : IContractCheck
 
         foreach (var (id, address) in item.InitialMembers)
         {
-            if (cluster.Workers.GetValueOrDefault(id)?.RaftAddress is var registeredAddress && registeredAddress != address)
+            var registeredAddress = cluster.Workers.GetValueOrDefault(id)?.RaftAddress;
+            if (registeredAddress != address)
             {
                 yield return $"has the address {address} for worker {id}, but that worker registered {registeredAddress ?? "nothing"}";
             }

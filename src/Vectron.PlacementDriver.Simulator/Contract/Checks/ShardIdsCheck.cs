@@ -18,16 +18,18 @@ internal sealed class ShardIdsCheck : IContractCheck
             yield break;
         }
 
-        var shardIds = status.Shards.Select(shard => (ulong)shard.ShardId).Order().ToArray();
-        if (exchange.RecordedResponse is GetCollectionStatusResponse recorded
-            && recorded.Shards.Select(shard => (ulong)shard.ShardId).Order().ToArray() is var expected
-            && !shardIds.SequenceEqual(expected))
+        var shardIds = GetSortedShardIds(status);
+        var expected = exchange.RecordedResponse is GetCollectionStatusResponse recorded
+            ? GetSortedShardIds(recorded)
+            : null;
+        if (expected is not null && !shardIds.SequenceEqual(expected))
         {
             yield return $"'{request.Name}' has shards {string.Join(", ", shardIds)}, "
                 + $"but the recording has {string.Join(", ", expected)}";
         }
 
-        if (cluster.FindExistingCollection(request.Name) is { IsShardListComplete: true } knownCollection && !knownCollection.ShardIds.SetEquals(shardIds))
+        var knownCollection = cluster.FindExistingCollection(request.Name);
+        if (knownCollection is { IsShardListComplete: true } && !knownCollection.ShardIds.SetEquals(shardIds))
         {
             yield return $"'{request.Name}' has shards {string.Join(", ", shardIds)}, "
                 + $"but earlier it had {string.Join(", ", knownCollection.ShardIds)}";
@@ -41,4 +43,7 @@ internal sealed class ShardIdsCheck : IContractCheck
             }
         }
     }
+
+    private static ulong[] GetSortedShardIds(GetCollectionStatusResponse status) =>
+        [.. status.Shards.Select(shard => (ulong)shard.ShardId).Order()];
 }

@@ -83,8 +83,12 @@ internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : ICon
             return [];
         }
 
-        return cluster.FindExistingCollection(collection) is null ? [StatusCode.NotFound]
-            : status == StatusCode.Unavailable && cluster.HasDeletedShards(collection) ? [StatusCode.Unavailable]
-            : [StatusCode.OK];
+        if (cluster.FindExistingCollection(collection) is null)
+        {
+            return [StatusCode.NotFound];
+        }
+
+        var awaitsDeletion = status == StatusCode.Unavailable && cluster.HasDeletedShards(collection);
+        return awaitsDeletion ? [StatusCode.Unavailable] : [StatusCode.OK];
     }
 }

@@ -25,7 +25,9 @@ internal sealed class WorkerHealthCheck : IContractCheck
             }
 
             var silence = exchange.CompletedAt - lastHeartbeat;
-            if (listedWorker.Healthy ? silence > ObservedWorker.DeadAfter : silence < ObservedWorker.AliveWithin)
+            var isWronglyHealthy = listedWorker.Healthy && silence > ObservedWorker.DeadAfter;
+            var isWronglyUnhealthy = !listedWorker.Healthy && silence < ObservedWorker.AliveWithin;
+            if (isWronglyHealthy || isWronglyUnhealthy)
             {
                 yield return
                     $"worker {id} is listed with healthy = {listedWorker.Healthy}, but its last heartbeat was {silence.TotalSeconds:0} s ago";

@@ -53,7 +53,8 @@ internal sealed class WorkerListCheck : IContractCheck
         }
 
         var isJoining = worker.LastHeartbeatAt is null;
-        if (isJoining != (listedWorker.State == WorkerState.Joining) || listedWorker.State == WorkerState.Unknown)
+        var isListedAsJoining = listedWorker.State == WorkerState.Joining;
+        if (isJoining != isListedAsJoining || listedWorker.State == WorkerState.Unknown)
         {
             yield return $"has state {listedWorker.State} {(isJoining ? "before" : "after")} its first heartbeat";
         }
