@@ -65,7 +65,7 @@ internal sealed class CheckedDriverClient(
             counters.CountAttempts(result.Attempts);
 
             // The checks hold only for up-to-date answers.
-            if (isStale || !await TryPrepareCheckAsync(result.Value))
+            if (isStale || !await TryPrepareCheckAsync(beforeCheck, result.Value))
             {
                 return (null, StatusCode.Unknown, latency);
             }
@@ -93,8 +93,6 @@ internal sealed class CheckedDriverClient(
             return RecordFailure(failure.StatusCode);
         }
 
-        Task<bool> TryPrepareCheckAsync(TResponse response) => beforeCheck?.Invoke(response) ?? Task.FromResult(true);
-
         (TResponse?, StatusCode, TimeSpan) RecordFailure(StatusCode status)
         {
             if (status != allowedStatus)
@@ -105,4 +103,7 @@ internal sealed class CheckedDriverClient(
             return (null, status, time.GetElapsedTime(callStartTimestamp));
         }
     }
+
+    private static Task<bool> TryPrepareCheckAsync<T>(Func<T, Task<bool>>? beforeCheck, T response) =>
+        beforeCheck is null ? Task.FromResult(true) : beforeCheck(response);
 }
