@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Restoring;
 /// <summary>Rerankers register by themselves, so they reach an empty cluster before a restore or import does.</summary>
 public sealed class EarlyRerankerTests
 {
-    private const int Level = FeatureLevels.EarlyRerankers;
+    private const int Level = 7;
 
     [Theory]
     [InlineData(Level - 1, false)]

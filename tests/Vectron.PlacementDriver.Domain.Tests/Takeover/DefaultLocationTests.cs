@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Tests.Takeover;
 /// <summary>Imported workers have no location, until one after the other restarts and reports its own.</summary>
 public sealed class DefaultLocationTests
 {
-    private const int Level = FeatureLevels.DefaultLocations;
+    private const int Level = 7;
 
     private static readonly WorkerLocation Default = new("default-rack", "default-zone", "default-region");
 

@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Page;
+using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Admin = Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
@@ -35,6 +36,19 @@ public sealed class ScrubCallsTests : ServiceFixture
         var failure = await Assert.ThrowsAsync<RpcException>(async () => await Copies.RecordScrubAsync(new Admin.RecordScrubRequest { Shards = { shard } }));
 
         failure.Status.Should().BeEquivalentTo(new { StatusCode = StatusCode.InvalidArgument, Detail = message });
+    }
+
+    [Theory]
+    [InlineData(5, null)]
+    [InlineData(6, true)]
+    public void EmptyResult_EntersTheCommandFromLevel6On(int level, bool? isEmpty)
+    {
+        var shard = new Admin.ScrubbedShard { ShardId = 1, Result = new() { Empty = true } };
+
+        var command = ScrubRequests.ToCommand(new Admin.RecordScrubRequest { Shards = { shard } }, level);
+
+        command.Shards[0].Result!.IsEmpty.Should().Be(isEmpty);
+        command.GetRequiredFeatureLevel().Should().Be(level);
     }
 
     [Fact]
