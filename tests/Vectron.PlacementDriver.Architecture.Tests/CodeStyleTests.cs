@@ -123,6 +123,14 @@ public sealed partial class CodeStyleTests
                 .Select(call => $"{file.Path}: {call}"))
             .Should().BeEmpty();
 
+    [Fact]
+    public void Assertions_AreNeverBehindANullConditional() =>
+        SourceFile.All
+            .SelectMany(file => file.Nodes.OfType<ConditionalAccessExpressionSyntax>()
+                .Where(access => access.WhenNotNull.ToString().Contains(".Should", StringComparison.Ordinal))
+                .Select(access => $"{file.Path}: {access}"))
+            .Should().BeEmpty("a?.B.Should() checks nothing if a is null, unlike (a?.B).Should()");
+
     // File names omit type parameters. The files of a partial type are named Type.Part.cs.
     private static bool IsNamedAfter(SourceFile file, BaseTypeDeclarationSyntax type) =>
         Path.GetFileName(file.Path).Split('.')[0] == type.Identifier.Text;

@@ -12,5 +12,5 @@ internal static class CodedMessageAssertions
         outcome.Message.Should().Be(message);
     }
 
-    public static StringAssertions Should(this CodedMessage? message) => message?.ToString().Should() ?? ((string?)null).Should();
+    public static StringAssertions Should(this CodedMessage? message) => (message?.ToString()).Should();
 }

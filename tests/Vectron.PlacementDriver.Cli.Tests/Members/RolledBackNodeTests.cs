@@ -36,8 +36,9 @@ public sealed class RolledBackNodeTests
 
         // Two nodes now lack the write. Keep restarting them until their term is higher than the term of the lost
         // write. They must append an entry of their own, or their log would look merely outdated, not conflicting.
-        while (!resetNode.IsRunning || await GetTermAsync(resetNode) <= lostWriteTerm)
+        for (var round = 0; !resetNode.IsRunning || await GetTermAsync(resetNode) <= lostWriteTerm; round++)
         {
+            round.Should().BeLessThan(50, "each restart should raise the term");
             await (resetNode.IsRunning ? Task.WhenAll(resetNode.KillAsync(), laggingNode.KillAsync()) : Task.CompletedTask);
             resetNode.Start();
             laggingNode.Start();

@@ -206,8 +206,9 @@ public sealed partial class ScrubPauseTests : IAsyncLifetime
         var run = await fixture.RunAsync(
             "collections", "create", "other", "--dimension", "4", "--shards", "2", "--require", "full_snapshots");
         run.ExitCode.Should().Be(0, run.ToString());
-        while (!fixture.Replication.Current.Shards.Values.All(shard => shard.Bootstrapped))
+        for (var round = 0; !fixture.Replication.Current.Shards.Values.All(shard => shard.Bootstrapped); round++)
         {
+            round.Should().BeLessThan(1_000, "every shard should elect a leader");
             await fixture.Workers.SendHeartbeatsAsync();
         }
 

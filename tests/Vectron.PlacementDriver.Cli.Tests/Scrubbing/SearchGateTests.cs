@@ -85,8 +85,10 @@ public sealed class SearchGateTests
         var probe = new CopyProbe(new(), new() { SearchOnly = isSearchOnly }, worker);
 
         var search = probe.SearchAsync([1], 1, CancellationToken.None);
+        using var timeout = new CancellationTokenSource(Eventually.Limit);
         while (await Task.WhenAny(search, forwarder.AcceptSocketAsync()) is Task<Socket> accepted)
         {
+            timeout.IsCancellationRequested.Should().BeFalse("the search should give up");
             (await accepted).Dispose();
         }
 

@@ -81,9 +81,11 @@ public sealed class WatchCommandTests(ClusterFixture sharedCluster)
     private static async Task<List<string>> ReadUntilAsync(Process watch, Func<string, bool> isLastLine)
     {
         var lines = new List<string>();
+        using var timeout = new CancellationTokenSource(Eventually.Limit);
         while (lines.Count == 0 || !isLastLine(lines[^1]))
         {
-            lines.Add(await watch.StandardOutput.ReadLineAsync() ?? throw new EndOfStreamException("the watch command exited before it printed the expected line"));
+            lines.Add(await watch.StandardOutput.ReadLineAsync(timeout.Token)
+                ?? throw new EndOfStreamException("the watch command exited before it printed the expected line"));
         }
 
         return lines;

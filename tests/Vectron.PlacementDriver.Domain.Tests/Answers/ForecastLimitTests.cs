@@ -75,8 +75,9 @@ public sealed class ForecastLimitTests
         var plans = Enumerable.Range(0, 64).Select(second =>
         {
             var planning = new MovePlanning(cluster.Current with { ClockUnixMs = cluster.UnixMs + (second * 1_000) }, enforcesMoveLimits: true);
-            while (!planning.Budget.IsExhausted)
+            for (var moveCount = 0; !planning.Budget.IsExhausted; moveCount++)
             {
+                moveCount.Should().BeLessThan(100_000, "moves should exhaust the budget");
                 planning.Budget.CountMove();
             }
 

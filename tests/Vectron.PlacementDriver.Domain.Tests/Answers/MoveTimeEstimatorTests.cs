@@ -45,10 +45,7 @@ public sealed class MoveTimeEstimatorTests
     public void Estimate_WhileAllMovesAreHeldUp_IsUnknown()
     {
         fleet.Cluster.Apply(new DrainWorker(1));
-        while (MoveProgress.Of(fleet.State).RemainingMs < 0)
-        {
-            fleet.Workers.RunFor(StepMs);
-        }
+        fleet.Workers.RunUntil(() => MoveProgress.Of(fleet.State).RemainingMs >= 0);
 
         fleet.Workers.FallingBehind.UnionWith([2UL, 3UL, 4UL, 5UL, 6UL]);
         fleet.RunMinutes(3);

@@ -24,6 +24,7 @@ public sealed class AssignmentListSizeTests
         var createdCount = 0;
         while (cluster.CreateCollection($"tenant-{createdCount}") is { IsAccepted: true })
         {
+            createdCount.Should().BeLessThan(50, "the size limit should refuse a collection");
             createdCount++;
         }
 
@@ -92,6 +93,7 @@ public sealed class AssignmentListSizeTests
             cluster.Apply(new UpdateSettings([new SettingValue("shards_per_collection", shards)])).IsAccepted.Should().BeTrue();
             while (cluster.CreateCollection($"tenant-{createdCount:0000}").IsAccepted)
             {
+                createdCount.Should().BeLessThan(50, "the size limit should refuse a collection");
                 createdCount++;
             }
         }

@@ -288,6 +288,10 @@ public sealed class ProvenRemovalTests
         Report(index, targetId);
         cluster.UnixMs += cluster.Current.Settings.CatchUpWaitMs;
         Report(index, targetId);
-        Shard.Move?.Phase.Should().Be(MovePhase.RemovalDue);
+
+        // A move without a source has nothing to remove, so it has ended.
+        MovePhase? expectedPhase = sourceId == 0 ? null : MovePhase.RemovalDue;
+        (Shard.Move?.Phase).Should().Be(expectedPhase);
+        Shard.Replicas.Should().Contain(targetId);
     }
 }

@@ -79,8 +79,11 @@ internal static class ScrubEvents
         worker.IsCutOff = false;
         world.Group.Replicate();
         world.Rules.HasUnseenLoss = true;
+        var electionCount = 0;
         while (world.Group.LeaderId != 0 && world.Group.LeaderId != worker.Id && world.Group.Members.Contains(worker.Id))
         {
+            electionCount.Should().BeLessThan(100, "the members should lead in turn");
+            electionCount++;
             world.Group.HoldElections(1);
         }
     }

@@ -47,6 +47,7 @@ public sealed class ManualMoveTests
         var (cluster, workers, source, target) = StartManualMove();
         for (var step = 0UL; cluster.Shard(1).Move!.Phase != phase; step++)
         {
+            step.Should().BeLessThan(1_000, "the move should reach the phase");
             cluster.UnixMs += 1_000;
             workers.SendHeartbeat((step % 5) + 1);
         }
@@ -87,10 +88,7 @@ public sealed class ManualMoveTests
         workers.RunScheduledTasks();
         cluster.Apply(new CancelMove(1)).Should().Be(CommandOutcome.Accepted());
 
-        while (cluster.Shard(1).Move?.Phase != MovePhase.Starting && cluster.Shard(1).FormerHosts.Length < 2)
-        {
-            workers.RunFor(5_000);
-        }
+        workers.RunUntil(() => cluster.Shard(1) is { Move.Phase: MovePhase.Starting } or { FormerHosts.Length: >= 2 });
 
         cluster.Apply(new CancelMove(1)).Message.ToString().Should().Contain($"was already told to remove worker {deadWorkerId}");
     }

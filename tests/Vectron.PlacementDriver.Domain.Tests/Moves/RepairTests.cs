@@ -48,10 +48,7 @@ public sealed class RepairTests
     {
         var (cluster, workers) = MoveTestCluster.Create(5, MoveTestCluster.Settings with { MaxMovesPerLeader = 1 });
         workers.DeadWorkers.Add(1);
-        while (cluster.Current.MovingShards.IsEmpty)
-        {
-            workers.RunFor(5_000);
-        }
+        workers.RunUntil(() => !cluster.Current.MovingShards.IsEmpty);
 
         var shardsAwaitingRemoval = cluster.Current.MovingShards.Where(id => cluster.Shard(id).Move!.Phase == MovePhase.RemovalDue).ToArray();
 
@@ -224,10 +221,7 @@ public sealed class RepairTests
         var (cluster, workers) = MoveTestCluster.Create(6, MoveTestCluster.Settings with { ShardsPerCollection = 1 });
         var source = cluster.Shard(1).Replicas[1];
         workers.DeadWorkers.Add(source);
-        while (cluster.Shard(1).Move is not { Phase: MovePhase.Adding })
-        {
-            workers.RunFor(5_000);
-        }
+        workers.RunUntil(() => cluster.Shard(1).Move is { Phase: MovePhase.Adding });
 
         var target = cluster.Shard(1).Move!.TargetId;
         workers.DeadWorkers.Add(target);

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -90,6 +91,17 @@ internal sealed class SimulatedWorkers(TestCluster cluster)
 
             ElectLeaders();
             RunScheduledTasks();
+        }
+    }
+
+    /// <summary>Runs until a condition holds. Fails if that takes more than an hour of virtual time.</summary>
+    public void RunUntil(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string code = "")
+    {
+        var deadlineUnixMs = cluster.UnixMs + 3_600_000;
+        while (!condition())
+        {
+            cluster.UnixMs.Should().BeLessThan(deadlineUnixMs, "{0} should hold within an hour", code);
+            RunFor(HeartbeatIntervalMs);
         }
     }
 

@@ -18,26 +18,26 @@ public sealed class PatientPlanningTests
     {
         var fleet = new Fleet("a b a b a b").CreateCollection();
 
-        RestartFirstWorker(fleet, region: "default-region");
+        RestartFirstWorker(fleet, region: "east");
         fleet.Workers.RunFor(55_000);
 
         fleet.State.MovingShards.Should().BeEmpty();
-        fleet.State.History.Entries.Select(entry => entry.Text.ToString()).Should().ContainMatch("worker 1 changed its location from region '', zone 'a'* to region 'default-region'*");
+        fleet.State.History.Entries.Select(entry => entry.Text.ToString()).Should().ContainMatch("worker 1 changed its location from region '', zone 'a'* to region 'east'*");
         BalanceExplainer.Explain(fleet.State).Should().StartWith("worker 1 has just changed its location or size");
         fleet.DescribeMoveProgress().Should().Contain("Worker 1 has just changed its location or size");
 
         fleet.RunMinutes(10);
 
         fleet.Cluster.Worker(1).Shards.Should().HaveCount(8);
-        fleet.State.GetFindingsText("worker-changed").Should().Contain("to region 'default-region'");
-        fleet.State.GetFindingsText("zone-layout").Should().Contain("zone 'default-region/a' has only worker 1");
+        fleet.State.GetFindingsText("worker-changed").Should().Contain("to region 'east'");
+        fleet.State.GetFindingsText("zone-layout").Should().Contain("zone 'east/a' has only worker 1");
     }
 
     [Fact]
     public void ChangedRegion_DoesNotAttractANewCollectionDuringTheHold()
     {
         var fleet = new Fleet("a b a b a b").CreateCollection();
-        RestartFirstWorker(fleet, region: "default-region");
+        RestartFirstWorker(fleet, region: "east");
         fleet.Workers.RunFor(10_000);
 
         fleet.Cluster.CreateCollection("news");
@@ -49,7 +49,7 @@ public sealed class PatientPlanningTests
     public void ChangedRegion_CorrectedInTime_MovesNothingAndIsNoLongerReported()
     {
         var fleet = new Fleet("a b a b a b").CreateCollection();
-        RestartFirstWorker(fleet, region: "default-region");
+        RestartFirstWorker(fleet, region: "east");
         fleet.Workers.RunFor(30_000);
 
         RestartFirstWorker(fleet, region: "");
@@ -60,8 +60,8 @@ public sealed class PatientPlanningTests
     }
 
     [Theory]
-    [InlineData("a", "default-region", MoveKind.Repair)]
-    [InlineData("a", "default-region", MoveKind.Drain)]
+    [InlineData("a", "east", MoveKind.Repair)]
+    [InlineData("a", "east", MoveKind.Drain)]
     [InlineData("b", "", MoveKind.Repair)]
     [InlineData("x", "", MoveKind.Drain)]
     public void ChangedLocation_DoesNotMisleadRepairsAndDrainsDuringTheHold(string zone, string region, MoveKind kind)
@@ -81,10 +81,7 @@ public sealed class PatientPlanningTests
     {
         var fleet = new Fleet("a b c a b c").CreateCollection();
         RestartFirstWorker(fleet, region: "", zone: "b");
-        while (!fleet.Shards.Any(shard => shard.Move is { SourceId: not 1 }))
-        {
-            fleet.Workers.RunFor(5_000);
-        }
+        fleet.Workers.RunUntil(() => fleet.Shards.Any(shard => shard.Move is { SourceId: not 1 }));
 
         fleet.Cluster.UnixMs++;
         RestartFirstWorker(fleet, region: "");
@@ -161,10 +158,7 @@ public sealed class PatientPlanningTests
     {
         var fleet = new Fleet("a a a a a a").CreateCollection();
         fleet.Cluster.Apply(new DrainWorker(1));
-        while (fleet.Workers.AddedReplicaCount == 0)
-        {
-            fleet.Workers.RunFor(5_000);
-        }
+        fleet.Workers.RunUntil(() => fleet.Workers.AddedReplicaCount > 0);
 
         ulong[] changedIds = [.. fleet.Shards.Where(shard => shard.Epoch > 1).Select(shard => shard.Id)];
         fleet.Cluster.Apply(new UndrainWorker(1));

@@ -103,8 +103,9 @@ public sealed class RebalanceOptimumTests
     private static List<MoveStart> PlanUntilBalanced(PlacementSnapshot state)
     {
         var moves = new List<MoveStart>();
-        while (MovePlanner.PlanAll(state) is { IsEmpty: false } next)
+        for (var round = 0; MovePlanner.PlanAll(state) is { IsEmpty: false } next; round++)
         {
+            round.Should().BeLessThan(100, "balancing should end");
             moves.AddRange(next);
             foreach (var move in next)
             {

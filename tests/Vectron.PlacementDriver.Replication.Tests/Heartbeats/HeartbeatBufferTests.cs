@@ -132,8 +132,9 @@ public sealed class HeartbeatBufferTests
         Array.ForEach(workers, worker => buffer.Record(CreateHeartbeat(0), worker with { LastHeartbeatUnixMs = unixMs, ShardLoads = loads }));
 
         var writtenWorkerIds = new List<ulong>();
-        while (buffer.BuildDueCommand(machine.Current, unixMs) is { } dueCommand)
+        for (var round = 0; buffer.BuildDueCommand(machine.Current, unixMs) is { } dueCommand; round++)
         {
+            round.Should().BeLessThan(workers.Length, "each command should write at least one worker");
             HeartbeatBuffer.IsFull(dueCommand).Should().Be(writtenWorkerIds.Count + dueCommand.WorkerIds.Length < 8);
             dueCommand.EstimateBytes().Should().BeLessThan(5 << 20, "a larger log entry could take so long to replicate that an election starts");
             writtenWorkerIds.AddRange(dueCommand.Loads.Select(load => load.WorkerId));

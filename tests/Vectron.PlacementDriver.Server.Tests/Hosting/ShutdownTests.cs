@@ -53,8 +53,10 @@ public sealed class ShutdownTests : ServiceFixture
     // The first refusal shows that the gate is closed.
     private async Task<Status> WaitForRefusalAsync()
     {
+        using var timeout = new CancellationTokenSource(Eventually.Limit);
         while (true)
         {
+            timeout.IsCancellationRequested.Should().BeFalse("the server should refuse calls");
             try
             {
                 await Client.ListWorkersAsync(

@@ -165,8 +165,10 @@ public sealed class PageFeedTests : ServiceFixture, IDisposable
     // The feed sleeps on the fake clock between polls, so this advances the clock until a message with changes arrives.
     private async Task<JsonElement> ReadNextMessageAsync(StreamReader reader)
     {
+        using var timeout = new CancellationTokenSource(Eventually.Limit);
         while (true)
         {
+            timeout.IsCancellationRequested.Should().BeFalse("the feed should send a change");
             var readLineTask = reader.ReadLineAsync();
             await Eventually.TrueAsync(() =>
             {

@@ -82,8 +82,9 @@ public sealed class ScheduledTaskTests
         var writer = new HeartbeatWriter(replication, time);
 
         var writtenCount = 0;
-        while (writer.GetNextCommand() is RecordSteadyBeats batch)
+        for (var round = 0; writer.GetNextCommand() is RecordSteadyBeats batch; round++)
         {
+            round.Should().BeLessThan(WorkerCount, "each batch should write at least one worker");
             writtenCount += batch.WorkerIds.Length;
             replication.Apply(batch);
         }

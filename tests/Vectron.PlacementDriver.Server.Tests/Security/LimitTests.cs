@@ -10,8 +10,10 @@ using Vectron.PlacementDriver.Testing;
 namespace Vectron.PlacementDriver.Server.Tests.Security;
 
 /// <summary>Tests that rate and connection limits affect only the callers that exceed them.</summary>
-public sealed class LimitTests
+public sealed class LimitTests : IDisposable
 {
+    private readonly List<HttpClient> clients = [];
+
     [Fact]
     public async Task RateLimit_ExceededByOneIdentity_RefusesOnlyThatIdentity()
     {
@@ -37,33 +39,20 @@ public sealed class LimitTests
             authority, new InMemoryReplicationHost(TimeProvider.System), options => options with { WorkerRateLimit = 1 });
 
         (await SendCallsAsync(authority, server, identityUri: null, 50)).Should().Contain(StatusCode.ResourceExhausted)
+            .And.Contain(StatusCode.Unauthenticated)
             .And.OnlyContain(status => status == StatusCode.Unauthenticated || status == StatusCode.ResourceExhausted);
     }
 
     [Fact]
     public async Task Connections_ToAllListeners_ShareOneLimit()
     {
-        const int maxConnections = 10;
-        await using var server = await RunningServer.StartAsync(
-            new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System, mapPeerEndpoints: null, options => options with { MaxConnections = maxConnections });
-        var sockets = Enumerable.Range(0, 2 * maxConnections).Select(_ => new TcpClient()).ToList();
-        try
-        {
-            var closedCount = 0;
-            for (var i = 0; i < sockets.Count; i++)
-            {
-                var target = i % 2 == 0 ? server.Grpc : server.Http;
-                await sockets[i].ConnectAsync(target.Host, target.Port);
-                _ = ReadOneByteAsync(sockets[i]).ContinueWith(
-                    read => read.Result == 0 ? Interlocked.Increment(ref closedCount) : 0, TaskScheduler.Default);
-            }
+        await using var server = await StartWithTenConnectionsAsync();
 
-            await Eventually.TrueAsync(() => Volatile.Read(ref closedCount) >= maxConnections);
-        }
-        finally
-        {
-            sockets.ForEach(socket => socket.Dispose());
-        }
+        (await CountServedConnectionsAsync(server.Grpc, HttpVersion.Version20, attempts: 5)).Should().Be(5);
+        (await CountServedConnectionsAsync(server.Http, HttpVersion.Version11, attempts: 10)).Should().Be(4);
+        (await CountServedConnectionsAsync(server.Grpc, HttpVersion.Version20, attempts: 1)).Should().Be(0);
+        (await CountServedConnectionsAsync(server.Raft, HttpVersion.Version20, attempts: 2))
+            .Should().Be(1, "the last connection is reserved for other nodes");
     }
 
     [Fact]
@@ -80,40 +69,55 @@ public sealed class LimitTests
     }
 
     [Fact]
-    public async Task Connections_BeyondTheLimit_AreClosed()
+    public async Task Connections_BeyondTheLimit_AreClosedUntilAnotherEnds()
     {
-        const int maxConnections = 10;
-        const int attempts = 30;
-        await using var server = await RunningServer.StartAsync(
-            new InMemoryReplicationHost(TimeProvider.System), TimeProvider.System, mapPeerEndpoints: null, options => options with { MaxConnections = maxConnections });
-        var sockets = Enumerable.Range(0, attempts).Select(_ => new TcpClient()).ToList();
-        try
-        {
-            var closedCount = 0;
-            foreach (var socket in sockets)
-            {
-                await socket.ConnectAsync(server.Grpc.Host, server.Grpc.Port);
-                _ = ReadOneByteAsync(socket).ContinueWith(
-                    read => read.Result == 0 ? Interlocked.Increment(ref closedCount) : 0, TaskScheduler.Default);
-            }
+        await using var server = await StartWithTenConnectionsAsync();
 
-            await Eventually.TrueAsync(() => Volatile.Read(ref closedCount) >= attempts - maxConnections);
-        }
-        finally
-        {
-            sockets.ForEach(socket => socket.Dispose());
-        }
+        (await CountServedConnectionsAsync(server.Grpc, HttpVersion.Version20, attempts: 12))
+            .Should().Be(8, "two connections are reserved for health checks and other nodes");
+
+        (await IsServedAsync(clients[0])).Should().BeTrue("open connections keep working");
+        clients[0].Dispose();
+        await Eventually.TrueAsync(() => IsServedAsync(clients[^1]), () => "a refused client should get the free slot");
     }
 
-    private static async Task<int> ReadOneByteAsync(TcpClient socket)
+    public void Dispose() => clients.ForEach(client => client.Dispose());
+
+    private static Task<RunningServer> StartWithTenConnectionsAsync() => RunningServer.StartAsync(
+        new InMemoryReplicationHost(TimeProvider.System),
+        TimeProvider.System,
+        mapPeerEndpoints: null,
+        options => options with { MaxConnections = 10 });
+
+    // Each client opens one connection, and keeps it open.
+    private async Task<int> CountServedConnectionsAsync(Uri listener, Version httpVersion, int attempts)
+    {
+        var servedCount = 0;
+        for (var attempt = 0; attempt < attempts; attempt++)
+        {
+            clients.Add(new HttpClient
+            {
+                BaseAddress = listener,
+                DefaultRequestVersion = httpVersion,
+                DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact,
+            });
+            servedCount += await IsServedAsync(clients[^1]) ? 1 : 0;
+        }
+
+        return servedCount;
+    }
+
+    // Any status shows that the connection is served, even "not found".
+    private static async Task<bool> IsServedAsync(HttpClient client)
     {
         try
         {
-            return await socket.GetStream().ReadAsync(new byte[1]);
+            using var response = await client.GetAsync(new Uri("/healthz", UriKind.Relative));
+            return true;
         }
-        catch (Exception exception) when (exception is IOException or ObjectDisposedException)
+        catch (Exception closed) when (closed is HttpRequestException or IOException or SocketException)
         {
-            return 0;
+            return false;
         }
     }
 

@@ -163,11 +163,12 @@ public sealed class RotationTests : IAsyncLifetime
 
     private static async Task ReadUntilFrameAsync(Stream stream, byte type)
     {
+        using var timeout = new CancellationTokenSource(Eventually.Limit);
         var header = new byte[9];
         while (header[3] != type)
         {
-            await stream.ReadExactlyAsync(header);
-            await stream.ReadExactlyAsync(new byte[(header[1] << 8) | header[2]]);
+            await stream.ReadExactlyAsync(header, timeout.Token);
+            await stream.ReadExactlyAsync(new byte[(header[1] << 8) | header[2]], timeout.Token);
         }
     }
 

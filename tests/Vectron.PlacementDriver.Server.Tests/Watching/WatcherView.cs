@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using Vectron.PlacementDriver.Testing;
 
 namespace Vectron.PlacementDriver.Server.Tests.Watching;
 
@@ -48,8 +49,10 @@ internal sealed class WatcherView
     /// <summary>Applies messages until the condition holds.</summary>
     public async Task ApplyUntilAsync(WatchStream stream, Func<bool> condition)
     {
+        using var timeout = new CancellationTokenSource(Eventually.Limit);
         while (!condition())
         {
+            timeout.IsCancellationRequested.Should().BeFalse("the watch should deliver the expected state");
             ApplyMessage(await stream.ReadNextAsync());
         }
     }

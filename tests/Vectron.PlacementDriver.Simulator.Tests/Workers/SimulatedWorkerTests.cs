@@ -238,8 +238,9 @@ public sealed partial class SimulatedWorkerTests
     private ImmutableArray<string> ApplyAssignments(int workerId, string assignmentsJson, ulong epoch = 1)
     {
         workers[workerId - 1].ApplyHeartbeatResponse(new HeartbeatResponse { Ok = true, Message = assignmentsJson, AssignmentsEpoch = epoch });
-        while (workers[workerId - 1].ApplyPendingChanges(now) is { } busyTime)
+        for (var round = 0; workers[workerId - 1].ApplyPendingChanges(now) is { } busyTime; round++)
         {
+            round.Should().BeLessThan(10_000, "the worker should finish its changes");
             now += busyTime;
         }
 

@@ -124,8 +124,14 @@ public sealed class ProcessCluster : IAsyncDisposable
     public static async Task WriteUntilIndexAsync(DriverProcess viaNode, long index)
     {
         const int writesPerRound = 500;
-        while ((await viaNode.GetStateAsync()).GetProperty("appliedIndex").GetInt64() < index)
+        const int maxRounds = 1_000;
+        for (var round = 0; (await viaNode.GetStateAsync()).GetProperty("appliedIndex").GetInt64() < index; round++)
         {
+            if (round > maxRounds)
+            {
+                throw new TimeoutException($"the log has not reached index {index} after {round} rounds of writes");
+            }
+
             await Parallel.ForAsync(0, writesPerRound, new ParallelOptions { MaxDegreeOfParallelism = 4 }, async (_, _) =>
             {
                 try
