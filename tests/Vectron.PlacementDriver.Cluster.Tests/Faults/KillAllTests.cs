@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
+using Vectron.PlacementDriver.Testing;
 using Vectron.PlacementDriver.Testing.Faults;
 using Vectron.PlacementDriver.Testing.Processes;
 using Xunit.Abstractions;
@@ -59,8 +60,10 @@ public sealed class KillAllTests(ITestOutputHelper output)
     // Send several writes at once, so that batches are in flight when the first response arrives.
     private static async Task WriteUntilFirstAcknowledgementAsync(DriverProcess node, string prefix, HashSet<string> acknowledged)
     {
+        var stopwatch = Stopwatch.StartNew();
         while (true)
         {
+            stopwatch.Elapsed.Should().BeLessThan(Eventually.Limit, "the cluster should acknowledge a write");
             var writes = Enumerable.Range(0, ConcurrentWriters).Select(async i =>
             {
                 var name = $"{prefix}-{i}";
