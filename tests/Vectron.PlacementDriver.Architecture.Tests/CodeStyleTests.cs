@@ -125,7 +125,7 @@ public sealed partial class CodeStyleTests
 
     [Fact]
     public void Assertions_AreNeverBehindANullConditional() =>
-        SourceFile.All
+        SourceFile.All.Where(file => file.Path.StartsWith("tests", StringComparison.Ordinal))
             .SelectMany(file => file.Nodes.OfType<ConditionalAccessExpressionSyntax>()
                 .Where(access => access.WhenNotNull.ToString().Contains(".Should", StringComparison.Ordinal))
                 .Select(access => $"{file.Path}: {access}"))

@@ -22,7 +22,8 @@ public sealed class PatientPlanningTests
         fleet.Workers.RunFor(55_000);
 
         fleet.State.MovingShards.Should().BeEmpty();
-        fleet.State.History.Entries.Select(entry => entry.Text.ToString()).Should().ContainMatch("worker 1 changed its location from region '', zone 'a'* to region 'east'*");
+        fleet.State.History.Entries.Select(entry => entry.Text.ToString())
+            .Should().ContainMatch("worker 1 changed its location from region '', zone 'a'* to region 'east'*");
         BalanceExplainer.Explain(fleet.State).Should().StartWith("worker 1 has just changed its location or size");
         fleet.DescribeMoveProgress().Should().Contain("Worker 1 has just changed its location or size");
 
