@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Serialization;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Testing.Generators;
@@ -26,6 +27,28 @@ public sealed class ShardLineReaderTests
     [InlineData(ShardWithLeaderLine)]
     public void TryRead_OrdinaryShard_MatchesTheSerializer(string line) =>
         new ShardLineReader().TryRead(ToUtf8Line(line)).Should().BeEquivalentTo(Deserialize(ToUtf8Line(line)).Shard);
+
+    [Fact]
+    public void TryRead_ScrubbedShard_NeedsNoSerializer()
+    {
+        var scrub = new ScrubRecord
+        {
+            ComparedIds = [3, 4],
+            ComparedRevision = 1,
+            AppliedIndex = 2,
+            ComparedUnixMs = 3,
+            VisitRevision = 4,
+            VisitUnixMs = 5,
+            CleanUnixMs = 6,
+        };
+        var json = JsonSerializer.Serialize(scrub, DomainJson.Default.ScrubRecord);
+        var line = ShardWithLeaderLine.Insert(ShardWithLeaderLine.Length - "}}".Length, $",\"scrub\":{json}");
+
+        var shard = new ShardLineReader().TryRead(ToUtf8Line(line));
+
+        Assert.NotNull(shard);
+        shard.Scrub.Should().BeEquivalentTo(scrub);
+    }
 
     [Fact]
     public void TryRead_ConsecutiveShardsWithEqualValues_ShareTheSameInstances()

@@ -86,6 +86,7 @@ internal sealed class ShardLineReader
             ComparedIds = scanner.ReadIds(reusableIds: replicas),
             ComparedRevision = scanner.ReadInt64(",\"comparedRevision\":"u8),
             AppliedIndex = scanner.ReadUInt64(",\"appliedIndex\":"u8),
+            ComparedUnixMs = scanner.ReadInt64(",\"comparedUnixMs\":"u8),
             VisitRevision = scanner.ReadInt64(",\"visitRevision\":"u8),
             VisitUnixMs = scanner.ReadInt64(",\"visitUnixMs\":"u8),
             CleanUnixMs = scanner.ReadInt64(",\"cleanUnixMs\":"u8),
