@@ -21,16 +21,19 @@ public static class BalanceExplainer
         var pool = planning.Pool;
         if (pool.Count < 2)
         {
-            return $"balancing needs at least two eligible workers, but there {(pool.Count == 1 ? "is only one" : "are none")}{DescribeIneligible(planning)}";
+            var count = pool.Count == 1 ? "is only one" : "are none";
+            return $"balancing needs at least two eligible workers, but there {count}{DescribeIneligible(planning)}";
         }
 
-        if (snapshot.Workers.Values.FirstOrDefault(worker => WorkerChange.HoldsMoves(snapshot, worker)) is { LastChange: { } change } changed)
+        var changed = snapshot.Workers.Values.FirstOrDefault(worker => WorkerChange.HoldsMoves(snapshot, worker));
+        if (changed is { LastChange: { } change })
         {
             return InvariantText.Of($"worker {changed.Id} has just changed its location or size, so balancing waits until {Wording.FormatTime(change.GetHoldEndUnixMs(snapshot))}");
         }
 
         var target = pool.LeastLoaded;
-        if (pool.All.Where(candidate => candidate.CanOffloadTo(target)).Max(LoadComparer.Instance) is not { } source)
+        var source = pool.All.Where(candidate => candidate.CanOffloadTo(target)).Max(LoadComparer.Instance);
+        if (source is null)
         {
             var (minLoad, maxLoad) = (pool.All.Min(candidate => candidate.Load), pool.All.Max(candidate => candidate.Load));
             return InvariantText.Of($"the replicas are balanced{(pool.HasUniformCapacity ? "" : " by capacity")}: {pool.Count} eligible workers hold ")
@@ -47,14 +50,16 @@ public static class BalanceExplainer
 
     private static string DescribeLopsidedCollection(MovePlanning planning)
     {
-        if (CollectionSpreadChecker.FindLopsided(planning.Health).FirstOrDefault() is not ({ } collection, var fullest, var emptier))
+        var (collection, fullest, emptier) = CollectionSpreadChecker.FindLopsided(planning.Health).FirstOrDefault();
+        if (collection is null)
         {
             return "";
         }
 
-        return $"; collection {QuotedText.Of(collection.Name)} is lopsided, but no replica can move: " + (planning.Snapshot.FeatureLevel < FeatureLevels.CollectionSpread
+        var obstacle = planning.Snapshot.FeatureLevel < FeatureLevels.CollectionSpread
             ? "collections are balanced only after all driver nodes are upgraded"
-            : FindObstacle(planning, planning.Pool.Find(fullest.Id)!, planning.Pool.Find(emptier.Id)!, collection.Name));
+            : FindObstacle(planning, planning.Pool.Find(fullest.Id)!, planning.Pool.Find(emptier.Id)!, collection.Name);
+        return $"; collection {QuotedText.Of(collection.Name)} is lopsided, but no replica can move: {obstacle}";
     }
 
     private static string DescribeIneligible(MovePlanning planning)
@@ -82,9 +87,15 @@ public static class BalanceExplainer
     private static string? FindObstacle(MovePlanning planning, Shard shard, Candidate source, Candidate target)
     {
         var request = new PlacementRequest(planning.Context, target.Worker, shard, MoveKind.Rebalance, source.Id);
-        return (MoveStartRule.FindObstacle(planning.Snapshot, shard)
+        var obstacle = MoveStartRule.FindObstacle(planning.Snapshot, shard)
             ?? MoveStartRule.ExplainIfNotIntact(planning.Snapshot, shard)
-            ?? DeciderChain.FindObjectingDecider(request)?.Explain(request))?.ToString()
-            ?? (shard.PlacedByHand?.Contains(source.Id) == true ? InvariantText.Of($"an operator placed shard {shard.Id} on worker {source.Id}") : null);
+            ?? DeciderChain.FindObjectingDecider(request)?.Explain(request);
+        if (obstacle is not null)
+        {
+            return obstacle.ToString();
+        }
+
+        var wasPlacedByHand = shard.PlacedByHand?.Contains(source.Id) == true;
+        return wasPlacedByHand ? InvariantText.Of($"an operator placed shard {shard.Id} on worker {source.Id}") : null;
     }
 }

@@ -28,15 +28,26 @@ internal static class MoveFindings
         }
 
         var findings = HealthReport.Of(snapshot, checker => checker.FixedBy is not null || checker.CanBlockMoves).Findings;
-        return (
-            [.. findings.Select(finding => isHypothetical ? DescribeHypothetical(finding) : $"{Wording.ToSentence(finding.Problem)} {finding.Outlook}".TrimEnd()).OfType<string>()],
-            findings.Any(finding => finding.Outlook.Length > 0));
+        var lines = findings.Select(finding => isHypothetical ? DescribeHypothetical(finding) : Describe(finding));
+        return ([.. lines.OfType<string>()], findings.Any(finding => finding.Outlook.Length > 0));
     }
+
+    private static string Describe(Finding finding) =>
+        $"{Wording.ToSentence(finding.Problem)} {finding.Outlook}".TrimEnd();
 
     // Says only what the plan's moves do not: the problems that would remain, and why. That a worker is draining is an
     // assumption here, not a finding.
-    private static string? DescribeHypothetical(Finding finding) =>
-        finding is { Outlook.Length: > 0, Obstacles.Length: 0 } ? null
-        : finding.CheckName == DrainChecker.CheckName ? $"The drain of {Wording.FormatWorkers(finding.WorkerIds)} would have to wait. {finding.Obstacles}".TrimEnd()
-        : $"In that case: {Wording.ToSentence(finding.Problem)} {finding.Obstacles}".TrimEnd();
+    private static string? DescribeHypothetical(Finding finding)
+    {
+        var isFixedByMoves = finding is { Outlook.Length: > 0, Obstacles.Length: 0 };
+        if (isFixedByMoves)
+        {
+            return null;
+        }
+
+        var problem = finding.CheckName == DrainChecker.CheckName
+            ? $"The drain of {Wording.FormatWorkers(finding.WorkerIds)} would have to wait."
+            : $"In that case: {Wording.ToSentence(finding.Problem)}";
+        return $"{problem} {finding.Obstacles}".TrimEnd();
+    }
 }

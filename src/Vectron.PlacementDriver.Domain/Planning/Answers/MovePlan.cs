@@ -34,8 +34,13 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         Create(snapshot, enforcesMoveLimits: false, cancellationToken);
 
     /// <summary>Describes the moves that are needed after a change; empty if they are the same as before.</summary>
-    public static ImmutableArray<string> DescribeChange(PlacementSnapshot before, PlacementSnapshot after, CancellationToken cancellationToken = default) =>
-        CreateForAllMoves(after, cancellationToken) is var plan && (plan.IsPartial || plan.Hash != CreateForAllMoves(before, cancellationToken).Hash) ? plan.Describe(after, after) : [];
+    public static ImmutableArray<string> DescribeChange(
+        PlacementSnapshot before, PlacementSnapshot after, CancellationToken cancellationToken = default)
+    {
+        var plan = CreateForAllMoves(after, cancellationToken);
+        var mayDiffer = plan.IsPartial || plan.Hash != CreateForAllMoves(before, cancellationToken).Hash;
+        return mayDiffer ? plan.Describe(after, after) : [];
+    }
 
     /// <summary>Describes the plan in sentences.</summary>
     /// <param name="snapshot">The current state.</param>
@@ -43,15 +48,10 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     public ImmutableArray<string> Describe(PlacementSnapshot snapshot, PlacementSnapshot? hypothetical = null)
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
-        var countsByKind = Moves.GroupBy(move => move.Kind).OrderBy(group => group.Key)
-            .Select(group => InvariantText.Of($"{group.Count()} {MoveName.Of(group.Key)}"));
         var (findings, needsMoves) = IsOverBudget && !IsPartial
             ? ([MoveFindings.OmittedFindingsNote], true)
             : MoveFindings.Describe(hypothetical ?? snapshot, IsPartial, isHypothetical: hypothetical is not null);
-        sentences.Add(!Moves.IsEmpty ? $"{Plural.Of(Moves.Length, "move")}: {string.Join(", ", countsByKind)}."
-            : !snapshot.MovingShards.IsEmpty ? "No further move can start now."
-            : needsMoves ? "No move can start now."
-            : "Nothing has to move.");
+        sentences.Add(Summarize(snapshot, needsMoves));
         if (!snapshot.MovingShards.IsEmpty)
         {
             sentences.Add($"Not counted: {Plural.Of(snapshot.MovingShards.Count, "move")} {(ReferenceEquals(snapshot, hypothetical) ? "that would be" : "already")} in progress.");
@@ -100,9 +100,16 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
             {
                 // The remaining replicas elect a leader among themselves and no longer report the dead leader.
                 var shard = shards[shardId];
-                shards[shardId] = shard.LeaderId == id && shard.Replicas.FirstOrDefault(replica => !downIds.Contains(replica)) is var newLeaderId and not 0
-                    ? shard with { LeaderId = newLeaderId, LeaderViews = [] }
-                    : shard;
+                if (shard.LeaderId != id)
+                {
+                    continue;
+                }
+
+                var newLeaderId = shard.Replicas.FirstOrDefault(replica => !downIds.Contains(replica));
+                if (newLeaderId != 0)
+                {
+                    shards[shardId] = shard with { LeaderId = newLeaderId, LeaderViews = [] };
+                }
             }
         }
 
@@ -129,5 +136,22 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
 
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString())));
         return new MovePlan(snapshot.Revision, hash, moves) { IsPartial = planning.IsPartial, IsOverBudget = planning.Budget.IsExhausted };
+    }
+
+    private string Summarize(PlacementSnapshot snapshot, bool needsMoves)
+    {
+        if (!Moves.IsEmpty)
+        {
+            var countsByKind = Moves.GroupBy(move => move.Kind).OrderBy(group => group.Key)
+                .Select(group => InvariantText.Of($"{group.Count()} {MoveName.Of(group.Key)}"));
+            return $"{Plural.Of(Moves.Length, "move")}: {string.Join(", ", countsByKind)}.";
+        }
+
+        if (!snapshot.MovingShards.IsEmpty)
+        {
+            return "No further move can start now.";
+        }
+
+        return needsMoves ? "No move can start now." : "Nothing has to move.";
     }
 }

@@ -33,7 +33,6 @@ public sealed record MoveProgress(
         ImmutableArray<Shard> moving = [.. snapshot.MovingShards.Select(id => snapshot.Shards[id]).Where(shard => shard.IsMoving)];
         var plan = MovePlan.CreateForAllMoves(snapshot, cancellationToken);
         var plannedMoves = plan.Moves;
-        var remainingMoves = moving.Length + plannedMoves.Length;
         var bytes = moving.Where(shard => shard.Move!.TargetId != 0).Sum(shard => EstimateReplicaBytes(snapshot, shard.Id))
             + plannedMoves.Where(move => move.TargetId != 0).Sum(move => EstimateReplicaBytes(snapshot, move.ShardId));
         return new MoveProgress(
@@ -42,7 +41,7 @@ public sealed record MoveProgress(
             plannedMoves.Length,
             CountCompleted(snapshot),
             bytes,
-            remainingMoves == 0 ? 0 : plan.IsPartial || (moving.IsEmpty && !snapshot.Pauses.IsEmpty) ? -1 : MoveTimeEstimator.EstimateMs(snapshot, plannedMoves.Length))
+            EstimateRemainingMs(snapshot, moving, plan))
         {
             IsPartial = plan.IsPartial,
         };
@@ -53,9 +52,7 @@ public sealed record MoveProgress(
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
         var (findings, needsMoves) = MoveFindings.Describe(snapshot, IsPartial);
-        sentences.Add(MovingShards.IsEmpty && PlannedCount == 0 && snapshot.Reshapes.IsEmpty
-            ? needsMoves ? "No move can start now." : "No moves are in progress or needed."
-            : InvariantText.Of($"{Plural.Of(MovingShards.Length, "move")} in progress, {PlannedCount} more planned, {RecentlyCompletedCount} completed in the last {Wording.FormatDuration(RecentPeriodMs)}."));
+        sentences.Add(Summarize(snapshot, needsMoves));
         if (RemainingBytes > 0)
         {
             sentences.Add($"{(IsPartial ? "At least" : "About")} {Wording.FormatBytes(RemainingBytes)} remain to be copied.");
@@ -90,6 +87,31 @@ public sealed record MoveProgress(
     /// <summary>Describes what a shard's move is waiting for.</summary>
     public static string DescribeWait(PlacementSnapshot snapshot, Shard shard) =>
         MoveObstacle.Find(snapshot, shard) ?? "the next heartbeat of the shard's leader";
+
+    private string Summarize(PlacementSnapshot snapshot, bool needsMoves)
+    {
+        var isIdle = MovingShards.IsEmpty && PlannedCount == 0 && snapshot.Reshapes.IsEmpty;
+        if (isIdle)
+        {
+            return needsMoves ? "No move can start now." : "No moves are in progress or needed.";
+        }
+
+        var period = Wording.FormatDuration(RecentPeriodMs);
+        return InvariantText.Of($"{Plural.Of(MovingShards.Length, "move")} in progress, {PlannedCount} more planned, ")
+            + InvariantText.Of($"{RecentlyCompletedCount} completed in the last {period}.");
+    }
+
+    // Returns -1 if the time is unknown.
+    private static long EstimateRemainingMs(PlacementSnapshot snapshot, ImmutableArray<Shard> moving, MovePlan plan)
+    {
+        if (moving.IsEmpty && plan.Moves.IsEmpty)
+        {
+            return 0;
+        }
+
+        var isPaused = moving.IsEmpty && !snapshot.Pauses.IsEmpty;
+        return plan.IsPartial || isPaused ? -1 : MoveTimeEstimator.EstimateMs(snapshot, plan.Moves.Length);
+    }
 
     private static int CountCompleted(PlacementSnapshot snapshot) => snapshot.History.Entries.Count(entry =>
         entry.Subject == HistorySubject.Move && entry.UnixMs > snapshot.ClockUnixMs - RecentPeriodMs && entry.Text.IndicatesCompletion);

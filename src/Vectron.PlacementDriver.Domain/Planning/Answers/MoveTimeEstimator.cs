@@ -26,13 +26,17 @@ internal static class MoveTimeEstimator
             return -1;
         }
 
-        var typicalMs = Math.Max(completed.TakeLast(SampleSize).Select(move => move.End - move.Start).Order().ElementAt(SampleSize / 2), 1_000);
+        var recentDurationsMs = completed.TakeLast(SampleSize).Select(move => move.End - move.Start);
+        var typicalMs = Math.Max(recentDurationsMs.Order().ElementAt(SampleSize / 2), 1_000);
         var heldUpAfterMs = (2 * typicalMs) + MaxGapInSeriesMs;
         long[] agesMs = [.. snapshot.MovingShards.Select(id => now - snapshot.Shards[id].Move!.StartedUnixMs).Where(age => age <= heldUpAfterMs)];
-        var (seriesStart, series) = (now - agesMs.DefaultIfEmpty().Max(), new List<(long Start, long End)>());
+        var seriesStart = now - agesMs.DefaultIfEmpty().Max();
+        var series = new List<(long Start, long End)>();
         foreach (var move in completed.Where(move => move.End - move.Start <= heldUpAfterMs).Reverse())
         {
-            if (seriesStart - move.End > MaxGapInSeriesMs || now - move.End > Math.Max(MoveProgress.RecentPeriodMs, 3 * typicalMs))
+            var isBeforeGap = seriesStart - move.End > MaxGapInSeriesMs;
+            var isTooOld = now - move.End > Math.Max(MoveProgress.RecentPeriodMs, 3 * typicalMs);
+            if (isBeforeGap || isTooOld)
             {
                 break;
             }
@@ -42,18 +46,23 @@ internal static class MoveTimeEstimator
         }
 
         // The first wave may have been held up as a whole, so most of the sample must come from a later one.
-        if (series.Count(move => move.Start >= series[^1].End) <= SampleSize / 2 || (agesMs.Length == 0 && !snapshot.MovingShards.IsEmpty))
+        var movesAfterFirstWave = series.Count(move => move.Start >= series[^1].End);
+        var areAllHeldUp = agesMs.Length == 0 && !snapshot.MovingShards.IsEmpty;
+        if (movesAfterFirstWave <= SampleSize / 2 || areAllHeldUp)
         {
             return -1;
         }
 
         // Work is measured in milliseconds of a typical move.
         var partlyDone = agesMs.Sum(age => Math.Min(age, typicalMs));
-        var (done, remaining) = ((series.Count * typicalMs) + partlyDone, ((plannedCount + snapshot.MovingShards.Count) * typicalMs) - partlyDone);
+        var done = (series.Count * typicalMs) + partlyDone;
+        var remaining = ((plannedCount + snapshot.MovingShards.Count) * typicalMs) - partlyDone;
         var atCurrentPaceMs = (long)((Int128)remaining * (now - seriesStart) / done);
 
         // The last move takes its time, however few run beside it.
-        return Math.Max(Math.Max(atCurrentPaceMs, typicalMs - (plannedCount > 0 ? 0 : agesMs.DefaultIfEmpty().Min())), 1_000);
+        var lastMoveAgeMs = plannedCount > 0 ? 0 : agesMs.DefaultIfEmpty().Min();
+        var estimateMs = Math.Max(atCurrentPaceMs, typicalMs - lastMoveAgeMs);
+        return Math.Max(estimateMs, 1_000);
     }
 
     // Returns the completed moves in the history, oldest first. A move starts with the previous entry about its shard.

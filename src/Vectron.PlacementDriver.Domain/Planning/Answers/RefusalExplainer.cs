@@ -20,9 +20,7 @@ internal static class RefusalExplainer
         var refusals = new List<(string Singular, string Plural)>();
         foreach (var worker in snapshot.Workers.Values)
         {
-            var refusal = wait.Shard.IsHost(worker.Id) ? MessageCode.WorkersHavingShard.With()
-                : !Topology.IsBelowNeighbourLimit(snapshot, wait.Shard, worker.Location, wait.WorkerId, wait.NeighbourLimit) ? MessageCode.WorkersTooClose.With()
-                : DeciderChain.FindObjectingDecider(new PlacementRequest(context, worker, wait.Shard, wait.Kind, wait.WorkerId))?.ShortReason;
+            var refusal = FindRefusal(snapshot, context, wait, worker);
             if (refusal is null)
             {
                 return null;
@@ -35,6 +33,23 @@ internal static class RefusalExplainer
             .OrderByDescending(reasonGroup => reasonGroup.Key.Plural.StartsWith("already", StringComparison.Ordinal))
             .Select(reasonGroup => InvariantText.Of($"{reasonGroup.Count()} {(reasonGroup.Count() == 1 ? reasonGroup.Key.Singular : reasonGroup.Key.Plural)}"));
         return $"No eligible worker: {string.Join(", ", counts)}.";
+    }
+
+    private static CodedMessage? FindRefusal(
+        PlacementSnapshot snapshot, PlacementContext context, Wait wait, Worker worker)
+    {
+        if (wait.Shard.IsHost(worker.Id))
+        {
+            return MessageCode.WorkersHavingShard.With();
+        }
+
+        if (!Topology.IsBelowNeighbourLimit(snapshot, wait.Shard, worker.Location, wait.WorkerId, wait.NeighbourLimit))
+        {
+            return MessageCode.WorkersTooClose.With();
+        }
+
+        var request = new PlacementRequest(context, worker, wait.Shard, wait.Kind, wait.WorkerId);
+        return DeciderChain.FindObjectingDecider(request)?.ShortReason;
     }
 
     private static (string Singular, string Plural) Describe(CodedMessage refusal, Worker worker) => refusal.Code switch

@@ -36,7 +36,8 @@ public static class ShardExplainer
         }
 
         sentences.AddRange(shard.Hosts.Select(id => DescribeHost(snapshot, shard, id)));
-        if (shard.FormerHosts.Where(former => former.WasMember).Select(former => former.WorkerId).ToArray() is [_, ..] formerMembers)
+        ulong[] formerMembers = [.. shard.FormerHosts.Where(host => host.WasMember).Select(host => host.WorkerId)];
+        if (formerMembers.Length > 0)
         {
             sentences.Add($"It used to be on {Wording.FormatWorkers(formerMembers)}. Former members cannot rejoin it.");
         }
@@ -78,12 +79,33 @@ public static class ShardExplainer
     private static string DescribeHost(PlacementSnapshot snapshot, Shard shard, ulong id)
     {
         var worker = snapshot.Workers[id];
-        var role = id == shard.JoiningWorkerId ? "joining" : id == shard.LeavingWorkerId ? "leaving" : id == shard.LeaderId ? "leader" : "follower";
+        var role = DescribeRole(shard, id);
         var zone = worker.Location.Zone.Length == 0 ? "" : $", zone {worker.Location.Zone}";
-        var status = worker.IsDraining ? ", draining" : worker.IsInMaintenance ? ", in maintenance" : "";
-        var copyNote = !shard.Bootstrapped || !shard.Replicas.Contains(id) || worker.IsRetired ? "" : DescribeCopy(snapshot.GetReplica(shard, worker));
+        var status = worker switch
+        {
+            { IsDraining: true } => ", draining",
+            { IsInMaintenance: true } => ", in maintenance",
+            _ => "",
+        };
+        var hasCopy = shard.Bootstrapped && shard.Replicas.Contains(id) && !worker.IsRetired;
+        var copyNote = hasCopy ? DescribeCopy(snapshot.GetReplica(shard, worker)) : "";
         return InvariantText.Of($"Worker {id} ({role}{zone}{status}) {DescribeReplica(snapshot, shard, worker)}.{copyNote}")
             + (FindReasonForNoAssignments(snapshot, worker) is { } reason ? $" It gets no assignment list, {reason}." : "");
+    }
+
+    private static string DescribeRole(Shard shard, ulong id)
+    {
+        if (id == shard.JoiningWorkerId)
+        {
+            return "joining";
+        }
+
+        if (id == shard.LeavingWorkerId)
+        {
+            return "leaving";
+        }
+
+        return id == shard.LeaderId ? "leader" : "follower";
     }
 
     private static string DescribeReplica(PlacementSnapshot snapshot, Shard shard, Worker worker)
@@ -105,24 +127,34 @@ public static class ShardExplainer
     }
 
     // A worker that gets no assignment list keeps its current shards, and does not learn of any changes.
-    // StrangeShardId is a shard that the worker runs but was never assigned; 0 for none.
-    private static string? FindReasonForNoAssignments(PlacementSnapshot snapshot, Worker worker) => snapshot.Freeze is not null
-        ? null
-        : worker.ShowsLaterState == true ? "because it reports a state newer than the driver's"
-        : worker.StrangeShardId != 0 ? InvariantText.Of($"because it runs shard {worker.StrangeShardId}, which was never assigned to it")
-        : AssignmentListSize.IsUndeliverable(snapshot, worker) ? "because its list is longer than the 4 MiB that its client accepts"
-        : null;
+    private static string? FindReasonForNoAssignments(PlacementSnapshot snapshot, Worker worker)
+    {
+        if (snapshot.Freeze is not null)
+        {
+            return null;
+        }
+
+        if (worker.ShowsLaterState == true)
+        {
+            return "because it reports a state newer than the driver's";
+        }
+
+        if (worker.StrangeShardId != 0)
+        {
+            return InvariantText.Of($"because it runs shard {worker.StrangeShardId}, which was never assigned to it");
+        }
+
+        return AssignmentListSize.IsUndeliverable(snapshot, worker)
+            ? "because its list is longer than the 4 MiB that its client accepts"
+            : null;
+    }
 
     private static (string Summary, ImmutableArray<Decision> Decisions) ExplainWorker(
         PlacementSnapshot snapshot, Shard shard, Worker candidate)
     {
         if (shard.IsHost(candidate.Id))
         {
-            return (
-                snapshot.Freeze is not null ? InvariantText.Of($"Worker {candidate.Id} should hold the shard, but gets empty assignment lists while the cluster is frozen.")
-                    : FindReasonForNoAssignments(snapshot, candidate) is { } reason ? InvariantText.Of($"Worker {candidate.Id} should hold the shard, but gets no assignment list, {reason}.")
-                    : InvariantText.Of($"Worker {candidate.Id} has the shard in its assignment list."),
-                []);
+            return (InvariantText.Of($"Worker {candidate.Id} {DescribeAssignment(snapshot, candidate)}."), []);
         }
 
         var context = new PlacementContext(snapshot);
@@ -133,10 +165,34 @@ public static class ShardExplainer
         }
 
         var decisions = ImmutableArray.CreateRange(DeciderChain.Explain(request), HidePlaceholder, candidate.Load);
-        return decisions.FirstOrDefault(decision => decision.Verdict != Verdict.Yes) is { } refusal
-            ? ($"Not on worker {InvariantText.Of($"{candidate.Id}")}{(refusal.Verdict == Verdict.Throttle ? " now" : "")}: {refusal.Reason}.", decisions)
-            : (InvariantText.Of($"Worker {candidate.Id} is eligible for this shard (its replica count is {context.InFlight.GetProjectedReplicaCount(candidate)}). When a replica has to move, it goes to the eligible worker with the least load for its capacity.")
-                + (FailedStartDecider.ShouldAvoid(snapshot, candidate) ? " But " + MessageCode.DeciderAvoidedAfterFailedStart.With(candidate.Id) + "." : ""), decisions);
+        if (decisions.FirstOrDefault(decision => decision.Verdict != Verdict.Yes) is { } refusal)
+        {
+            var time = refusal.Verdict == Verdict.Throttle ? " now" : "";
+            return (InvariantText.Of($"Not on worker {candidate.Id}{time}: {refusal.Reason}."), decisions);
+        }
+
+        var count = context.InFlight.GetProjectedReplicaCount(candidate);
+        var summary =
+            InvariantText.Of($"Worker {candidate.Id} is eligible for this shard (its replica count is {count}). ")
+            + "When a replica has to move, it goes to the eligible worker with the least load for its capacity.";
+        if (FailedStartDecider.ShouldAvoid(snapshot, candidate))
+        {
+            summary += " But " + MessageCode.DeciderAvoidedAfterFailedStart.With(candidate.Id) + ".";
+        }
+
+        return (summary, decisions);
+    }
+
+    private static string DescribeAssignment(PlacementSnapshot snapshot, Worker host)
+    {
+        if (snapshot.Freeze is not null)
+        {
+            return "should hold the shard, but gets empty assignment lists while the cluster is frozen";
+        }
+
+        return FindReasonForNoAssignments(snapshot, host) is { } reason
+            ? $"should hold the shard, but gets no assignment list, {reason}"
+            : "has the shard in its assignment list";
     }
 
     private static Decision HidePlaceholder(Decision decision, WorkerLoad load) =>
@@ -150,10 +206,17 @@ public static class ShardExplainer
     {
         var deadId = shard.Replicas.FirstOrDefault(id => snapshot.IsDead(shard, id));
         var drainingId = shard.Replicas.FirstOrDefault(id => snapshot.Workers[id].IsDraining);
-        return deadId != 0 ? (MoveKind.Repair, deadId)
-            : shard.Replicas.Length < shard.ReplicationFactor ? (MoveKind.FillUp, 0)
-            : drainingId != 0 ? (MoveKind.Drain, drainingId)
-            : null;
+        if (deadId != 0)
+        {
+            return (MoveKind.Repair, deadId);
+        }
+
+        if (shard.Replicas.Length < shard.ReplicationFactor)
+        {
+            return (MoveKind.FillUp, 0);
+        }
+
+        return drainingId != 0 ? (MoveKind.Drain, drainingId) : null;
     }
 
     private static ulong FindMostLoadedReplica(PlacementContext context, Shard shard) => shard.Replicas

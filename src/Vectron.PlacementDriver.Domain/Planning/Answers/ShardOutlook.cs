@@ -16,8 +16,11 @@ internal static class ShardOutlook
         ShardChecker[] violatedCheckers = HealthContext.ShouldCheck(shard)
             ? [.. CheckerList.All.OfType<ShardChecker>().Where(checker => checker.IsViolated(planning.Health, tally))]
             : [];
-        return violatedCheckers.Select(checker => Wording.ToSentence(checker.Summarize(planning.Health, [shard.Id]).Problem))
-            .Concat(DescribeWorkInProgress(snapshot, shard) ?? DescribePlannedMove(snapshot, shard, cancellationToken) ?? DescribeWaits(planning, shard, violatedCheckers));
+        var problems = violatedCheckers.Select(checker => checker.Summarize(planning.Health, [shard.Id]).Problem);
+        var outlook = DescribeWorkInProgress(snapshot, shard)
+            ?? DescribePlannedMove(snapshot, shard, cancellationToken)
+            ?? DescribeWaits(planning, shard, violatedCheckers);
+        return problems.Select(Wording.ToSentence).Concat(outlook);
     }
 
     private static string[]? DescribeWorkInProgress(PlacementSnapshot snapshot, Shard shard)
@@ -39,17 +42,28 @@ internal static class ShardOutlook
             [
                 $"A {ReshapeName.Of(reshape)} started {FormatTimeAgo(reshape.StartedUnixMs)}, because {reshape.Reason}.",
                 $"The {ReshapeName.Of(reshape.Phase)} phase started {FormatTimeAgo(reshape.PhaseSinceUnixMs)} and is waiting: {ReshapeObstacle.Find(snapshot, reshape)}.",
-                shard.IsForming ? "It gets no requests in the meantime." : shard.Sealed ? "It accepts no writes in the meantime." : "The shard keeps serving in the meantime.",
+                shard switch
+                {
+                    { IsForming: true } => "It gets no requests in the meantime.",
+                    { Sealed: true } => "It accepts no writes in the meantime.",
+                    _ => "The shard keeps serving in the meantime.",
+                },
             ];
         }
 
-        return shard.Move is { } move
-            ?
+        if (shard.Move is { } move)
+        {
+            var obstacle = MoveObstacle.Find(snapshot, shard)
+                ?? "the shard's leader has yet to send its next heartbeat";
+            var phaseStart = FormatTimeAgo(move.PhaseSinceUnixMs);
+            return
             [
                 $"A {MoveName.Of(shard.Id, move)} started {FormatTimeAgo(move.StartedUnixMs)}, because {move.Reason}.",
-                $"The {MoveName.Of(move.Phase)} phase started {FormatTimeAgo(move.PhaseSinceUnixMs)} and is waiting: {MoveObstacle.Find(snapshot, shard) ?? "the shard's leader has yet to send its next heartbeat"}.",
-            ]
-            : shard.Bootstrapped ? null : [WaitExplainer.ExplainLeaderless(snapshot, shard)];
+                $"The {MoveName.Of(move.Phase)} phase started {phaseStart} and is waiting: {obstacle}.",
+            ];
+        }
+
+        return shard.Bootstrapped ? null : [WaitExplainer.ExplainLeaderless(snapshot, shard)];
 
         string FormatTimeAgo(long unixMs) => Wording.FormatDuration(snapshot.ClockUnixMs - unixMs) + " ago";
     }
@@ -57,8 +71,12 @@ internal static class ShardOutlook
     private static string[]? DescribePlannedMove(PlacementSnapshot snapshot, Shard shard, CancellationToken cancellationToken)
     {
         var plan = MovePlan.CreateForAllMoves(snapshot, cancellationToken);
-        var planned = plan.Moves.FirstOrDefault(start => start.ShardId == shard.Id)
-            ?? (plan.IsPartial ? MovePlanner.PlanFixes(snapshot, [shard.Id], cancellationToken).FirstOrDefault() : null);
+        var planned = plan.Moves.FirstOrDefault(start => start.ShardId == shard.Id);
+        if (planned is null && plan.IsPartial)
+        {
+            planned = MovePlanner.PlanFixes(snapshot, [shard.Id], cancellationToken).FirstOrDefault();
+        }
+
         if (planned is null)
         {
             return null;
@@ -67,12 +85,25 @@ internal static class ShardOutlook
         return
         [
             $"A {MoveName.Of(planned.ShardId, planned.Kind, planned.SourceId, planned.TargetId)} is due: {planned.Reason}.",
-            MovePlanner.Plan(new MovePlanning(snapshot, enforcesMoveLimits: true, cancellationToken)).Any(IsSameMove) ? "It starts next."
-                : snapshot.MaySchedule(GetSchedulingKind(planned.Kind)) ? "It waits until fewer moves are in progress."
-                : $"It is waiting because an operator has paused {string.Join(", ", snapshot.Pauses.Select(pause => SchedulingKindName.Of(pause.Kind)))}.",
+            DescribeStart(snapshot, planned, cancellationToken),
         ];
+    }
 
-        bool IsSameMove(MoveStart start) => start.ShardId == shard.Id && start.Kind == planned.Kind;
+    private static string DescribeStart(PlacementSnapshot snapshot, MoveStart move, CancellationToken cancellationToken)
+    {
+        var nextMoves = MovePlanner.Plan(new MovePlanning(snapshot, enforcesMoveLimits: true, cancellationToken));
+        if (nextMoves.Any(next => next.ShardId == move.ShardId && next.Kind == move.Kind))
+        {
+            return "It starts next.";
+        }
+
+        if (snapshot.MaySchedule(GetSchedulingKind(move.Kind)))
+        {
+            return "It waits until fewer moves are in progress.";
+        }
+
+        var pausedKinds = snapshot.Pauses.Select(pause => SchedulingKindName.Of(pause.Kind));
+        return $"It is waiting because an operator has paused {string.Join(", ", pausedKinds)}.";
     }
 
     private static SchedulingKind GetSchedulingKind(MoveKind kind) => kind switch

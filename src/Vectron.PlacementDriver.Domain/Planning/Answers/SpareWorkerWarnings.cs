@@ -22,10 +22,11 @@ public static class SpareWorkerWarnings
         var context = new HealthContext(snapshot);
         ulong[] shardIds =
         [
-            .. moves.Where(move => move.Kind == MoveKind.Rebalance
-                    && snapshot.Shards[move.ShardId] is var shard
-                    && !context.GetMatchingWorkers(shard).KeepsSpareWorker(shard))
-                .Select(move => move.ShardId).Order(),
+            .. moves.Where(move => move.Kind == MoveKind.Rebalance)
+                .Select(move => snapshot.Shards[move.ShardId])
+                .Where(shard => !context.GetMatchingWorkers(shard).KeepsSpareWorker(shard))
+                .Select(shard => shard.Id)
+                .Order(),
         ];
         return shardIds.Length == 0
             ? null

@@ -88,9 +88,7 @@ internal static class StopForecastDescriber
             }
         }
 
-        yield return forecast.UnrepairableShards.IsEmpty
-            ? InvariantText.Of($"If the stopped workers did not return, the other eligible workers ({otherWorkers.Length}) could take over every lost replica{(forecast.ShardsKeepingReplicas.IsEmpty ? "" : " of the remaining shards")}.")
-            : InvariantText.Of($"If the stopped workers did not return, {Wording.FormatShards(forecast.UnrepairableShards)} could not be repaired: too few of the other eligible workers ({otherWorkers.Length}) are allowed to hold these shards.");
+        yield return $"If the stopped workers did not return, {DescribeTakeover(forecast, otherWorkers.Length)}.";
         var stopping = forecast.WorkerIds.Select(id => snapshot.Workers[id]).ToArray();
         if (stopping.All(HasKnownDiskUsage) && otherWorkers.Length > 0 && otherWorkers.All(HasKnownDiskUsage))
         {
@@ -101,13 +99,29 @@ internal static class StopForecastDescriber
         }
     }
 
+    private static string DescribeTakeover(StopForecast forecast, int otherWorkerCount)
+    {
+        var others = InvariantText.Of($"the other eligible workers ({otherWorkerCount})");
+        if (!forecast.UnrepairableShards.IsEmpty)
+        {
+            return $"{Wording.FormatShards(forecast.UnrepairableShards)} could not be repaired: "
+                + $"too few of {others} are allowed to hold these shards";
+        }
+
+        var scope = forecast.ShardsKeepingReplicas.IsEmpty ? "" : " of the remaining shards";
+        return $"{others} could take over every lost replica{scope}";
+    }
+
     private static string GetAdvice(PlacementSnapshot snapshot, StopForecast forecast)
     {
         var isOne = forecast.WorkerIds.Length == 1;
         if (!forecast.ShardsLosingQuorum.IsEmpty)
         {
-            return (isOne ? "Do not stop this worker: wait until the missing replicas are back" : "Do not stop them together: stop one after the other")
-                + (!forecast.CanDrain ? "." : isOne ? ", or drain the worker first." : ", or drain them first.");
+            var advice = isOne
+                ? "Do not stop this worker: wait until the missing replicas are back"
+                : "Do not stop them together: stop one after the other";
+            var workers = isOne ? "the worker" : "them";
+            return forecast.CanDrain ? $"{advice}, or drain {workers} first." : $"{advice}.";
         }
 
         if (!forecast.ShardsLosingLastCopy.IsEmpty)
@@ -119,9 +133,12 @@ internal static class StopForecastDescriber
         var restartAdvice = forecast.ShardsKeepingReplicas.Length == forecast.ShardCount
             ? ""
             : InvariantText.Of($" Before a restart, put them in maintenance; otherwise their replicas are replaced after {seconds} s of silence.");
-        var removalAdvice = forecast.ShardCount == 0 ? ""
-            : forecast.CanDrain ? " To remove them for good, drain them first."
-            : " Keep their disks: they cannot be drained, because new replicas might be empty.";
+        var removalAdvice = forecast switch
+        {
+            { ShardCount: 0 } => "",
+            { CanDrain: true } => " To remove them for good, drain them first.",
+            _ => " Keep their disks: they cannot be drained, because new replicas might be empty.",
+        };
         var condition = forecast.ConflictingWorkerIds.IsEmpty ? "" : " once that maintenance has ended";
         return $"The selected workers may stop{condition}.{restartAdvice}{removalAdvice}";
     }

@@ -25,60 +25,16 @@ public static class StopForecaster
     {
         var context = new PlacementContext(snapshot, enforcesMoveLimits: false) { ExcludedWorkerIds = workerIds };
         var stopping = new IdDictionary<Worker>().SetItems(workerIds.Select(id => KeyValuePair.Create(id, snapshot.Workers[id])));
-        var (losingQuorum, losingLastCopy, losingRedundancy, withoutQuorum) = (NewIdList(), NewIdList(), NewIdList(), NewIdList());
-        var (unrepairable, keepingReplicas, keepingOneCopy) = (NewIdList(), NewIdList(), NewIdList());
-        var losingWithMaintenance = NewIdList();
-        var (shardCount, routedCount, canDrain) = (0, 0, true);
-        var canReplaceReplicas = CreateReplacementCheck(context);
-        var isStopping = stopping.ContainsKey;
-        Func<Worker, bool> isStoppingWorker = worker => isStopping(worker.Id);
-        Predicate<ulong> keepsRunning = id => !isStopping(id);
-        Func<Replica, bool> isLost = replica => replica.IsLive && isStopping(replica.WorkerId);
-        Func<Replica, bool> remains = replica => replica.TakesPart && !isStopping(replica.WorkerId);
-        Func<Replica, bool> remainsWithoutMaintenance = replica => remains(replica) && !replica.Worker!.MayBeStoppedForMaintenance;
+        var tally = new Tally(snapshot, context, stopping);
 
         // A zone may hold a replica of every shard, so one pass answers all questions.
         foreach (var shard in WorkerCopies.GetShardsToScan(snapshot, [.. stopping.Values]))
         {
             cancellationToken.ThrowIfCancellationRequested();
-            routedCount += HealthContext.ShouldCheck(shard) && ShardRouter.GetRoute(snapshot, shard).Targets.Any(isStoppingWorker) ? 1 : 0;
-            if (shard.Retiring || !shard.Hosts.Any(isStopping))
-            {
-                continue;
-            }
-
-            // A member that takes no part counts here. Otherwise its shard would seem to have no majority to lose.
-            var hasMajority = HasMajority(snapshot, shard, replica => replica.IsLive) != (false, false);
-            var sourceIds = shard.Replicas.RemoveAll(keepsRunning);
-            shardCount++;
-            (!hasMajority ? withoutQuorum
-                : HasMajority(snapshot, shard, remains) != (true, true) ? losingQuorum
-                : snapshot.GetReplicas(shard).Any(isLost) ? losingRedundancy
-                : null)?.Add(shard.Id);
-            (CountCompleteCopiesLeft(snapshot, shard, stopping) switch { 0 => losingLastCopy, 1 => keepingOneCopy, _ => null })?.Add(shard.Id);
-            (sourceIds.Any(id => CopyRule.IsKeptWhileSilent(snapshot, shard, id)) ? keepingReplicas : canReplaceReplicas(shard, sourceIds) ? null : unrepairable)?.Add(shard.Id);
-            var isAtRisk = hasMajority && HasMajority(snapshot, shard, remainsWithoutMaintenance) != (true, true);
-            (isAtRisk ? losingWithMaintenance : null)?.Add(shard.Id);
-            canDrain = canDrain && sourceIds.All(id => CopyRule.MayReplace(snapshot, shard, MoveKind.Drain, id, target: null));
+            tally.Add(shard);
         }
 
-        var forecast = new StopForecast
-        {
-            WorkerIds = [.. workerIds],
-            ShardCount = shardCount,
-            ShardsLosingQuorum = losingQuorum.ToImmutable(),
-            ShardsLosingLastCopy = losingLastCopy.ToImmutable(),
-            ShardsKeepingOneCopy = [.. keepingOneCopy.Except(losingQuorum)],
-            CanDrain = canDrain,
-            ShardsLosingRedundancy = losingRedundancy.ToImmutable(),
-            ShardsWithoutQuorum = withoutQuorum.ToImmutable(),
-            UnrepairableShards = unrepairable.ToImmutable(),
-            ShardsKeepingReplicas = keepingReplicas.ToImmutable(),
-            RoutedShardCount = routedCount,
-            LosingQuorumWithMaintenanceCount = losingWithMaintenance.Count,
-            ConflictingWorkerIds = FindConflictingWorkers(snapshot, losingWithMaintenance, isStopping),
-            Sentences = [],
-        };
+        var forecast = tally.ToForecast(workerIds);
         return forecast with { Sentences = StopForecastDescriber.Describe(snapshot, forecast, context.Eligible) };
     }
 
@@ -89,7 +45,7 @@ public static class StopForecaster
         Func<ulong, bool> mayStopToo = id => !isStopping(id) && snapshot.FindWorker(id) is { IsInMaintenance: true };
         Func<Replica, bool> stays = each => each.TakesPart && !isStopping(each.WorkerId) && !mayStopToo(each.WorkerId);
         var shards = shardIds.Select(id => snapshot.Shards[id])
-            .Where(shard => shard.Hosts.Any(mayStopToo) && HasMajority(snapshot, shard, stays) != (true, true));
+            .Where(shard => shard.Hosts.Any(mayStopToo) && !SurelyHasMajority(snapshot, shard, stays));
         return [.. shards.SelectMany(shard => shard.Hosts).Where(mayStopToo).Distinct().Order()];
     }
 
@@ -109,7 +65,11 @@ public static class StopForecaster
         return isCopyStopping ? leftCount : null;
     }
 
-    private static ImmutableArray<ulong>.Builder NewIdList() => ImmutableArray.CreateBuilder<ulong>();
+    private static bool MayHaveMajority(PlacementSnapshot snapshot, Shard shard, Func<Replica, bool> counts) =>
+        HasMajority(snapshot, shard, counts) is { Without: true } or { With: true };
+
+    private static bool SurelyHasMajority(PlacementSnapshot snapshot, Shard shard, Func<Replica, bool> counts) =>
+        HasMajority(snapshot, shard, counts) is { Without: true, With: true };
 
     // A membership change that has begun may take effect at any moment. So the group is counted both without and with the
     // member that joins or leaves.
@@ -117,24 +77,150 @@ public static class StopForecaster
     {
         var changingId = shard.Move is { Phase: MovePhase.Adding } move ? move.TargetId : shard.LeavingWorkerId;
         var count = snapshot.GetReplicas(shard).Count(counts, exceptId: changingId);
-        var hasMajorityWith = count + (counts(snapshot.GetReplica(shard, changingId)) ? 1 : 0) > shard.MemberCount / 2;
-        return (changingId == 0 ? hasMajorityWith : count > (shard.MemberCount - 1) / 2, hasMajorityWith);
+        var countWith = counts(snapshot.GetReplica(shard, changingId)) ? count + 1 : count;
+        var hasMajorityWith = countWith > shard.MemberCount / 2;
+        var hasMajorityWithout = changingId == 0 ? hasMajorityWith : count > (shard.MemberCount - 1) / 2;
+        return (hasMajorityWithout, hasMajorityWith);
     }
 
-    private static Func<Shard, ImmutableArray<ulong>, bool> CreateReplacementCheck(PlacementContext context)
+    // Sorts shards by what the stop would do to them.
+    private sealed class Tally(PlacementSnapshot snapshot, PlacementContext context, IdDictionary<Worker> stopping)
     {
-        var rejectionCount = 0;
-        return (shard, sourceIds) =>
+        // The predicates are fields, so that they are not allocated again for each shard.
+        private readonly Func<ulong, bool> isStopping = stopping.ContainsKey;
+        private readonly Func<Worker, bool> isStoppingWorker = worker => stopping.ContainsKey(worker.Id);
+        private readonly Predicate<ulong> keepsRunning = id => !stopping.ContainsKey(id);
+        private readonly Func<Replica, bool> isLost = each => each.IsLive && stopping.ContainsKey(each.WorkerId);
+        private readonly Func<Replica, bool> remains = each => each.TakesPart && !stopping.ContainsKey(each.WorkerId);
+        private readonly Func<Replica, bool> remainsWithoutMaintenance = each =>
+            each.TakesPart && !stopping.ContainsKey(each.WorkerId) && !each.Worker!.MayBeStoppedForMaintenance;
+
+        private readonly List<ulong> withoutQuorum = [];
+        private readonly List<ulong> losingQuorum = [];
+        private readonly List<ulong> losingRedundancy = [];
+        private readonly List<ulong> losingWithMaintenance = [];
+        private readonly List<ulong> losingLastCopy = [];
+        private readonly List<ulong> keepingOneCopy = [];
+        private readonly List<ulong> keepingReplicas = [];
+        private readonly List<ulong> unrepairable = [];
+        private int shardCount;
+        private int routedCount;
+        private int rejectionCount;
+        private bool canDrain = true;
+
+        public void Add(Shard shard)
+        {
+            if (HealthContext.ShouldCheck(shard) && ShardRouter.GetRoute(snapshot, shard).Targets.Any(isStoppingWorker))
+            {
+                routedCount++;
+            }
+
+            if (shard.Retiring || !shard.Hosts.Any(isStopping))
+            {
+                return;
+            }
+
+            shardCount++;
+            CheckQuorum(shard);
+            CheckCopies(shard);
+            CheckReplacements(shard);
+        }
+
+        public StopForecast ToForecast(ImmutableSortedSet<ulong> workerIds) => new()
+        {
+            WorkerIds = [.. workerIds],
+            ShardCount = shardCount,
+            ShardsLosingQuorum = [.. losingQuorum],
+            ShardsLosingLastCopy = [.. losingLastCopy],
+            ShardsKeepingOneCopy = [.. keepingOneCopy.Except(losingQuorum)],
+            CanDrain = canDrain,
+            ShardsLosingRedundancy = [.. losingRedundancy],
+            ShardsWithoutQuorum = [.. withoutQuorum],
+            UnrepairableShards = [.. unrepairable],
+            ShardsKeepingReplicas = [.. keepingReplicas],
+            RoutedShardCount = routedCount,
+            LosingQuorumWithMaintenanceCount = losingWithMaintenance.Count,
+            ConflictingWorkerIds = FindConflictingWorkers(snapshot, losingWithMaintenance, isStopping),
+            Sentences = [],
+        };
+
+        private void CheckQuorum(Shard shard)
+        {
+            // A member that takes no part counts here. Otherwise its shard would seem to have no majority to lose.
+            if (!MayHaveMajority(snapshot, shard, replica => replica.IsLive))
+            {
+                withoutQuorum.Add(shard.Id);
+                return;
+            }
+
+            if (!SurelyHasMajority(snapshot, shard, remains))
+            {
+                losingQuorum.Add(shard.Id);
+            }
+            else if (snapshot.GetReplicas(shard).Any(isLost))
+            {
+                losingRedundancy.Add(shard.Id);
+            }
+
+            if (!SurelyHasMajority(snapshot, shard, remainsWithoutMaintenance))
+            {
+                losingWithMaintenance.Add(shard.Id);
+            }
+        }
+
+        private void CheckCopies(Shard shard)
+        {
+            var copiesLeft = CountCompleteCopiesLeft(snapshot, shard, stopping);
+            if (copiesLeft == 0)
+            {
+                losingLastCopy.Add(shard.Id);
+            }
+            else if (copiesLeft == 1)
+            {
+                keepingOneCopy.Add(shard.Id);
+            }
+        }
+
+        private void CheckReplacements(Shard shard)
+        {
+            var sourceIds = shard.Replicas.RemoveAll(keepsRunning);
+            if (sourceIds.Any(id => CopyRule.IsKeptWhileSilent(snapshot, shard, id)))
+            {
+                keepingReplicas.Add(shard.Id);
+            }
+            else if (!HasEnoughTargets(shard, sourceIds))
+            {
+                unrepairable.Add(shard.Id);
+            }
+
+            canDrain = canDrain
+                && sourceIds.All(id => CopyRule.MayReplace(snapshot, shard, MoveKind.Drain, id, target: null));
+        }
+
+        private bool HasEnoughTargets(Shard shard, ImmutableArray<ulong> sourceIds)
         {
             var targets = context.GetMatchingWorkers(shard).EligibleWorkers;
             var needed = sourceIds.Length;
-            for (var i = 0; needed > 0 && i < targets.Length && (rejectionCount < MaxRejections || i < shard.Replicas.Length + SampleSize); i++)
+            for (var i = 0; needed > 0 && i < targets.Length; i++)
             {
-                var isRejected = DeciderChain.EvaluateShard(new PlacementRequest(context, targets[i], shard, MoveKind.Repair, sourceIds[0])) == Verdict.No;
-                (needed, rejectionCount) = isRejected ? (needed, rejectionCount + 1) : (needed - 1, rejectionCount);
+                var isBeyondSample = i >= shard.Replicas.Length + SampleSize;
+                if (rejectionCount >= MaxRejections && isBeyondSample)
+                {
+                    return false;
+                }
+
+                var request = new PlacementRequest(context, targets[i], shard, MoveKind.Repair, sourceIds[0]);
+                if (DeciderChain.EvaluateShard(request) == Verdict.No)
+                {
+                    rejectionCount++;
+                }
+                else
+                {
+                    needed--;
+                }
             }
 
             return needed == 0;
-        };
+        }
     }
 }

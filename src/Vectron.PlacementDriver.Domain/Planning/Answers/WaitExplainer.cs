@@ -49,14 +49,27 @@ internal static class WaitExplainer
         + Wording.ToSentence(ShardBootstrap.FindObstacle(snapshot, shard) ?? "most initial members are dead or have never started this shard, so it will be replaced by a new shard");
 
     /// <summary>Describes the freeze or pause that blocks a kind of move; null if there is none.</summary>
-    public static string? DescribeFreezeOrPause(PlacementSnapshot snapshot, SchedulingKind kind) =>
-        snapshot.Freeze is not null ? "Nothing moves while the cluster is frozen."
-        : snapshot.MaySchedule(kind) ? null
-        : $"No move starts because an operator has paused {SchedulingKindName.Of(kind)}.";
+    public static string? DescribeFreezeOrPause(PlacementSnapshot snapshot, SchedulingKind kind)
+    {
+        if (snapshot.Freeze is not null)
+        {
+            return "Nothing moves while the cluster is frozen.";
+        }
+
+        return snapshot.MaySchedule(kind)
+            ? null
+            : $"No move starts because an operator has paused {SchedulingKindName.Of(kind)}.";
+    }
 
     private static string ExplainMissingReplica(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {
-        var cause = InvariantText.Of($"Worker {worker.Id} {(worker.IsServing ? "is not running this shard" : worker.Healthy ? "is restarting" : "is silent")}. ");
+        var status = worker switch
+        {
+            { IsServing: true } => "is not running this shard",
+            { Healthy: true } => "is restarting",
+            _ => "is silent",
+        };
+        var cause = InvariantText.Of($"Worker {worker.Id} {status}. ");
         if (CopyRule.IsKeptWhileSilent(snapshot, shard, worker.Id))
         {
             return cause + ExplainKeptReplica(snapshot, shard, worker.Id);
@@ -72,25 +85,48 @@ internal static class WaitExplainer
             return cause + freezeOrPause;
         }
 
+        var explanation = cause + DescribeRepairStart(snapshot, shard, worker);
+        if (worker.Healthy || worker.IsInMaintenance)
+        {
+            return explanation;
+        }
+
+        var command = InvariantText.Of($"'vectron-pd worker disk-lost {worker.Id}'");
+        return $"{explanation} If it is gone for good, run {command} to start the repair now.";
+    }
+
+    private static string DescribeRepairStart(PlacementSnapshot snapshot, Shard shard, Worker worker)
+    {
         // A new leader counts a worker's silence from its election, see LivenessCheck.
         var deathUnixMs = snapshot.GetReplica(shard, worker).DeathDeadlineUnixMs;
         var repairUnixMs = worker.IsServing ? deathUnixMs : DelayForNewLeader(snapshot, deathUnixMs, snapshot.Settings.EffectiveDownAfterMs);
-        var reason = repairUnixMs > deathUnixMs ? ", because the driver's new leader began the wait anew"
-            : repairUnixMs == worker.MaintenanceUntilUnixMs ? ", when its maintenance ends"
-            : "";
-        return cause + (repairUnixMs > snapshot.ClockUnixMs
-                ? $"Unless it returns, repair starts in {FormatTimeUntil(snapshot, repairUnixMs)}{reason}."
-                : $"Repair starts once the driver's current leader has not heard from it for {Wording.FormatDuration(snapshot.Settings.EffectiveDownAfterMs)}.")
-            + (worker.Healthy || worker.IsInMaintenance ? "" : InvariantText.Of($" If it is gone for good, run 'vectron-pd worker disk-lost {worker.Id}' to start the repair now."));
+        if (repairUnixMs <= snapshot.ClockUnixMs)
+        {
+            var silence = Wording.FormatDuration(snapshot.Settings.EffectiveDownAfterMs);
+            return $"Repair starts once the driver's current leader has not heard from it for {silence}.";
+        }
+
+        var start = $"Unless it returns, repair starts in {FormatTimeUntil(snapshot, repairUnixMs)}";
+        if (repairUnixMs > deathUnixMs)
+        {
+            return $"{start}, because the driver's new leader began the wait anew.";
+        }
+
+        return repairUnixMs == worker.MaintenanceUntilUnixMs ? $"{start}, when its maintenance ends." : $"{start}.";
     }
 
     private static string ExplainKeptReplica(PlacementSnapshot snapshot, Shard shard, ulong workerId)
     {
         var reason = CopyRule.ExplainWhyKept(snapshot, shard, workerId);
+        var explanation = InvariantText.Of($"The replica on worker {workerId} stays: {reason}.");
+        if (snapshot.IsLive(shard, workerId))
+        {
+            return explanation;
+        }
+
         var caveat = reason.Code == MessageCode.CopyUnproven ? "" : ", but its replacement might be empty";
-        return InvariantText.Of($"The replica on worker {workerId} stays: {reason}.")
-            + (snapshot.IsLive(shard, workerId) ? "" : InvariantText.Of($" Start worker {workerId} again. ")
-                + InvariantText.Of($"If its disk is lost, run 'vectron-pd worker disk-lost {workerId}'{caveat}."));
+        return InvariantText.Of($"{explanation} Start worker {workerId} again. ")
+            + InvariantText.Of($"If its disk is lost, run 'vectron-pd worker disk-lost {workerId}'{caveat}.");
     }
 
     // A new leader starts no move until it has had time to notice silent workers.
