@@ -7,6 +7,7 @@ using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Shared;
 
@@ -41,17 +42,10 @@ public static class ChangeWarnings
                 after.Workers[drain.WorkerId].Shards,
                 planning => new FindingBuilder(planning).Build(new DrainChecker(), [planning.Snapshot.Workers[drain.WorkerId]]),
                 cancellationToken),
-            DeclareDiskLost loss when after.FindWorker(loss.WorkerId) is { } worker
-                && new ReplicaAdvice(after).FindLimit(worker) is { } limit => [Wording.ToSentence(limit)],
+            DeclareDiskLost loss when after.FindWorker(loss.WorkerId) is { } worker => WarnAboutLostDisk(after, worker),
             UndrainWorker undrain => WarnAboutUndrain(after, undrain.WorkerId),
             SetCollectionPlacement placement when after.FindCollection(placement.Name) is { } collection =>
-                WarnAboutRules(after, collection).Concat(WarnAboutMoves(
-                    before,
-                    after,
-                    before.FindCollection(placement.Name)?.ReplicationFactor == collection.ReplicationFactor ? SchedulingKind.Rebalance : SchedulingKind.Repair,
-                    collection.Routes.ShardIds,
-                    planning => FindRemainingViolations(planning, collection),
-                    cancellationToken)),
+                WarnAboutPlacement(before, after, collection, cancellationToken),
             CreateCollection creation when after.FindCollection(creation.Name) is { } collection => WarnAboutCreation(after, collection),
             _ => [],
         },
@@ -68,11 +62,30 @@ public static class ChangeWarnings
             : null;
     }
 
+    private static string[] WarnAboutLostDisk(PlacementSnapshot snapshot, Worker worker) =>
+        new ReplicaAdvice(snapshot).FindLimit(worker) is { } limit ? [Wording.ToSentence(limit)] : [];
+
+    private static IEnumerable<string> WarnAboutPlacement(
+        PlacementSnapshot before, PlacementSnapshot after, Collection collection, CancellationToken cancellationToken)
+    {
+        var keepsFactor = before.FindCollection(collection.Name)?.ReplicationFactor == collection.ReplicationFactor;
+        return WarnAboutRules(after, collection).Concat(WarnAboutMoves(
+            before,
+            after,
+            keepsFactor ? SchedulingKind.Rebalance : SchedulingKind.Repair,
+            collection.Routes.ShardIds,
+            planning => FindRemainingViolations(planning, collection),
+            cancellationToken));
+    }
+
     private static IEnumerable<string> WarnAboutRules(PlacementSnapshot snapshot, Collection collection)
     {
         var context = new HealthContext(snapshot);
-        var unknownNameWarnings = collection.Placement.IsUnrestricted ? [] : UnknownNameChecker.DescribeUnknownNames(collection.Placement, UnknownNameChecker.FindKnownNames(context));
-        return unknownNameWarnings.Append(RestrictiveRuleChecker.Describe(context, collection.Placement, collection.ReplicationFactor)).OfType<string>().Select(Wording.ToSentence);
+        var unknownNameWarnings = collection.Placement.IsUnrestricted
+            ? []
+            : UnknownNameChecker.DescribeUnknownNames(collection.Placement, UnknownNameChecker.FindKnownNames(context));
+        var shortage = RestrictiveRuleChecker.Describe(context, collection.Placement, collection.ReplicationFactor);
+        return unknownNameWarnings.Append(shortage).OfType<string>().Select(Wording.ToSentence);
     }
 
     private static IEnumerable<string> WarnAboutCreation(PlacementSnapshot snapshot, Collection collection)
@@ -92,7 +105,7 @@ public static class ChangeWarnings
     private static IEnumerable<string> WarnAboutUndrain(PlacementSnapshot snapshot, ulong workerId)
     {
         var context = new HealthContext(snapshot);
-        Shard[] formerShards = [.. context.Shards.Where(shard => shard.WasMember(workerId) || (shard.Move?.SourceId == workerId && ObsoleteMoves.FindReason(snapshot, shard) is null))];
+        Shard[] formerShards = [.. context.Shards.Where(shard => shard.WasMember(workerId) || IsStillLeaving(shard))];
         if (formerShards.Length == 0)
         {
             yield break;
@@ -100,11 +113,16 @@ public static class ChangeWarnings
 
         yield return InvariantText.Of($"Worker {workerId} cannot get {Wording.FormatShards([.. formerShards.Select(shard => shard.Id)])} back: former members cannot rejoin a shard. ")
             + "To make the worker eligible for all shards again, give it a new id: drain it, and then follow the advice of 'vectron-pd doctor'.";
-        if (formerShards.Where(shard => !context.HasSpareWorker(shard)).Select(shard => shard.Id).ToArray() is [_, ..] withoutSpare)
+        ulong[] withoutSpare =
+            [.. formerShards.Where(shard => !context.HasSpareWorker(shard)).Select(shard => shard.Id)];
+        if (withoutSpare.Length > 0)
         {
             yield return Wording.ToSentence(
                 $"{Wording.FormatShards(withoutSpare, "has", "have")} {context.Advice.DescribeNoSpare(withoutSpare)}");
         }
+
+        bool IsStillLeaving(Shard shard) =>
+            shard.Move?.SourceId == workerId && ObsoleteMoves.FindReason(snapshot, shard) is null;
     }
 
     // Compares two forecasts of where the replicas will end up: one with the change, and one without it. This way, the
@@ -117,7 +135,9 @@ public static class ChangeWarnings
         Func<MovePlanning, IEnumerable<Finding>> findRemainingViolations,
         CancellationToken cancellationToken)
     {
-        var scope = after.Shards.Count <= MaxShardsOfSmallCluster ? null : affectedShardIds.Where(before.Shards.ContainsKey).Take(MaxPredictedShards).ToImmutableSortedSet();
+        var scope = after.Shards.Count <= MaxShardsOfSmallCluster
+            ? null
+            : affectedShardIds.Where(before.Shards.ContainsKey).Take(MaxPredictedShards).ToImmutableSortedSet();
         var oldContext = new HealthContext(PlacementForecast.Predict(before, scope, cancellationToken));
         var newContext = new HealthContext(PlacementForecast.Predict(after, scope, cancellationToken));
         (Shard Old, Shard New)[] shards =
@@ -126,32 +146,60 @@ public static class ChangeWarnings
                 .Where(change => change is { Before: not null, After: { } shard } && HealthContext.ShouldCheck(shard))
                 .Select(change => (change.Before!, change.After!)),
         ];
-        var shardsBySpread = shards.Where(pair => pair.New.Replicas != pair.Old.Replicas && pair.New.Replicas.Length > 1).ToLookup(pair =>
-            Topology.SurvivesAnyZoneFailure(oldContext.Snapshot, pair.Old) && !Topology.SurvivesAnyZoneFailure(newContext.Snapshot, pair.New) ? SpreadChange.Exposed
-            : pair.New.Replicas.Length <= pair.Old.Replicas.Length
-                && Topology.CountMaxColocated(newContext.Snapshot, pair.New).CompareTo(Topology.CountMaxColocated(oldContext.Snapshot, pair.Old)) > 0 ? SpreadChange.Crowded
-            : SpreadChange.Unchanged,
-            pair => pair.New);
-        var remainingViolations = scope is not null && affectedShardIds.Count > MaxPredictedShards
+        var shardsBySpread = shards
+            .Where(pair => pair.New.Replicas != pair.Old.Replicas && pair.New.Replicas.Length > 1)
+            .ToLookup(
+                pair => CompareSpread(oldContext.Snapshot, pair.Old, newContext.Snapshot, pair.New),
+                pair => pair.New);
+        var isPartial = scope is not null && affectedShardIds.Count > MaxPredictedShards;
+        var remainingViolations = isPartial
             ? [InvariantText.Of($"Only {MaxPredictedShards} of the {affectedShardIds.Count} affected shards were checked.")]
             : findRemainingViolations(new MovePlanning(newContext.Snapshot, enforcesMoveLimits: false, cancellationToken))
                 .Select(finding => $"Moves cannot fix this yet: {finding.Problem}. {finding.Outlook}".TrimEnd());
-        var freezeOrPause = shards.Any(pair => !pair.New.Replicas.SequenceEqual(pair.Old.Replicas)) ? WaitExplainer.DescribeFreezeOrPause(after, kind) : null;
+        var needsMoves = shards.Any(pair => !pair.New.Replicas.SequenceEqual(pair.Old.Replicas));
+        var freezeOrPause = needsMoves ? WaitExplainer.DescribeFreezeOrPause(after, kind) : null;
         return Describe(
                 newContext.Advice,
                 shards.Where(pair => pair.New.Replicas.Length < pair.Old.Replicas.Length).Select(pair => pair.New),
                 shardsBySpread[SpreadChange.Exposed],
                 shardsBySpread[SpreadChange.Crowded],
-                newContext.Shards.Where(shard => shard.ReplicationFactor > 1 && !newContext.HasSpareWorker(shard) && oldContext.HasSpareWorker(oldContext.Snapshot.FindShard(shard.Id) ?? shard)))
+                newContext.Shards.Where(LosesLastSpare))
             .Concat(remainingViolations)
             .Concat(freezeOrPause is null ? [] : [freezeOrPause]);
+
+        bool LosesLastSpare(Shard shard) =>
+            shard.ReplicationFactor > 1
+            && !newContext.HasSpareWorker(shard)
+            && oldContext.HasSpareWorker(oldContext.Snapshot.FindShard(shard.Id) ?? shard);
+    }
+
+    private static SpreadChange CompareSpread(
+        PlacementSnapshot before, Shard oldShard, PlacementSnapshot after, Shard newShard)
+    {
+        if (Topology.SurvivesAnyZoneFailure(before, oldShard) && !Topology.SurvivesAnyZoneFailure(after, newShard))
+        {
+            return SpreadChange.Exposed;
+        }
+
+        if (newShard.Replicas.Length > oldShard.Replicas.Length)
+        {
+            return SpreadChange.Unchanged;
+        }
+
+        var newColocated = Topology.CountMaxColocated(after, newShard);
+        var oldColocated = Topology.CountMaxColocated(before, oldShard);
+        return newColocated.CompareTo(oldColocated) > 0 ? SpreadChange.Crowded : SpreadChange.Unchanged;
     }
 
     private static IEnumerable<Finding> FindRemainingViolations(MovePlanning planning, Collection collection)
     {
         ShardTally[] shards = [.. collection.Routes.ShardIds.Order().Select(id => ShardTally.Of(planning.Snapshot, planning.Snapshot.Shards[id]))];
-        return CheckerList.All.OfType<ShardChecker>().Where(checker => checker.FixedBy is not null).SelectMany(checker => new FindingBuilder(planning).Build(
-            checker, [.. shards.Where(tally => checker.IsViolated(planning.Health, tally)).Select(tally => tally.Shard.Id)]));
+        return CheckerList.All.OfType<ShardChecker>()
+            .Where(checker => checker.FixedBy is not null)
+            .SelectMany(checker => new FindingBuilder(planning).Build(checker, FindViolatingIds(checker)));
+
+        List<ulong> FindViolatingIds(ShardChecker checker) =>
+            [.. shards.Where(tally => checker.IsViolated(planning.Health, tally)).Select(tally => tally.Shard.Id)];
     }
 
     private static IEnumerable<string> Describe(

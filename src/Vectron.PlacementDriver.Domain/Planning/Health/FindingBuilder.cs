@@ -81,7 +81,16 @@ internal sealed class FindingBuilder(MovePlanning planning)
     }
 
     private static Finding ToFinding(Checker checker, Violation violation) =>
-        new(checker.Name, violation.Severity, violation.Severity == Severity.Error || checker.DegradesCluster || violation.DegradesCluster, 1, [], [], violation.Problem, violation.Outlook, violation.Advice)
+        new(
+            checker.Name,
+            violation.Severity,
+            violation.Severity == Severity.Error || checker.DegradesCluster || violation.DegradesCluster,
+            Count: 1,
+            ShardIds: [],
+            WorkerIds: [],
+            violation.Problem,
+            violation.Outlook,
+            violation.Advice)
         {
             Obstacles = violation.Outlook,
         };
@@ -90,10 +99,12 @@ internal sealed class FindingBuilder(MovePlanning planning)
     {
         var remaining = violations[MaxFindingsPerChecker..];
         var problem = $"the check {checker.Name} also fails for {Plural.Of(remaining.Length, "more " + noun)}";
-        return ToFinding(checker, new Violation(remaining.Max(item => item.Severity), problem, "fix the ones above, then check again", remaining.Any(item => item.DegradesCluster))) with
-        {
-            Count = remaining.Length,
-        };
+        var summary = new Violation(
+            remaining.Max(item => item.Severity),
+            problem,
+            "fix the ones above, then check again",
+            remaining.Any(item => item.DegradesCluster));
+        return ToFinding(checker, summary) with { Count = remaining.Length };
     }
 
     private (string Outlook, string Obstacles) DescribeOutlook(SchedulingKind kind, int movingShardCount, IEnumerable<Shard> shards, Func<Shard, Wait?> planFix)
@@ -111,20 +122,33 @@ internal sealed class FindingBuilder(MovePlanning planning)
             }
         }
 
-        var snapshot = planning.Snapshot;
-        var inProgress = movingShardCount == 0 ? null : $"{Plural.Of(movingShardCount, "move")} {(movingShardCount == 1 ? "is" : "are")} in progress.";
-        var freezeOrPause = hasPlannedMove ? WaitExplainer.DescribeFreezeOrPause(snapshot, kind) : null;
-        var next = !hasPlannedMove ? null
-            : freezeOrPause ?? (snapshot.MovingShards.IsEmpty
-                ? "The moves are about to start, unless the driver has only just elected its leader."
-                : "Further moves start as the limits on concurrent moves allow.");
+        var inProgress = movingShardCount switch
+        {
+            0 => null,
+            1 => "1 move is in progress.",
+            _ => $"{Plural.Of(movingShardCount, "move")} are in progress.",
+        };
+        string? freezeOrPause = null;
+        string? next = null;
+        if (hasPlannedMove)
+        {
+            freezeOrPause = WaitExplainer.DescribeFreezeOrPause(planning.Snapshot, kind);
+            next = freezeOrPause ?? DescribeNextMoves();
+        }
 
         // Prefer to report a wait that needs an operator over a wait that will end by itself.
-        var waiting = waits.Count == 0 ? null : DescribeWait(waits.OrderBy(wait => wait.Reason is WaitReason.NotDeadYet or WaitReason.GracePeriod || planning.IsPlanned(wait.Shard)).First());
+        var waiting = waits.Count == 0 ? null : DescribeWait(waits.OrderBy(EndsByItself).First());
         return (Join(inProgress, next, waiting), Join(freezeOrPause, waiting));
 
         static string Join(params string?[] sentences) => string.Join(' ', sentences.OfType<string>());
     }
+
+    private string DescribeNextMoves() => planning.Snapshot.MovingShards.IsEmpty
+        ? "The moves are about to start, unless the driver has only just elected its leader."
+        : "Further moves start as the limits on concurrent moves allow.";
+
+    private bool EndsByItself(Wait wait) =>
+        wait.Reason is WaitReason.NotDeadYet or WaitReason.GracePeriod || planning.IsPlanned(wait.Shard);
 
     private string DescribeWait(Wait wait) => InvariantText.Of($"Shard {wait.Shard.Id} is waiting. {WaitExplainer.Explain(planning.Snapshot, wait)}");
 }

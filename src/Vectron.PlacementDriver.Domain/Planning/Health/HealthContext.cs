@@ -58,7 +58,8 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
         {
             var collection = snapshot.Collections[collectionName];
             var shares = GetMatchingWorkers(collection.Placement).GetShares(collection.ReplicationFactor);
-            spreadsByCollection.Add(collectionName, spread = new CollectionSpread(shares, GetShards(collection), collection.Routes.ShardIds.Length));
+            spread = new CollectionSpread(shares, GetShards(collection), collection.Routes.ShardIds.Length);
+            spreadsByCollection.Add(collectionName, spread);
         }
 
         return spread;
@@ -73,9 +74,10 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
         if (unprovenShardByMember is null)
         {
             unprovenShardByMember = [];
-            foreach (var shard in Shards.Where(shard => shard.Bootstrapped && !snapshot.GetReplicas(shard).Any(replica => replica.IsProven)))
+            foreach (var shard in Shards.Where(LacksProvenReplica))
             {
-                foreach (var id in shard.Replicas.Concat(shard.FormerHosts.Where(former => former.WasMember).Select(former => former.WorkerId)))
+                var formerMemberIds = shard.FormerHosts.Where(host => host.WasMember).Select(host => host.WorkerId);
+                foreach (var id in shard.Replicas.Concat(formerMemberIds))
                 {
                     unprovenShardByMember.TryAdd(id, shard.Id);
                 }
@@ -108,4 +110,7 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
 
         return recentRemovalsByWorker.GetValueOrDefault(workerId);
     }
+
+    private bool LacksProvenReplica(Shard shard) =>
+        shard.Bootstrapped && !snapshot.GetReplicas(shard).Any(replica => replica.IsProven);
 }

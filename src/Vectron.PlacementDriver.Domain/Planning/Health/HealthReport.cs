@@ -90,8 +90,13 @@ public sealed class HealthReport
         var shard = tally.Shard;
         shardCountsByHealth[(int)tally.Health]++;
         LeaderlessShardCount += tally.HasLeader ? 0 : 1;
-        SuspectShardCount += shard is { Bootstrapped: true, Move: null } && (tally.UnverifiedCount > 0 || shard.FindMarkedReplica() != 0) ? 1 : 0;
-        if (ScrubSchedule.GetAgeMs(snapshot, shard) is var ageMs && ageMs > LongestUnscrubbedMs && ScrubSchedule.NeedsRegularScrubs(snapshot, shard))
+        if (shard is { Bootstrapped: true, Move: null } && HasSuspectCopy(tally))
+        {
+            SuspectShardCount++;
+        }
+
+        var ageMs = ScrubSchedule.GetAgeMs(snapshot, shard);
+        if (ageMs > LongestUnscrubbedMs && ScrubSchedule.NeedsRegularScrubs(snapshot, shard))
         {
             LongestUnscrubbedMs = ageMs;
         }
@@ -104,4 +109,7 @@ public sealed class HealthReport
             }
         }
     }
+
+    private static bool HasSuspectCopy(in ShardTally tally) =>
+        tally.UnverifiedCount > 0 || tally.Shard.FindMarkedReplica() != 0;
 }

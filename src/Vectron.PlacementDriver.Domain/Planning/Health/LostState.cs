@@ -10,9 +10,14 @@ public static class LostState
     public static string DescribeFreeze(PlacementSnapshot state) =>
         IsCauseOfFreeze(state) ? $"{Problem}; {Advice}" : state.Freeze?.Reason ?? "";
 
-    // Such a heartbeat freezes a new cluster only until its feature level is raised. Later it reserves the worker's id.
-    internal static bool IsEvident(PlacementSnapshot state) =>
-        state.NextWorkerId == 1 && (state.Freeze?.SeenWorkerId > 0 || state.ReservedWorkerIds is not null);
+    internal static bool IsEvident(PlacementSnapshot state)
+    {
+        // A heartbeat of an unknown worker freezes a new cluster. Once the feature level has been raised, it reserves
+        // the worker's id instead.
+        var hasSeenUnknownWorker = state.Freeze?.SeenWorkerId > 0 || state.ReservedWorkerIds is not null;
+        var hasNeverRegisteredWorker = state.NextWorkerId == 1;
+        return hasNeverRegisteredWorker && hasSeenUnknownWorker;
+    }
 
     internal static bool IsCauseOfFreeze(PlacementSnapshot state) =>
         state is { Freeze: not null, IncomingBackup: null } && IsEvident(state);

@@ -28,18 +28,31 @@ internal static class PlacementForecast
     /// <param name="cancellationToken">Stops the planning.</param>
     public static PlacementSnapshot Predict(PlacementSnapshot snapshot, ImmutableSortedSet<ulong>? scope, CancellationToken cancellationToken)
     {
-        // A move that is about to be cancelled only takes the shard away from its target again.
-        snapshot = SimulateCompletion(
-            snapshot,
-            snapshot.MovingShards.Select(id => snapshot.Shards[id]).Where(shard => shard.IsMoving).Select(shard =>
-                ObsoleteMoves.FindReason(snapshot, shard) is null ? (shard.Id, shard.Move!.SourceId, shard.Move.TargetId) : (shard.Id, shard.Move!.TargetId, 0UL)));
-        snapshot = AssumeCleanScrubs(snapshot);
-        for (var round = 0; round < MaxRounds && MovePlanner.PlanFixes(snapshot, scope, cancellationToken) is [_, ..] moves; round++)
+        snapshot = AssumeCleanScrubs(SimulateCompletion(snapshot, FindRunningMoves(snapshot)));
+        for (var round = 0; round < MaxRounds; round++)
         {
+            var moves = MovePlanner.PlanFixes(snapshot, scope, cancellationToken);
+            if (moves.IsEmpty)
+            {
+                break;
+            }
+
             snapshot = SimulateCompletion(snapshot, moves.Select(move => (move.ShardId, move.SourceId, move.TargetId)));
         }
 
         return snapshot;
+    }
+
+    private static IEnumerable<(ulong ShardId, ulong SourceId, ulong TargetId)> FindRunningMoves(
+        PlacementSnapshot snapshot)
+    {
+        foreach (var shard in snapshot.MovingShards.Select(id => snapshot.Shards[id]).Where(shard => shard.IsMoving))
+        {
+            // A move that is about to be cancelled only takes the shard away from its target again.
+            var move = shard.Move!;
+            var willBeCancelled = ObsoleteMoves.FindReason(snapshot, shard) is not null;
+            yield return willBeCancelled ? (shard.Id, move.TargetId, 0UL) : (shard.Id, move.SourceId, move.TargetId);
+        }
     }
 
     // A lower factor is followed by a scrub, so the forecast shows where the replicas end up if it finds nothing new.
@@ -59,8 +72,17 @@ internal static class PlacementForecast
         foreach (var (id, sourceId, targetId) in moves)
         {
             var bytes = ReplicaSize.GetReportedBytes(snapshot, shards[id]);
-            var shard = shards[id] = SimulateCompletion(shards[id], sourceId, targetId).WithProof(snapshot, targetId);
-            _ = shard.Replicas.Length == shard.ReplicationFactor ? misreplicated.Remove(id) : misreplicated.Add(id);
+            var shard = SimulateCompletion(shards[id], sourceId, targetId).WithProof(snapshot, targetId);
+            shards[id] = shard;
+            if (shard.Replicas.Length == shard.ReplicationFactor)
+            {
+                misreplicated.Remove(id);
+            }
+            else
+            {
+                misreplicated.Add(id);
+            }
+
             foreach (var worker in new[] { sourceId, targetId }.Select(workerId => workers.GetValueOrDefault(workerId)).OfType<Worker>())
             {
                 workers[worker.Id] = RunningReplicas.WithoutStoppedShard(worker, id) with
@@ -91,14 +113,21 @@ internal static class PlacementForecast
     private static Shard SimulateCompletion(Shard shard, ulong sourceId, ulong targetId)
     {
         var replicas = shard.Replicas.Remove(sourceId);
-        replicas = targetId == 0 || replicas.Contains(targetId) ? replicas : replicas.Add(targetId);
+        if (targetId != 0 && !replicas.Contains(targetId))
+        {
+            replicas = replicas.Add(targetId);
+        }
+
+        var wasSourceMember = shard.IsHost(sourceId) && sourceId != shard.JoiningWorkerId;
         return shard with
         {
             Replicas = replicas,
             LeaderId = shard.LeaderId == sourceId ? replicas.FirstOrDefault() : shard.LeaderId,
             LeaderViews = [],
             Move = null,
-            FormerHosts = !shard.IsHost(sourceId) || sourceId == shard.JoiningWorkerId ? shard.FormerHosts : shard.FormerHosts.Add(new FormerHost(sourceId, "", WasMember: true, UnixMs: 0)),
+            FormerHosts = wasSourceMember
+                ? shard.FormerHosts.Add(new FormerHost(sourceId, "", WasMember: true, UnixMs: 0))
+                : shard.FormerHosts,
         };
     }
 }

@@ -45,7 +45,12 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
             return CommandOutcome.Rejected(refusal.Reason.Value, $"{refusal.Message}; {nextStep}");
         }
 
-        var workerId = (command as DrainWorker)?.WorkerId ?? (command as RemoveWorker)?.WorkerId ?? 0;
+        var workerId = command switch
+        {
+            DrainWorker drain => drain.WorkerId,
+            RemoveWorker removal => removal.WorkerId,
+            _ => 0UL,
+        };
         if (state.FindWorker(workerId) is not { } worker)
         {
             return refusal;
@@ -53,12 +58,9 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
 
         // These two messages advise another worker and a drain, which would lead only to the next refusal.
         var (advice, message) = (new ReplicaAdvice(state), refusal.Message);
-        if (message.Code is MessageCode.CannotDrain or MessageCode.HoldsReplicas
-            && advice.FindUnmovable(worker.Shards).ToArray() is [var first, ..] shards)
+        if (message.Code is MessageCode.CannotDrain or MessageCode.HoldsReplicas)
         {
-            message = BasicWorkers.FindObstacle(state, first) is { } obstacle
-                ? MessageCode.CannotDrainBecause.With(workerId, obstacle)
-                : MessageCode.CannotDrainCopies.With(workerId, shards.Length, worker.Shards.Count, first.Id);
+            message = advice.ExplainIfUnmovable(worker) ?? message;
         }
 
         var prefix = command is RemoveWorker && message.Code != refusal.Message.Code
@@ -71,8 +73,15 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     internal bool IsBasic(IEnumerable<ulong> shardIds) => hasBasicWorkers && GetShards(shardIds).Any(IsBasic);
 
     /// <summary>Says why the shards would get no complete new replicas; null if they would.</summary>
-    internal string? FindLimit(IEnumerable<ulong> shardIds) =>
-        IsBasic(shardIds) ? BasicLimit : mayStartEmpty && GetShards(shardIds).Any() ? EmptyLimit : null;
+    internal string? FindLimit(IEnumerable<ulong> shardIds)
+    {
+        if (IsBasic(shardIds))
+        {
+            return BasicLimit;
+        }
+
+        return mayStartEmpty && GetShards(shardIds).Any() ? EmptyLimit : null;
+    }
 
     /// <summary>Says why a worker's replicas would get no complete replacements; null if they would.</summary>
     internal string? FindLimit(Worker worker) =>
@@ -110,8 +119,24 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     private bool IsBasic(Shard shard) => hasBasicWorkers
         && (BasicWorkers.FindBasicHost(snapshot, shard) != 0 || shard.Replicas.All(id => snapshot.Workers[id].IsBasic));
 
-    private IEnumerable<Shard> FindUnmovable(IEnumerable<ulong> shardIds) => GetShards(shardIds).Where(shard =>
-        IsBasic(shard) || (mayStartEmpty && shard.Bootstrapped && CopyRule.NewReplicaMayBeEmpty(snapshot, shard)));
+    private CodedMessage? ExplainIfUnmovable(Worker worker)
+    {
+        var shards = FindUnmovable(worker.Shards).ToArray();
+        if (shards.Length == 0)
+        {
+            return null;
+        }
+
+        return BasicWorkers.FindObstacle(snapshot, shards[0]) is { } obstacle
+            ? MessageCode.CannotDrainBecause.With(worker.Id, obstacle)
+            : MessageCode.CannotDrainCopies.With(worker.Id, shards.Length, worker.Shards.Count, shards[0].Id);
+    }
+
+    private IEnumerable<Shard> FindUnmovable(IEnumerable<ulong> shardIds) =>
+        GetShards(shardIds).Where(shard => IsBasic(shard) || MayGetEmptyReplica(shard));
+
+    private bool MayGetEmptyReplica(Shard shard) =>
+        mayStartEmpty && shard.Bootstrapped && CopyRule.NewReplicaMayBeEmpty(snapshot, shard);
 
     private IEnumerable<Shard> GetShards(IEnumerable<ulong> shardIds) =>
         shardIds.Select(snapshot.FindShard).OfType<Shard>().Where(HealthContext.ShouldCheck);

@@ -19,13 +19,28 @@ namespace Vectron.PlacementDriver.Domain.Health;
 public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableCount, int CompleteCount, int UnverifiedCount, int UnprovenCount, bool HasLeader)
 {
     /// <summary>The health of the shard.</summary>
-    public ShardHealth Health => LiveCount == 0 ? ShardHealth.None
-        : LiveCount < Majority ? ShardHealth.NoMajority
-        : UsableCount < Shard.ReplicationFactor ? ShardHealth.Reduced
-        : ShardHealth.Full;
+    public ShardHealth Health
+    {
+        get
+        {
+            if (LiveCount == 0)
+            {
+                return ShardHealth.None;
+            }
+
+            if (LiveCount < Majority)
+            {
+                return ShardHealth.NoMajority;
+            }
+
+            return UsableCount < Shard.ReplicationFactor ? ShardHealth.Reduced : ShardHealth.Full;
+        }
+    }
 
     /// <summary>The number of live replicas that the Raft group needs in order to commit an entry.</summary>
-    public int Majority => ((Shard.Replicas.Length - (FindPendingMember(Shard) == 0 ? 0 : 1)) / 2) + 1;
+    public int Majority => (VoterCount / 2) + 1;
+
+    private int VoterCount => FindPendingMember(Shard) == 0 ? Shard.Replicas.Length : Shard.Replicas.Length - 1;
 
     /// <summary>Counts the replicas of a shard.</summary>
     public static ShardTally Of(IPlacementState state, Shard shard)
@@ -39,15 +54,15 @@ public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableC
                 continue;
             }
 
-            var (replicaHealth, copyHealth) = (replica.Health, replica.Copy);
-            if (replicaHealth == ReplicaHealth.Stopped)
-            {
-                replicaHealth = replica.ExpectedHealth is var expected and not ReplicaHealth.Stopped ? expected : replica.IsStarting ? ReplicaHealth.Live : replicaHealth;
-            }
+            var (replicaHealth, copyHealth) = (GetCountedHealth(replica), replica.Copy);
+            var isLive = replicaHealth.Allows(Permission.Vote);
+            var hasCaughtUp = isLive && replicaHealth != ReplicaHealth.CatchingUp;
+            var hasCompleteCopy = copyHealth.Allows(Permission.Redundancy);
+            var isUsable = replicaHealth.Allows(Permission.Redundancy) && hasCompleteCopy;
 
-            live += replicaHealth.Allows(Permission.Vote) ? 1 : 0;
-            usable += replicaHealth.Allows(Permission.Redundancy) && copyHealth.Allows(Permission.Redundancy) ? 1 : 0;
-            complete += replicaHealth.Allows(Permission.Vote) && replicaHealth != ReplicaHealth.CatchingUp && copyHealth.Allows(Permission.Redundancy) ? 1 : 0;
+            live += isLive ? 1 : 0;
+            usable += isUsable ? 1 : 0;
+            complete += hasCaughtUp && hasCompleteCopy ? 1 : 0;
             unverified += copyHealth == CopyHealth.Unverified ? 1 : 0;
             unproven += replica is { IsProven: false, IsComplete: true } ? 1 : 0;
         }
@@ -57,6 +72,24 @@ public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableC
 
     /// <summary>Describes the redundancy, such as "2 of 3 replicas".</summary>
     public string Describe() => InvariantText.Of($"{UsableCount} of {Shard.ReplicationFactor} replicas");
+
+    // A replica that is about to run does not count as stopped.
+    private static ReplicaHealth GetCountedHealth(in Replica replica)
+    {
+        var health = replica.Health;
+        if (health != ReplicaHealth.Stopped)
+        {
+            return health;
+        }
+
+        var expectedHealth = replica.ExpectedHealth;
+        if (expectedHealth != ReplicaHealth.Stopped)
+        {
+            return expectedHealth;
+        }
+
+        return replica.IsStarting ? ReplicaHealth.Live : ReplicaHealth.Stopped;
+    }
 
     // Returns the worker that a move is adding, or 0. That worker is not counted until the shard's leader reports it as
     // a member, because the old members alone must commit the membership change.

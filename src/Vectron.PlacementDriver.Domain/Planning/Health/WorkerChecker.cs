@@ -24,8 +24,12 @@ internal abstract class WorkerChecker : Checker
     public sealed override void Plan(MovePlanning planning)
     {
         var snapshot = planning.Snapshot;
-        var workers = planning.Scope?.SelectMany(id => snapshot.Shards[id].Replicas).Distinct().Order().Select(snapshot.FindWorker).OfType<Worker>();
-        foreach (var worker in workers ?? snapshot.Workers.Values)
+        var workersInScope = planning.Scope?.SelectMany(id => snapshot.Shards[id].Replicas)
+            .Distinct()
+            .Order()
+            .Select(snapshot.FindWorker)
+            .OfType<Worker>();
+        foreach (var worker in workersInScope ?? snapshot.Workers.Values)
         {
             foreach (var shard in FindShardsToMove(planning, worker))
             {
@@ -34,7 +38,7 @@ internal abstract class WorkerChecker : Checker
                     return;
                 }
 
-                if (planning.Scope?.Contains(shard.Id) != false)
+                if (planning.Scope is null || planning.Scope.Contains(shard.Id))
                 {
                     planning.Budget.CountStep();
                     PlanFix(planning, worker, shard);
@@ -47,7 +51,15 @@ internal abstract class WorkerChecker : Checker
     protected static string DescribeWorker(Worker worker) => InvariantText.Of($"worker {worker.Id} at {worker.GrpcAddress}");
 
     /// <summary>Advises to keep a worker's disk if it may hold a shard's last copy; otherwise null.</summary>
-    protected static string? AdviseToKeepDisk(HealthContext context, Worker worker) => context.FindShardThatMayNeedDisk(worker.Id) is var shardId and not 0
-        ? InvariantText.Of($"keep whatever is left of its data directory: no replica of shard {shardId} is proven to hold all vectors, so this may be the last copy. See docs/vectron-workers.md")
-        : null;
+    protected static string? AdviseToKeepDisk(HealthContext context, Worker worker)
+    {
+        var shardId = context.FindShardThatMayNeedDisk(worker.Id);
+        if (shardId == 0)
+        {
+            return null;
+        }
+
+        return InvariantText.Of($"keep whatever is left of its data directory: no replica of shard {shardId} ")
+            + "is proven to hold all vectors, so this may be the last copy. See docs/vectron-workers.md";
+    }
 }

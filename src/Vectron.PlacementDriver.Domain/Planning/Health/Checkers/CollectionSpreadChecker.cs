@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -22,9 +23,15 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
             var spread = context.GetSpread(collection.Name);
             var workers = context.GetMatchingWorkers(collection.Placement).Eligible;
             var (workerId, _) = spread.FindHoldersWithExcess(2)
-                .Where(holder => holder.Excess * 100 > spread.GetShare(holder.WorkerId) * TolerancePercent && workers.Contains(holder.WorkerId))
+                .Where(holder => holder.Excess * 100 > spread.GetShare(holder.WorkerId) * TolerancePercent)
+                .Where(holder => workers.Contains(holder.WorkerId))
                 .DefaultIfEmpty().MaxBy(holder => holder.Excess);
-            if (context.Snapshot.FindWorker(workerId) is { } fullest && FindEmptierWorker(context, collection, fullest) is { } emptier)
+            if (context.Snapshot.FindWorker(workerId) is not { } fullest)
+            {
+                continue;
+            }
+
+            if (FindEmptierWorker(context, collection, fullest) is { } emptier)
             {
                 yield return (collection, fullest, emptier);
             }
@@ -60,9 +67,15 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
             .Where(worker => spread.GetExcess(worker.Id) <= maxExcess)
             .SelectMany(_ => shards, (worker, shard) => (Worker: worker, Shard: shard))
             .Take(MaxPairsToTry)
-            .FirstOrDefault(pair => !pair.Shard.IsHost(pair.Worker.Id)
-                && !NewcomerWait.Holds(snapshot, context.GetMatchingWorkers(pair.Shard), pair.Shard, pair.Worker)
-                && Topology.CountNeighbours(snapshot, pair.Shard, pair.Worker.Location, fullest.Id).CompareTo(Topology.CountNeighbours(snapshot, pair.Shard, fullest.Location, fullest.Id)) <= 0)
+            .FirstOrDefault(pair => CanTake(pair.Worker, pair.Shard))
             .Worker;
+
+        bool CanTake(Worker worker, Shard shard) =>
+            !shard.IsHost(worker.Id)
+            && !NewcomerWait.Holds(snapshot, context.GetMatchingWorkers(shard), shard, worker)
+            && CountNeighbours(worker, shard).CompareTo(CountNeighbours(fullest, shard)) <= 0;
+
+        (int InZone, int InRack) CountNeighbours(Worker worker, Shard shard) =>
+            Topology.CountNeighbours(snapshot, shard, worker.Location, fullest.Id);
     }
 }

@@ -23,26 +23,40 @@ internal sealed class DiskChecker : WorkerChecker
 
     public override SchedulingKind? FixedBy => SchedulingKind.Rebalance;
 
-    public override Violation? Check(HealthContext context, Worker worker) => IsAboveHighWaterMark(context.Snapshot, worker)
-        ? new Violation(
+    public override Violation? Check(HealthContext context, Worker worker)
+    {
+        if (!IsAboveHighWaterMark(context.Snapshot, worker))
+        {
+            return null;
+        }
+
+        var percent = worker.Load.DiskMilliPercent / 1000;
+        var advice = worker.Location.Zone is ""
+            ? "add workers and rebalance"
+            : $"add workers and rebalance (they may have to be in zone {QuotedText.Of(worker.Location.Zone)})";
+        return new Violation(
             Severity.Warning,
-            InvariantText.Of($"the disk of {DescribeWorker(worker)} is {worker.Load.DiskMilliPercent / 1000}% full, so it gets no new replicas"),
-            "give this worker a larger disk, or " + context.Advice.ForMoves(worker.Shards, worker.Location.Zone is ""
-                ? "add workers and rebalance"
-                : $"add workers and rebalance (they may have to be in zone {QuotedText.Of(worker.Location.Zone)})"),
-            DegradesCluster: worker.Load.DiskMilliPercent >= CriticalMilliPercent)
-        : null;
+            InvariantText.Of($"the disk of {DescribeWorker(worker)} is {percent}% full, so it gets no new replicas"),
+            "give this worker a larger disk, or " + context.Advice.ForMoves(worker.Shards, advice),
+            DegradesCluster: worker.Load.DiskMilliPercent >= CriticalMilliPercent);
+    }
 
     // Large replicas come first, so that fewer replicas have to move. However, shards that would lose their last spare
     // worker come last.
-    public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker) =>
-        IsAboveHighWaterMark(planning.Snapshot, worker) && worker is { IsServing: true, IsSearchOnly: false, IsDraining: false, IsInMaintenance: false }
-            ? WorkerCopies.GetShards(planning.Snapshot, worker)
-                .OrderBy(shard => SpareWorkerDecider.CountSpareWorkers(planning.Context, shard) < 2)
-                .ThenByDescending(shard => ReplicaSize.GetReportedBytes(planning.Snapshot, shard))
-                .ThenBy(shard => shard.LeaderId == worker.Id)
-                .TakeWhile(_ => WillStayAboveHighWaterMark(planning, worker))
-            : [];
+    public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker)
+    {
+        var isInService = worker is { IsServing: true, IsSearchOnly: false, IsDraining: false, IsInMaintenance: false };
+        if (!IsAboveHighWaterMark(planning.Snapshot, worker) || !isInService)
+        {
+            return [];
+        }
+
+        return WorkerCopies.GetShards(planning.Snapshot, worker)
+            .OrderBy(shard => SpareWorkerDecider.CountSpareWorkers(planning.Context, shard) < 2)
+            .ThenByDescending(shard => ReplicaSize.GetReportedBytes(planning.Snapshot, shard))
+            .ThenBy(shard => shard.LeaderId == worker.Id)
+            .TakeWhile(_ => WillStayAboveHighWaterMark(planning, worker));
+    }
 
     public override Wait? PlanFix(MovePlanning planning, Worker worker, Shard shard) =>
         planning.FindWaitForOptionalMove(shard)
@@ -52,7 +66,11 @@ internal sealed class DiskChecker : WorkerChecker
         !worker.IsDown && worker.Load.DiskMilliPercent >= snapshot.Settings.DiskHighWaterMilliPercent;
 
     // Workers report no disk usage per replica, so each replica is assumed to free an equal share of the disk.
-    private static bool WillStayAboveHighWaterMark(MovePlanning planning, Worker worker) =>
-        (long)worker.Load.DiskMilliPercent * planning.Context.InFlight.GetProjectedReplicaCount(worker)
-        >= (long)planning.Snapshot.Settings.DiskHighWaterMilliPercent * (worker.Shards.Count + planning.Health.CountRecentlyRemovedReplicas(worker.Id));
+    private static bool WillStayAboveHighWaterMark(MovePlanning planning, Worker worker)
+    {
+        long futureCount = planning.Context.InFlight.GetProjectedReplicaCount(worker);
+        long measuredCount = worker.Shards.Count + planning.Health.CountRecentlyRemovedReplicas(worker.Id);
+        var highWaterMark = planning.Snapshot.Settings.DiskHighWaterMilliPercent;
+        return worker.Load.DiskMilliPercent * futureCount >= highWaterMark * measuredCount;
+    }
 }

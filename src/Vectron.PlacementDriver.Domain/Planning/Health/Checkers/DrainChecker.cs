@@ -18,22 +18,38 @@ internal sealed class DrainChecker : WorkerChecker
 
     public override SchedulingKind? FixedBy => SchedulingKind.Drain;
 
-    public override Violation? Check(HealthContext context, Worker worker) => IsDraining(worker) && worker.Shards.Count - worker.RetiringShards.Count is > 0 and var replicaCount
-        ? new Violation(
+    public override Violation? Check(HealthContext context, Worker worker)
+    {
+        var replicaCount = worker.Shards.Count - worker.RetiringShards.Count;
+        if (!IsDraining(worker) || replicaCount <= 0)
+        {
+            return null;
+        }
+
+        return new Violation(
             Severity.Warning,
             $"{DescribeWorker(worker)} is draining and still holds {Plural.Of(replicaCount, "replica")}",
             "keep it running; " + context.Advice.ForMoves(worker.Shards, "wait until it is empty")
-                + InvariantText.Of($". To stop the drain, run 'vectron-pd worker undrain {worker.Id}'"))
-        : null;
+                + InvariantText.Of($". To stop the drain, run 'vectron-pd worker undrain {worker.Id}'"));
+    }
 
     public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker) =>
         IsDraining(worker) ? WorkerCopies.GetShards(planning.Snapshot, worker).Where(shard => shard.Replicas.Contains(worker.Id)) : [];
 
-    public override Wait? PlanFix(MovePlanning planning, Worker worker, Shard shard) =>
-        planning.CheckIdleAndFullyLive(shard)
-        ?? (shard.Replicas.Length > shard.ReplicationFactor
-            ? new Wait(WaitReason.NotIntact, shard)
-            : planning.TryAdd(shard, MoveKind.Drain, worker.Id, MessageCode.DeciderDraining.With(worker.Id)));
+    public override Wait? PlanFix(MovePlanning planning, Worker worker, Shard shard)
+    {
+        if (planning.CheckIdleAndFullyLive(shard) is { } wait)
+        {
+            return wait;
+        }
+
+        if (shard.Replicas.Length > shard.ReplicationFactor)
+        {
+            return new Wait(WaitReason.NotIntact, shard);
+        }
+
+        return planning.TryAdd(shard, MoveKind.Drain, worker.Id, MessageCode.DeciderDraining.With(worker.Id));
+    }
 
     // A worker that is down does not count as draining: its replicas are replaced by repairs instead.
     private static bool IsDraining(Worker worker) => worker is { IsDraining: true, IsDown: false };

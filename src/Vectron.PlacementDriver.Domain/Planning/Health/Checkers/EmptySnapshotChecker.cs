@@ -15,11 +15,17 @@ internal sealed class EmptySnapshotChecker : ShardChecker
 
     public override bool CanBlockMoves => true;
 
-    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
-        tally.Shard.Bootstrapped
-        && (CopyRule.NewReplicaMayBeEmpty(context.Snapshot, tally.Shard)
-            || (tally.LiveCount < tally.Shard.Replicas.Length && KeepsDeadReplica(context.Snapshot, tally.Shard)))
-        && !NeedsOnlyAnElection(context.Snapshot, tally.Shard);
+    public override bool IsViolated(HealthContext context, in ShardTally tally)
+    {
+        var (snapshot, shard) = (context.Snapshot, tally.Shard);
+        if (!shard.Bootstrapped)
+        {
+            return false;
+        }
+
+        var cannotMove = CopyRule.NewReplicaMayBeEmpty(snapshot, shard) || KeepsDeadReplica(snapshot, tally);
+        return cannotMove && !NeedsOnlyAnElection(snapshot, shard);
+    }
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => null;
 
@@ -31,9 +37,15 @@ internal sealed class EmptySnapshotChecker : ShardChecker
     // The leader is gone, but any successor could send all vectors. Other checks report the missing leader.
     private static bool NeedsOnlyAnElection(PlacementSnapshot snapshot, Shard shard) =>
         !snapshot.IsLive(shard, shard.LeaderId)
-        && !snapshot.GetReplicas(shard).Any(static replica => !CopyProof.CanSendAllVectors(replica.State, replica.Shard, replica.WorkerId), exceptId: shard.LeaderId)
+        && !snapshot.GetReplicas(shard).Any(MaySendTooLittle, exceptId: shard.LeaderId)
         && shard.Replicas.Length > 1;
 
-    private static bool KeepsDeadReplica(PlacementSnapshot snapshot, Shard shard) =>
-        snapshot.GetReplicas(shard).Any(static replica => replica.IsDead && CopyRule.IsKeptWhileSilent(replica.State, replica.Shard, replica.WorkerId));
+    private static bool MaySendTooLittle(Replica replica) =>
+        !CopyProof.CanSendAllVectors(replica.State, replica.Shard, replica.WorkerId);
+
+    private static bool KeepsDeadReplica(PlacementSnapshot snapshot, in ShardTally tally) =>
+        tally.LiveCount < tally.Shard.Replicas.Length && snapshot.GetReplicas(tally.Shard).Any(IsDeadButKept);
+
+    private static bool IsDeadButKept(Replica replica) =>
+        replica.IsDead && CopyRule.IsKeptWhileSilent(replica.State, replica.Shard, replica.WorkerId);
 }

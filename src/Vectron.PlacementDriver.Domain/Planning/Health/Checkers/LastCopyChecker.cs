@@ -19,8 +19,17 @@ internal sealed class LastCopyChecker : ShardChecker
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Error,
-        shardIds.Count(id => ShardTally.Of(context.Snapshot, context.Snapshot.Shards[id]).CompleteCount == 0) is var withoutCompleteCopy && withoutCompleteCopy == shardIds.Count
-            ? $"{Wording.FormatShards(shardIds, "has", "have")} no complete copy on a live worker"
-            : $"{Wording.FormatShards(shardIds, "has", "have")} {(withoutCompleteCopy == 0 ? "only" : "at most")} one complete copy left on a live worker",
+        $"{Wording.FormatShards(shardIds, "has", "have")} {DescribeCopies(context.Snapshot, shardIds)}",
         "do not stop or wipe the workers that hold these copies; run 'vectron-pd explain SHARD' to see what each replica needs");
+
+    private static string DescribeCopies(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
+    {
+        var withoutCompleteCopy = shardIds.Count(id => ShardTally.Of(snapshot, snapshot.Shards[id]).CompleteCount == 0);
+        if (withoutCompleteCopy == shardIds.Count)
+        {
+            return "no complete copy on a live worker";
+        }
+
+        return $"{(withoutCompleteCopy == 0 ? "only" : "at most")} one complete copy left on a live worker";
+    }
 }

@@ -12,10 +12,22 @@ internal sealed class LeaderChecker : ShardChecker
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) => !tally.HasLeader && !StartingShardChecker.IsStarting(context.Snapshot, tally);
 
-    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
-        tally.Shard.LeaderId == 0 ? "no leader yet"
-        : tally.Shard.Leaderless == true ? "its members name no leader"
-        : InvariantText.Of($"leader {tally.Shard.LeaderId} is {HealthNames.Of(snapshot.GetReplica(tally.Shard, tally.Shard.LeaderId).Health)}");
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally)
+    {
+        var shard = tally.Shard;
+        if (shard.LeaderId == 0)
+        {
+            return "no leader yet";
+        }
+
+        if (shard.Leaderless == true)
+        {
+            return "its members name no leader";
+        }
+
+        var leader = snapshot.GetReplica(shard, shard.LeaderId);
+        return InvariantText.Of($"leader {shard.LeaderId} is {HealthNames.Of(leader.Health)}");
+    }
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Error,

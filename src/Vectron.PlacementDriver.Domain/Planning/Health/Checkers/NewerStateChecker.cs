@@ -9,13 +9,19 @@ internal sealed class NewerStateChecker : WorkerChecker
 
     public override bool DegradesCluster => true;
 
-    public override Violation? Check(HealthContext context, Worker worker) => worker.ShowsLaterState == true
-        ? new Violation(
+    public override Violation? Check(HealthContext context, Worker worker)
+    {
+        if (worker.ShowsLaterState != true)
+        {
+            return null;
+        }
+
+        var restoreAdvice = context.Snapshot.Freeze is null
+            ? "if the driver was restored to an old state, run 'vectron-pd freeze declare'"
+            : "otherwise restore a newer backup into empty nodes, or see 'vectron-pd scheduling'";
+        return new Violation(
             Severity.Error,
             $"{DescribeWorker(worker)} is impaired: it reports a worker id, shard id or epoch that is newer than the driver's state, so it gets empty assignment lists",
-            "if its data directory belongs to another cluster, mount the correct directory; "
-            + (context.Snapshot.Freeze is null
-                ? "if the driver was restored to an old state, run 'vectron-pd freeze declare'"
-                : "otherwise restore a newer backup into empty nodes, or see 'vectron-pd scheduling'"))
-        : null;
+            "if its data directory belongs to another cluster, mount the correct directory; " + restoreAdvice);
+    }
 }

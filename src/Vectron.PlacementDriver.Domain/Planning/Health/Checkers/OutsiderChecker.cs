@@ -10,11 +10,16 @@ internal sealed class OutsiderChecker : ShardChecker
     public override bool DegradesCluster => true;
 
     // Without a leader, every member names none, and the reports do not show which one is at fault.
-    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
-        tally.Shard.Outsiders is not null
-        && context.Snapshot.GetReplicas(tally.Shard) is var replicas
-        && replicas.Any(replica => replica.StaysOutside)
-        && replicas.Any(replica => replica.TakesPart);
+    public override bool IsViolated(HealthContext context, in ShardTally tally)
+    {
+        if (tally.Shard.Outsiders is null)
+        {
+            return false;
+        }
+
+        var replicas = context.Snapshot.GetReplicas(tally.Shard);
+        return replicas.Any(replica => replica.StaysOutside) && replicas.Any(replica => replica.TakesPart);
+    }
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => $"{FormatOutsiders(snapshot, [tally.Shard.Id])} outside the group";
 

@@ -36,8 +36,9 @@ internal sealed class PlacementRuleChecker : ShardChecker
         Wait? firstWait = null;
         foreach (var (workerId, unmetRequirement) in FindViolatingReplicas(planning.Snapshot, shard, GetRules(planning.Snapshot, shard)))
         {
-            // PlanLack gives the reason for the move: the worker does not meet a requirement of the rules.
-            if (planning.TryAdd(shard, MoveKind.Rule, workerId, MessageCode.PlanLack.With(workerId, unmetRequirement)) is not { } wait)
+            var reason = MessageCode.PlanLack.With(workerId, unmetRequirement);
+            var wait = planning.TryAdd(shard, MoveKind.Rule, workerId, reason);
+            if (wait is null)
             {
                 return null;
             }
@@ -71,9 +72,15 @@ internal sealed class PlacementRuleChecker : ShardChecker
 
     private static IEnumerable<(ulong WorkerId, CodedMessage UnmetRequirement)> FindViolatingReplicas(PlacementSnapshot snapshot, Shard shard, CollectionPlacement rules)
     {
-        foreach (var id in rules.IsUnrestricted ? [] : shard.Replicas)
+        if (rules.IsUnrestricted)
         {
-            if (snapshot.Workers[id] is var worker && rules.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is { } unmetRequirement)
+            yield break;
+        }
+
+        foreach (var id in shard.Replicas)
+        {
+            var worker = snapshot.Workers[id];
+            if (rules.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is { } unmetRequirement)
             {
                 yield return (id, unmetRequirement);
             }

@@ -54,12 +54,33 @@ internal sealed class RedundancyChecker : ShardChecker
     public override Wait? PlanFix(MovePlanning planning, Shard shard)
     {
         var liveCount = planning.Snapshot.CountLiveReplicas(shard);
-        return !planning.CanPlanMove(shard) ? new Wait(WaitReason.Busy, shard)
-            : liveCount <= shard.Replicas.Length / 2 ? new Wait(WaitReason.NoMajority, shard)
-            : liveCount < shard.Replicas.Length ? PlanRepair(planning, shard, liveCount)
-            : liveCount >= shard.ReplicationFactor ? new Wait(WaitReason.NeedsOperator, shard)
-            : WouldStopAtTwoVoters(planning, shard) ? new Wait(WaitReason.SecondVoterAlone, shard)
-            : planning.TryAdd(shard, MoveKind.FillUp, 0, MessageCode.PlanReplicasWanted.With(shard.Id, liveCount, shard.ReplicationFactor));
+        if (!planning.CanPlanMove(shard))
+        {
+            return new Wait(WaitReason.Busy, shard);
+        }
+
+        if (liveCount <= shard.Replicas.Length / 2)
+        {
+            return new Wait(WaitReason.NoMajority, shard);
+        }
+
+        if (liveCount < shard.Replicas.Length)
+        {
+            return PlanRepair(planning, shard, liveCount);
+        }
+
+        if (liveCount >= shard.ReplicationFactor)
+        {
+            return new Wait(WaitReason.NeedsOperator, shard);
+        }
+
+        if (WouldStopAtTwoVoters(planning, shard))
+        {
+            return new Wait(WaitReason.SecondVoterAlone, shard);
+        }
+
+        var reason = MessageCode.PlanReplicasWanted.With(shard.Id, liveCount, shard.ReplicationFactor);
+        return planning.TryAdd(shard, MoveKind.FillUp, 0, reason);
     }
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)
@@ -89,14 +110,19 @@ internal sealed class RedundancyChecker : ShardChecker
     {
         var snapshot = planning.Snapshot;
         var lessUrgent = new List<(Shard Shard, int LiveCount)>();
-        foreach (var shard in WorkerCopies.GetShardsToScan(snapshot, [.. snapshot.Workers.Values.Where(worker => worker.IsDown || !RunningReplicas.RunsAllShards(worker))]))
+        var failing = snapshot.Workers.Values.Where(worker => worker.IsDown || !RunningReplicas.RunsAllShards(worker));
+        foreach (var shard in WorkerCopies.GetShardsToScan(snapshot, [.. failing]))
         {
             var (liveCount, isRepairable) = (0, false);
             foreach (var replica in snapshot.GetReplicas(shard))
             {
                 var health = replica.Health;
                 liveCount += health.Allows(Permission.Vote) ? 1 : 0;
-                isRepairable = isRepairable || (health.Allows(Permission.Remove) && CopyRule.MayReplace(snapshot, shard, MoveKind.Repair, replica.WorkerId, target: null));
+                if (!isRepairable && health.Allows(Permission.Remove))
+                {
+                    isRepairable =
+                        CopyRule.MayReplace(snapshot, shard, MoveKind.Repair, replica.WorkerId, target: null);
+                }
             }
 
             if (isRepairable && liveCount <= FewestLiveReplicasForRepair)
@@ -121,32 +147,70 @@ internal sealed class RedundancyChecker : ShardChecker
 
     private static Wait? PlanRepair(MovePlanning planning, Shard shard, int liveCount)
     {
-        var (deadCount, sourceId, wait) = (0, 0UL, (Wait?)null);
+        var deadCount = 0;
+        ulong sourceId = 0;
+        Wait? firstWait = null;
         foreach (var id in shard.Replicas.Sort())
         {
-            if (!planning.Snapshot.IsLive(shard, id))
+            if (planning.Snapshot.IsLive(shard, id))
             {
-                var reason = FindReasonToKeep(planning, shard, id);
-                deadCount += reason is WaitReason.NotDeadYet or WaitReason.CutOff ? 0 : 1;
-                sourceId = sourceId == 0 && reason is null ? id : sourceId;
-                wait ??= reason is null ? null : new Wait(reason.Value, shard, id);
+                continue;
+            }
+
+            var reasonToKeep = FindReasonToKeep(planning, shard, id);
+            if (reasonToKeep is not (WaitReason.NotDeadYet or WaitReason.CutOff))
+            {
+                deadCount++;
+            }
+
+            if (reasonToKeep is not null)
+            {
+                firstWait ??= new Wait(reasonToKeep.Value, shard, id);
+            }
+            else if (sourceId == 0)
+            {
+                sourceId = id;
             }
         }
 
+        if (sourceId == 0)
+        {
+            return firstWait;
+        }
+
         var explanation = MessageCode.PlanDeadReplica.With(sourceId, liveCount, shard.Replicas.Length);
-        // Remove the dead replica without replacing it if other replicas are dead too, or if the shard has more
-        // replicas than its replication factor.
-        return sourceId == 0 ? wait
-            : deadCount > 1 ? planning.TryRemove(shard, MoveKind.Repair, sourceId, MessageCode.PlanMoreDead.With(explanation, deadCount))
-            : shard.Replicas.Length > shard.ReplicationFactor
-                ? planning.TryRemove(shard, MoveKind.Repair, sourceId, MessageCode.PlanFewerWanted.With(explanation, shard.ReplicationFactor))
-            : planning.TryAdd(shard, MoveKind.Repair, sourceId, explanation);
+        if (deadCount > 1)
+        {
+            var reason = MessageCode.PlanMoreDead.With(explanation, deadCount);
+            return planning.TryRemove(shard, MoveKind.Repair, sourceId, reason);
+        }
+
+        if (shard.Replicas.Length > shard.ReplicationFactor)
+        {
+            var reason = MessageCode.PlanFewerWanted.With(explanation, shard.ReplicationFactor);
+            return planning.TryRemove(shard, MoveKind.Repair, sourceId, reason);
+        }
+
+        return planning.TryAdd(shard, MoveKind.Repair, sourceId, explanation);
     }
 
-    private static WaitReason? FindReasonToKeep(MovePlanning planning, Shard shard, ulong workerId) =>
-        !planning.Snapshot.IsDead(shard, workerId) ? WaitReason.NotDeadYet
-        : planning.IsCutOff(workerId) ? WaitReason.CutOff
-        : !CopyRule.MayReplace(planning.Snapshot, shard, MoveKind.Repair, workerId, target: null) ? WaitReason.CopyKept
-        : GracePeriod.FindEndUnixMs(planning.Snapshot, shard, workerId) != 0 ? WaitReason.GracePeriod
-        : null;
+    private static WaitReason? FindReasonToKeep(MovePlanning planning, Shard shard, ulong workerId)
+    {
+        if (!planning.Snapshot.IsDead(shard, workerId))
+        {
+            return WaitReason.NotDeadYet;
+        }
+
+        if (planning.IsCutOff(workerId))
+        {
+            return WaitReason.CutOff;
+        }
+
+        if (!CopyRule.MayReplace(planning.Snapshot, shard, MoveKind.Repair, workerId, target: null))
+        {
+            return WaitReason.CopyKept;
+        }
+
+        return GracePeriod.FindEndUnixMs(planning.Snapshot, shard, workerId) != 0 ? WaitReason.GracePeriod : null;
+    }
 }

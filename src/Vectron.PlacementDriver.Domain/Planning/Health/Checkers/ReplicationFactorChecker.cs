@@ -44,14 +44,16 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
         }
 
         var isBasic = advice.IsBasic(snapshot.Shards.Keys);
-        var oddFactor = isBasic ? 1 : workerCount - 1 + (workerCount % 2);
+        var largestOddCount = int.IsOddInteger(workerCount) ? workerCount : workerCount - 1;
+        var oddFactor = isBasic ? 1 : largestOddCount;
         var steps = new List<string>();
         if (snapshot.Settings.ReplicationFactor > workerCount)
         {
             steps.Add(InvariantText.Of($"'vectron-pd settings set replication_factor={oddFactor}' for new collections"));
         }
 
-        if (snapshot.Collections.Values.Where(collection => collection.ReplicationFactor > workerCount).ToArray() is [var first, ..] collections)
+        var collections = snapshot.Collections.Values.Where(each => each.ReplicationFactor > workerCount).ToArray();
+        if (collections is [var first, ..])
         {
             steps.Add(InvariantText.Of($"'vectron-pd placement set COLLECTION --replication-factor {oddFactor}' for {QuotedText.Of(first.Name)}")
                 + (collections.Length == 1 ? "" : $" and {Plural.Of(collections.Length - 1, "other")}"));

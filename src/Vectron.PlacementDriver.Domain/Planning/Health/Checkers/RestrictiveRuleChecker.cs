@@ -17,11 +17,22 @@ internal sealed class RestrictiveRuleChecker : ClusterChecker
     public override bool CanBlockMoves => true;
 
     /// <summary>Returns a description of the problem if the rules allow too few workers; otherwise null.</summary>
-    public static string? Describe(HealthContext context, CollectionPlacement rules, int replicationFactor) =>
-        context.GetMatchingWorkers(rules).Known.Count is var count && count < replicationFactor
-            ? (count == 0 ? "no worker satisfies" : $"only {Plural.Of(count, "worker")} {(count == 1 ? "satisfies" : "satisfy")}")
-                + $" the rules, but each shard needs {Plural.Of(replicationFactor, "replica")}"
-            : null;
+    public static string? Describe(HealthContext context, CollectionPlacement rules, int replicationFactor)
+    {
+        var count = context.GetMatchingWorkers(rules).Known.Count;
+        if (count >= replicationFactor)
+        {
+            return null;
+        }
+
+        var workersSatisfy = count switch
+        {
+            0 => "no worker satisfies",
+            1 => "only 1 worker satisfies",
+            _ => $"only {Plural.Of(count, "worker")} satisfy",
+        };
+        return $"{workersSatisfy} the rules, but each shard needs {Plural.Of(replicationFactor, "replica")}";
+    }
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {

@@ -17,8 +17,10 @@ internal sealed class RetiredWorkerChecker : WorkerChecker
         ? new Violation(
             Severity.Warning,
             $"{DescribeWorker(worker)} is retired, with {Plural.Of(worker.Shards.Count, "replica")} still to replace",
-            AdviseToKeepDisk(context, worker) ?? (context.Advice.IsBasic(worker.Shards)
-                ? context.Advice.ForRepairs(worker.Shards, RepairAdvice)
-                : context.Advice.ForLostDisk(worker, RepairAdvice)))
+            AdviseToKeepDisk(context, worker) ?? AdviseRepair(context.Advice, worker))
         : null;
+
+    private static string AdviseRepair(ReplicaAdvice advice, Worker worker) => advice.IsBasic(worker.Shards)
+        ? advice.ForRepairs(worker.Shards, RepairAdvice)
+        : advice.ForLostDisk(worker, RepairAdvice);
 }

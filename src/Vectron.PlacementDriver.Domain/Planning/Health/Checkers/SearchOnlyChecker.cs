@@ -31,7 +31,12 @@ internal sealed class SearchOnlyChecker : WorkerChecker
                     + "If it lacks vectors, stop it or load them into a new collection");
         }
 
-        return worker.WasScrubbed == true ? null : new Violation(
+        if (worker.WasScrubbed == true)
+        {
+            return null;
+        }
+
+        return new Violation(
             Severity.Warning,
             $"no scrub has checked search-only {DescribeWorker(worker)} since it started, and it may hold no vectors",
             "run 'vectron-pd scrub' for a collection that holds vectors" + ScrubDueChecker.DescribeLevelLimit(snapshot));

@@ -14,22 +14,25 @@ internal sealed class SilentWorkerChecker : WorkerChecker
 
     public override Violation? Check(HealthContext context, Worker worker)
     {
-        if (HealthOf.Worker(worker) is not ((WorkerHealth.Silent or WorkerHealth.Down) and var health))
+        var health = HealthOf.Worker(worker);
+        if (health is not (WorkerHealth.Silent or WorkerHealth.Down))
         {
             return null;
         }
 
         var silenceDuration = Wording.FormatDuration(context.Snapshot.ClockUnixMs - worker.LastHeartbeatUnixMs);
         var problemPrefix = $"{DescribeWorker(worker)} is {HealthNames.Of(health)}: it has sent no heartbeat for {silenceDuration} and holds ";
+        if (worker.Shards.IsEmpty)
+        {
+            return new Violation(
+                Severity.Warning, problemPrefix + "no replicas", "start it, or remove it if it is no longer needed");
+        }
+
         var command = InvariantText.Of($"'vectron-pd worker disk-lost {worker.Id}'");
-        return worker.Shards.IsEmpty
-            ? new Violation(Severity.Warning, problemPrefix + "no replicas", "start it, or remove it if it is no longer needed")
-            : new Violation(
-                Severity.Error,
-                problemPrefix + Plural.Of(worker.Shards.Count, "replica"),
-                context.Advice.FindLimit(worker) is { } limit
-                    ? $"start it again with its data directory. Run {command} only if that is lost, because {limit}"
-                    : "start it again; if it will not return or its disk is lost, "
-                        + $"run {command} so that its replicas are replaced");
+        var advice = context.Advice.FindLimit(worker) is { } limit
+            ? $"start it again with its data directory. Run {command} only if that is lost, because {limit}"
+            : "start it again; if it will not return or its disk is lost, "
+                + $"run {command} so that its replicas are replaced";
+        return new Violation(Severity.Error, problemPrefix + Plural.Of(worker.Shards.Count, "replica"), advice);
     }
 }

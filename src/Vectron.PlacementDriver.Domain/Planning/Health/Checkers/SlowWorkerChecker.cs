@@ -14,10 +14,16 @@ internal sealed class SlowWorkerChecker : WorkerChecker
 
     public override Violation? Check(HealthContext context, Worker worker)
     {
+        if (worker.MovingShards.IsEmpty)
+        {
+            return null;
+        }
+
         var snapshot = context.Snapshot;
-        if (worker.MovingShards.IsEmpty
-            || worker.MovingShards.Select(id => snapshot.Shards[id])
-                .Where(shard => shard.Move?.TargetId == worker.Id && StalledMoves.WaitsForTarget(snapshot, shard)).ToArray() is not [_, ..] shards)
+        var shards = worker.MovingShards.Select(id => snapshot.Shards[id])
+            .Where(shard => shard.Move?.TargetId == worker.Id && StalledMoves.WaitsForTarget(snapshot, shard))
+            .ToArray();
+        if (shards.Length == 0)
         {
             return null;
         }

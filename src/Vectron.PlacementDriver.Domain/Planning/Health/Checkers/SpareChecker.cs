@@ -14,10 +14,17 @@ internal sealed class SpareChecker : ShardChecker
 
     // A cluster that is simply too small is not reported here. In that case, RepairHeadroomChecker or
     // ReplicationFactorChecker reports a single finding for all shards.
-    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
-        tally.Shard.ReplicationFactor > 1
-        && !context.HasSpareWorker(tally.Shard)
-        && (context.HealthyStorageWorkerCount > tally.Shard.ReplicationFactor || tally.Shard.FormerHosts.Any(formerHost => formerHost.WasMember));
+    public override bool IsViolated(HealthContext context, in ShardTally tally)
+    {
+        var shard = tally.Shard;
+        if (shard.ReplicationFactor <= 1 || context.HasSpareWorker(shard))
+        {
+            return false;
+        }
+
+        var isClusterLargeEnough = context.HealthyStorageWorkerCount > shard.ReplicationFactor;
+        return isClusterLargeEnough || shard.FormerHosts.Any(formerHost => formerHost.WasMember);
+    }
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => "no spare worker";
 

@@ -43,13 +43,20 @@ internal abstract class SpreadChecker : ShardChecker
         return planning.TryAdd(shard, MoveKind.Rebalance, source.Id, DescribeMoveReason(shard, source.Location, neighbours), GetNeighbourLimit(neighbours));
     }
 
-    protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) =>
-        planning.Snapshot.FeatureLevel >= FeatureLevels.PlacementFixes && HasEnoughLocations(planning.Health.GetMatchingWorkers(CollectionPlacement.Anywhere).Eligible)
-            ? planning.Snapshot.Shards.Where(pair => planning.ShouldTry(pair.Key)).Select(pair => pair.Value)
-                .TakeWhile(_ => !planning.IsBalancingLimitReached && planning.ThrottledMoveCount < MaxThrottledMoves)
-                .Where(shard => HealthContext.ShouldCheck(shard) && IsCrowded(planning.Health, shard) && planning.CanCopySafely(shard.Id))
-                .Where(shard => FindCrowdedWorkers(planning.Health, shard).Any())
-            : [];
+    protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)
+    {
+        var canSpread = planning.Snapshot.FeatureLevel >= FeatureLevels.PlacementFixes
+            && HasEnoughLocations(planning.Health.GetMatchingWorkers(CollectionPlacement.Anywhere).Eligible);
+        if (!canSpread)
+        {
+            return [];
+        }
+
+        return planning.Snapshot.Shards.Where(pair => planning.ShouldTry(pair.Key)).Select(pair => pair.Value)
+            .TakeWhile(_ => !planning.IsBalancingLimitReached && planning.ThrottledMoveCount < MaxThrottledMoves)
+            .Where(shard => HealthContext.ShouldCheck(shard) && IsCrowded(planning.Health, shard))
+            .Where(shard => planning.CanCopySafely(shard.Id) && FindCrowdedWorkers(planning.Health, shard).Any());
+    }
 
     /// <summary>Whether the workers span enough zones or racks for this check to apply.</summary>
     protected abstract bool HasEnoughLocations(Topology workers);
@@ -71,11 +78,13 @@ internal abstract class SpreadChecker : ShardChecker
     protected abstract CodedMessage DescribeMoveReason(Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours);
 
     // A moving shard has an extra replica for a while, which is not a violation.
-    private bool IsCrowded(HealthContext context, Shard shard) =>
-        context.GetMatchingWorkers(shard).Known is var workers
-        && HasEnoughLocations(workers)
-        && shard.Replicas.Length <= shard.ReplicationFactor
-        && IsCrowded(shard, workers, Topology.CountMaxColocated(context.Snapshot, shard));
+    private bool IsCrowded(HealthContext context, Shard shard)
+    {
+        var workers = context.GetMatchingWorkers(shard).Known;
+        return HasEnoughLocations(workers)
+            && shard.Replicas.Length <= shard.ReplicationFactor
+            && IsCrowded(shard, workers, Topology.CountMaxColocated(context.Snapshot, shard));
+    }
 
     private IEnumerable<Worker> FindCrowdedWorkers(HealthContext context, Shard shard)
     {
@@ -84,7 +93,9 @@ internal abstract class SpreadChecker : ShardChecker
         {
             var worker = context.Snapshot.Workers[id];
             var neighbours = Topology.CountNeighbours(context.Snapshot, shard, worker.Location, id);
-            if (IsCrowded(shard, workers, (neighbours.InZone + 1, worker.Location.Rack.Length == 0 ? 1 : neighbours.InRack + 1))
+            var replicasInZone = neighbours.InZone + 1;
+            var replicasInRack = worker.Location.Rack.Length == 0 ? 1 : neighbours.InRack + 1;
+            if (IsCrowded(shard, workers, (replicasInZone, replicasInRack))
                 && workers.HasLocationBelowNeighbourLimit(context.Snapshot, shard, id, GetNeighbourLimit(neighbours)))
             {
                 yield return worker;

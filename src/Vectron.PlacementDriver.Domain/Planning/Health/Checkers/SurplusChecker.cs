@@ -45,7 +45,9 @@ internal sealed class SurplusChecker : ShardChecker
                             + "so keep 'vectron-pd scrub --all --follow' running"));
         }
 
-        if (shards[SurplusCheck.Done].FirstOrDefault(shard => ScrubNeeds.ExplainWaitingRemoval(snapshot, shard) is not null) is { } kept)
+        var kept = shards[SurplusCheck.Done]
+            .FirstOrDefault(shard => ScrubNeeds.ExplainWaitingRemoval(snapshot, shard) is not null);
+        if (kept is not null)
         {
             return new(
                 Severity.Warning,
@@ -57,16 +59,28 @@ internal sealed class SurplusChecker : ShardChecker
                     + "or repeat 'vectron-pd placement set' with --accept-loss");
         }
 
-        return shards[SurplusCheck.Waived].FirstOrDefault() is { } waived
-            ? new(
+        if (shards[SurplusCheck.Waived].FirstOrDefault() is { } waived)
+        {
+            return new(
                 Severity.Warning,
                 problem + ", and an operator has accepted that the removal may lose vectors",
-                $"run 'vectron-pd moves' to follow it. To withdraw that, repeat 'vectron-pd placement set' for collection {QuotedText.Of(waived.Collection)} without --accept-loss")
-            : new(Severity.Warning, problem, "run 'vectron-pd moves' to follow the removal of the extra replicas");
+                "run 'vectron-pd moves' to follow it. To withdraw that, repeat 'vectron-pd placement set' "
+                    + $"for collection {QuotedText.Of(waived.Collection)} without --accept-loss");
+        }
+
+        return new(Severity.Warning, problem, "run 'vectron-pd moves' to follow the removal of the extra replicas");
     }
 
-    public override Wait? PlanFix(MovePlanning planning, Shard shard) => planning.CheckIdleAndFullyLive(shard) ?? planning.TryRemove(
-        shard, MoveKind.Trim, ChooseReplicaToRemove(planning, shard), MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor));
+    public override Wait? PlanFix(MovePlanning planning, Shard shard)
+    {
+        if (planning.CheckIdleAndFullyLive(shard) is { } wait)
+        {
+            return wait;
+        }
+
+        var reason = MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor);
+        return planning.TryRemove(shard, MoveKind.Trim, ChooseReplicaToRemove(planning, shard), reason);
+    }
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) => planning.Snapshot.MisreplicatedShards
         .Select(id => planning.Snapshot.Shards[id])

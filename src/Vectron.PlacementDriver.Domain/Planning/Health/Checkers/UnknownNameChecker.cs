@@ -13,11 +13,21 @@ internal sealed class UnknownNameChecker : ClusterChecker
     public override string Name => "rule-unknown-name";
 
     /// <summary>Describes each unknown zone or capability in the given rules.</summary>
-    public static IEnumerable<string> DescribeUnknownNames(CollectionPlacement rules, (SortedSet<string> Zones, SortedSet<string> Capabilities) knownNames) =>
-        rules.UseZones.Concat(rules.AvoidZones).Where(zone => !knownNames.Zones.Contains(zone))
-            .Select(zone => $"no worker is in zone {QuotedText.Of(zone)} ({DescribeKnownNames("zones", knownNames.Zones)})")
-            .Concat(rules.RequiredCapabilities.Where(capability => !knownNames.Capabilities.Contains(capability))
-                .Select(capability => $"no worker has the capability {QuotedText.Of(capability)} ({DescribeKnownNames("capabilities", knownNames.Capabilities)})"));
+    public static IEnumerable<string> DescribeUnknownNames(
+        CollectionPlacement rules, (SortedSet<string> Zones, SortedSet<string> Capabilities) knownNames)
+    {
+        var (zones, capabilities) = knownNames;
+        foreach (var zone in rules.UseZones.Concat(rules.AvoidZones).Where(name => !zones.Contains(name)))
+        {
+            yield return $"no worker is in zone {QuotedText.Of(zone)} ({DescribeKnownNames("zones", zones)})";
+        }
+
+        foreach (var capability in rules.RequiredCapabilities.Where(name => !capabilities.Contains(name)))
+        {
+            var known = DescribeKnownNames("capabilities", capabilities);
+            yield return $"no worker has the capability {QuotedText.Of(capability)} ({known})";
+        }
+    }
 
     /// <summary>The zones and capabilities of all workers that can hold replicas.</summary>
     public static (SortedSet<string> Zones, SortedSet<string> Capabilities) FindKnownNames(HealthContext context)
@@ -48,7 +58,15 @@ internal sealed class UnknownNameChecker : ClusterChecker
         }
     }
 
-    private static string DescribeKnownNames(string pluralNoun, SortedSet<string> names) => names.Count == 0
-        ? $"workers report no {pluralNoun}"
-        : $"known {pluralNoun}: {string.Join(", ", names.Take(MaxSuggestions).Select(name => QuotedText.Of(name)))}{(names.Count > MaxSuggestions ? ", ..." : "")}";
+    private static string DescribeKnownNames(string pluralNoun, SortedSet<string> names)
+    {
+        if (names.Count == 0)
+        {
+            return $"workers report no {pluralNoun}";
+        }
+
+        var suggestions = string.Join(", ", names.Take(MaxSuggestions).Select(name => QuotedText.Of(name)));
+        var ellipsis = names.Count > MaxSuggestions ? ", ..." : "";
+        return $"known {pluralNoun}: {suggestions}{ellipsis}";
+    }
 }

@@ -12,13 +12,19 @@ internal sealed class UnsteadyWorkerChecker : WorkerChecker
 
     public override bool CanBlockMoves => true;
 
-    // LastReturn holds the worker's recent restarts.
-    public override Violation? Check(HealthContext context, Worker worker) => worker is { IsDown: false, LastReturn: { } lastReturn } && worker.IsUnstableAt(context.Snapshot.ClockUnixMs)
-        ? new Violation(
+    public override Violation? Check(HealthContext context, Worker worker)
+    {
+        var lastReturn = worker.LastReturn;
+        if (worker.IsDown || lastReturn is null || !worker.IsUnstableAt(context.Snapshot.ClockUnixMs))
+        {
+            return null;
+        }
+
+        return new Violation(
             Severity.Warning,
             InvariantText.Of($"{DescribeWorker(worker)} keeps restarting ({lastReturn.Restarts} times in a row), so it gets no new replicas ")
                 + $"until it has run for another {Wording.FormatDuration(lastReturn.UnsteadyUntilUnixMs - context.Snapshot.ClockUnixMs)}",
             "see its log for the cause: Vectron's workers can crash after a vector was deleted "
-                + "(docs/vectron-workers.md); run 'vectron-pd worker maintenance' before a planned restart")
-        : null;
+                + "(docs/vectron-workers.md); run 'vectron-pd worker maintenance' before a planned restart");
+    }
 }

@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
@@ -27,11 +28,16 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
         var hasRegions = workers.Workers.Any(worker => worker.Location.Region != workers.Workers[0].Location.Region);
         (string Name, ulong[] WorkerIds)[] zones =
         [
-            .. workers.Workers.GroupBy(worker => hasRegions && worker.Location is { Zone.Length: > 0 } location ? $"{location.Region}/{location.Zone}" : worker.Location.Zone, StringComparer.Ordinal)
+            .. workers.Workers.GroupBy(worker => GetZoneName(worker.Location, hasRegions), StringComparer.Ordinal)
                 .Select(zone => (zone.Key, zone.Select(worker => worker.Id).ToArray())),
         ];
+        if (zones.Length < 2)
+        {
+            yield break;
+        }
+
         var largestZone = zones.MaxBy(zone => zone.WorkerIds.Length);
-        foreach (var (name, workerIds) in zones.Length < 2 ? [] : zones)
+        foreach (var (name, workerIds) in zones)
         {
             if (name.Length == 0)
             {
@@ -51,4 +57,7 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
             }
         }
     }
+
+    private static string GetZoneName(WorkerLocation location, bool hasRegions) =>
+        hasRegions && location.Zone.Length > 0 ? $"{location.Region}/{location.Zone}" : location.Zone;
 }

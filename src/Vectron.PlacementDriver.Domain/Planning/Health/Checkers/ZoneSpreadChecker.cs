@@ -23,7 +23,7 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
         return new Violation(
             Severity.Warning,
             $"{Wording.FormatShards(shardIds, "has", "have")} too many replicas in one zone"
-                + (shardsAtRisk == 0 ? "" : shardsAtRisk == shardIds.Count ? " and would stop if that zone failed" : InvariantText.Of($"; {shardsAtRisk} of them would stop if that zone failed")),
+                + DescribeRisk(shardsAtRisk, shardIds.Count),
             context.Advice.ForMoves(shardIds, "add workers to the other zones; former members cannot rejoin a shard"));
     }
 
@@ -38,4 +38,16 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
 
     protected override CodedMessage DescribeMoveReason(Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours) =>
         MessageCode.PlanCrowdedZone.With(shard.Id, neighbours.InZone + 1, location.Zone);
+
+    private static string DescribeRisk(int shardsAtRisk, int shardCount)
+    {
+        if (shardsAtRisk == 0)
+        {
+            return "";
+        }
+
+        return shardsAtRisk == shardCount
+            ? " and would stop if that zone failed"
+            : InvariantText.Of($"; {shardsAtRisk} of them would stop if that zone failed");
+    }
 }
