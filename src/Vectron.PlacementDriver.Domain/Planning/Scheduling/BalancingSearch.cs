@@ -26,27 +26,55 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
     /// <summary>Returns the best move among the given shards of the donor; null if there is none or it must wait.</summary>
     public (Shard Shard, Candidate Target)? Find(IEnumerable<Shard> shards)
     {
+        if (FindBestOption(shards) is not { } best)
+        {
+            return null;
+        }
+
+        if (best.IsBusy)
+        {
+            IsThrottled = true;
+            return null;
+        }
+
+        // Waiting costs less than a move that has to be corrected later.
+        var mayFindSureTarget = IsThrottled && !best.IsSure;
+        var mayKeepSpare = isShardWithSparesBusy && best.UsesLastSpare;
+        var mayImprove = mayFindSureTarget || mayKeepSpare;
+        return planning.Context.EnforcesMoveLimits && mayImprove ? null : (best.Shard, best.Target);
+    }
+
+    private Option? FindBestOption(IEnumerable<Shard> shards)
+    {
         Option? best = null;
-        var (optionCount, run) = (0, (Collection: "", Length: 0));
+        var optionCount = 0;
+        var lastCollection = "";
+        var optionsInCollection = 0;
         foreach (var shard in shards)
         {
-            if (run == (shard.Collection, MaxOptionsPerCollection) || FindOption(shard) is not { } option)
+            var isSameCollection = shard.Collection == lastCollection;
+            var hasEnoughOfCollection = isSameCollection && optionsInCollection == MaxOptionsPerCollection;
+            if (hasEnoughOfCollection || FindOption(shard) is not { } option)
             {
                 continue;
             }
 
-            best = best is null || option.Rank.CompareTo(best.Rank) < 0 ? option : best;
-            run = (shard.Collection, evensTotals && run.Collection == shard.Collection ? run.Length + 1 : 1);
-            if (++optionCount == MaxOptions || option is { IsSure: true, UsesLastSpare: false, IsBusy: false, MovesLeader: false })
+            if (best is null || option.Rank.CompareTo(best.Rank) < 0)
+            {
+                best = option;
+            }
+
+            optionCount++;
+            lastCollection = shard.Collection;
+            optionsInCollection = evensTotals && isSameCollection ? optionsInCollection + 1 : 1;
+            var isIdeal = option is { IsSure: true, UsesLastSpare: false, IsBusy: false, MovesLeader: false };
+            if (optionCount == MaxOptions || isIdeal)
             {
                 break;
             }
         }
 
-        // Waiting costs less than a move that has to be corrected later.
-        IsThrottled |= best?.IsBusy == true;
-        var mayImprove = best is not null && planning.Context.EnforcesMoveLimits && ((IsThrottled && !best.IsSure) || (isShardWithSparesBusy && best.UsesLastSpare));
-        return best is null || best.IsBusy || mayImprove ? null : (best.Shard, best.Target);
+        return best;
     }
 
     private Option? FindOption(Shard shard)
@@ -68,14 +96,24 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
             return null;
         }
 
+        return ChooseTarget(shard, keepsSpare);
+    }
+
+    private Option? ChooseTarget(Shard shard, bool keepsSpare)
+    {
         var spread = planning.Health.GetSpread(shard.Collection);
         var maxExcess = spread.GetExcess(donor.Id) - (evensTotals ? 1 : 2);
-        if (!planning.CanPlanMove(shard) || planning.Targets.FindForBalancing(shard, donor, evensTotals, CanReceive) is not { } target)
+        if (!planning.CanPlanMove(shard))
         {
             return null;
         }
 
-        if (IsBusy(target) || (!evensTotals && !IsSure(target)))
+        if (planning.Targets.FindForBalancing(shard, donor, evensTotals, CanReceive) is not { } target)
+        {
+            return null;
+        }
+
+        if (IsBusy(target) || HasItsShare(target))
         {
             target = planning.Targets.Improve(shard, donor.Id, target, GetRank, CanReceive);
         }
@@ -90,20 +128,38 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
             MovesLeader: shard.LeaderId == donor.Id);
 
         bool CanReceive(Candidate candidate) => spread.GetExcess(candidate.Id) <= maxExcess
-            && (!evensTotals || donor.CanOffloadTo(candidate))
+            && IsLightEnough(candidate)
             && planning.MayBalance(shard, donor.Id, candidate.Worker)
             && planning.Evaluate(candidate.Worker, shard, MoveKind.Rebalance, donor.Id) != Verdict.No;
 
-        bool IsBusy(Candidate candidate) => planning.IsMoveThrottled(shard, MoveKind.Rebalance, donor.Id, candidate.Worker);
+        bool IsLightEnough(Candidate candidate) => !evensTotals || donor.CanOffloadTo(candidate);
 
-        bool IsSure(Candidate candidate) =>
-            evensTotals ? candidate.RelativeLoad == candidate.Rack.Zone.LeastLoaded.RelativeLoad : spread.GetExcess(candidate.Id) < 0;
+        bool HasItsShare(Candidate candidate) => !evensTotals && !IsSure(candidate);
+
+        bool IsBusy(Candidate candidate) =>
+            planning.IsMoveThrottled(shard, MoveKind.Rebalance, donor.Id, candidate.Worker);
+
+        bool IsSure(Candidate candidate) => evensTotals
+            ? candidate.RelativeLoad == candidate.Rack.Zone.LeastLoaded.RelativeLoad
+            : spread.GetExcess(candidate.Id) < 0;
+
+        (int, UInt128, bool) GetRank(Candidate candidate)
+        {
+            var isBusy = IsBusy(candidate);
+            var excessRank = evensTotals ? 0 : RankExcess(spread.GetExcess(candidate.Id), isBusy);
+            return (excessRank, candidate.RelativeLoad, isBusy);
+        }
+    }
+
+    private static int RankExcess(int excess, bool isBusy)
+    {
+        if (excess >= 0)
+        {
+            return excess;
+        }
 
         // Every worker below its share must get a replica anyway, so among these a free one comes first.
-        (int, UInt128, bool) GetRank(Candidate candidate) => (
-            evensTotals ? 0 : spread.GetExcess(candidate.Id) is >= 0 and var excess ? excess : IsBusy(candidate) ? -1 : -2,
-            candidate.RelativeLoad,
-            IsBusy(candidate));
+        return isBusy ? -1 : -2;
     }
 
     // IsSure means that the target needs a replica whatever else moves.

@@ -8,5 +8,15 @@ internal sealed class CachedPredicate(Func<ulong, bool> evaluate)
 
     private readonly IdDictionary<object>.Builder answers = new IdDictionary<object>().ToBuilder();
 
-    public bool IsTrueFor(ulong id) => (answers.GetValueOrDefault(id) ?? (answers[id] = evaluate(id) ? Yes : No)) == Yes;
+    public bool IsTrueFor(ulong id)
+    {
+        var answer = answers.GetValueOrDefault(id);
+        if (answer is null)
+        {
+            answer = evaluate(id) ? Yes : No;
+            answers[id] = answer;
+        }
+
+        return answer == Yes;
+    }
 }

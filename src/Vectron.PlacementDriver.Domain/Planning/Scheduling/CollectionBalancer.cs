@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
@@ -44,12 +45,18 @@ internal static class CollectionBalancer
             return false;
         }
 
-        var shardsByWorker = planning.Health.GetShards(collection).SelectMany(shard => shard.Replicas, (shard, id) => (shard, id)).ToLookup(replica => replica.id, replica => replica.shard);
-        var (throttled, isLowestExcessCurrent) = (new List<(int Excess, UInt128 Load, ulong Id)>(), true);
-        while (donors.Count > 0 && donors.Max is var next && next.Excess - 2 >= lowestExcess && !planning.IsBalancingLimitReached && throttled.Count < MaxThrottledDonors)
+        var shardsByWorker = GroupByWorker(planning.Health.GetShards(collection));
+        var throttled = new List<(int Excess, UInt128 Load, ulong Id)>();
+        var isLowestExcessCurrent = true;
+        while (donors.Count > 0 && !planning.IsBalancingLimitReached && throttled.Count < MaxThrottledDonors)
         {
             // A worker with an excess of 1 gives up a replica only if no better donor is waiting.
-            if (next.Excess < 2 && throttled is [var first, ..] && (first.Excess, first.Load) != (next.Excess, next.Load))
+            var next = donors.Max;
+            var isBalanced = next.Excess - 2 < lowestExcess;
+            var isBetterDonorWaiting = throttled.Count > 0
+                && (throttled[0].Excess, throttled[0].Load) != (next.Excess, next.Load);
+            var mustWait = next.Excess < 2 && isBetterDonorWaiting;
+            if (isBalanced || mustWait)
             {
                 break;
             }
@@ -59,8 +66,9 @@ internal static class CollectionBalancer
             var search = new BalancingSearch(planning, donor, evensTotals: false);
             if (planning.ShouldTry(donor.Id) && search.Find(shardsByWorker[donor.Id]) is var (shard, target))
             {
-                planning.Add(
-                    shard, MoveKind.Rebalance, donor.Id, target, MessageCode.PlanLopsidedCollection.With(donor.Id, spread.GetCount(donor.Id), collection.Name, spread.GetShare(donor.Id)));
+                var reason = MessageCode.PlanLopsidedCollection.With(
+                    donor.Id, spread.GetCount(donor.Id), collection.Name, spread.GetShare(donor.Id));
+                planning.Add(shard, MoveKind.Rebalance, donor.Id, target, reason);
                 donors.Add(GetRank(donor));
                 isLowestExcessCurrent = false;
             }
@@ -79,4 +87,8 @@ internal static class CollectionBalancer
 
         (int, UInt128, ulong) GetRank(Candidate candidate) => (spread.GetExcess(candidate.Id), candidate.RelativeLoad, candidate.Id);
     }
+
+    private static ILookup<ulong, Shard> GroupByWorker(IEnumerable<Shard> shards) => shards
+        .SelectMany(shard => shard.Replicas, (shard, id) => (Shard: shard, WorkerId: id))
+        .ToLookup(replica => replica.WorkerId, replica => replica.Shard);
 }

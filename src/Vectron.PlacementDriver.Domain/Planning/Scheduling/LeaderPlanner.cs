@@ -66,15 +66,23 @@ public static class LeaderPlanner
         foreach (var shard in shards.OrderByDescending(shard => shardLoads.GetMilliQueryRate(shard.Id)).ThenBy(shard => shard.Id))
         {
             var weight = GetWeight(shard, shardLoads);
-            if (shard.PreferredLeaderId is not 0 and var preferredId)
+            if (shard.PreferredLeaderId != 0)
             {
-                if (!CanLead(snapshot, shard, preferredId))
+                if (!CanLead(snapshot, shard, shard.PreferredLeaderId))
                 {
                     preferences.Add(new LeaderPreference(shard.Id, shard.Epoch, 0));
                 }
+
+                continue;
             }
-            else if (pendingTransfers < snapshot.Settings.MaxMovesPerLeader
-                && FindNextLeader(snapshot, shard, leaderLoads, weight + margin) is var nextLeaderId and not 0)
+
+            if (pendingTransfers >= snapshot.Settings.MaxMovesPerLeader)
+            {
+                continue;
+            }
+
+            var nextLeaderId = FindNextLeader(snapshot, shard, leaderLoads, weight + margin);
+            if (nextLeaderId != 0)
             {
                 preferences.Add(new LeaderPreference(shard.Id, shard.Epoch, nextLeaderId));
                 leaderLoads[leader.Id] -= weight;
@@ -91,11 +99,15 @@ public static class LeaderPlanner
         var mustStepDown = !HasDataToLead(snapshot, shard, shard.LeaderId);
         foreach (var replicaId in shard.Replicas)
         {
-            if (replicaId != shard.LeaderId
-                && CanLead(snapshot, shard, replicaId)
-                && snapshot.Workers[replicaId] is { IsDraining: false, IsInMaintenance: false, HasJustRestarted: false }
-                && (mustStepDown || leaderLoads.GetValueOrDefault(replicaId) + minLoadGap < leaderLoads.GetValueOrDefault(shard.LeaderId))
-                && (nextLeaderId == 0 || leaderLoads.GetValueOrDefault(replicaId) < leaderLoads.GetValueOrDefault(nextLeaderId)))
+            if (replicaId == shard.LeaderId || !CanTakeOver(snapshot, shard, replicaId))
+            {
+                continue;
+            }
+
+            var load = leaderLoads.GetValueOrDefault(replicaId);
+            var isWorthTransfer = mustStepDown || load + minLoadGap < leaderLoads.GetValueOrDefault(shard.LeaderId);
+            var isBestSoFar = nextLeaderId == 0 || load < leaderLoads.GetValueOrDefault(nextLeaderId);
+            if (isWorthTransfer && isBestSoFar)
             {
                 nextLeaderId = replicaId;
             }
@@ -104,8 +116,17 @@ public static class LeaderPlanner
         return nextLeaderId;
     }
 
-    private static bool CanLead(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
-        snapshot.GetReplica(shard, workerId) is { OutsideSinceUnixMs: null } replica && replica.Health.Allows(Permission.Lead) && HasDataToLead(snapshot, shard, workerId);
+    private static bool CanTakeOver(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
+        CanLead(snapshot, shard, workerId)
+        && snapshot.Workers[workerId] is { IsDraining: false, IsInMaintenance: false, HasJustRestarted: false };
+
+    private static bool CanLead(PlacementSnapshot snapshot, Shard shard, ulong workerId)
+    {
+        var replica = snapshot.GetReplica(shard, workerId);
+        return replica.OutsideSinceUnixMs is null
+            && replica.Health.Allows(Permission.Lead)
+            && HasDataToLead(snapshot, shard, workerId);
+    }
 
     // A leader sends its data to members that are far behind. So a replica that might be empty should not lead,
     // unless all the other replicas might be empty too.

@@ -66,9 +66,17 @@ internal sealed class LoadDistribution
     /// Whether load may move between two candidates. True if the target can take it (see <see cref="CanAccept"/>).
     /// Also true if, relative to capacity, the target ends up clearly less loaded than the source was before the move.
     /// </summary>
-    public bool ImprovesBalance(int from, int to, long load) => CanAccept(to, load)
-        || (UInt128)Math.Max(loads[to] + load + (GetFairShare(to) * allowedExcessPercent / 200), 0) * capacities[from]
-            <= (UInt128)loads[from] * capacities[to];
+    public bool ImprovesBalance(int from, int to, long load)
+    {
+        if (CanAccept(to, load))
+        {
+            return true;
+        }
+
+        var halfTolerance = GetFairShare(to) * allowedExcessPercent / 200;
+        var targetLoad = (UInt128)Math.Max(loads[to] + load + halfTolerance, 0);
+        return targetLoad * capacities[from] <= (UInt128)loads[from] * capacities[to];
+    }
 
     /// <summary>Whether a candidate can give load away without dropping far below its share.</summary>
     public bool CanSpare(int position, long removedLoad) =>

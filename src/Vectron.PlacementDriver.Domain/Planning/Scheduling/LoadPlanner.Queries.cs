@@ -29,23 +29,24 @@ internal sealed partial class LoadPlanner
         {
             foreach (var (shard, weight) in heavyShards)
             {
-                if (target == donor || !CanEveryPossibleLeaderTakeLoad(shard, donor, target, weight) || !IsAllowed(shard, donor, target))
+                var canMove = target != donor
+                    && CanEveryPossibleLeaderTakeLoad(shard, donor, target, weight)
+                    && IsAllowed(shard, donor, target);
+                if (!canMove)
                 {
                     continue;
                 }
 
-                if (DonorHasOneMoreReplica(donor, target) && KeepsSpread(shard, donor, target) && KeepsBytesBalanced(donor, target, loadMap.GetBytes(shard.Id)))
+                var needsNoSwap = DonorHasOneMoreReplica(donor, target)
+                    && KeepsSpread(shard, donor, target)
+                    && KeepsBytesBalanced(donor, target, loadMap.GetBytes(shard.Id));
+                if (needsNoSwap)
                 {
                     PlanMoveOrSwap(shard, null, donor, target, ExplainQueryOverload(donor, shard));
                     return true;
                 }
 
-                var lightShard = FindMovableShards(target, swapShard => swapShard.LeaderId != GetWorkerId(target)).FirstOrDefault(swapShard =>
-                    swapShard.Id != shard.Id
-                    && KeepsBytesBalanced(donor, target, loadMap.GetBytes(shard.Id) - loadMap.GetBytes(swapShard.Id))
-                    && IsAllowed(swapShard, target, donor)
-                    && CanSwap(shard, swapShard, donor, target));
-                if (lightShard is not null)
+                if (FindFollowerToSwap(shard, donor, target) is { } lightShard)
                 {
                     PlanMoveOrSwap(shard, lightShard, donor, target, ExplainQueryOverload(donor, shard));
                     return true;
@@ -56,12 +57,36 @@ internal sealed partial class LoadPlanner
         return false;
     }
 
-    // When the leader's replica moves away, any member may become the next leader and receive the shard's queries.
-    private bool CanEveryPossibleLeaderTakeLoad(Shard shard, int donor, int target, long weight) => queryLoads.ImprovesBalance(donor, target, weight)
-        && shard.Replicas.All(id => workerIndex.IndexOf(id) is var nextLeader && (nextLeader == donor || nextLeader < 0 || queryLoads.ImprovesBalance(donor, nextLeader, weight)));
+    private Shard? FindFollowerToSwap(Shard shard, int donor, int target)
+    {
+        return FindMovableShards(target, other => other.LeaderId != GetWorkerId(target)).FirstOrDefault(IsPartner);
 
-    private bool KeepsBytesBalanced(int donor, int target, long movedBytes) =>
-        (movedBytes <= 0 || byteLoads.CanAccept(target, movedBytes)) && (movedBytes >= 0 || byteLoads.CanAccept(donor, -movedBytes));
+        bool IsPartner(Shard other) =>
+            other.Id != shard.Id
+            && KeepsBytesBalanced(donor, target, loadMap.GetBytes(shard.Id) - loadMap.GetBytes(other.Id))
+            && IsAllowed(other, target, donor)
+            && CanSwap(shard, other, donor, target);
+    }
+
+    // When the leader's replica moves away, any member may become the next leader and receive the shard's queries.
+    private bool CanEveryPossibleLeaderTakeLoad(Shard shard, int donor, int target, long weight)
+    {
+        return queryLoads.ImprovesBalance(donor, target, weight) && shard.Replicas.All(CanTakeLoad);
+
+        bool CanTakeLoad(ulong workerId)
+        {
+            var position = workerIndex.IndexOf(workerId);
+            var isOutsidePool = position < 0;
+            return position == donor || isOutsidePool || queryLoads.ImprovesBalance(donor, position, weight);
+        }
+    }
+
+    private bool KeepsBytesBalanced(int donor, int target, long movedBytes) => movedBytes switch
+    {
+        > 0 => byteLoads.CanAccept(target, movedBytes),
+        < 0 => byteLoads.CanAccept(donor, -movedBytes),
+        0 => true,
+    };
 
     private CodedMessage ExplainQueryOverload(int donor, Shard shard) =>
         (loadMap.IsHot(shard.Id) ? MessageCode.PlanHotShard : MessageCode.PlanQueries).With(

@@ -69,11 +69,15 @@ internal sealed partial class LoadPlanner
     private void Balance(LoadDistribution distribution, long minLoad, Func<int, bool> tryOffload)
     {
         var stuckDonors = new SortedSet<int>();
-        while (!planning.IsBalancingLimitReached
-            && distribution.Descending.FirstOrDefault(position => !stuckDonors.Contains(position), -1) is >= 0 and var donor
-            && distribution.IsOverloaded(donor)
-            && distribution[donor] > minLoad)
+        while (!planning.IsBalancingLimitReached)
         {
+            var donor = distribution.Descending.FirstOrDefault(position => !stuckDonors.Contains(position), -1);
+            var needsRelief = donor >= 0 && distribution.IsOverloaded(donor) && distribution[donor] > minLoad;
+            if (!needsRelief)
+            {
+                return;
+            }
+
             if (!tryOffload(donor))
             {
                 stuckDonors.Add(donor);
@@ -101,7 +105,9 @@ internal sealed partial class LoadPlanner
             {
                 if (DonorHasOneMoreReplica(donor, target))
                 {
-                    if (byteLoads.ImprovesBalance(donor, target, weight) && byteLoads.CanSpare(donor, weight) && KeepsSpread(shard, donor, target) && IsAllowed(shard, donor, target))
+                    if (EvensBytes(donor, target, weight)
+                        && KeepsSpread(shard, donor, target)
+                        && IsAllowed(shard, donor, target))
                     {
                         PlanMoveOrSwap(shard, null, donor, target, ExplainByteOverload(donor));
                         return true;
@@ -134,12 +140,14 @@ internal sealed partial class LoadPlanner
                 return null;
             }
 
-            if (lightShard.Id != heavyShard.Id
-                && byteLoads.ImprovesBalance(donor, target, heavyWeight - lightWeight)
-                && byteLoads.CanSpare(donor, heavyWeight - lightWeight)
-                && IsAllowed(heavyShard, donor, target)
-                && IsAllowed(lightShard, target, donor)
-                && CanSwap(heavyShard, lightShard, donor, target))
+            var wouldHelp = lightShard.Id != heavyShard.Id && EvensBytes(donor, target, heavyWeight - lightWeight);
+            if (!wouldHelp)
+            {
+                continue;
+            }
+
+            var areBothAllowed = IsAllowed(heavyShard, donor, target) && IsAllowed(lightShard, target, donor);
+            if (areBothAllowed && CanSwap(heavyShard, lightShard, donor, target))
             {
                 return lightShard;
             }
@@ -148,12 +156,33 @@ internal sealed partial class LoadPlanner
         return null;
     }
 
+    private bool EvensBytes(int donor, int target, long bytes) =>
+        byteLoads.ImprovesBalance(donor, target, bytes) && byteLoads.CanSpare(donor, bytes);
+
     // A move must not spread a collection worse, because CollectionBalancer would undo it.
-    private bool KeepsSpread(Shard shard, int from, int to) => planning.Snapshot.FeatureLevel < FeatureLevels.CollectionSpread
-        || (planning.Health.GetSpread(shard.Collection) is var spread && spread.GetExcess(GetWorkerId(from)) > spread.GetExcess(GetWorkerId(to)));
+    private bool KeepsSpread(Shard shard, int from, int to)
+    {
+        if (planning.Snapshot.FeatureLevel < FeatureLevels.CollectionSpread)
+        {
+            return true;
+        }
+
+        var spread = planning.Health.GetSpread(shard.Collection);
+        return spread.GetExcess(GetWorkerId(from)) > spread.GetExcess(GetWorkerId(to));
+    }
+
+    private bool SwapKeepsSpread(Shard heavyShard, Shard lightShard, int donor, int target)
+    {
+        if (heavyShard.Collection == lightShard.Collection)
+        {
+            return true;
+        }
+
+        return KeepsSpread(heavyShard, donor, target) && KeepsSpread(lightShard, target, donor);
+    }
 
     private bool CanSwap(Shard heavyShard, Shard lightShard, int donor, int target) =>
-        (heavyShard.Collection == lightShard.Collection || (KeepsSpread(heavyShard, donor, target) && KeepsSpread(lightShard, target, donor)))
+        SwapKeepsSpread(heavyShard, lightShard, donor, target)
         && planning.HasRoomForSwap(heavyShard, lightShard, planning.Pool.All[donor].Worker, planning.Pool.All[target].Worker);
 
     // Whether the donor has the same capacity as the target and exactly one more replica. A single move then keeps the
@@ -170,11 +199,15 @@ internal sealed partial class LoadPlanner
         foreach (var id in worker.Shards)
         {
             var shard = planning.Snapshot.Shards[id];
-            if (predicate(shard)
-                && planning.CanPlanMove(shard)
-                && shard.Replicas.Length == shard.ReplicationFactor
+            if (!predicate(shard) || !planning.CanPlanMove(shard))
+            {
+                continue;
+            }
+
+            var holdsIntactShard = shard.Replicas.Length == shard.ReplicationFactor
                 && shard.Replicas.Contains(worker.Id)
-                && planning.Snapshot.CountLiveReplicas(shard) == shard.Replicas.Length
+                && planning.Snapshot.CountLiveReplicas(shard) == shard.Replicas.Length;
+            if (holdsIntactShard
                 && !planning.IsMoveThrottled(shard, MoveKind.Rebalance, worker.Id)
                 && !CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard))
             {
@@ -219,7 +252,8 @@ internal sealed partial class LoadPlanner
         if (shard.LeaderId == GetWorkerId(from))
         {
             var possibleLeaders = shard.Replicas.Select(workerIndex.IndexOf).Where(nextLeader => nextLeader >= 0 && nextLeader != from).Append(to);
-            queryLoads.MoveLoad(from, possibleLeaders.MaxBy(nextLeader => (queryLoads[nextLeader], nextLeader)), loadMap.GetMilliQueryRate(shard.Id));
+            var busiest = possibleLeaders.MaxBy(nextLeader => (queryLoads[nextLeader], nextLeader));
+            queryLoads.MoveLoad(from, busiest, loadMap.GetMilliQueryRate(shard.Id));
         }
     }
 
@@ -238,11 +272,19 @@ internal sealed partial class LoadPlanner
             var shard = loadMap.Shards[i];
             foreach (var replica in shard.Replicas)
             {
-                AddLoad(heldBytes, replica == shard.Move?.SourceId ? 0 : replica, loadMap.GetBytesAt(i));
+                if (replica != shard.Move?.SourceId)
+                {
+                    AddLoad(heldBytes, replica, loadMap.GetBytesAt(i));
+                }
             }
 
-            AddLoad(heldBytes, shard.Move?.TargetId is { } target && !shard.Replicas.Contains(target) ? target : 0, loadMap.GetBytesAt(i));
-            AddLoad(leaderQueries, shard.PreferredLeaderId == 0 ? shard.LeaderId : shard.PreferredLeaderId, loadMap.GetMilliQueryRateAt(i));
+            if (shard.Move is { } running && !shard.Replicas.Contains(running.TargetId))
+            {
+                AddLoad(heldBytes, running.TargetId, loadMap.GetBytesAt(i));
+            }
+
+            var leaderId = shard.PreferredLeaderId == 0 ? shard.LeaderId : shard.PreferredLeaderId;
+            AddLoad(leaderQueries, leaderId, loadMap.GetMilliQueryRateAt(i));
         }
 
         foreach (var move in planning.Moves)
@@ -256,7 +298,8 @@ internal sealed partial class LoadPlanner
 
     private void AddLoad(long[] loads, ulong workerId, long load)
     {
-        if (workerId != 0 && workerIndex.IndexOf(workerId) is >= 0 and var position)
+        var position = workerId == 0 ? -1 : workerIndex.IndexOf(workerId);
+        if (position >= 0)
         {
             loads[position] += load;
         }

@@ -53,7 +53,12 @@ public static class MovePlanner
         var endsWait = moves.IsEmpty
             ? FindAwaitedNewcomers(new HealthContext(snapshot)).Length > 0
             : snapshot.Workers.Values.Any(worker => NewcomerWait.GetEndUnixMs(snapshot, worker) != 0);
-        return moves.IsEmpty && !endsWait ? null : new StartMoves(moves) { EndsNewcomerWait = endsWait ? true : null };
+        if (endsWait)
+        {
+            return new StartMoves(moves) { EndsNewcomerWait = true };
+        }
+
+        return moves.IsEmpty ? null : new StartMoves(moves);
     }
 
     /// <summary>The newcomers that balancing would use now if it did not wait for them, in order of their ids.</summary>
@@ -91,7 +96,9 @@ public static class MovePlanner
     internal static ImmutableArray<MoveStart> Plan(MovePlanning planning, LoadMap? loads = null)
     {
         PlanViolationFixes(planning, planning.Snapshot.MaySchedule);
-        if (planning.Snapshot.MaySchedule(SchedulingKind.Rebalance) && ((planning.Moves.Count == 0 && !planning.HasThrottledMoves) || !planning.Context.EnforcesMoveLimits))
+        var areFixesDue = planning.Moves.Count > 0 || planning.HasThrottledMoves;
+        var waitsForFixes = areFixesDue && planning.Context.EnforcesMoveLimits;
+        if (planning.Snapshot.MaySchedule(SchedulingKind.Rebalance) && !waitsForFixes)
         {
             Balance(planning, loads);
         }

@@ -65,8 +65,7 @@ internal sealed class MovePlanning
     public CandidatePool Pool => GetPool(Context.GetMatchingWorkers(CollectionPlacement.Anywhere));
 
     /// <summary>Whether no further move may start.</summary>
-    public bool IsMoveLimitReached =>
-        IsPartial || (Context.EnforcesMoveLimits && busyTargetCount >= MaxBusyTargets) || IsLimitReachedFor(MoveKind.Repair);
+    public bool IsMoveLimitReached => IsPartial || AreTooManyTargetsBusy || IsLimitReachedFor(MoveKind.Repair);
 
     /// <summary>
     /// Whether a concurrency limit delays a necessary move. Balancing then has to wait, because that move will change
@@ -78,7 +77,12 @@ internal sealed class MovePlanning
     public int ThrottledMoveCount { get; private set; }
 
     /// <summary>Whether no further balancing move may start. Balancing leaves room for moves that are necessary.</summary>
-    public bool IsBalancingLimitReached => IsPartial || (Context.EnforcesMoveLimits && Context.InFlight.Total >= (Snapshot.Settings.MaxMoves + 1) / 2);
+    public bool IsBalancingLimitReached => IsPartial || IsHalfOfMoveLimitUsed;
+
+    private bool AreTooManyTargetsBusy => Context.EnforcesMoveLimits && busyTargetCount >= MaxBusyTargets;
+
+    private bool IsHalfOfMoveLimitUsed =>
+        Context.EnforcesMoveLimits && Context.InFlight.Total >= (Snapshot.Settings.MaxMoves + 1) / 2;
 
     /// <summary>Whether the cluster-wide limit allows no further move of a kind.</summary>
     public bool IsLimitReachedFor(MoveKind kind) => Context.EnforcesMoveLimits && Context.InFlight.FindReachedLimit(kind) is not null;
@@ -90,8 +94,11 @@ internal sealed class MovePlanning
     /// Whether to look for an optional move of this shard, or from this worker. After much fruitless work only a sample
     /// of them is tried. The sample changes with the clock, so a later plan finds what this one misses.
     /// </summary>
-    public bool ShouldTry(ulong id) =>
-        !Budget.IsExhausted || Snapshot.FeatureLevel < FeatureLevels.CollectionSpread || (id + (ulong)(Snapshot.ClockUnixMs / 1000)) % SamplingRatio == 0;
+    public bool ShouldTry(ulong id)
+    {
+        var triesAll = !Budget.IsExhausted || Snapshot.FeatureLevel < FeatureLevels.CollectionSpread;
+        return triesAll || (id + (ulong)(Snapshot.ClockUnixMs / 1000)) % SamplingRatio == 0;
+    }
 
     /// <summary>Whether balancing may choose a move by itself. An operator may choose any move that the deciders allow.</summary>
     public bool MayBalance(Shard shard, ulong sourceId, Worker target) =>
@@ -119,12 +126,17 @@ internal sealed class MovePlanning
 
         foreach (var replica in Snapshot.GetReplicas(shard))
         {
-            if (!replica.IsLive)
+            if (replica.IsLive)
             {
-                return Snapshot.CountLiveReplicas(shard) <= shard.Replicas.Length / 2
-                    ? new Wait(WaitReason.NoMajority, shard)
-                    : new Wait(replica.IsDead ? WaitReason.NotIntact : WaitReason.NotDeadYet, shard, replica.WorkerId);
+                continue;
             }
+
+            if (Snapshot.CountLiveReplicas(shard) <= shard.Replicas.Length / 2)
+            {
+                return new Wait(WaitReason.NoMajority, shard);
+            }
+
+            return new Wait(replica.IsDead ? WaitReason.NotIntact : WaitReason.NotDeadYet, shard, replica.WorkerId);
         }
 
         return null;
@@ -134,12 +146,25 @@ internal sealed class MovePlanning
     /// Returns why an optional move must wait; null if it may start. An optional move only improves the placement of an
     /// intact shard.
     /// </summary>
-    public Wait? FindWaitForOptionalMove(Shard shard) =>
-        Snapshot.FeatureLevel < FeatureLevels.PlacementFixes ? new Wait(WaitReason.FeatureLevel, shard)
-        : CheckIdleAndFullyLive(shard)
-            ?? (shard.Replicas.Length != shard.ReplicationFactor ? new Wait(WaitReason.NotIntact, shard)
-            : Context.EnforcesMoveLimits && IsBalancingLimitReached ? RecordThrottledMove(shard)
-            : null);
+    public Wait? FindWaitForOptionalMove(Shard shard)
+    {
+        if (Snapshot.FeatureLevel < FeatureLevels.PlacementFixes)
+        {
+            return new Wait(WaitReason.FeatureLevel, shard);
+        }
+
+        if (CheckIdleAndFullyLive(shard) is { } wait)
+        {
+            return wait;
+        }
+
+        if (shard.Replicas.Length != shard.ReplicationFactor)
+        {
+            return new Wait(WaitReason.NotIntact, shard);
+        }
+
+        return Context.EnforcesMoveLimits && IsBalancingLimitReached ? RecordThrottledMove(shard) : null;
+    }
 
     /// <summary>Whether a silent worker has only lost contact with the driver, and still serves its shards.</summary>
     public bool IsCutOff(ulong workerId) => isCutOff.IsTrueFor(workerId);
@@ -168,10 +193,18 @@ internal sealed class MovePlanning
             return null;
         }
 
-        busyTargetCount += choice.IsThrottled && Snapshot.FeatureLevel >= FeatureLevels.RepairsFirst ? 1 : 0;
-        return choice.IsThrottled ? RecordThrottledMove(shard)
-            : choice.HeldWorkerId != 0 ? new Wait(WaitReason.WorkerChanged, shard, choice.HeldWorkerId)
-            : new Wait(WaitReason.NoTarget, shard, sourceId, kind) { NeighbourLimit = neighbourLimit };
+        if (choice.IsThrottled)
+        {
+            busyTargetCount += Snapshot.FeatureLevel >= FeatureLevels.RepairsFirst ? 1 : 0;
+            return RecordThrottledMove(shard);
+        }
+
+        if (choice.HeldWorkerId != 0)
+        {
+            return new Wait(WaitReason.WorkerChanged, shard, choice.HeldWorkerId);
+        }
+
+        return new Wait(WaitReason.NoTarget, shard, sourceId, kind) { NeighbourLimit = neighbourLimit };
     }
 
     /// <summary>Plans to remove a replica without adding another.</summary>
@@ -218,27 +251,53 @@ internal sealed class MovePlanning
     /// </summary>
     public bool HasRoomForSwap(Shard firstShard, Shard secondShard, Worker firstWorker, Worker secondWorker)
     {
+        if (!Context.EnforcesMoveLimits)
+        {
+            return true;
+        }
+
         var (moves, settings) = (Context.InFlight, Snapshot.Settings);
-        return !Context.EnforcesMoveLimits
-            || (moves.Total + 2 <= settings.MaxMoves
-                && moves.CountForWorker(firstWorker.Id) + 2 <= settings.MaxMovesPerWorker
-                && moves.CountForWorker(secondWorker.Id) + 2 <= settings.MaxMovesPerWorker
-                && moves.CountIntoZone(firstWorker.Location) + 2 <= settings.MaxMovesPerZone
-                && moves.CountIntoZone(secondWorker.Location) + 2 <= settings.MaxMovesPerZone
-                && (firstShard.LeaderId != secondShard.LeaderId || moves.CountForLeader(firstShard.LeaderId) + 2 <= settings.MaxMovesPerLeader));
+        return moves.Total + 2 <= settings.MaxMoves && WorkersHaveRoom() && ZonesHaveRoom() && LeadersHaveRoom();
+
+        bool WorkersHaveRoom() =>
+            moves.CountForWorker(firstWorker.Id) + 2 <= settings.MaxMovesPerWorker
+            && moves.CountForWorker(secondWorker.Id) + 2 <= settings.MaxMovesPerWorker;
+
+        bool ZonesHaveRoom() =>
+            moves.CountIntoZone(firstWorker.Location) + 2 <= settings.MaxMovesPerZone
+            && moves.CountIntoZone(secondWorker.Location) + 2 <= settings.MaxMovesPerZone;
+
+        bool LeadersHaveRoom() =>
+            firstShard.LeaderId != secondShard.LeaderId
+            || moves.CountForLeader(firstShard.LeaderId) + 2 <= settings.MaxMovesPerLeader;
     }
 
-    // CopyKept means that the source replica must stay, because its replacement might be empty.
-    private Wait? FindWaitForSource(Shard shard, MoveKind kind, ulong sourceId) =>
-        !CopyRule.MayReplace(Snapshot, shard, kind, sourceId, target: null) ? new Wait(WaitReason.CopyKept, shard, sourceId, kind)
-        : FindChangedReplica(shard, kind, sourceId) is var changedId and not 0 ? new Wait(WaitReason.WorkerChanged, shard, changedId)
-        : IsMoveThrottled(shard, kind, sourceId) ? RecordThrottledMove(shard)
-        : null;
+    private Wait? FindWaitForSource(Shard shard, MoveKind kind, ulong sourceId)
+    {
+        // The source replica must stay if its replacement might be empty.
+        if (!CopyRule.MayReplace(Snapshot, shard, kind, sourceId, target: null))
+        {
+            return new Wait(WaitReason.CopyKept, shard, sourceId, kind);
+        }
+
+        var changedId = FindChangedReplica(shard, kind, sourceId);
+        if (changedId != 0)
+        {
+            return new Wait(WaitReason.WorkerChanged, shard, changedId);
+        }
+
+        return IsMoveThrottled(shard, kind, sourceId) ? RecordThrottledMove(shard) : null;
+    }
 
     // A rule is broken by the source alone, but the spread of a shard depends on all its replicas.
-    private ulong FindChangedReplica(Shard shard, MoveKind kind, ulong sourceId) => kind is MoveKind.Rule or MoveKind.Rebalance
-        ? shard.Replicas.FirstOrDefault(id => (kind == MoveKind.Rebalance || id == sourceId) && WorkerChange.HoldsMoves(Snapshot, Snapshot.Workers[id]))
-        : 0;
+    private ulong FindChangedReplica(Shard shard, MoveKind kind, ulong sourceId) => kind switch
+    {
+        MoveKind.Rule => shard.Replicas.FirstOrDefault(id => id == sourceId && HasJustChanged(id)),
+        MoveKind.Rebalance => shard.Replicas.FirstOrDefault(HasJustChanged),
+        _ => 0,
+    };
+
+    private bool HasJustChanged(ulong workerId) => WorkerChange.HoldsMoves(Snapshot, Snapshot.Workers[workerId]);
 
     private CandidatePool GetPool(MatchingWorkers workers)
     {

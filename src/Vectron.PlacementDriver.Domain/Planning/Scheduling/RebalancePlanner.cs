@@ -27,10 +27,17 @@ internal static class RebalancePlanner
 
         Candidate? throttledDonor = null;
         var donors = new SortedSet<Candidate>(planning.Pool.All, LoadComparer.Instance);
-        while (donors.Max is { } donor && !planning.IsBalancingLimitReached && !(throttledDonor?.CompareLoad(donor) > 0))
+        while (donors.Max is { } donor && !planning.IsBalancingLimitReached)
         {
+            var isHeavierDonorWaiting = throttledDonor?.CompareLoad(donor) > 0;
+            if (isHeavierDonorWaiting)
+            {
+                return;
+            }
+
             donors.Remove(donor);
-            if (FindLeastLoadedReceiver(planning, donors) is not { } receiver || !donor.CanOffloadTo(receiver))
+            var receiver = FindLeastLoadedReceiver(planning, donors);
+            if (receiver is null || !donor.CanOffloadTo(receiver))
             {
                 if (planning.Pool.HasUniformCapacity)
                 {
@@ -104,11 +111,15 @@ internal static class RebalancePlanner
         foreach (var id in donor.Worker.Shards)
         {
             var shard = planning.Snapshot.Shards[id];
-            if (shard.LeaderId == donor.Id != isDonorLeader
-                || !shard.Replicas.Contains(donor.Id)
-                || !MoveStartRule.IsIntact(planning.Snapshot, shard)
-                || SpareWorkerDecider.CountSpareWorkers(planning.Context, shard) >= 2 != keepsSpareWorker
-                || !planning.CanCopySafely(id))
+            var leadsShard = shard.LeaderId == donor.Id;
+            var hasWantedRole = leadsShard == isDonorLeader && shard.Replicas.Contains(donor.Id);
+            if (!hasWantedRole || !MoveStartRule.IsIntact(planning.Snapshot, shard))
+            {
+                continue;
+            }
+
+            var wouldKeepSpare = SpareWorkerDecider.CountSpareWorkers(planning.Context, shard) >= 2;
+            if (wouldKeepSpare != keepsSpareWorker || !planning.CanCopySafely(id))
             {
                 continue;
             }
@@ -138,8 +149,17 @@ internal static class RebalancePlanner
 
         bool CanReceive(Candidate candidate)
         {
-            var verdict = donor.CanOffloadTo(candidate) ? planning.Evaluate(candidate.Worker, shard, MoveKind.Rebalance, donor.Id) : Verdict.No;
-            throttledTarget ??= verdict == Verdict.Throttle ? candidate : null;
+            if (!donor.CanOffloadTo(candidate))
+            {
+                return false;
+            }
+
+            var verdict = planning.Evaluate(candidate.Worker, shard, MoveKind.Rebalance, donor.Id);
+            if (verdict == Verdict.Throttle)
+            {
+                throttledTarget ??= candidate;
+            }
+
             return verdict == Verdict.Yes;
         }
     }

@@ -39,7 +39,7 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
         var neighbours = CountNeighbours(target);
         if (ShouldAvoid(target))
         {
-            target = Find(other => !ShouldAvoid(other) && IsSpreadAsWell(other) && Evaluate(other) != Verdict.No, neighbours) ?? target;
+            target = Find(IsReliableAndAsGood, neighbours) ?? target;
         }
 
         var isAvoided = ShouldAvoid(target);
@@ -48,9 +48,9 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
         {
             // A slow worker may stay busy for a long time. A missing replica is worse than a crowded zone.
             IsThrottled = true;
-            return kind is MoveKind.Repair or MoveKind.FillUp && planning.Context.InFlight.IsSlowTarget(target.Id)
-                ? Find(other => !ShouldAvoid(other) && Evaluate(other) == Verdict.Yes)
-                : null;
+            var isReplicaMissing = kind is MoveKind.Repair or MoveKind.FillUp;
+            var cannotWait = isReplicaMissing && planning.Context.InFlight.IsSlowTarget(target.Id);
+            return cannotWait ? Find(other => !ShouldAvoid(other) && Evaluate(other) == Verdict.Yes) : null;
         }
 
         if (!planning.SpreadsCollections)
@@ -59,28 +59,52 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
         }
 
         var spread = planning.Health.GetSpread(shard.Collection);
-        return !isAvoided && spread.GetCount(free.Id) == 0 && planning.GetPool(shard).HasUniformCapacity ? free : planning.Targets.Improve(
-            shard, sourceId, free, candidate => (spread.GetExcess(candidate.Id), candidate.RelativeLoad), IsFreeAndAsGood);
+        var isBest = !isAvoided && spread.GetCount(free.Id) == 0 && planning.GetPool(shard).HasUniformCapacity;
+        return isBest ? free : planning.Targets.Improve(shard, sourceId, free, GetRank, IsFreeAndAsGood);
+
+        (int Excess, UInt128 Load) GetRank(Candidate other) => (spread.GetExcess(other.Id), other.RelativeLoad);
 
         bool IsSpreadAsWell(Candidate other) => CountNeighbours(other).CompareTo(neighbours) <= 0;
 
+        bool IsAsReliable(Candidate other) => isAvoided || !ShouldAvoid(other);
+
+        bool IsReliableAndAsGood(Candidate other) =>
+            !ShouldAvoid(other) && IsSpreadAsWell(other) && Evaluate(other) != Verdict.No;
+
         bool IsFreeAndAsGood(Candidate other) =>
-            !planning.IsMoveThrottled(shard, kind, sourceId, other.Worker) && (isAvoided || !ShouldAvoid(other)) && IsSpreadAsWell(other) && Evaluate(other) == Verdict.Yes;
+            !planning.IsMoveThrottled(shard, kind, sourceId, other.Worker)
+            && IsAsReliable(other)
+            && IsSpreadAsWell(other)
+            && Evaluate(other) == Verdict.Yes;
     }
 
     private Candidate? FindBestSpread()
     {
         var target = Find(candidate => Evaluate(candidate) != Verdict.No);
-
-        // The pool is sorted by reported locations, so a held change of location can hide a better target.
-        while (target is not null && (hasChangedReplica || WorkerChange.HoldsMoves(snapshot, target.Worker))
-            && CountNeighbours(target) is var neighbours and not (0, 0)
-            && Find(other => CountNeighbours(other).CompareTo(neighbours) < 0 && Evaluate(other) != Verdict.No) is { } better)
+        while (target is not null && FindHiddenBetterTarget(target) is { } better)
         {
             target = better;
         }
 
         return target;
+    }
+
+    // The pool is sorted by reported locations, so a held change of location can hide a better target.
+    private Candidate? FindHiddenBetterTarget(Candidate target)
+    {
+        var isChangeHeld = hasChangedReplica || WorkerChange.HoldsMoves(snapshot, target.Worker);
+        if (!isChangeHeld)
+        {
+            return null;
+        }
+
+        var neighbours = CountNeighbours(target);
+        if (neighbours is (InZone: 0, InRack: 0))
+        {
+            return null;
+        }
+
+        return Find(other => CountNeighbours(other).CompareTo(neighbours) < 0 && Evaluate(other) != Verdict.No);
     }
 
     // The choice below FeatureLevels.RepairsFirst.
@@ -94,7 +118,15 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
 
         var neighbours = CountNeighbours(target);
         IsThrottled = false;
-        return Find(other => !ShouldAvoid(other) && CountNeighbours(other).CompareTo(neighbours) <= 0 && IsFree(other)) ?? (IsThrottled ? null : target);
+        if (Find(IsAlternative) is { } alternative)
+        {
+            return alternative;
+        }
+
+        return IsThrottled ? null : target;
+
+        bool IsAlternative(Candidate other) =>
+            !ShouldAvoid(other) && CountNeighbours(other).CompareTo(neighbours) <= 0 && IsFree(other);
 
         bool IsFree(Candidate candidate)
         {
@@ -118,7 +150,8 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
         var verdict = Topology.IsBelowNeighbourLimit(snapshot, shard, candidate.Worker.Location, sourceId, neighbourLimit)
             ? planning.Evaluate(candidate.Worker, shard, kind, sourceId)
             : Verdict.No;
-        if (verdict != Verdict.No && kind is MoveKind.Rule or MoveKind.Rebalance && WorkerChange.HoldsMoves(snapshot, candidate.Worker))
+        var canWait = kind is MoveKind.Rule or MoveKind.Rebalance;
+        if (verdict != Verdict.No && canWait && WorkerChange.HoldsMoves(snapshot, candidate.Worker))
         {
             HeldWorkerId = candidate.Id;
             return Verdict.No;
@@ -129,7 +162,9 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
 
     private Candidate? Find(Func<Candidate, bool> canReceive, (int InZone, int InRack)? maxNeighbours = null)
     {
-        var minSeparation = neighbourLimit == (1, 0) || (maxNeighbours == (0, 0) && !hasChangedReplica) ? Separation.Zone : Separation.Worker;
+        var needsOwnZone = neighbourLimit is (InZone: 1, InRack: 0);
+        var competesWithOwnZone = maxNeighbours is (InZone: 0, InRack: 0) && !hasChangedReplica;
+        var minSeparation = needsOwnZone || competesWithOwnZone ? Separation.Zone : Separation.Worker;
         return planning.Targets.Find(
             shard,
             kind,

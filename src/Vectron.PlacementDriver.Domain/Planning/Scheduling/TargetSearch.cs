@@ -19,6 +19,8 @@ internal sealed class TargetSearch(MovePlanning planning)
 
     private int rejectionCount;
 
+    private bool IsSampling => rejectionCount >= RejectionsBeforeSampling;
+
     /// <summary>Finds the best worker for a replica; null if there is none.</summary>
     /// <param name="shard">The shard.</param>
     /// <param name="kind">The kind of move.</param>
@@ -38,15 +40,27 @@ internal sealed class TargetSearch(MovePlanning planning)
         Func<Func<Candidate, bool>, Candidate?> search)
     {
         var eligibleWorkers = planning.Health.GetMatchingWorkers(shard).GetMoveTargets(kind);
-        return !eligibleWorkers.HasLocationBelowNeighbourLimit(planning.Snapshot, shard, sourceId, neighbourLimit) || (rejectionCount >= RejectionsBeforeSampling && !AcceptsAnySampledWorker(shard, eligibleWorkers, isAcceptable))
-            ? null
-            : search(candidate =>
+        if (!eligibleWorkers.HasLocationBelowNeighbourLimit(planning.Snapshot, shard, sourceId, neighbourLimit))
+        {
+            return null;
+        }
+
+        if (IsSampling && !AcceptsAnySampledWorker(shard, eligibleWorkers, isAcceptable))
+        {
+            return null;
+        }
+
+        return search(candidate =>
+        {
+            planning.Budget.CountStep();
+            var isAccepted = isAcceptable(candidate);
+            if (!isAccepted && !IsSampling)
             {
-                planning.Budget.CountStep();
-                var isAccepted = isAcceptable(candidate);
-                rejectionCount += isAccepted || rejectionCount >= RejectionsBeforeSampling ? 0 : 1;
-                return isAccepted;
-            });
+                rejectionCount++;
+            }
+
+            return isAccepted;
+        });
     }
 
     /// <summary>Looks for an acceptable worker with a lower rank than a given target. A large cluster is only sampled.</summary>
@@ -56,9 +70,11 @@ internal sealed class TargetSearch(MovePlanning planning)
     {
         var others = GetOtherReplicaLocations(shard, sourceId);
         var (best, bestRank) = (target, getRank(target));
-        foreach (var candidate in planning.GetPool(shard).Sample(others, skipsTheirZones: !others.Exists(other => other.Rack.Zone == target.Rack.Zone)))
+        var hasOwnZone = !others.Exists(other => other.Rack.Zone == target.Rack.Zone);
+        foreach (var candidate in planning.GetPool(shard).Sample(others, skipsTheirZones: hasOwnZone))
         {
-            if (getRank(candidate) is var rank && rank.CompareTo(bestRank) < 0 && isAcceptable(candidate))
+            var rank = getRank(candidate);
+            if (rank.CompareTo(bestRank) < 0 && isAcceptable(candidate))
             {
                 (best, bestRank) = (candidate, rank);
             }
@@ -76,10 +92,7 @@ internal sealed class TargetSearch(MovePlanning planning)
         Find(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, canReceive, isAcceptable =>
         {
             var (pool, others) = (planning.GetPool(shard), GetOtherReplicaLocations(shard, donor.Id));
-            var rack = pool.FindCandidateAtLocationOf(donor.Worker)?.Rack;
-            var minSeparation = others.Exists(other => other.Rack == rack) ? Separation.Worker
-                : others.Exists(other => other.Rack.Zone == rack?.Zone) ? Separation.Rack
-                : Separation.Zone;
+            var minSeparation = GetSeparation(pool.FindCandidateAtLocationOf(donor.Worker), others);
             return pool.FindBest(others, minSeparation, mustBeLighter ? donor : null, isAcceptable);
         });
 
@@ -101,13 +114,26 @@ internal sealed class TargetSearch(MovePlanning planning)
         return others;
     }
 
+    private static Separation GetSeparation(Candidate? replica, List<Candidate> others)
+    {
+        var rack = replica?.Rack;
+        if (others.Exists(other => other.Rack == rack))
+        {
+            return Separation.Worker;
+        }
+
+        return others.Exists(other => other.Rack.Zone == rack?.Zone) ? Separation.Rack : Separation.Zone;
+    }
+
     private bool AcceptsAnySampledWorker(Shard shard, Topology eligibleWorkers, Func<Candidate, bool> isAcceptable)
     {
         var sampleStart = (shard.Id + (ulong)(planning.Snapshot.ClockUnixMs / 1000)) * SampleSize;
         for (var i = 0u; i < Math.Min(SampleSize, eligibleWorkers.Count); i++)
         {
             planning.Budget.CountStep();
-            if (isAcceptable(planning.GetPool(shard).Find(eligibleWorkers.Workers[(int)((sampleStart + i) % (ulong)eligibleWorkers.Count)].Id)!))
+            var position = (int)((sampleStart + i) % (ulong)eligibleWorkers.Count);
+            var candidate = planning.GetPool(shard).Find(eligibleWorkers.Workers[position].Id)!;
+            if (isAcceptable(candidate))
             {
                 return true;
             }
