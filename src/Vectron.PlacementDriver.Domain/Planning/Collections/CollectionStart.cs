@@ -38,14 +38,12 @@ public static class CollectionStart
                     continue;
                 }
 
-                if (!worker.IsServing || !(replica.IsStopped || HasReported(replica, collection)))
+                if (FindAnswerUnixMs(replica, worker, collection) is not { } answerUnixMs)
                 {
                     return null;
                 }
 
-                lastAnswerUnixMs = Math.Max(
-                    lastAnswerUnixMs,
-                    replica.IsStopped ? Math.Max(replica.StoppedSinceUnixMs, worker.RegisteredUnixMs) : shard.Bootstrapped ? 0 : worker.LastHeartbeatUnixMs);
+                lastAnswerUnixMs = Math.Max(lastAnswerUnixMs, answerUnixMs);
             }
         }
 
@@ -60,13 +58,40 @@ public static class CollectionStart
     /// <summary>Finds the collections whose deleted namesakes have lost a shard on some worker in a log entry.</summary>
     /// <param name="snapshot">The state after the entry.</param>
     /// <param name="changes">The changes that the entry made.</param>
-    public static IEnumerable<string> FindNamesWithDroppedShards(PlacementSnapshot snapshot, StateChanges changes) =>
-        changes.Shards.Where(change => change.Before is { Retiring: true } before && before.ReleasedBy != change.After?.ReleasedBy)
-            .Select(change => change.Before)
-            .Concat(changes.Workers.Where(change => change.After is { LastShard: null }).Select(change => change.Before?.LastShard))
+    public static IEnumerable<string> FindNamesWithDroppedShards(PlacementSnapshot snapshot, StateChanges changes)
+    {
+        var releasedShards = changes.Shards
+            .Where(change => change.Before is { Retiring: true } old && old.ReleasedBy != change.After?.ReleasedBy)
+            .Select(change => change.Before);
+        var droppedLastShards = changes.Workers
+            .Where(change => change.After is { LastShard: null })
+            .Select(change => change.Before?.LastShard);
+        return releasedShards.Concat(droppedLastShards)
             .Where(shard => shard is not null && ShardRetirement.IsSuperseded(snapshot, shard))
             .Select(shard => shard!.Collection)
             .Distinct();
+    }
+
+    // Answers like FindLastAnswerUnixMs, but for a single member.
+    private static long? FindAnswerUnixMs(in Replica replica, Worker worker, Collection collection)
+    {
+        if (!worker.IsServing)
+        {
+            return null;
+        }
+
+        if (replica.IsStopped)
+        {
+            return Math.Max(replica.StoppedSinceUnixMs, worker.RegisteredUnixMs);
+        }
+
+        if (!HasReported(replica, collection))
+        {
+            return null;
+        }
+
+        return replica.Shard.Bootstrapped ? 0 : worker.LastHeartbeatUnixMs;
+    }
 
     private static bool HasReported(in Replica replica, Collection collection) =>
         replica.LeaderView != 0

@@ -15,7 +15,8 @@ public static class CollectionStatus
     public static ImmutableArray<ShardStatus> Of(PlacementSnapshot snapshot, Collection collection)
     {
         var routes = GetRoutes(snapshot, collection);
-        return FindWorkersWithDeletedShards(snapshot, collection, routes).Any() ? [.. routes.Select(route => route with { IsReady = false })] : routes;
+        var mayFindDeletedVectors = FindWorkersWithDeletedShards(snapshot, collection, routes).Any();
+        return mayFindDeletedVectors ? [.. routes.Select(route => route with { IsReady = false })] : routes;
     }
 
     /// <summary>
@@ -30,12 +31,33 @@ public static class CollectionStatus
         [.. collection.Routes.ShardIds.Select(id => ShardRouter.GetRoute(snapshot, snapshot.Shards[id]))];
 
     private static IEnumerable<Worker> FindWorkersWithDeletedShards(PlacementSnapshot snapshot, Collection collection, ImmutableArray<ShardStatus> routes) =>
-        routes.SelectMany(route => route.Targets.Concat(
-                route.Shard.Replicas.Select(snapshot.FindWorker).OfType<Worker>().Where(worker => worker is { IsServing: true, IsSuspect: false })))
-            .Where(worker => !worker.IsSearchOnly && (worker.LastShard is not null || !worker.RetiringShards.IsEmpty))
+        routes.SelectMany(route => route.Targets.Concat(FindServingMembers(snapshot, route.Shard)))
+            .Where(worker => !worker.IsSearchOnly && HasDeletedShards(worker))
             .DistinctBy(worker => worker.Id)
-            .Where(worker => worker.RetiringShards.Select(id => snapshot.Shards[id])
-                .Where(shard => ShardRetirement.IsListed(snapshot, shard, worker.Id))
-                .Append(worker.LastShard)
-                .Any(shard => shard?.Collection == collection.Name && ShardRetirement.IsSuperseded(snapshot, shard)));
+            .Where(worker => RunsDeletedNamesake(snapshot, worker, collection));
+
+    private static IEnumerable<Worker> FindServingMembers(PlacementSnapshot snapshot, Shard shard) =>
+        shard.Replicas.Select(snapshot.FindWorker)
+            .OfType<Worker>()
+            .Where(worker => worker is { IsServing: true, IsSuspect: false });
+
+    private static bool HasDeletedShards(Worker worker) =>
+        worker.LastShard is not null || !worker.RetiringShards.IsEmpty;
+
+    private static bool RunsDeletedNamesake(PlacementSnapshot snapshot, Worker worker, Collection collection)
+    {
+        foreach (var id in worker.RetiringShards)
+        {
+            var shard = snapshot.Shards[id];
+            if (ShardRetirement.IsListed(snapshot, shard, worker.Id) && IsDeletedNamesake(shard))
+            {
+                return true;
+            }
+        }
+
+        return IsDeletedNamesake(worker.LastShard);
+
+        bool IsDeletedNamesake(Shard? shard) =>
+            shard?.Collection == collection.Name && ShardRetirement.IsSuperseded(snapshot, shard);
+    }
 }

@@ -18,17 +18,34 @@ public static class ShardContents
     /// Whether every replica that has its disk is known to be complete. Without full snapshots even a proven replica is
     /// not: it can miss writes in ways that no heartbeat shows.
     /// </summary>
-    public static bool AreKnownComplete(IPlacementState state, Shard shard) =>
-        WasNeverWritten(state, shard)
-        || (!shard.NeedsScrub && shard.Replicas.All(id =>
-            state.GetReplica(shard, id) is { IsDiskLost: true } or { Worker: { HasFullSnapshots: true, HasJustRestarted: false }, Reason: CopyReason.None }));
+    public static bool AreKnownComplete(IPlacementState state, Shard shard)
+    {
+        if (WasNeverWritten(state, shard))
+        {
+            return true;
+        }
+
+        return !shard.NeedsScrub && shard.Replicas.All(id => IsLostOrKnownComplete(state.GetReplica(shard, id)));
+    }
 
     /// <summary>
     /// The workers whose copy is marked, or is out of the routes for other evidence that it lacks vectors. Lost disks and
     /// replicas that are still joining do not count.
     /// </summary>
-    public static IEnumerable<ulong> FindIncompleteWorkerIds(PlacementSnapshot snapshot, Shard shard) => shard.Retiring
-        ? []
-        : shard.Replicas.Where(id => snapshot.GetReplica(shard, id) is { IsDiskLost: false, IsCatchingUp: false, HasEvidence: true })
-            .Concat(shard.GetMarkedWorkerIds().Where(snapshot.SearchOnlyWorkerIds.Contains));
+    public static IEnumerable<ulong> FindIncompleteWorkerIds(PlacementSnapshot snapshot, Shard shard)
+    {
+        if (shard.Retiring)
+        {
+            return [];
+        }
+
+        var memberIds = shard.Replicas.Where(id =>
+            snapshot.GetReplica(shard, id) is { IsDiskLost: false, IsCatchingUp: false, HasEvidence: true });
+        var searchOnlyIds = shard.GetMarkedWorkerIds().Where(snapshot.SearchOnlyWorkerIds.Contains);
+        return memberIds.Concat(searchOnlyIds);
+    }
+
+    private static bool IsLostOrKnownComplete(in Replica replica) =>
+        replica.IsDiskLost
+        || replica is { Worker: { HasFullSnapshots: true, HasJustRestarted: false }, Reason: CopyReason.None };
 }

@@ -27,8 +27,11 @@ public static class RerankerLivenessCheck
         return
         [
             .. snapshot.Rerankers.Values
-                .Where(reranker => nowUnixMs - reranker.LastHeartbeatUnixMs >= (reranker.Healthy ? settings.UnhealthyAfterMs : settings.EffectiveForgottenAfterMs))
+                .Where(reranker => nowUnixMs - reranker.LastHeartbeatUnixMs >= GetMaxSilenceMs(reranker))
                 .Select(reranker => new SilentReranker(reranker.Id, reranker.LastHeartbeatUnixMs)),
         ];
+
+        long GetMaxSilenceMs(Reranker reranker) =>
+            reranker.Healthy ? settings.UnhealthyAfterMs : settings.EffectiveForgottenAfterMs;
     }
 }

@@ -35,7 +35,9 @@ public static class BackupOmissions
         ];
         foreach (var (sinceLevel, what, noun, countAffected) in safeguards)
         {
-            if (formatLevel < sinceLevel && sinceLevel <= state.FeatureLevel && countAffected() is > 0 and var count)
+            var isOmitted = formatLevel < sinceLevel && sinceLevel <= state.FeatureLevel;
+            var count = isOmitted ? countAffected() : 0;
+            if (count > 0)
             {
                 yield return $"{what} {Plural.Of(count, noun)}";
             }

@@ -19,13 +19,11 @@ internal static class RestoredRoute
             return null;
         }
 
-        // If all replicas still have the backup's epoch, none of them has changed the members.
         var savedEpoch = shard.Epoch - raisedBy;
-        var members = shard.Reported?.Members
-            ?? (shard.Replicas.All(id => shard.GetReportedEpoch(id) == savedEpoch) ? shard.Replicas : []);
+        var members = shard.Reported?.Members ?? InferMembers();
         var running = replicas.RemoveAll(worker => !members.Contains(worker.Id) || GetEpoch(worker) == 0);
-        if (ShardRouter.ChooseLeader(running, shard.LeaderId) is not { } leader
-            || !IsEpochOfMembership(shard, savedEpoch, members, GetEpoch(leader)))
+        var leader = ShardRouter.ChooseLeader(running, shard.LeaderId);
+        if (leader is null || !IsEpochOfMembership(shard, savedEpoch, members, GetEpoch(leader)))
         {
             return null;
         }
@@ -37,6 +35,10 @@ internal static class RestoredRoute
             snapshot.HasLeader(shard));
 
         ulong GetEpoch(Worker worker) => shard.GetReportedEpoch(worker.Id);
+
+        // If all replicas still have the backup's epoch, none of them has changed the members.
+        ImmutableArray<ulong> InferMembers() =>
+            shard.Replicas.All(id => shard.GetReportedEpoch(id) == savedEpoch) ? shard.Replicas : [];
     }
 
     // Each member that came or went raised the epoch by one. Any further step may be the fence of a deletion or a
@@ -44,10 +46,15 @@ internal static class RestoredRoute
     private static bool IsEpochOfMembership(Shard shard, ulong savedEpoch, ImmutableArray<ulong> members, ulong epoch)
     {
         var earlier = shard.Move?.Earlier ?? [];
-        var changeCount = earlier.Select(membership => membership.Replicas).Append(shard.Replicas)
-            .Min(saved => saved.Count(id => !members.Contains(id)) + members.Count(id => !saved.Contains(id)));
-        return epoch < savedEpoch
-            ? earlier.Any(membership => membership.Epoch == epoch)
-            : epoch - savedEpoch <= (ulong)changeCount;
+        if (epoch < savedEpoch)
+        {
+            return earlier.Any(membership => membership.Epoch == epoch);
+        }
+
+        var savedMemberships = earlier.Select(membership => membership.Replicas).Append(shard.Replicas);
+        return epoch - savedEpoch <= (ulong)savedMemberships.Min(CountChangesSince);
+
+        int CountChangesSince(ImmutableArray<ulong> saved) =>
+            saved.Count(id => !members.Contains(id)) + members.Count(id => !saved.Contains(id));
     }
 }

@@ -15,6 +15,12 @@ public static class ReplicaLag
     public static ulong? FindLaggingIndex(PlacementSnapshot state, Shard shard, Worker worker)
     {
         var applied = state.GetReplica(shard, worker).AppliedIndex;
-        return applied != 0 && CopyProof.GetHighestAppliedIndex(state, shard, exceptId: worker.Id) >= applied + CopyEvidence.CompactionStartIndex ? applied : null;
+        if (applied == 0)
+        {
+            return null;
+        }
+
+        var highestOfOthers = CopyProof.GetHighestAppliedIndex(state, shard, exceptId: worker.Id);
+        return highestOfOthers >= applied + CopyEvidence.CompactionStartIndex ? applied : null;
     }
 }

@@ -37,20 +37,25 @@ public static class SteadyHeartbeat
     /// <returns>The worker after the heartbeat; null when the heartbeat has to go through the log.</returns>
     public static Worker? Evaluate(PlacementSnapshot state, RecordHeartbeat heartbeat, Worker? bufferedWorker, long unixMs)
     {
-        if (state.FeatureLevel < FeatureLevels.SteadyHeartbeats
-            || state.Freeze is not null
-            || heartbeat.Validate() is not null
-            || state.FindWorker(heartbeat.WorkerId) is not { } worker
-            || !IsStable(state, worker))
+        var allowsSteadyHeartbeats = state.FeatureLevel >= FeatureLevels.SteadyHeartbeats && state.Freeze is null;
+        if (!allowsSteadyHeartbeats || heartbeat.Validate() is not null)
+        {
+            return null;
+        }
+
+        var worker = state.FindWorker(heartbeat.WorkerId);
+        if (worker is null || !IsStable(state, worker))
         {
             return null;
         }
 
         var draft = new PlacementDraft(state, unixMs);
         draft.Put(worker.WithHeartbeatDataOf(bufferedWorker));
-        return heartbeat.Apply(draft).IsAccepted && draft.HasChangedOnlyHeartbeatData() && !LeavesMemberBehind(state, draft, worker)
-            ? draft.FindWorker(worker.Id)
-            : null;
+        var outcome = heartbeat.Apply(draft);
+        var isSteady = outcome.IsAccepted
+            && draft.HasChangedOnlyHeartbeatData()
+            && !LeavesMemberBehind(state, draft, worker);
+        return isSteady ? draft.FindWorker(worker.Id) : null;
     }
 
     /// <summary>The outcome of a steady heartbeat.</summary>
@@ -63,28 +68,31 @@ public static class SteadyHeartbeat
 
     private static bool IsStable(PlacementSnapshot state, Worker worker)
     {
-        if (worker is not
-            {
-                IsServing: true,
-                IsDown: false,
-                IsRetired: false,
-                AreAssignmentsWithheld: false,
-                IsInMaintenance: false,
-                MovingShards.IsEmpty: true,
-                RetiringShards.IsEmpty: true,
-                HasJustRestarted: false,
-            }
-            || !RunningReplicas.RunsAllShards(worker)
-            || !ReplicaIndexes.AreTracked(worker))
+        var isSettled = worker is
+        {
+            IsServing: true,
+            IsDown: false,
+            IsRetired: false,
+            AreAssignmentsWithheld: false,
+            IsInMaintenance: false,
+            MovingShards.IsEmpty: true,
+            RetiringShards.IsEmpty: true,
+            HasJustRestarted: false,
+        };
+        if (!isSettled || !RunningReplicas.RunsAllShards(worker) || !ReplicaIndexes.AreTracked(worker))
         {
             return false;
         }
 
         foreach (var id in worker.Shards)
         {
-            if (state.FindShard(id) is not { Bootstrapped: true, ReshapeId: 0 } shard
-                || state.GetReplica(shard, worker).OutsideSinceUnixMs is not null
-                || !AreReplicasComplete(state, shard))
+            if (state.FindShard(id) is not { Bootstrapped: true, ReshapeId: 0 } shard)
+            {
+                return false;
+            }
+
+            var isOutsideGroup = state.GetReplica(shard, worker).OutsideSinceUnixMs is not null;
+            if (isOutsideGroup || !AreReplicasComplete(state, shard))
             {
                 return false;
             }
@@ -97,8 +105,12 @@ public static class SteadyHeartbeat
     {
         foreach (var replica in state.GetReplicas(shard))
         {
-            if (replica is { Worker: null } or { HasJustRestarted: true }
-                || !(state.Settings.TrustsReplicas || !NeedsFreshReports(replica)))
+            if (replica.Worker is null || replica.HasJustRestarted)
+            {
+                return false;
+            }
+
+            if (!state.Settings.TrustsReplicas && NeedsFreshReports(replica))
             {
                 return false;
             }
@@ -115,11 +127,17 @@ public static class SteadyHeartbeat
     // When that member returns, the state must already show how far the others have got.
     private static bool LeavesMemberBehind(PlacementSnapshot before, PlacementDraft after, Worker sender)
     {
-        foreach (var id in before.FeatureLevel < FeatureLevels.CopyReasons ? [] : sender.Shards)
+        if (before.FeatureLevel < FeatureLevels.CopyReasons)
+        {
+            return false;
+        }
+
+        foreach (var id in sender.Shards)
         {
             foreach (var member in before.GetReplicas(before.Shards[id]))
             {
-                if (!member.TakesPart && !MayNeedSnapshot(member) && MayNeedSnapshot(after.GetReplica(member.Shard, member.WorkerId)))
+                var isAwayButClose = !member.TakesPart && !MayNeedSnapshot(member);
+                if (isAwayButClose && MayNeedSnapshot(after.GetReplica(member.Shard, member.WorkerId)))
                 {
                     return true;
                 }
