@@ -7,7 +7,16 @@ internal static class AddressParser
 {
     /// <summary>Splits an address at its last colon. Each kind of address has its own rule for the host.</summary>
     /// <returns>The host as written, with any brackets, and the port; 0 unless that is a number from 1 to 65535.</returns>
-    public static (string Host, int Port) Split(string address) => address.LastIndexOf(':') is >= 0 and var colon
-        ? (address[..colon], ushort.TryParse(address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port) ? port : 0)
-        : (address, 0);
+    public static (string Host, int Port) Split(string address)
+    {
+        var colon = address.LastIndexOf(':');
+        if (colon < 0)
+        {
+            return (address, 0);
+        }
+
+        var portText = address.AsSpan(colon + 1);
+        var isPort = ushort.TryParse(portText, NumberStyles.None, CultureInfo.InvariantCulture, out var port);
+        return (address[..colon], isPort ? port : 0);
+    }
 }

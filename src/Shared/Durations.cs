@@ -12,10 +12,21 @@ internal static class Durations
     private static readonly TimeSpan MaxDuration = TimeSpan.FromDays(20);
 
     /// <summary>Parses a duration. Returns null if it is missing, malformed, zero or longer than 20 days.</summary>
-    public static TimeSpan? Parse(string? text) =>
-        text is [.., not (>= '0' and <= '9')] && GoDuration.TryParse(ConvertDaysToHours(text), out var duration) && duration > TimeSpan.Zero && duration <= MaxDuration
-            ? duration
-            : null;
+    public static TimeSpan? Parse(string? text)
+    {
+        // A text that ends in a digit lacks its unit.
+        if (string.IsNullOrEmpty(text) || char.IsAsciiDigit(text[^1]))
+        {
+            return null;
+        }
+
+        if (!GoDuration.TryParse(ConvertDaysToHours(text), out var duration))
+        {
+            return null;
+        }
+
+        return duration > TimeSpan.Zero && duration <= MaxDuration ? duration : null;
+    }
 
     /// <summary>Adds a command-line error if <see cref="Parse"/> rejects the option's value.</summary>
     public static void Validate(string optionName, OptionResult result)
@@ -27,8 +38,18 @@ internal static class Durations
         }
     }
 
-    private static string ConvertDaysToHours(string text) =>
-        text.Split('d', 2) is [var daysText, var rest] && decimal.TryParse(daysText, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var days) && days <= MaxDuration.Days
-            ? string.Create(CultureInfo.InvariantCulture, $"{days * 24}h{rest}")
-            : text;
+    private static string ConvertDaysToHours(string text)
+    {
+        if (text.Split('d', 2) is not [var daysText, var rest])
+        {
+            return text;
+        }
+
+        if (!decimal.TryParse(daysText, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var days))
+        {
+            return text;
+        }
+
+        return days <= MaxDuration.Days ? string.Create(CultureInfo.InvariantCulture, $"{days * 24}h{rest}") : text;
+    }
 }

@@ -38,7 +38,11 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
         Func<HttpMessageHandler> createHandler, Func<StatusCode, bool> isSuspicious, Func<HttpClient, CancellationToken, Task<bool>> probe,
         TimeSpan minInterval, TimeProvider time)
     {
-        (this.createHandler, this.isSuspicious, this.probe, this.minInterval, this.time) = (createHandler, isSuspicious, probe, minInterval, time);
+        this.createHandler = createHandler;
+        this.isSuspicious = isSuspicious;
+        this.probe = probe;
+        this.minInterval = minInterval;
+        this.time = time;
         current = new Connections(createHandler());
         lastAttemptTimestamp = time.GetTimestamp();
     }
@@ -86,11 +90,22 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
         base.Dispose(disposing);
     }
 
-    // A call that is refused before its first message has its status in the headers.
-    private bool MayBeFromWrongServer(HttpResponseMessage response) =>
-        response.StatusCode != HttpStatusCode.OK
-        || (response.Headers.NonValidated.TryGetValues("grpc-status", out var status)
-            && int.TryParse(status.ToString(), CultureInfo.InvariantCulture, out var code) && isSuspicious((StatusCode)code));
+    private bool MayBeFromWrongServer(HttpResponseMessage response)
+    {
+        if (response.StatusCode != HttpStatusCode.OK)
+        {
+            return true;
+        }
+
+        // A call that is refused before its first message has its status in the headers.
+        if (!response.Headers.NonValidated.TryGetValues("grpc-status", out var status))
+        {
+            return false;
+        }
+
+        var isNumber = int.TryParse(status.ToString(), CultureInfo.InvariantCulture, out var code);
+        return isNumber && isSuspicious((StatusCode)code);
+    }
 
     // isSuspect is null if the call got no answer.
     private void Release(Connections used, bool? isSuspect)
@@ -107,14 +122,18 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
             {
                 AdoptOrDropReplacement();
             }
-            else if (isSuspect == true && replacement is null && !isDisposed && time.GetElapsedTime(lastAttemptTimestamp) >= minInterval)
+            else if (isSuspect == true && MayOpenReplacement())
             {
                 lastAttemptTimestamp = time.GetTimestamp();
-                var candidate = replacement = new Connections(createHandler());
+                var candidate = new Connections(createHandler());
+                replacement = candidate;
                 LastProbe = Task.Run(() => TestReplacementAsync(candidate));
             }
         }
     }
+
+    private bool MayOpenReplacement() =>
+        replacement is null && !isDisposed && time.GetElapsedTime(lastAttemptTimestamp) >= minInterval;
 
     private async Task TestReplacementAsync(Connections candidate)
     {
@@ -134,7 +153,8 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
             lock (sync)
             {
                 candidate.IsTested = isUsable;
-                if (replacement == candidate && (!isUsable || current.StartingCalls == 0))
+                var waitsForCalls = isUsable && current.StartingCalls != 0;
+                if (replacement == candidate && !waitsForCalls)
                 {
                     AdoptOrDropReplacement();
                 }

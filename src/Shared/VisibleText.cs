@@ -47,7 +47,8 @@ internal static class VisibleText
         for (var index = 0; index < text.Length; index++)
         {
             var character = text[index];
-            if (!CharsToEscape.Contains(character) || (keepLineBreaks && IsPartOfLineBreak(text, index)))
+            var isKeptLineBreak = keepLineBreaks && IsPartOfLineBreak(text, index);
+            if (isKeptLineBreak || !CharsToEscape.Contains(character))
             {
                 result.Append(character);
             }
@@ -60,6 +61,10 @@ internal static class VisibleText
         return result.ToString();
     }
 
-    private static bool IsPartOfLineBreak(string text, int index) =>
-        text[index] == '\n' || (text[index] == '\r' && OperatingSystem.IsWindows() && index + 1 < text.Length && text[index + 1] == '\n');
+    private static bool IsPartOfLineBreak(string text, int index) => text.AsSpan(index) switch
+    {
+        ['\n', ..] => true,
+        ['\r', '\n', ..] => OperatingSystem.IsWindows(),
+        _ => false,
+    };
 }

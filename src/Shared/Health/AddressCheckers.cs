@@ -34,8 +34,14 @@ internal static class AddressCheckers
 
     private static IEnumerable<HealthFinding> FindLoopbackWorkers(IReadOnlyCollection<WorkerAddresses> workers)
     {
-        var isSpread = AreOnSeveralHosts(workers.Select(worker => worker.Raft));
-        return workers.Where(worker => isSpread && (AddressText.IsLoopback(worker.Grpc) || AddressText.IsLoopback(worker.Raft))).Select(worker => Findings.Error(
+        if (!AreOnSeveralHosts(workers.Select(worker => worker.Raft)))
+        {
+            return [];
+        }
+
+        var loopbackWorkers = workers
+            .Where(worker => AddressText.IsLoopback(worker.Grpc) || AddressText.IsLoopback(worker.Raft));
+        return loopbackWorkers.Select(worker => Findings.Error(
             $"worker {worker.WorkerId} registered the addresses {worker.Grpc} and {worker.Raft}, but other machines cannot reach a loopback address",
             "configure the worker to announce a name that gateways and other workers can resolve"));
     }
@@ -51,7 +57,10 @@ internal static class AddressCheckers
                 "give each worker its own address; copied containers often share an address"));
     }
 
-    // All loopback addresses belong to one host.
     private static bool AreOnSeveralHosts(IEnumerable<string> addresses) =>
-        addresses.Select(address => AddressText.IsLoopback(address) ? "localhost" : AddressText.GetNormalizedHost(address)).Distinct(StringComparer.Ordinal).Skip(1).Any();
+        addresses.Select(GetHost).Distinct(StringComparer.Ordinal).Skip(1).Any();
+
+    // All loopback addresses belong to one host.
+    private static string GetHost(string address) =>
+        AddressText.IsLoopback(address) ? "localhost" : AddressText.GetNormalizedHost(address);
 }

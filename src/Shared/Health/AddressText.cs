@@ -12,9 +12,12 @@ internal static class AddressText
     public static string GetNormalizedHost(string address)
     {
         var host = AddressParser.Split(address).Host.TrimEnd('.').ToLowerInvariant();
-        return IPAddress.TryParse(host, out var ip) ? (ip.IsIPv4MappedToIPv6 ? ip.MapToIPv4() : ip).ToString()
-            : host == "localhost" ? IPAddress.Loopback.ToString()
-            : host;
+        if (IPAddress.TryParse(host, out var ip))
+        {
+            return ip.IsIPv4MappedToIPv6 ? ip.MapToIPv4().ToString() : ip.ToString();
+        }
+
+        return host == "localhost" ? IPAddress.Loopback.ToString() : host;
     }
 
     /// <summary>Whether an address is a loopback address.</summary>

@@ -55,7 +55,8 @@ internal static class AvailabilityCheckers
     /// <summary>Reports an even number of members.</summary>
     public static IEnumerable<HealthFinding> CheckNodeCount(GetClusterStatusResponse status)
     {
-        if (status.GetMembers().Length is > 0 and var count && count % 2 == 0)
+        var count = status.GetMembers().Length;
+        if (count > 0 && count % 2 == 0)
         {
             yield return Findings.Warning(
                 $"the driver has {count} nodes, an even number, so it tolerates no more failures than it would with one node fewer",
@@ -76,10 +77,21 @@ internal static class AvailabilityCheckers
         _ => "start it, and check that the other nodes can reach this address",
     };
 
-    // A node that runs the first release does not set ProblemKind, so the kind is inferred from the message.
-    private static NodeProblem GetProblemKind(NodeStatus node) =>
-        node.ProblemKind != NodeProblem.Unspecified ? node.ProblemKind
-        : node.Problem.Contains("data directory", StringComparison.Ordinal) ? NodeProblem.OtherDirectory
-        : node.Problem.Contains("certificate", StringComparison.Ordinal) ? NodeProblem.Certificate
-        : NodeProblem.Silent;
+    private static NodeProblem GetProblemKind(NodeStatus node)
+    {
+        if (node.ProblemKind != NodeProblem.Unspecified)
+        {
+            return node.ProblemKind;
+        }
+
+        // A node that runs the first release does not set ProblemKind, so the kind is inferred from the message.
+        if (node.Problem.Contains("data directory", StringComparison.Ordinal))
+        {
+            return NodeProblem.OtherDirectory;
+        }
+
+        return node.Problem.Contains("certificate", StringComparison.Ordinal)
+            ? NodeProblem.Certificate
+            : NodeProblem.Silent;
+    }
 }
