@@ -39,7 +39,7 @@ public sealed partial class PlacementDriverAdmin
             new BeginRestoreRequest { DryRun = true, Version = (uint)version }, call, cancellationToken).ConfigureAwait(false);
 
         // Nodes of the first release ignore the version, and would refuse the backup only after the whole upload.
-        if (version > 1 && (await GetClusterStatusAsync(call, cancellationToken).ConfigureAwait(false)).Value.FeatureLevel == 0)
+        if (version > 1 && await RunsFirstReleaseAsync(call, cancellationToken).ConfigureAwait(false))
         {
             var reason = string.Create(
                 CultureInfo.InvariantCulture,
@@ -67,10 +67,13 @@ public sealed partial class PlacementDriverAdmin
         Stream backup, string reason = "", IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(backup);
-        var firstBytes = new byte[VersionPrefixBytes];
-        firstBytes = firstBytes[..await backup.ReadAtLeastAsync(firstBytes, firstBytes.Length, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false)];
-        var restore = (await BeginRestoreAsync(
-            new BeginRestoreRequest { Reason = reason, Version = BackupHeader.ReadVersion(firstBytes) }, LongTimeoutOptions, cancellationToken).ConfigureAwait(false)).Value;
+        var buffer = new byte[VersionPrefixBytes];
+        var length = await backup.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken)
+            .ConfigureAwait(false);
+        var firstBytes = buffer[..length];
+        var begin = new BeginRestoreRequest { Reason = reason, Version = BackupHeader.ReadVersion(firstBytes) };
+        var answer = await BeginRestoreAsync(begin, LongTimeoutOptions, cancellationToken).ConfigureAwait(false);
+        var restore = answer.Value;
         try
         {
             // MostPartBytes is the maximum size of one part.
@@ -95,6 +98,12 @@ public sealed partial class PlacementDriverAdmin
             await AbandonRestoreAsync(restore.RestoreId).ConfigureAwait(false);
             throw;
         }
+    }
+
+    private async Task<bool> RunsFirstReleaseAsync(PlacementCallOptions? call, CancellationToken cancellationToken)
+    {
+        var status = await GetClusterStatusAsync(call, cancellationToken).ConfigureAwait(false);
+        return status.Value.FeatureLevel == 0;
     }
 
     private Task<PlacementAnswer<BeginRestoreResponse>> BeginRestoreAsync(

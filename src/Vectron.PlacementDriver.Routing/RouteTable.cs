@@ -32,7 +32,8 @@ public sealed class RouteTable
         {
             var (shardId, range) = sorted[i];
             // After the last key, the expected start wraps around to 0. Only the first range may start at 0.
-            if (range.Start != expectedStart || range.End < range.Start || (i > 0 && expectedStart == 0))
+            var isPastLastKey = i > 0 && expectedStart == 0;
+            if (range.Start != expectedStart || range.End < range.Start || isPastLastKey)
             {
                 // There is a gap or an overlap: this range should have started at expectedStart. Released versions
                 // store the text of this message, so it must not change.

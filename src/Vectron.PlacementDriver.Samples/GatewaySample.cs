@@ -31,7 +31,8 @@ internal static class GatewaySample
         var (lookups, seconds) = MeasureLookups(routes, collection, vectorIds, cancellationToken);
         Console.WriteLine(
             $"{lookups / seconds / 1e6:0.0} million lookups/s on one thread; route table at revision {routes.Table.Revision}, confirmed {routes.Staleness?.TotalMilliseconds:0} ms ago");
-        Console.WriteLine($"{await CountMismatchesAsync(client, routes, collection, vectorIds, cancellationToken)} of {ComparisonCount} local lookups differ from the driver's response");
+        var mismatchCount = await CountMismatchesAsync(client, routes, collection, vectorIds, cancellationToken);
+        Console.WriteLine($"{mismatchCount} of {ComparisonCount} local lookups differ from the driver's response");
     }
 
     private static (long Lookups, double Seconds) MeasureLookups(
@@ -62,7 +63,8 @@ internal static class GatewaySample
             var response = await client.GetWorkerAsync(
                 new GetWorkerRequest { Collection = collection, VectorId = vectorId }, null, cancellationToken);
             var shard = routes.Find(collection, vectorId);
-            mismatchCount += shard?.Id == response.Value.ShardId && shard.ServingAddress == response.Value.GrpcAddress ? 0 : 1;
+            var matches = shard?.Id == response.Value.ShardId && shard.ServingAddress == response.Value.GrpcAddress;
+            mismatchCount += matches ? 0 : 1;
         }
 
         return mismatchCount;

@@ -14,9 +14,22 @@ internal static class BackupHeader
         var reader = new Utf8JsonReader(firstBytes, isFinalBlock: false, default);
         try
         {
-            return reader.Read() && reader.TokenType == JsonTokenType.StartObject
-                && reader.Read() && reader.ValueTextEquals("version"u8)
-                && reader.Read() && reader.TokenType == JsonTokenType.Number && reader.TryGetUInt32(out var version) ? version : 0;
+            if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject)
+            {
+                return 0;
+            }
+
+            if (!reader.Read() || !reader.ValueTextEquals("version"u8))
+            {
+                return 0;
+            }
+
+            if (!reader.Read() || reader.TokenType != JsonTokenType.Number)
+            {
+                return 0;
+            }
+
+            return reader.TryGetUInt32(out var version) ? version : 0;
         }
         catch (JsonException)
         {

@@ -54,7 +54,8 @@ internal sealed class CompressingPartReader : IAsyncDisposable
         returnedBytes += length;
         if (returnedBytes == compressed.Length)
         {
-            compressed.SetLength(returnedBytes = 0);
+            returnedBytes = 0;
+            compressed.SetLength(0);
         }
 
         hash.AppendData(part.Span);

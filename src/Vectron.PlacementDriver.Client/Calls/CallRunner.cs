@@ -103,9 +103,7 @@ internal sealed class CallRunner : IDisposable
         DateTimeOffset callDeadline,
         ResilienceContext context)
     {
-        var node = pending.LeaderAddress is { } leader && NodeAddress.TryParse(leader, options.Security is not null, out _)
-            ? nodes.GetRedirectTarget(leader)
-            : nodes.Current;
+        var node = ChooseNode(pending);
         pending.BeginAttempt(node);
         try
         {
@@ -117,7 +115,8 @@ internal sealed class CallRunner : IDisposable
                 var response = await call.ResponseAsync.ConfigureAwait(false);
 
                 // The first routes of a collection can take longer than one attempt. The node is well, so it is asked again.
-                if (!CallMetadata.IsStarting(call.GetTrailers()) || attemptDeadline + options.InitialBackoff >= callDeadline)
+                var isOutOfTime = attemptDeadline + options.InitialBackoff >= callDeadline;
+                if (!CallMetadata.IsStarting(call.GetTrailers()) || isOutOfTime)
                 {
                     return CallMetadata.CreateAnswer(response, node.Address, pending.Attempts, call.GetTrailers());
                 }
@@ -127,12 +126,24 @@ internal sealed class CallRunner : IDisposable
         }
         catch (RpcException failure)
         {
-            if (pending.RecordFailure(failure))
+            var isNodeFailure = pending.RecordFailure(failure);
+            if (isNodeFailure)
             {
                 nodes.AdvancePast(node);
             }
 
             throw;
         }
+    }
+
+    private DriverNode ChooseNode(PendingCall pending)
+    {
+        if (pending.LeaderAddress is not { } leader)
+        {
+            return nodes.Current;
+        }
+
+        var isValid = NodeAddress.TryParse(leader, useTls: options.Security is not null, out _);
+        return isValid ? nodes.GetRedirectTarget(leader) : nodes.Current;
     }
 }

@@ -15,14 +15,40 @@ internal static class ConnectionFault
     /// Describes a connection failure, or returns null for other failures. The text is displayed after the node's
     /// address, so "it" refers to the node.
     /// </summary>
-    public static string? Describe(RpcException failure) =>
-        IsUnknownHost(failure) ? "its host name cannot be resolved"
-        : IsConnectionRefused(failure) ? "nothing is listening there: is the node running?"
-        : IsServerPlainText(failure) ? "it answers in plain text, and this client speaks TLS"
-        : HasHttp2Error(failure, InadequateSecurity) ? "it speaks TLS, and this client speaks plain text"
-        : IsServerHttp1Only(failure) ? "it does not speak HTTP/2: is this the node's gRPC address?"
-        : WasClosedWithoutResponse(failure) ? "it closed the connection without an answer"
-        : GetCertificateRejectionReason(failure);
+    public static string? Describe(RpcException failure)
+    {
+        if (IsUnknownHost(failure))
+        {
+            return "its host name cannot be resolved";
+        }
+
+        if (IsConnectionRefused(failure))
+        {
+            return "nothing is listening there: is the node running?";
+        }
+
+        if (IsServerPlainText(failure))
+        {
+            return "it answers in plain text, and this client speaks TLS";
+        }
+
+        if (HasHttp2Error(failure, InadequateSecurity))
+        {
+            return "it speaks TLS, and this client speaks plain text";
+        }
+
+        if (IsServerHttp1Only(failure))
+        {
+            return "it does not speak HTTP/2: is this the node's gRPC address?";
+        }
+
+        if (WasClosedWithoutResponse(failure))
+        {
+            return "it closed the connection without an answer";
+        }
+
+        return GetCertificateRejectionReason(failure);
+    }
 
     /// <summary>
     /// Whether the failure is permanent: only one side uses TLS, or this client rejects the node's certificate.

@@ -47,14 +47,20 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
             throw new ArgumentException($"{security.CaFile} holds no certificate in PEM form");
         }
 
-        if (!chain.ChainPolicy.CustomTrustStore.Any(authority => authority.SubjectName.RawData.AsSpan().SequenceEqual(authority.IssuerName.RawData)))
+        if (!chain.ChainPolicy.CustomTrustStore.Any(IsSelfSigned))
         {
             throw new ArgumentException($"{security.CaFile} holds no self-signed certificate: add the root authority to it");
         }
 
         _ = ReadOrThrow(LoadCertificate, $"{security.KeyFile} does not hold the unencrypted private key of {security.CertificateFile}");
-        _ = security.TokenFile is null ? "" : ReadOrThrow(GetToken, $"{security.TokenFile} does not hold a valid token");
+        if (security.TokenFile is not null)
+        {
+            _ = ReadOrThrow(GetToken, $"{security.TokenFile} does not hold a valid token");
+        }
     }
+
+    private static bool IsSelfSigned(X509Certificate2 authority) =>
+        authority.SubjectName.RawData.AsSpan().SequenceEqual(authority.IssuerName.RawData);
 
     // I/O errors already name the file. Parse errors do not, so add the file name to their message.
     private static T ReadOrThrow<T>(Func<T> read, string parseErrorMessage)
@@ -80,9 +86,14 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
             if (token.Length == 0 || time.GetElapsedTime(tokenReadTimestamp) > TokenCacheDuration)
             {
                 var content = File.ReadAllText(security.TokenFile!).Trim();
-                token = content.Length > 0 && content.All(character => character is > ' ' and <= '~')
-                    ? content
-                    : throw new IOException($"{security.TokenFile} must hold one token: visible ASCII characters, without spaces or line breaks inside");
+                var isOneToken = content.Length > 0 && content.All(character => character is > ' ' and <= '~');
+                if (!isOneToken)
+                {
+                    throw new IOException($"{security.TokenFile} must hold one token: "
+                        + "visible ASCII characters, without spaces or line breaks inside");
+                }
+
+                token = content;
                 tokenReadTimestamp = time.GetTimestamp();
             }
 
@@ -135,10 +146,14 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
             trustChain.ChainPolicy.ExtraStore.AddRange(chain.ChainPolicy.ExtraStore);
         }
 
-        return trustChain.Build(driverCertificate)
-            ? true
-            : throw new AuthenticationException(
-                $"the driver's certificate \"{driverCertificate.Subject}\" is not accepted: {string.Join("; ", trustChain.ChainStatus.Select(status => status.StatusInformation.Trim()))}");
+        if (trustChain.Build(driverCertificate))
+        {
+            return true;
+        }
+
+        var reasons = string.Join("; ", trustChain.ChainStatus.Select(status => status.StatusInformation.Trim()));
+        throw new AuthenticationException(
+            $"the driver's certificate \"{driverCertificate.Subject}\" is not accepted: {reasons}");
     }
 
     private X509Chain CreateTrustChain()

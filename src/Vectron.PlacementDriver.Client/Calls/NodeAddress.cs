@@ -24,12 +24,20 @@ internal static class NodeAddress
             return false;
         }
 
-        var uriText = address.Contains("://", StringComparison.Ordinal) ? address : (useTls ? HttpsPrefix : HttpPrefix) + address;
+        var defaultPrefix = useTls ? HttpsPrefix : HttpPrefix;
+        var uriText = address.Contains("://", StringComparison.Ordinal) ? address : defaultPrefix + address;
+        if (!Uri.TryCreate(uriText, UriKind.Absolute, out uri))
+        {
+            return false;
+        }
+
+        var isHttp = uri.Scheme == Uri.UriSchemeHttp || uri.Scheme == Uri.UriSchemeHttps;
+        if (!isHttp || uri.Host.Length == 0)
+        {
+            return false;
+        }
+
         // The port is required: a default of 80 would hide a typo.
-        return Uri.TryCreate(uriText, UriKind.Absolute, out uri)
-            && (uri.Scheme == Uri.UriSchemeHttp || uri.Scheme == Uri.UriSchemeHttps)
-            && uri.Host.Length > 0
-            && uri.Port > 0
-            && AddressParser.Split(uriText.TrimEnd('/')).Port == uri.Port;
+        return uri.Port > 0 && AddressParser.Split(uriText.TrimEnd('/')).Port == uri.Port;
     }
 }

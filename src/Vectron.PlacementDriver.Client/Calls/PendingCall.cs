@@ -28,15 +28,7 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
     public bool RecordFailure(RpcException failure)
     {
         LeaderAddress = CallMetadata.GetLeaderAddress(failure.Trailers);
-
-        // Keep the most informative failure for the error message. An earlier failure is not replaced by the call's own
-        // timeout (CANCELLED or DEADLINE_EXCEEDED) or by a redirect to the leader. A node's answer is not replaced by a
-        // later connection failure.
-        var keepEarlier = failure.StatusCode == StatusCode.Cancelled
-            || (failure.StatusCode == StatusCode.DeadlineExceeded && lastFailure is not null)
-            || (FailedToConnect(failure) && lastFailure is { Status.Detail.Length: > 0 } earlier && !FailedToConnect(earlier))
-            || LeaderAddress is not null;
-        if (!keepEarlier)
+        if (IsWorthReporting(failure))
         {
             (lastFailure, lastFailureNode) = (failure, lastNode);
         }
@@ -59,11 +51,21 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
     /// Whether to retry after this failure. Retries stop once every node has failed with a TLS configuration error,
     /// because such errors are permanent.
     /// </summary>
-    public bool ShouldRetry(Exception? failure) =>
-        failure is RpcException rpc
-        && IsNodeFailure(rpc)
-        && unusableAddresses.Count < nodeCount
-        && (kind != CallKind.Write || idempotencyKey.Length > 0 || ProvesNothingWritten(rpc));
+    public bool ShouldRetry(Exception? failure)
+    {
+        if (failure is not RpcException rpc || !IsNodeFailure(rpc))
+        {
+            return false;
+        }
+
+        if (unusableAddresses.Count >= nodeCount)
+        {
+            return false;
+        }
+
+        var isIdempotent = kind != CallKind.Write || idempotencyKey.Length > 0;
+        return isIdempotent || ProvesNothingWritten(rpc);
+    }
 
     public PlacementDriverException ToException() => CreateException(
         lastFailure is null || IsNodeFailure(lastFailure)
@@ -73,19 +75,52 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
     public PlacementDriverException ToTimeoutException(TimeSpan timeout) =>
         CreateException($"{method} got no answer within {timeout.TotalSeconds:0.###} s and {Plural.Of(Attempts, "attempt")}");
 
+    // The error message reports the most informative failure. The call's own timeout and a redirect to the leader say
+    // less than an earlier failure, and a connection failure says less than a node's answer.
+    private bool IsWorthReporting(RpcException failure)
+    {
+        if (failure.StatusCode == StatusCode.Cancelled)
+        {
+            return false;
+        }
+
+        if (failure.StatusCode == StatusCode.DeadlineExceeded && lastFailure is not null)
+        {
+            return false;
+        }
+
+        if (FailedToConnect(failure) && IsAnswerOfNode(lastFailure))
+        {
+            return false;
+        }
+
+        return !IsRedirect(failure);
+    }
+
     // Whether the failure is specific to the node that was called. If it is not, the driver refused the call, and every
     // node would do the same. CANCELLED counts as a node failure only if the transport cancelled the call, not if the
     // caller did.
-    private bool IsNodeFailure(RpcException failure) =>
-        failure.StatusCode is StatusCode.Unavailable or StatusCode.Internal or StatusCode.DeadlineExceeded
-        || (failure.StatusCode == StatusCode.Cancelled && !callerToken.IsCancellationRequested)
-        || ConnectionFault.IsPermanent(failure)
-        || CallMetadata.GetLeaderAddress(failure.Trailers) is not null;
+    private bool IsNodeFailure(RpcException failure) => failure.StatusCode switch
+    {
+        StatusCode.Unavailable or StatusCode.Internal or StatusCode.DeadlineExceeded => true,
+        StatusCode.Cancelled when !callerToken.IsCancellationRequested => true,
+        _ => ConnectionFault.IsPermanent(failure) || IsRedirect(failure),
+    };
 
-    private static bool ProvesNothingWritten(RpcException failure) =>
-        FailedToConnect(failure)
-        || CallMetadata.GetLeaderAddress(failure.Trailers) is not null
-        || (failure.StatusCode == StatusCode.Unavailable && CallMetadata.ProvesNothingWritten(failure.Trailers));
+    private static bool ProvesNothingWritten(RpcException failure)
+    {
+        if (FailedToConnect(failure) || IsRedirect(failure))
+        {
+            return true;
+        }
+
+        return failure.StatusCode == StatusCode.Unavailable && CallMetadata.ProvesNothingWritten(failure.Trailers);
+    }
+
+    private static bool IsRedirect(RpcException failure) => CallMetadata.GetLeaderAddress(failure.Trailers) is not null;
+
+    private static bool IsAnswerOfNode(RpcException? failure) =>
+        failure is { Status.Detail.Length: > 0 } && !FailedToConnect(failure);
 
     private static bool FailedToConnect(RpcException failure) =>
         failure.Status.DebugException is HttpRequestException
@@ -98,17 +133,24 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
 
     private PlacementDriverException CreateException(string summary)
     {
-        var status = lastFailure is null ? StatusCode.DeadlineExceeded
-            : ConnectionFault.IsPermanent(lastFailure) ? StatusCode.Unavailable
-            : lastFailure.StatusCode;
-        var detail = lastFailure is null ? "" : ConnectionFault.Describe(lastFailure) is { } fault
-            ? $"{lastFailureNode?.Address}: {fault}"
-            : lastFailure.Status.Detail;
+        var (status, detail) = DescribeLastFailure();
         return new PlacementDriverException(PlacementDriverException.FormatMessage(summary, status, detail), status, detail, lastFailure)
         {
             Node = lastNode?.Address ?? "",
             Attempts = Attempts,
             MayHaveHappened = kind == CallKind.Write && mayHaveBeenWritten,
         };
+    }
+
+    private (StatusCode Status, string Detail) DescribeLastFailure()
+    {
+        if (lastFailure is null)
+        {
+            return (StatusCode.DeadlineExceeded, "");
+        }
+
+        var status = ConnectionFault.IsPermanent(lastFailure) ? StatusCode.Unavailable : lastFailure.StatusCode;
+        var fault = ConnectionFault.Describe(lastFailure);
+        return (status, fault is null ? lastFailure.Status.Detail : $"{lastFailureNode?.Address}: {fault}");
     }
 }

@@ -54,11 +54,17 @@ internal sealed class RoutingTableBuilder
             ids.Add(shard.ShardId);
         }
 
-        foreach (var (name, ids) in shardIdsByCollection.Where(_ => changes.RemovedShardIds.Count > 0))
+        if (changes.RemovedShardIds.Count > 0)
         {
-            var countBefore = ids.Count;
-            ids.ExceptWith(changes.RemovedShardIds);
-            _ = countBefore == ids.Count || affected.Add(name);
+            foreach (var (name, ids) in shardIdsByCollection)
+            {
+                var countBefore = ids.Count;
+                ids.ExceptWith(changes.RemovedShardIds);
+                if (ids.Count != countBefore)
+                {
+                    affected.Add(name);
+                }
+            }
         }
 
         if (changes.Workers.Count + changes.RemovedWorkerIds.Count > 0)

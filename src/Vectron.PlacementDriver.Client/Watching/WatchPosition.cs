@@ -16,13 +16,7 @@ internal sealed class WatchPosition(WatchRequest initialRequest)
     /// </summary>
     public bool TryAdvance(WatchResponse response)
     {
-        // A Picture message is one part of a full snapshot.
-        var isContiguous = response.Step switch
-        {
-            WatchStep.Picture => response.First || (isInPartialSnapshot && response.Revision == Request.AfterRevision),
-            WatchStep.Changes => !isInPartialSnapshot && response.FromRevision == Request.AfterRevision && IsSameCluster(response),
-            _ => !isInPartialSnapshot && response.Revision >= Request.AfterRevision && IsSameCluster(response),
-        };
+        var isContiguous = FollowsPreviousMessage(response);
         isInPartialSnapshot = response.Step == WatchStep.Picture && !response.Last;
         Request = Request.Clone();
         (Request.AfterRevision, Request.ClusterUid) = isContiguous ? (response.Revision, response.ClusterUid) : (0, "");
@@ -39,5 +33,18 @@ internal sealed class WatchPosition(WatchRequest initialRequest)
         }
     }
 
-    private bool IsSameCluster(WatchResponse response) => response.ClusterUid == Request.ClusterUid;
+    private bool FollowsPreviousMessage(WatchResponse response)
+    {
+        // A Picture message is one part of a full snapshot.
+        if (response.Step == WatchStep.Picture)
+        {
+            var continuesSnapshot = isInPartialSnapshot && response.Revision == Request.AfterRevision;
+            return response.First || continuesSnapshot;
+        }
+
+        var fitsRevision = response.Step == WatchStep.Changes
+            ? response.FromRevision == Request.AfterRevision
+            : response.Revision >= Request.AfterRevision;
+        return !isInPartialSnapshot && fitsRevision && response.ClusterUid == Request.ClusterUid;
+    }
 }
