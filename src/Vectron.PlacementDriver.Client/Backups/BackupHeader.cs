@@ -19,7 +19,8 @@ internal static class BackupHeader
                 return 0;
             }
 
-            if (!reader.Read() || !reader.ValueTextEquals("version"u8))
+            var hasProperty = reader.Read() && reader.TokenType == JsonTokenType.PropertyName;
+            if (!hasProperty || !reader.ValueTextEquals("version"u8))
             {
                 return 0;
             }
