@@ -14,6 +14,18 @@ public sealed partial class ManualStyleTests
     public void EveryPage_IsAtMost15Kilobytes() =>
         Pages.Where(page => new FileInfo(page).Length > MaxPageBytes).Select(Repository.GetRelativePath).Should().BeEmpty();
 
+    [Fact]
+    public void EveryDesignNote_IsAtMost15Kilobytes()
+    {
+        var notes = ManualPage.All.Select(page => page.FullPath)
+            .Where(path => Path.GetFileName(path) == "DESIGN.md")
+            .ToArray();
+
+        notes.Should().NotBeEmpty();
+        notes.Where(note => new FileInfo(note).Length > MaxPageBytes).Select(Repository.GetRelativePath)
+            .Should().BeEmpty();
+    }
+
     // Such pages cannot both be checked out on macOS or Windows.
     [Fact]
     public void PageNames_DifferInMoreThanLetterCase() =>
