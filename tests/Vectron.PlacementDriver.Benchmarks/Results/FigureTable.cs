@@ -1,14 +1,52 @@
 namespace Vectron.PlacementDriver.Benchmarks.Results;
 
-/// <summary>Writes the performance table of the manual: a marked block in <c>docs/performance.md</c>.</summary>
+/// <summary>Writes the measured figures into the manual, and the goals into the benchmarks' README.</summary>
 internal static class FigureTable
 {
     private const string BeginMarker = "<!-- figures: written by `scenario`, not by hand -->";
     private const string EndMarker = "<!-- end of figures -->";
+    private const string ReadmeFromManual = "../tests/Vectron.PlacementDriver.Benchmarks/README.md";
 
-    /// <summary>Replaces the block with the results of one run.</summary>
-    /// <exception cref="InvalidDataException">The file has no such block.</exception>
-    public static void Write(string path, RunResult run)
+    /// <summary>Replaces the marked block of a page in <c>docs/</c>, and that of the README in its checkout.</summary>
+    /// <exception cref="InvalidDataException">One of the files has no such block.</exception>
+    public static void Write(string pagePath, RunResult run)
+    {
+        var manualFolder = Path.GetDirectoryName(Path.GetFullPath(pagePath))!;
+        var readmePath = Path.GetFullPath(ReadmeFromManual, manualFolder);
+
+        ReplaceBlock(pagePath, FormatTable(run, ["what", "driver", "etcd", "ratio"], _ => true));
+        ReplaceBlock(
+            readmePath,
+            FormatTable(run, ["what", "driver", "ratio", "goal", "met"], figure => figure.IsMet is not null));
+    }
+
+    private static IEnumerable<string> FormatTable(RunResult run, string[] headings, Func<Figure, bool> isShown)
+    {
+        var alignments = headings.Select(heading => heading is "driver" or "etcd" ? "--:" : "---");
+        yield return FormatRow([.. headings, "scenario"]);
+        yield return $"|{string.Join('|', alignments)}|---|";
+
+        foreach (var result in run.Scenarios)
+        {
+            foreach (var figure in result.Figures.Where(isShown))
+            {
+                var cells = Figure.Headings.Zip(figure.ToCells()).ToDictionary();
+                yield return FormatRow([.. headings.Select(heading => cells[heading]), $"`{result.Scenario}`"]);
+            }
+        }
+
+        yield return "";
+        yield return $"Measured on {run.Machine}, with {run.Programs}.";
+        foreach (var result in run.Scenarios)
+        {
+            foreach (var note in result.Notes)
+            {
+                yield return $"`{result.Scenario}`: {note}.";
+            }
+        }
+    }
+
+    private static void ReplaceBlock(string path, IEnumerable<string> block)
     {
         var text = File.ReadAllText(path);
         var begin = text.IndexOf(BeginMarker, StringComparison.Ordinal);
@@ -18,17 +56,7 @@ internal static class FigureTable
             throw new InvalidDataException($"{path} has no block between '{BeginMarker}' and '{EndMarker}'");
         }
 
-        string[] lines =
-        [
-            text[..(begin + BeginMarker.Length)],
-            FormatRow([.. Figure.Headings, "scenario"]),
-            "|---|--:|--:|---|---|---|---|",
-            .. run.Scenarios.SelectMany(result => result.Figures.Select(figure => FormatRow([.. figure.ToCells(), $"`{result.Scenario}`"]))),
-            "",
-            $"Measured on {run.Machine}, with {run.Programs}.",
-            .. run.Scenarios.SelectMany(result => result.Notes.Select(note => $"`{result.Scenario}`: {note}.")),
-            text[end..],
-        ];
+        string[] lines = [text[..(begin + BeginMarker.Length)], .. block, text[end..]];
         File.WriteAllText(path, string.Join('\n', lines));
     }
 

@@ -48,7 +48,7 @@ internal static class ScenarioCommand
 
     private static readonly Option<string?> PageOption = new("--page")
     {
-        Description = "A page of the manual whose table is replaced with this run's results.",
+        Description = "A page in docs/ whose table gets this run's results. The benchmarks' README gets the goals.",
     };
 
     private static readonly Option<FileInfo> KeepOption = new Option<FileInfo>("--keep")
