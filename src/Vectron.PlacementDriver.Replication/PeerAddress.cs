@@ -47,9 +47,16 @@ public readonly record struct PeerAddress
         TryParse(text, out var address) ? address : throw new FormatException($"'{text}' is not host:port");
 
     /// <inheritdoc />
-    public override string ToString() => Host is null
-        ? string.Empty
-        : string.Create(CultureInfo.InvariantCulture, $"{(Host.Contains(':') ? $"[{Host}]" : Host)}:{Port}");
+    public override string ToString()
+    {
+        if (Host is null)
+        {
+            return string.Empty;
+        }
+
+        var host = Host.Contains(':') ? $"[{Host}]" : Host;
+        return string.Create(CultureInfo.InvariantCulture, $"{host}:{Port}");
+    }
 
     private static bool IsIpv6Address(string host) => IPAddress.TryParse(host, out var ip) && ip.AddressFamily == AddressFamily.InterNetworkV6;
 

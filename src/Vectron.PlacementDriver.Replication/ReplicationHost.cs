@@ -174,7 +174,8 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         Command command, IdempotencyKey? key, DateTime deadline, CancellationToken cancellationToken)
     {
         ThrowIfUnavailable();
-        if (placement.Current is { } state && command.CheckFeatureLevel(state) is { } rejection)
+        var state = placement.Current;
+        if (command.CheckFeatureLevel(state) is { } rejection)
         {
             return new CommittedCommand(rejection, state);
         }

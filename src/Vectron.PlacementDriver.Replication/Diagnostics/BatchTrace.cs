@@ -14,7 +14,13 @@ internal static class BatchTrace
     /// <summary>Starts the span; null when none of the proposals is traced.</summary>
     public static Activity? Start(List<PendingProposal> batch)
     {
-        if (!ReplicationTracing.Source.HasListeners() || batch.Find(static pending => pending.TraceSpan is not null) is not { TraceSpan: { } parentSpan })
+        if (!ReplicationTracing.Source.HasListeners())
+        {
+            return null;
+        }
+
+        var parentSpan = batch.Find(static pending => pending.TraceSpan is not null)?.TraceSpan;
+        if (parentSpan is null)
         {
             return null;
         }

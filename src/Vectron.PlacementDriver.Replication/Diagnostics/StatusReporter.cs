@@ -14,26 +14,78 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
         NotServingReason);
 
     /// <summary>Why this node cannot serve now; empty when it can.</summary>
-    public string NotServingReason =>
-        node.Failure.IsCompleted ? "the log or the state machine failed; the process is stopping"
-        : BlockedReason is { Length: > 0 } blockedReason ? blockedReason
-        : !node.Local.IsAdmitted ? node.FirstStart.WaitReason
-        : node.Disk.StallMessage is { Length: > 0 } stall ? stall
-        : node.Leader is null
-            ? $"no leader is known: an election is in progress, or a majority of the nodes cannot be reached{AddressMismatchHint}"
-                + node.Local.ListenerHint
-        : unreachableLeader.Problem is { Length: > 0 } leaderProblem ? leaderProblem
-        : node.StateMachine.SnapshotProblem;
+    public string NotServingReason
+    {
+        get
+        {
+            if (node.Failure.IsCompleted)
+            {
+                return "the log or the state machine failed; the process is stopping";
+            }
+
+            if (BlockedReason is { Length: > 0 } blockedReason)
+            {
+                return blockedReason;
+            }
+
+            if (!node.Local.IsAdmitted)
+            {
+                return node.FirstStart.WaitReason;
+            }
+
+            if (node.Disk.StallMessage is { Length: > 0 } stall)
+            {
+                return stall;
+            }
+
+            if (node.Leader is null)
+            {
+                return "no leader is known: an election is in progress, or a majority of the nodes cannot be reached"
+                    + AddressMismatchHint + node.Local.ListenerHint;
+            }
+
+            if (unreachableLeader.Problem is { Length: > 0 } leaderProblem)
+            {
+                return leaderProblem;
+            }
+
+            return node.StateMachine.SnapshotProblem;
+        }
+    }
 
     /// <summary>Why this node cannot serve until an operator intervenes; empty if no intervention is needed.</summary>
-    public string BlockedReason =>
-        node.History.ConflictReason is { Length: > 0 } conflict ? conflict
-        : quarantine.Reason is { Length: > 0 } quarantineReason ? quarantineReason
-        : node.Local.CopyReason is { } copyReason ? copyReason
-        : node.Engine.WasRemoved ? "this node was removed from the cluster: stop it"
-        : node is { Local: { IsAdmitted: false, Members.Version: not MemberListStore.NoVersion } }
-            ? "this node is not a member of the cluster: add it with 'vectron-pd members add', or stop it"
-        : "";
+    public string BlockedReason
+    {
+        get
+        {
+            if (node.History.ConflictReason is { Length: > 0 } conflict)
+            {
+                return conflict;
+            }
+
+            if (quarantine.Reason is { Length: > 0 } quarantineReason)
+            {
+                return quarantineReason;
+            }
+
+            if (node.Local.CopyReason is { } copyReason)
+            {
+                return copyReason;
+            }
+
+            if (node.Engine.WasRemoved)
+            {
+                return "this node was removed from the cluster: stop it";
+            }
+
+            if (node.Local is { IsAdmitted: false, Members.Version: not MemberListStore.NoVersion })
+            {
+                return "this node is not a member of the cluster: add it with 'vectron-pd members add', or stop it";
+            }
+
+            return "";
+        }
+    }
 
     /// <summary>Why this node is still waiting to join the cluster; empty once it has been admitted.</summary>
     public string NotStartedReason => node.Local.IsAdmitted ? "" : node.FirstStart.Problem;
@@ -49,9 +101,21 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
         : "the leader cannot be reached, or it cannot reach a majority of the nodes; try again, or try another node";
 
     /// <summary>This node's role in the cluster.</summary>
-    public RaftRole Role =>
-        node.Failure.IsCompleted || BlockedReason.Length > 0 || !node.Local.IsAdmitted ? RaftRole.Stopped
-        : node.IsLeader ? RaftRole.Leader
-        : node.Leader is null ? RaftRole.Candidate
-        : RaftRole.Follower;
+    public RaftRole Role
+    {
+        get
+        {
+            if (node.Failure.IsCompleted || BlockedReason.Length > 0 || !node.Local.IsAdmitted)
+            {
+                return RaftRole.Stopped;
+            }
+
+            if (node.IsLeader)
+            {
+                return RaftRole.Leader;
+            }
+
+            return node.Leader is null ? RaftRole.Candidate : RaftRole.Follower;
+        }
+    }
 }

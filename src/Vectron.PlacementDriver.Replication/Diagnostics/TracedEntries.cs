@@ -37,7 +37,12 @@ internal sealed class TracedEntries
     /// </summary>
     public Activity? StartAppendSpan(long prevIndex, int count, ulong peerId)
     {
-        if (count == 0 || Volatile.Read(ref newestIndex) <= prevIndex || !TryFindTraces(prevIndex, count, out var parent, out var links))
+        if (count == 0 || Volatile.Read(ref newestIndex) <= prevIndex)
+        {
+            return null;
+        }
+
+        if (!TryFindTraces(prevIndex, count, out var parent, out var links))
         {
             return null;
         }

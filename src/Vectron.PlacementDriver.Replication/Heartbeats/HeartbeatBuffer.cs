@@ -82,8 +82,9 @@ public sealed class HeartbeatBuffer
     /// that has yet to be written. A buffered heartbeat does not count if the worker has since registered again or been
     /// marked as silent, because such a heartbeat can no longer be written.
     /// </summary>
-    public ImmutableArray<SilentWorker> FilterStillSilent(PlacementSnapshot state, ImmutableArray<SilentWorker> candidates) => candidates.RemoveAll(
-        silent => buffered.TryGetValue(silent.WorkerId, out var worker) && state.FindWorker(silent.WorkerId) is { } stored && HasUnwrittenHeartbeat(stored, worker));
+    public ImmutableArray<SilentWorker> FilterStillSilent(
+        PlacementSnapshot state, ImmutableArray<SilentWorker> candidates) =>
+        candidates.RemoveAll(silent => HasUnwrittenHeartbeat(state, silent.WorkerId));
 
     /// <summary>Replaces the time of a worker's last heartbeat if this buffer holds a later one.</summary>
     public SilentWorker WithLatestHeartbeat(SilentWorker silent) =>
@@ -110,12 +111,9 @@ public sealed class HeartbeatBuffer
                     var stillSilent = report.Workers.RemoveAll(silent => WithLatestHeartbeat(silent) != silent);
                     proposals = proposals.SetItem(i, proposals[i] with { Command = new MarkWorkersSuspect(stillSilent) });
                     break;
-                case RegisterWorker registration
-                    when state.WorkerIdsByRaftAddress.TryGetValue(registration.RaftAddress, out var id)
-                    && buffered.TryGetValue(id, out var worker)
-                    && state.FindWorker(id) is { } stored
-                    && stored.WithHeartbeatDataOf(worker) != stored:
-                    (needed ??= [])[id] = (stored, worker);
+                case RegisterWorker registration when FindUnwrittenData(state, registration.RaftAddress) is { } pair:
+                    needed ??= [];
+                    needed[pair.Stored.Id] = pair;
                     break;
             }
         }
@@ -155,6 +153,26 @@ public sealed class HeartbeatBuffer
             pair => unixMs - lastLoadWriteUnixMs.GetValueOrDefault(pair.Buffered.Id) >= intervalMs * IntervalsPerLoadWrite);
     }
 
+    private (Worker Stored, Worker Buffered)? FindUnwrittenData(PlacementSnapshot state, string raftAddress)
+    {
+        if (!state.WorkerIdsByRaftAddress.TryGetValue(raftAddress, out var id))
+        {
+            return null;
+        }
+
+        if (!buffered.TryGetValue(id, out var worker) || state.FindWorker(id) is not { } stored)
+        {
+            return null;
+        }
+
+        return stored.WithHeartbeatDataOf(worker) != stored ? (stored, worker) : null;
+    }
+
+    private bool HasUnwrittenHeartbeat(PlacementSnapshot state, ulong workerId) =>
+        buffered.TryGetValue(workerId, out var worker)
+        && state.FindWorker(workerId) is { } stored
+        && HasUnwrittenHeartbeat(stored, worker);
+
     private static bool HasUnwrittenHeartbeat(Worker stored, Worker buffered) =>
         stored.IsServing
         && buffered.RegisteredUnixMs == stored.RegisteredUnixMs && buffered.LastHeartbeatUnixMs > stored.LastHeartbeatUnixMs;
@@ -165,8 +183,13 @@ public sealed class HeartbeatBuffer
         Func<(Worker Stored, Worker Buffered), bool> shouldIncludeFullLoad)
     {
         var heartbeats = new SortedDictionary<ulong, (long AgeMs, WorkerLoadUpdate? Load)>();
-        foreach (var pair in workers.TakeWhile(_ => remainingBytes > 0))
+        foreach (var pair in workers)
         {
+            if (remainingBytes <= 0)
+            {
+                break;
+            }
+
             var isFullLoad = shouldIncludeFullLoad(pair);
             var load = WorkerLoadUpdate.Find(pair.Stored, pair.Buffered, isFullLoad);
             heartbeats[pair.Buffered.Id] = (Math.Max(0, unixMs - pair.Buffered.LastHeartbeatUnixMs), load);

@@ -69,7 +69,12 @@ internal sealed class SteadyHeartbeatHandler
         }
 
         var evaluated = ReferenceEquals(confirmedState, current) ? worker : buffer.Evaluate(confirmedState, command, key, clock.NowUnixMs);
-        if (evaluated is null || !node.IsLeader || node.LeadershipTerm != term || !TryRecord(heartbeat, evaluated, confirmedState))
+        if (evaluated is null || !node.IsLeader || node.LeadershipTerm != term)
+        {
+            return null;
+        }
+
+        if (!TryRecord(heartbeat, evaluated, confirmedState))
         {
             return null;
         }
@@ -95,12 +100,17 @@ internal sealed class SteadyHeartbeatHandler
         // Only steady heartbeats can afford to wait for the next shared leadership check. A batch that contains any
         // other proposal gets its own check immediately.
         var isAllSteady = !steadyWorkers.AsSpan().Contains(null);
-        if (await (isAllSteady ? leadershipChecks.JoinAsync(cancellationToken) : GetConfirmedStateAsync()) is not { } confirmedState)
+        var leadershipCheck = isAllSteady ? leadershipChecks.JoinAsync(cancellationToken) : GetConfirmedStateAsync();
+        if (await leadershipCheck is not { } confirmedState)
         {
             return null;
         }
 
-        steadyWorkers = ReferenceEquals(confirmedState, current) ? steadyWorkers : EvaluateAll(confirmedState, proposals) ?? [];
+        if (!ReferenceEquals(confirmedState, current))
+        {
+            steadyWorkers = EvaluateAll(confirmedState, proposals) ?? [];
+        }
+
         for (var i = 0; i < steadyWorkers.Length; i++)
         {
             if (steadyWorkers[i] is { } worker && TryRecord((RecordHeartbeat)proposals[i].Command, worker, confirmedState))
@@ -143,7 +153,8 @@ internal sealed class SteadyHeartbeatHandler
         {
             if (buffer.Evaluate(current, proposals[i].Command, proposals[i].Key, clock.NowUnixMs) is { } worker)
             {
-                (steadyWorkers ??= new Worker?[proposals.Length])[i] = worker;
+                steadyWorkers ??= new Worker?[proposals.Length];
+                steadyWorkers[i] = worker;
             }
         }
 

@@ -63,7 +63,8 @@ internal sealed class Quarantine(
         }
 
         var mismatch = new StateMismatch(index, actual.Hash, expected.Hash);
-        if (Interlocked.CompareExchange(ref reason, mismatch.Describe(), string.Empty).Length > 0)
+        var wasQuarantined = Interlocked.CompareExchange(ref reason, mismatch.Describe(), string.Empty).Length > 0;
+        if (wasQuarantined)
         {
             return;
         }

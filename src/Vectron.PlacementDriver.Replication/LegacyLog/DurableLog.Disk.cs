@@ -11,7 +11,12 @@ internal sealed partial class DurableLog
         var hasEntries = LogFiles.HasEntries(location);
         hasStoredEntries |= hasEntries;
         string[] files = [Path.Combine(location, LogFiles.CheckpointFileName), Path.Combine(location, LogFiles.NodeStateFileName), sealPath];
-        return hasStoredEntries && !hasEntries ? location : Array.Find(files, file => !File.Exists(file)) ?? findLostSnapshot();
+        if (hasStoredEntries && !hasEntries)
+        {
+            return location;
+        }
+
+        return Array.Find(files, file => !File.Exists(file)) ?? findLostSnapshot();
     }
 
     /// <inheritdoc/>

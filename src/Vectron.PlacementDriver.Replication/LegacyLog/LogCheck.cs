@@ -66,8 +66,12 @@ internal static class LogCheck
         var bytes = File.ReadAllBytes(path);
         var vote = bytes.AsSpan(1, ClusterMemberId.Size);
         var term = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(1 + ClusterMemberId.Size));
-        if (bytes[0] > 1 || term < seal.Term
-            || (term == seal.Term && !seal.Vote.IsEmpty && (bytes[0] == 0 || !vote.SequenceEqual(seal.Vote.Span))))
+
+        // The first byte is 1 if the node has voted, and 0 if it has not.
+        var mustHaveVote = term == seal.Term && !seal.Vote.IsEmpty;
+        var hasSealedVote = bytes[0] != 0 && vote.SequenceEqual(seal.Vote.Span);
+        var isVoteLost = mustHaveVote && !hasSealedVote;
+        if (bytes[0] > 1 || term < seal.Term || isVoteLost)
         {
             throw new DataDirectoryException(
                 $"{path} is damaged: it lacks this node's vote in term {seal.Term}, and voting again could " +

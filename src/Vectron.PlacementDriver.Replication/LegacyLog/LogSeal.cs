@@ -168,9 +168,9 @@ internal sealed class LogSeal : IDisposable
         var bytes = new byte[LogSealRecord.Size];
         for (var slot = 0; slot < SlotCount; slot++)
         {
-            if (RandomAccess.Read(file, bytes, slot * SlotSize) == bytes.Length
-                && LogSealRecord.Decode(bytes) is { } record
-                && record.Sequence >= (newest?.Sequence ?? 0))
+            var isComplete = RandomAccess.Read(file, bytes, slot * SlotSize) == bytes.Length;
+            var record = isComplete ? LogSealRecord.Decode(bytes) : null;
+            if (record is not null && record.Sequence >= (newest?.Sequence ?? 0))
             {
                 newest = record;
             }

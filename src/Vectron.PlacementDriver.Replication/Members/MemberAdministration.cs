@@ -59,7 +59,7 @@ public sealed class MemberAdministration
         }
 
         var (identity, errorResult) = await QueryIdentityAsync(nodeId, address, cancellationToken);
-        errorResult ??= FindRejection(nodeId, address, identity);
+        errorResult ??= FindAdditionRejection(nodeId, address, identity);
         if (errorResult is not null)
         {
             return errorResult;
@@ -138,23 +138,33 @@ public sealed class MemberAdministration
             return new(MemberChangeOutcome.Done, $"node {nodeId} is a member with incarnation {incarnation:N}");
         }
 
-        if ((known?.Address ?? initialMembers.FirstOrDefault(member => member.NodeId == nodeId)?.Address) is not { } address)
+        var knownAddress = known?.Address ?? initialMembers.FirstOrDefault(member => member.NodeId == nodeId)?.Address;
+        if (knownAddress is not { } address)
         {
             return new(MemberChangeOutcome.UnknownNode, $"node {nodeId} is not a member; the members are {CurrentMembers}");
         }
 
         var member = new PeerIdentity(nodeId, incarnation, address);
         var (identity, errorResult) = await QueryIdentityAsync(nodeId, address, cancellationToken);
-        errorResult ??= FindRejection(member, identity);
+        errorResult ??= FindReadmissionRejection(member, identity);
         if (errorResult is not null)
         {
             return errorResult;
         }
 
         // First check that this leader can reach a majority. Without one, the change cannot be committed.
-        return await node.ProveLeadershipAsync(witness: default, cancellationToken) is null ? NotLeaderResult
-            : dryRun ? new(MemberChangeOutcome.Done, $"{member} would be a member again once it is up to date")
-            : ToResult(await node.Membership.ReadmitAsync(member, cancellationToken), member, shouldBeMember: true, "is a member again");
+        if (await node.ProveLeadershipAsync(witness: default, cancellationToken) is null)
+        {
+            return NotLeaderResult;
+        }
+
+        if (dryRun)
+        {
+            return new(MemberChangeOutcome.Done, $"{member} would be a member again once it is up to date");
+        }
+
+        var outcome = await node.Membership.ReadmitAsync(member, cancellationToken);
+        return ToResult(outcome, member, shouldBeMember: true, "is a member again");
     }
 
     /// <summary>Transfers leadership from this node, and waits until another node leads.</summary>
@@ -177,20 +187,34 @@ public sealed class MemberAdministration
         {
             // This check has a time limit. The transfer itself would wait for a dead node until it is cancelled.
             var successorId = await node.LeadershipTransfer.FindSuccessorIdAsync(nodeId, cancellationToken);
-            if (dryRun || successorId == 0)
+            if (successorId == 0)
             {
-                return successorId == 0 ? RefuseTransfer(nodeId) : new(MemberChangeOutcome.Done, $"node {successorId} is up to date and can lead");
+                return RefuseTransfer(nodeId);
+            }
+
+            if (dryRun)
+            {
+                return new(MemberChangeOutcome.Done, $"node {successorId} is up to date and can lead");
             }
         }
 
-        return await node.LeadershipTransfer.TransferAsync(nodeId, cancellationToken) ? new(MemberChangeOutcome.Done, "another node leads") : RefuseTransfer(nodeId);
+        var isTransferred = await node.LeadershipTransfer.TransferAsync(nodeId, cancellationToken);
+        return isTransferred ? new(MemberChangeOutcome.Done, "another node leads") : RefuseTransfer(nodeId);
     }
 
     private static MemberChangeResult Refuse(string reason) => new(MemberChangeOutcome.Refused, reason);
 
-    private MemberChangeResult RefuseTransfer(ulong nodeId) => Refuse(node.IsLeader
-        ? $"{(nodeId == 0 ? "no other node is" : $"node {nodeId} is not")} both reachable and up to date, so node {node.Local.Identity.NodeId} keeps leading"
-        : $"node {node.Local.Identity.NodeId} lost its leadership meanwhile, to another transfer or an election");
+    private MemberChangeResult RefuseTransfer(ulong nodeId)
+    {
+        if (!node.IsLeader)
+        {
+            return Refuse(
+                $"node {node.Local.Identity.NodeId} lost its leadership meanwhile, to another transfer or an election");
+        }
+
+        var subject = nodeId == 0 ? "no other node is" : $"node {nodeId} is not";
+        return Refuse($"{subject} both reachable and up to date, so node {node.Local.Identity.NodeId} keeps leading");
+    }
 
     // Growing to five members needs a higher feature level, because level-1 nodes refuse to start with five initial
     // members.
@@ -206,13 +230,14 @@ public sealed class MemberAdministration
     {
         // Verify that the member list really changed. If leadership changed midway, another leader's entry may have
         // been committed at the index that this change was waiting for.
-        MemberChangeOutcome.Done when (CurrentMembers.Find(member.NodeId)?.Incarnation == member.Incarnation) == shouldBeMember =>
-            new(outcome, $"{member} {successMessage}"),
+        MemberChangeOutcome.Done when IsListed(member) == shouldBeMember => new(outcome, $"{member} {successMessage}"),
         MemberChangeOutcome.Done or MemberChangeOutcome.NotLeader => NotLeaderResult,
         MemberChangeOutcome.Unreachable => new(outcome, $"{member} could not be brought up to date: check that it is running, then retry"),
         MemberChangeOutcome.UnknownNode => new(outcome, $"node {member.NodeId} is not a member"),
         _ => Refuse($"{member} cannot be {(shouldBeMember ? "added to" : "removed from")} the current members: {CurrentMembers}"),
     };
+
+    private bool IsListed(PeerIdentity member) => CurrentMembers.Find(member.NodeId)?.Incarnation == member.Incarnation;
 
     // The node may still be starting, so retry for a few seconds.
     private async Task<(NodeIdentity? Identity, MemberChangeResult? ErrorResult)> QueryIdentityAsync(
@@ -233,7 +258,7 @@ public sealed class MemberAdministration
         }
     }
 
-    private MemberChangeResult? FindRejection(ulong nodeId, PeerAddress address, NodeIdentity? identity)
+    private MemberChangeResult? FindAdditionRejection(ulong nodeId, PeerAddress address, NodeIdentity? identity)
     {
         if (identity is null || identity.NodeId != nodeId || identity.ClusterNumber != node.Local.ClusterNumber)
         {
@@ -259,15 +284,31 @@ public sealed class MemberAdministration
         return hasIncarnation ? null : Refuse($"node {nodeId} at {address} has no incarnation");
     }
 
-    private MemberChangeResult? FindRejection(PeerIdentity member, NodeIdentity? identity)
+    private MemberChangeResult? FindReadmissionRejection(PeerIdentity member, NodeIdentity? identity)
     {
-        var local = node.Local;
-        return identity is null || identity.NodeId != member.NodeId || identity.ClusterNumber != local.ClusterNumber
-            || (identity.ClusterUid.Length > 0 && identity.ClusterUid != local.ClusterUid)
-                ? Refuse($"the node at {member.Address} is not node {member.NodeId} of this cluster: correct its settings")
-            : identity.Incarnation != member.Incarnation.ToString("N")
-                ? Refuse($"node {member.NodeId} at {member.Address} runs with incarnation {identity.Incarnation}: readmit that incarnation if it is the right one")
-            : PeerHelloClient.FindFeatureLevelProblem(identity, getFeatureLevel()) is { } problem ? Refuse(problem)
-            : null;
+        if (identity is null || identity.NodeId != member.NodeId || IsOfAnotherCluster(identity))
+        {
+            return Refuse(
+                $"the node at {member.Address} is not node {member.NodeId} of this cluster: correct its settings");
+        }
+
+        if (identity.Incarnation != member.Incarnation.ToString("N"))
+        {
+            return Refuse($"node {member.NodeId} at {member.Address} runs with incarnation {identity.Incarnation}: "
+                + "readmit that incarnation if it is the right one");
+        }
+
+        var problem = PeerHelloClient.FindFeatureLevelProblem(identity, getFeatureLevel());
+        return problem is null ? null : Refuse(problem);
+    }
+
+    private bool IsOfAnotherCluster(NodeIdentity identity)
+    {
+        if (identity.ClusterNumber != node.Local.ClusterNumber)
+        {
+            return true;
+        }
+
+        return identity.ClusterUid.Length > 0 && identity.ClusterUid != node.Local.ClusterUid;
     }
 }

@@ -32,7 +32,8 @@ internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration adm
             cancellationToken.ThrowIfCancellationRequested();
 
             // A leader of an earlier release lacks the call, and any leader refuses a node that is no longer a member.
-            return failure.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition || PeerCallFailure.IsUnsent(failure)
+            var wasRefused = failure.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition;
+            return wasRefused || PeerCallFailure.IsUnsent(failure)
                 ? new(MemberChangeOutcome.NotForwarded, $"node {leaderId} is the leader") { LeaderNodeId = leaderId }
                 : new(MemberChangeOutcome.NotLeader, $"the leader, node {leaderId}, did not answer, so the outcome is unknown");
         }

@@ -57,7 +57,8 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Unreach
             return WithResponse(report, Describe(), time.GetUtcNow(), TimeSpan.Zero);
         }
 
-        if (node.Engine.Members.FirstOrDefault(known => known.Identity.MemberId == member.MemberId)?.Channel is not { } channel)
+        var peer = node.Engine.Members.FirstOrDefault(known => known.Identity.MemberId == member.MemberId);
+        if (peer?.Channel is not { } channel)
         {
             return report with { Problem = "this node has no connection to it yet", ProblemKind = MemberProblem.Silent };
         }
@@ -80,15 +81,31 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Unreach
     }
 
     /// <summary>Explains why a member did not answer.</summary>
-    internal static string Describe(RpcException failure) => PeerCallFailure.IsUnknownHost(failure)
-        ? "its host name cannot be resolved"
-        : PeerCallFailure.FindCertificateRejection(failure)
-            ?? (failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded ? "does not answer" : failure.Status.Detail);
+    internal static string Describe(RpcException failure)
+    {
+        if (PeerCallFailure.IsUnknownHost(failure))
+        {
+            return "its host name cannot be resolved";
+        }
 
-    private static MemberProblem GetProblemKind(RpcException failure) =>
-        PeerCallFailure.FindCertificateRejection(failure) is not null ? MemberProblem.Certificate
-        : CallGuard.IsDirectoryMismatch(failure) ? MemberProblem.OtherDirectory
-        : MemberProblem.Silent;
+        if (PeerCallFailure.FindCertificateRejection(failure) is { } rejection)
+        {
+            return rejection;
+        }
+
+        var isSilent = failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded;
+        return isSilent ? "does not answer" : failure.Status.Detail;
+    }
+
+    private static MemberProblem GetProblemKind(RpcException failure)
+    {
+        if (PeerCallFailure.FindCertificateRejection(failure) is not null)
+        {
+            return MemberProblem.Certificate;
+        }
+
+        return CallGuard.IsDirectoryMismatch(failure) ? MemberProblem.OtherDirectory : MemberProblem.Silent;
+    }
 
     private static MemberReport WithResponse(MemberReport report, DescribeResponse response, DateTimeOffset respondedAt, TimeSpan roundTrip) =>
         report with

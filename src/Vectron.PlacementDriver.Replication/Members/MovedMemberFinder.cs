@@ -21,8 +21,13 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
     public async Task<bool> IsCopyAsync(CancellationToken cancellationToken)
     {
         var local = node.Local;
-        if (local.FormerAddress is not { } former || former == ownAlias
-            || await node.HelloClient.FindMemberAsync(local.Identity, former, cancellationToken) is not { } other)
+        if (local.FormerAddress is not { } former || former == ownAlias)
+        {
+            return false;
+        }
+
+        var other = await node.HelloClient.FindMemberAsync(local.Identity, former, cancellationToken);
+        if (other is null)
         {
             return false;
         }
@@ -75,10 +80,15 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
         var answers = await Task.WhenAll(
             node.HelloClient.FindMemberAsync(member, member.Address, cancellationToken),
             node.HelloClient.FindMemberAsync(member, address, cancellationToken));
-        var current = answers[0] is not null ? member
-            : answers[1]?.RaftAddress == address.ToString() ? member with { Address = address }
-            : null;
-        if (current is null || current == node.Local.Locate(member))
+        var isAtListedAddress = answers[0] is not null;
+        var isAtInitialAddress = answers[1]?.RaftAddress == address.ToString();
+        if (!isAtListedAddress && !isAtInitialAddress)
+        {
+            return false;
+        }
+
+        var current = isAtListedAddress ? member : member with { Address = address };
+        if (current == node.Local.Locate(member))
         {
             return false;
         }
@@ -88,8 +98,20 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
         return true;
     }
 
-    // A follower need not look, because its leader publishes the addresses that it finds.
-    private bool IsMissed(PeerIdentity member) =>
-        node.Engine.Members.FirstOrDefault(peer => peer.Identity.MemberId == member.MemberId) is { IsRemote: true } peer
-        && (node.Leader is null || (node.IsLeader && !peer.IsResponding));
+    private bool IsMissed(PeerIdentity member)
+    {
+        var peer = node.Engine.Members.FirstOrDefault(known => known.Identity.MemberId == member.MemberId);
+        if (peer is not { IsRemote: true })
+        {
+            return false;
+        }
+
+        if (node.Leader is null)
+        {
+            return true;
+        }
+
+        // A follower need not look, because its leader publishes the addresses that it finds.
+        return node.IsLeader && !peer.IsResponding;
+    }
 }

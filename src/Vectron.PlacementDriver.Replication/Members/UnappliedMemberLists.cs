@@ -18,8 +18,16 @@ internal static class UnappliedMemberLists
     public static async ValueTask SaveCommittedAsync(INodeLog log, MemberListStore members, CancellationToken cancellationToken)
     {
         var (first, last) = (log.LastAppliedIndex + 1, log.LastEntryIndex);
-        if (first <= last && await log.ReadAsync(new MemberListIndexReader(first), first, last, cancellationToken) is [.., var committedListIndex, _])
+        if (first > last)
         {
+            return;
+        }
+
+        var listIndexes = await log.ReadAsync(new MemberListIndexReader(first), first, last, cancellationToken);
+        if (listIndexes.Length >= 2)
+        {
+            // A list that is followed by another one is committed.
+            var committedListIndex = listIndexes[^2];
             _ = await log.ReadAsync(new ListSaver(members, committedListIndex), committedListIndex, committedListIndex, cancellationToken);
         }
     }

@@ -24,11 +24,18 @@ internal sealed class UnknownCallerReporter(LocalPeer local, TimeProvider time, 
     /// <param name="remoteAddress">The network address that the call comes from.</param>
     public void ReportIfUnknown(NodeIdentity? caller, string remoteAddress)
     {
-        if (caller is null
-            || caller.ClusterNumber != local.ClusterNumber
-            || local.Members.Find(caller.NodeId) is not { } member
-            || member.Incarnation.ToString("N") == caller.Incarnation
-            || !ShouldReport(caller.Incarnation))
+        if (caller is null || caller.ClusterNumber != local.ClusterNumber)
+        {
+            return;
+        }
+
+        var member = local.Members.Find(caller.NodeId);
+        if (member is null || member.Incarnation.ToString("N") == caller.Incarnation)
+        {
+            return;
+        }
+
+        if (!TryRecordReport(caller.Incarnation))
         {
             return;
         }
@@ -45,7 +52,7 @@ internal sealed class UnknownCallerReporter(LocalPeer local, TimeProvider time, 
         }
     }
 
-    private bool ShouldReport(string incarnation)
+    private bool TryRecordReport(string incarnation)
     {
         lock (sync)
         {

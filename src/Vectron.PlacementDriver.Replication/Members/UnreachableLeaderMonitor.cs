@@ -23,7 +23,20 @@ internal sealed class UnreachableLeaderMonitor(RaftNode node, RaftTimings timing
     /// <summary>Whether this follower cannot call its leader, but could call enough other nodes to win an election.</summary>
     public bool WantsNewLeader => ReportedOutage is { ReachesMajority: true };
 
-    private Outage? ReportedOutage => outage is { Failures: >= FailuresToReport } current && current.Term == node.Term && !node.IsLeader ? current : null;
+    private Outage? ReportedOutage
+    {
+        get
+        {
+            var current = outage;
+            if (current is null || current.Failures < FailuresToReport)
+            {
+                return null;
+            }
+
+            var followsSameLeader = current.Term == node.Term && !node.IsLeader;
+            return followsSameLeader ? current : null;
+        }
+    }
 
     private int Majority => (node.Local.Members.Count / 2) + 1;
 
@@ -49,7 +62,14 @@ internal sealed class UnreachableLeaderMonitor(RaftNode node, RaftTimings timing
     private async Task CheckLeaderAsync(CancellationToken cancellationToken)
     {
         var term = node.Term;
-        if (node.Leader is not { IsRemote: true } leader || (await CallAsync(leader, cancellationToken)).Failure is not { } failure)
+        if (node.Leader is not { IsRemote: true } leader)
+        {
+            outage = null;
+            return;
+        }
+
+        var (_, failure) = await CallAsync(leader, cancellationToken);
+        if (failure is null)
         {
             outage = null;
             return;

@@ -43,7 +43,8 @@ internal sealed class WipedMemberMonitor(
 
     private async Task CheckAsync(CancellationToken cancellationToken)
     {
-        if (!node.IsLeader || await FindWipedMemberAsync(cancellationToken) is not { } wiped)
+        var wiped = node.IsLeader ? await FindWipedMemberAsync(cancellationToken) : null;
+        if (wiped is null)
         {
             candidate = null;
             return;
@@ -68,8 +69,13 @@ internal sealed class WipedMemberMonitor(
     {
         var members = node.Local.Members;
         var reports = await survey.QueryAllAsync(cancellationToken);
-        if (members.Count < 3 || reports.Where(report => report.Status is not { WaitingFor: "" }).ToArray() is not [var notServing]
-            || members.Find(notServing.NodeId) is not { } member)
+        if (members.Count < 3)
+        {
+            return null;
+        }
+
+        var notServing = reports.Where(report => report.Status is not { WaitingFor: "" }).ToArray();
+        if (notServing.Length != 1 || members.Find(notServing[0].NodeId) is not { } member)
         {
             return null;
         }
@@ -77,10 +83,19 @@ internal sealed class WipedMemberMonitor(
         try
         {
             var responder = (await node.HelloClient.SendHelloAsync(member.NodeId, member.Address, isEmpty: false, cancellationToken)).Receiver;
-            return responder is { Empty: true } && responder.NodeId == member.NodeId && responder.ClusterNumber == node.Local.ClusterNumber
-                && Guid.TryParseExact(responder.Incarnation, "N", out var incarnation) && incarnation != member.Incarnation
-                ? member with { Incarnation = incarnation }
-                : null;
+            if (responder is not { Empty: true })
+            {
+                return null;
+            }
+
+            if (responder.NodeId != member.NodeId || responder.ClusterNumber != node.Local.ClusterNumber)
+            {
+                return null;
+            }
+
+            var hasNewIncarnation = Guid.TryParseExact(responder.Incarnation, "N", out var incarnation)
+                && incarnation != member.Incarnation;
+            return hasNewIncarnation ? member with { Incarnation = incarnation } : null;
         }
         catch (RpcException)
         {

@@ -75,9 +75,15 @@ public static class OfflineDirectory
             return fullPath;
         }
 
-        string[] nodeDirectories = Directory.Exists(fullPath)
-            ? [.. Directory.GetDirectories(fullPath, "node-*").Where(folder => File.Exists(Path.Combine(folder, IdentityFileName)))]
-            : throw new DataDirectoryException($"{path} {(File.Exists(fullPath) ? "is not a directory" : "does not exist")}");
+        if (!Directory.Exists(fullPath))
+        {
+            var problem = File.Exists(fullPath) ? "is not a directory" : "does not exist";
+            throw new DataDirectoryException($"{path} {problem}");
+        }
+
+        var nodeDirectories = Directory.GetDirectories(fullPath, "node-*")
+            .Where(folder => File.Exists(Path.Combine(folder, IdentityFileName)))
+            .ToArray();
         return nodeDirectories switch
         {
             [var only] => only,

@@ -24,13 +24,24 @@ internal sealed class ForwardedProposalHandler(BatchCommitter committer, SteadyH
     {
         var proposals = DecodeProposals(request.Proposals.Memory);
         var (outcomes, index) = await heartbeats.AnswerBatchAsync(proposals, cancellationToken) ?? throw CreateError(SendResult.NotAppended);
-        if (proposals.Where((_, i) => outcomes[i] is null).ToImmutableArray() is [_, ..] writes)
+        var writes = proposals.Where((_, i) => outcomes[i] is null).ToImmutableArray();
+        if (!writes.IsEmpty)
         {
             var (result, applied) = await committer.CommitAsync(writes, cancellationToken);
-            index = applied?.Index ?? throw CreateError(result);
-            for (int i = 0, next = 0; i < outcomes.Length; i++)
+            if (applied is null)
             {
-                outcomes[i] ??= applied.Outcomes[next++];
+                throw CreateError(result);
+            }
+
+            index = applied.Index;
+            var nextWrite = 0;
+            for (var i = 0; i < outcomes.Length; i++)
+            {
+                if (outcomes[i] is null)
+                {
+                    outcomes[i] = applied.Outcomes[nextWrite];
+                    nextWrite++;
+                }
             }
         }
 

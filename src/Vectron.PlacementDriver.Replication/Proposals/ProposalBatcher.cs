@@ -47,9 +47,18 @@ internal sealed partial class ProposalBatcher(
     /// <param name="startTimestamp">When the wait began, as a timestamp of <paramref name="time"/>.</param>
     /// <param name="deadline">The UTC time at which the caller stops waiting.</param>
     /// <param name="time">The clock.</param>
-    public static bool HasLeaderWaitExpired(long startTimestamp, DateTime deadline, TimeProvider time) =>
-        time.GetElapsedTime(startTimestamp) is var waited && (waited > LeaderWaitTimeout
-            || (deadline - time.GetUtcNow().UtcDateTime is var remaining && remaining < ResponseMargin && remaining <= waited));
+    public static bool HasLeaderWaitExpired(long startTimestamp, DateTime deadline, TimeProvider time)
+    {
+        var waited = time.GetElapsedTime(startTimestamp);
+        if (waited > LeaderWaitTimeout)
+        {
+            return true;
+        }
+
+        var remaining = deadline - time.GetUtcNow().UtcDateTime;
+        var hasUsedHalfOfTimeout = remaining <= waited;
+        return remaining < ResponseMargin && hasUsedHalfOfTimeout;
+    }
 
     public void Start() => sendLoop = Task.Run(() => RunAsync(stopSource.Token));
 
@@ -81,7 +90,8 @@ internal sealed partial class ProposalBatcher(
             {
                 if (!heartbeatSendTask.IsCompleted && !router.IsLocal)
                 {
-                    await WaitWhileRefusingOverdueAsync(Task.WhenAny(heartbeatSendTask, queue.WaitForUrgentAsync()).WaitAsync(cancellationToken), cancellationToken);
+                    var sentOrUrgent = Task.WhenAny(heartbeatSendTask, queue.WaitForUrgentAsync());
+                    await WaitWhileRefusingOverdueAsync(sentOrUrgent.WaitAsync(cancellationToken), cancellationToken);
                 }
 
                 await WaitWhileRefusingOverdueAsync(slots.WaitAsync(cancellationToken), cancellationToken);

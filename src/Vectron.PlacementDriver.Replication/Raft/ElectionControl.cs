@@ -177,8 +177,14 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
     // DotNext's lock, for example at the end of an election.
     private async Task EnterStandbyAsync(CancellationToken cancellationToken)
     {
-        for (var attempts = 0; attempts < MaxStandbyAttempts && !await engine.EnableStandbyModeAsync(cancellationToken) && !engine.Standby; attempts++)
+        for (var attempts = 0; attempts < MaxStandbyAttempts; attempts++)
         {
+            var hasEntered = await engine.EnableStandbyModeAsync(cancellationToken);
+            if (hasEntered || engine.Standby)
+            {
+                return;
+            }
+
             _ = await engine.GiveUpLeadershipAsync(cancellationToken);
         }
     }

@@ -17,7 +17,12 @@ internal sealed class EntryWriter(IRaftEngine engine)
     public async Task<ReplicationOutcome> ReplicateAsync(
         ReadOnlyMemory<byte> payload, long term, object? context, CancellationToken cancellationToken)
     {
-        if (engine.LeadershipToken.IsCancellationRequested || term != engine.LeadershipTerm || !Gate.TryEnter())
+        if (engine.LeadershipToken.IsCancellationRequested || term != engine.LeadershipTerm)
+        {
+            return ReplicationOutcome.NotLeader;
+        }
+
+        if (!Gate.TryEnter())
         {
             return ReplicationOutcome.NotLeader;
         }

@@ -121,24 +121,40 @@ internal sealed class FollowerReplicator : IDisposable
 
     private bool IsRequestDue(long term)
     {
-        if (engine.Term != term
-            || engine.LeadershipToken.IsCancellationRequested
-            || Sender.GetSentIndex(term) is not { } sentIndex
-            || Sender.RequestsInFlight >= MaxRequestsInFlight
-            || Sender.BytesInFlight >= MaxBytesInFlight)
+        if (engine.Term != term || engine.LeadershipToken.IsCancellationRequested)
+        {
+            return false;
+        }
+
+        if (Sender.GetSentIndex(term) is not { } sentIndex)
+        {
+            return false;
+        }
+
+        if (Sender.RequestsInFlight >= MaxRequestsInFlight || Sender.BytesInFlight >= MaxBytesInFlight)
         {
             return false;
         }
 
         var remainingWait = sentIndex < engine.LastIndex ? GetTimeUntilEntriesDue() : GetTimeUntilCommitDue();
-        if (remainingWait > TimeSpan.Zero && remainingWait < TimeSpan.MaxValue && !Interlocked.Exchange(ref isTimerSet, true))
+        var isDueLater = remainingWait > TimeSpan.Zero && remainingWait < TimeSpan.MaxValue;
+        if (isDueLater)
         {
-            // Wait for the whole MaxBatchDelay, not just for remainingWait. Timers have a resolution of one
-            // millisecond, so a shorter delay would make the timer fire immediately, again and again.
-            _ = delayTimer.Change(MaxBatchDelay, Timeout.InfiniteTimeSpan);
+            EnsureTimerIsSet();
         }
 
         return remainingWait <= TimeSpan.Zero;
+    }
+
+    private void EnsureTimerIsSet()
+    {
+        var wasSet = Interlocked.Exchange(ref isTimerSet, true);
+        if (!wasSet)
+        {
+            // Wait for the whole MaxBatchDelay, even if less of it remains. Timers have a resolution of one
+            // millisecond, so a shorter delay would make the timer fire immediately, again and again.
+            _ = delayTimer.Change(MaxBatchDelay, Timeout.InfiniteTimeSpan);
+        }
     }
 
     // New entries wait only for earlier requests that carry entries. They need not wait for heartbeats or commit

@@ -50,7 +50,8 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
         }
 
         // Check this node's own term last: the node may have entered a newer term meanwhile.
-        return leadershipToken.IsCancellationRequested || engine.Term != term ? null : index;
+        var isStillLeader = !leadershipToken.IsCancellationRequested && engine.Term == term;
+        return isStillLeader ? index : null;
     }
 
     private async ValueTask<bool> IsMajorityInTermAsync(long term, TermWitness witness, CancellationToken cancellationToken, CancellationToken leadershipToken)
@@ -59,7 +60,8 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
         var confirmedCount = 0;
         foreach (var member in members)
         {
-            if (member.NodeId == localNodeId || (member.NodeId == witness.NodeId && witness.Term == term))
+            var hasWitnessedTerm = member.NodeId == witness.NodeId && witness.Term == term;
+            if (member.NodeId == localNodeId || hasWitnessedTerm)
             {
                 confirmedCount++;
             }
@@ -84,7 +86,10 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
         {
             var completedRequest = await Task.WhenAny(pendingRequests).WaitAsync(linked.Token);
             pendingRequests.Remove(completedRequest);
-            confirmedCount += await completedRequest is { } memberTerm && memberTerm <= term ? 1 : 0;
+            if (await completedRequest is { } memberTerm && memberTerm <= term)
+            {
+                confirmedCount++;
+            }
         }
 
         return confirmedCount * 2 > members.Count;

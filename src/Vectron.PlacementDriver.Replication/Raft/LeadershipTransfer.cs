@@ -127,9 +127,13 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
         timeout.CancelAfter(engine.ElectionTimeout);
         try
         {
-            return engine.LeadershipToken.IsCancellationRequested
-                ? 0
-                : (await FindSuccessorAsync(targetId, timeout.Token))?.Identity.NodeId ?? 0;
+            if (engine.LeadershipToken.IsCancellationRequested)
+            {
+                return 0;
+            }
+
+            var successor = await FindSuccessorAsync(targetId, timeout.Token);
+            return successor?.Identity.NodeId ?? 0;
         }
         catch (Exception e) when (e is OperationCanceledException or NotLeaderException or QuorumUnreachableException)
         {
@@ -188,13 +192,17 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
             // ever match an index that is read after the round.
             var lastIndex = engine.AuditTrail.LastEntryIndex;
             await engine.ForceReplicationAsync(cancellationToken);
-            if (engine.Members.FirstOrDefault(member => IsUpToDate(member) && (targetId == AnyNode || member.Identity.NodeId == targetId)) is { } successor)
+            var successor = engine.Members.FirstOrDefault(member => IsUpToDate(member) && IsWanted(member));
+            if (successor is not null)
             {
                 return successor;
             }
 
-            bool IsUpToDate(PeerMember member) =>
-                member.Replicator is { } replicator && replicator.Sender.GetMatchIndex(engine.LeadershipTerm) >= lastIndex && member.LastConfirmedSendTimestamp >= startTimestamp;
+            bool IsWanted(PeerMember member) => targetId == AnyNode || member.Identity.NodeId == targetId;
+
+            bool IsUpToDate(PeerMember member) => member.Replicator is { } replicator
+                && replicator.Sender.GetMatchIndex(engine.LeadershipTerm) >= lastIndex
+                && member.LastConfirmedSendTimestamp >= startTimestamp;
         }
 
         return null;

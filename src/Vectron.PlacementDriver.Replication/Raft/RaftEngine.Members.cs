@@ -17,7 +17,14 @@ internal sealed partial class RaftEngine
     /// <summary>
     /// Whether this node has learned that it was removed, and has received no newer member list since.
     /// </summary>
-    public bool WasRemoved => Volatile.Read(ref removedInVersion) is not MemberListStore.NoVersion and var version && version == members.Current.Version;
+    public bool WasRemoved
+    {
+        get
+        {
+            var version = Volatile.Read(ref removedInVersion);
+            return version != MemberListStore.NoVersion && version == members.Current.Version;
+        }
+    }
 
     /// <summary>Makes Raft use the newest saved member list. The task completes when that is done.</summary>
     public Task SyncMembersAsync()
@@ -42,7 +49,13 @@ internal sealed partial class RaftEngine
     /// <param name="version">The member list version at which the removal was detected; a newer list may contain the node again.</param>
     public void RecordRemoval(long version)
     {
-        if (Volatile.Read(ref removedInVersion) < version && Interlocked.Exchange(ref removedInVersion, version) != version)
+        if (Volatile.Read(ref removedInVersion) >= version)
+        {
+            return;
+        }
+
+        var previousVersion = Interlocked.Exchange(ref removedInVersion, version);
+        if (previousVersion != version)
         {
             ConsensusLog.Removed(Logger, local.Identity.NodeId);
         }
@@ -118,7 +131,9 @@ internal sealed partial class RaftEngine
             foreach (var (id, member) in scope.Members)
             {
                 // A member whose address has changed is replaced, so that it gets a new connection.
-                if (membersToAdd.TryGetValue(id, out var identity) && (member.Identity == identity || !member.IsRemote))
+                var isListed = membersToAdd.TryGetValue(id, out var identity);
+                var hasMoved = member.Identity != identity && member.IsRemote;
+                if (isListed && !hasMoved)
                 {
                     _ = membersToAdd.Remove(id);
                 }

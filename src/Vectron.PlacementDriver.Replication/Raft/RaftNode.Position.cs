@@ -19,7 +19,15 @@ internal sealed partial class RaftNode
     public long LeadershipTerm => Engine.LeadershipTerm;
 
     /// <summary>The leader, as far as this node knows; null during an election.</summary>
-    public PeerMember? Leader => Engine.Leader is { } leader && (leader.IsRemote || !HasNewerTerm) ? leader : null;
+    public PeerMember? Leader
+    {
+        get
+        {
+            var leader = Engine.Leader;
+            var hasLostOwnLeadership = leader is { IsRemote: false } && HasNewerTerm;
+            return hasLostOwnLeadership ? null : leader;
+        }
+    }
 
     /// <inheritdoc />
     public IPeerCalls? LeaderClient => Engine.CurrentLeader?.Channel;

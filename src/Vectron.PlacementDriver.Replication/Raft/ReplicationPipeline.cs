@@ -31,7 +31,8 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
         var reachableCount = 0;
         foreach (var member in members)
         {
-            reachableCount += !member.IsRemote || member.Replicator?.Sender.GetSentIndex(term) is not null ? 1 : 0;
+            var isReachable = !member.IsRemote || member.Replicator?.Sender.GetSentIndex(term) is not null;
+            reachableCount += isReachable ? 1 : 0;
         }
 
         return members.Count > 1 && reachableCount * 2 > members.Count;

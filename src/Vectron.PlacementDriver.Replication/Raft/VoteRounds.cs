@@ -42,9 +42,13 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
         try
         {
             var response = await request;
-            if (isGranted(response) && Interlocked.Increment(ref round.GrantedCount) * 2 > getMemberCount())
+            if (isGranted(response))
             {
-                _ = round.MajorityReached.TrySetResult();
+                var grantedCount = Interlocked.Increment(ref round.GrantedCount);
+                if (grantedCount * 2 > getMemberCount())
+                {
+                    _ = round.MajorityReached.TrySetResult();
+                }
             }
 
             return response;
@@ -62,11 +66,12 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
     {
         lock (sync)
         {
-            if (currentRound is null || currentRound.Key != (term, isPreVote) || !currentRound.RequestedMembers.Add(member))
+            if (currentRound is null || currentRound.Key != (term, isPreVote) || !currentRound.TryAdd(member))
             {
                 var exponent = Volatile.Read(ref backoffExponent);
                 var timeout = (isPreVote ? timings.PreVoteTimeout : timings.VoteTimeout) * (1 << exponent);
-                currentRound = new Round((term, isPreVote), exponent, timeout < timings.AppendTimeout ? timeout : timings.AppendTimeout) { RequestedMembers = { member } };
+                var cappedTimeout = timeout < timings.AppendTimeout ? timeout : timings.AppendTimeout;
+                currentRound = new Round((term, isPreVote), exponent, cappedTimeout) { RequestedMembers = { member } };
             }
 
             return currentRound;
@@ -80,5 +85,7 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
         public HashSet<ClusterMemberId> RequestedMembers { get; } = [];
 
         public TaskCompletionSource MajorityReached { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public bool TryAdd(ClusterMemberId member) => RequestedMembers.Add(member);
     }
 }

@@ -26,12 +26,25 @@ internal sealed partial class DataDirectory
     }
 
     /// <summary>Returns the path of a missing file; null if there is none.</summary>
-    public string? FindLostFile() =>
-        IsLost(IdentityPath) ? IdentityPath
-        : IsLost(MarkerPath) ? MarkerPath
-        : BoundClusterUid is not null && IsLost(ClusterUidPath) ? ClusterUidPath
-        : !File.Exists(directoryLock.FilePath) ? directoryLock.FilePath
-        : null;
+    public string? FindLostFile()
+    {
+        if (IsLost(IdentityPath))
+        {
+            return IdentityPath;
+        }
+
+        if (IsLost(MarkerPath))
+        {
+            return MarkerPath;
+        }
+
+        if (BoundClusterUid is not null && IsLost(ClusterUidPath))
+        {
+            return ClusterUidPath;
+        }
+
+        return File.Exists(directoryLock.FilePath) ? null : directoryLock.FilePath;
+    }
 
     /// <summary>Creates the folders again, and takes the lock again if its file is gone.</summary>
     /// <exception cref="DataDirectoryException">Another process or node has taken over the directory.</exception>

@@ -58,7 +58,8 @@ internal static class DataDirectoryBackups
     {
         var older = Directory.GetDirectories(Path.GetDirectoryName(newestPath)!).Where(path => path != newestPath).Order(StringComparer.Ordinal).ToList();
         var expired = older.SkipLast(MinBackups - 1).Where(path => now - Directory.GetLastWriteTimeUtc(path) > RetentionTime).ToList();
-        return [.. expired, .. older.Except(expired).Skip((isDiskShort ? MinBackups : MaxBackups) - 1)];
+        var keptOlderCount = (isDiskShort ? MinBackups : MaxBackups) - 1;
+        return [.. expired, .. older.Except(expired).Skip(keptOlderCount)];
     }
 
     // First copy the files that record where the log ends, then the log, then the snapshot. This order keeps the backup
@@ -72,7 +73,14 @@ internal static class DataDirectoryBackups
         }
 
         // Link the newest segment first, because old ones may be deleted meanwhile and the backup must have no gap.
-        _ = LogSegments.GetSegmentFiles(directory.LogPath).Reverse().All(segment => TryLinkOrCopy(segment, PrepareDestination(segment), space));
+        foreach (var segment in LogSegments.GetSegmentFiles(directory.LogPath).Reverse())
+        {
+            if (!TryLinkOrCopy(segment, PrepareDestination(segment), space))
+            {
+                break;
+            }
+        }
+
         foreach (var file in NodeFiles.GetLegacyLogFiles(directory.Path))
         {
             Copy(file, PrepareDestination(file), space);

@@ -85,8 +85,17 @@ internal sealed class DirectoryLock : IDisposable
     public void Dispose() => file.Dispose();
 
     // A full or read-only disk also causes an IOException, which must not be reported as a held lock.
-    private static bool IsLockConflict(IOException failure) => (failure.HResult & 0xFFFF) == (
-        OperatingSystem.IsWindows() ? WindowsSharingViolation : OperatingSystem.IsMacOS() ? MacWouldBlock : LinuxWouldBlock);
+    private static bool IsLockConflict(IOException failure) => (failure.HResult & 0xFFFF) == GetLockConflictCode();
+
+    private static int GetLockConflictCode()
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            return WindowsSharingViolation;
+        }
+
+        return OperatingSystem.IsMacOS() ? MacWouldBlock : LinuxWouldBlock;
+    }
 
     private static string FormatConflictMessage(string directory, string holderPath, IOException failure) => ReadHolder(holderPath) is { } holder
         ? $"data directory {directory} is in use by process {holder}: stop it first, or use another directory"

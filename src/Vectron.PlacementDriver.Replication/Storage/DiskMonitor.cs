@@ -24,10 +24,27 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
     /// <summary>
     /// A message if the current write has taken more than twice the append timeout; otherwise empty.
     /// </summary>
-    public string StallMessage => Volatile.Read(ref writeStartTimestamp) is not NotWriting and var startTimestamp && time.GetElapsedTime(startTimestamp) is var elapsed
-        && elapsed > options.Timings.AppendTimeout * 2
-            ? string.Create(CultureInfo.InvariantCulture, $"the disk has not finished a write to the log for {elapsed.TotalSeconds:F0} s")
-            : "";
+    public string StallMessage
+    {
+        get
+        {
+            var startTimestamp = Volatile.Read(ref writeStartTimestamp);
+            if (startTimestamp == NotWriting)
+            {
+                return "";
+            }
+
+            var elapsed = time.GetElapsedTime(startTimestamp);
+            if (elapsed <= options.Timings.AppendTimeout * 2)
+            {
+                return "";
+            }
+
+            return string.Create(
+                CultureInfo.InvariantCulture,
+                $"the disk has not finished a write to the log for {elapsed.TotalSeconds:F0} s");
+        }
+    }
 
     /// <summary>A message if several writes in the last few minutes were slow; otherwise empty.</summary>
     public string SlowWritesMessage
@@ -36,7 +53,9 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
         {
             lock (slowWrites)
             {
-                return slowWrites.Count == MinSlowWritesToReport && time.GetElapsedTime(slowWrites.Peek().Timestamp) <= ReportWindow
+                var isOftenSlow = slowWrites.Count == MinSlowWritesToReport
+                    && time.GetElapsedTime(slowWrites.Peek().Timestamp) <= ReportWindow;
+                return isOftenSlow
                     ? string.Create(
                         CultureInfo.InvariantCulture,
                         $"recent writes to the log took up to {slowWrites.Max(write => write.Duration).TotalMilliseconds:F0} ms, and should take less than {options.Timings.SlowWriteThreshold.TotalMilliseconds:F0} ms")

@@ -99,10 +99,17 @@ internal static partial class DurableFile
     public static bool TryCreateHardLink(string path, string linkPath) => !OperatingSystem.IsWindows() && Link(path, linkPath) == 0;
 
     /// <summary>Opens a file for reading, even if this process has opened it exclusively.</summary>
-    public static FileStream OpenWithoutLock(string path) =>
-        OperatingSystem.IsWindows() ? new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite)
-        : Open(path, ReadOnlyFlag) is { IsInvalid: false } file ? new FileStream(file, FileAccess.Read)
-        : throw CreateIOException("open", path);
+    public static FileStream OpenWithoutLock(string path)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            return new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
+        }
+
+        return Open(path, ReadOnlyFlag) is { IsInvalid: false } file
+            ? new FileStream(file, FileAccess.Read)
+            : throw CreateIOException("open", path);
+    }
 
     private static IOException CreateIOException(string systemCall, string name) =>
         new($"{systemCall} of {name} failed: {Marshal.GetLastPInvokeErrorMessage()}");

@@ -47,7 +47,8 @@ internal sealed class FreeSpaceGuard
     /// <exception cref="IOException">Fewer than <see cref="ReservedBytes"/> bytes are free.</exception>
     public void ThrowIfDiskFull()
     {
-        if (Volatile.Read(ref ampleSpaceTimestamp) is not Never and var checkTimestamp && time.GetElapsedTime(checkTimestamp) < RecheckInterval)
+        var checkTimestamp = Volatile.Read(ref ampleSpaceTimestamp);
+        if (checkTimestamp != Never && time.GetElapsedTime(checkTimestamp) < RecheckInterval)
         {
             return;
         }

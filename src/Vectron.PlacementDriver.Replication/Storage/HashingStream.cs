@@ -42,7 +42,9 @@ internal sealed class HashingStream(Stream target, FreeSpaceGuard freeSpace) : S
     {
         // Check the free space only once per 4 MiB. A snapshot below that size is always allowed, because writing it
         // lets the log shrink.
-        if ((BytesWritten + buffer.Length) / SpaceCheckIntervalBytes > BytesWritten / SpaceCheckIntervalBytes && !freeSpace.HasRoomFor(SpaceCheckIntervalBytes))
+        var newLength = BytesWritten + buffer.Length;
+        var isCheckDue = newLength / SpaceCheckIntervalBytes > BytesWritten / SpaceCheckIntervalBytes;
+        if (isCheckDue && !freeSpace.HasRoomFor(SpaceCheckIntervalBytes))
         {
             throw new IOException("the disk has no room for the snapshot in addition to the log");
         }

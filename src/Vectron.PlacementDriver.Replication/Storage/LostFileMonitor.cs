@@ -27,7 +27,8 @@ internal sealed class LostFileMonitor(DataDirectory directory, INodeLog log, Mem
     /// <param name="stoppingToken">Cancelled when the node stops.</param>
     public async Task RunAsync(Func<bool> isTrusted, Action<string>? addNotice, CancellationToken stoppingToken)
     {
-        for (var delay = CheckInterval; !stoppingToken.IsCancellationRequested;)
+        var delay = CheckInterval;
+        while (!stoppingToken.IsCancellationRequested)
         {
             await Task.Delay(delay, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             delay = CheckInterval;

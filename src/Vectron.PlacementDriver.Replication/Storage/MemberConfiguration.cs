@@ -59,11 +59,21 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
 
     /// <summary>Creates a configuration from stored members.</summary>
     /// <exception cref="DataDirectoryException">A member is missing or listed twice.</exception>
-    public static MemberConfiguration FromStoredMembers(ImmutableArray<PeerIdentity> members, string sourceName, long version) =>
-        members.IsDefault || members.Contains(null!) ? throw DataDirectoryException.CreateForDamage($"{sourceName} is damaged: a member is missing")
-        : members.DistinctBy(GetKey).Count() < members.Length
-            ? throw DataDirectoryException.CreateForDamage($"{sourceName} is damaged: a member is listed twice")
-        : new MemberConfiguration(members, version);
+    public static MemberConfiguration FromStoredMembers(
+        ImmutableArray<PeerIdentity> members, string sourceName, long version)
+    {
+        if (members.IsDefault || members.Contains(null!))
+        {
+            throw DataDirectoryException.CreateForDamage($"{sourceName} is damaged: a member is missing");
+        }
+
+        if (members.DistinctBy(GetKey).Count() < members.Length)
+        {
+            throw DataDirectoryException.CreateForDamage($"{sourceName} is damaged: a member is listed twice");
+        }
+
+        return new MemberConfiguration(members, version);
+    }
 
     /// <summary>The member with this node id, whatever its incarnation; null when there is none.</summary>
     public PeerIdentity? Find(ulong nodeId)

@@ -22,8 +22,13 @@ internal static class NodeFiles
     public static IEnumerable<string> GetLegacyLogFiles(string directory)
     {
         var folder = Path.Combine(directory, "wal");
-        return ((string[])[LogFiles.CheckpointFileName, LogFiles.NodeStateFileName]).Select(name => Path.Combine(folder, name)).Where(File.Exists)
-            .Concat(((string[])["data", "metadata"]).SelectMany(name => GetFiles(Path.Combine(folder, name))).Where(page => Path.GetFileName(page).All(char.IsAsciiDigit)));
+        string[] stateFileNames = [LogFiles.CheckpointFileName, LogFiles.NodeStateFileName];
+        string[] pageFolderNames = ["data", "metadata"];
+        var stateFiles = stateFileNames.Select(name => Path.Combine(folder, name)).Where(File.Exists);
+        var pages = pageFolderNames
+            .SelectMany(name => GetFiles(Path.Combine(folder, name)))
+            .Where(page => Path.GetFileName(page).All(char.IsAsciiDigit));
+        return stateFiles.Concat(pages);
     }
 
     /// <summary>All files of a node that is not running.</summary>

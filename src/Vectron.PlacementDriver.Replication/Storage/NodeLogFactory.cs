@@ -27,9 +27,10 @@ internal static class NodeLogFactory
         if (!LogSegments.HasSegments(directory.LogPath))
         {
             var hasLegacyLog = Directory.Exists(directory.LegacyLogPath);
-            if (hasLegacyLog
-                ? stateMachine.FeatureLevel < FeatureLevels.SegmentLog || !LogConversion.HasEnoughDiskSpace(directory, logger)
-                : options.MaxFeatureLevel < FeatureLevels.SegmentLog)
+            var canUseSegments = hasLegacyLog
+                ? CanConvert(directory, stateMachine, logger)
+                : options.MaxFeatureLevel >= FeatureLevels.SegmentLog;
+            if (!canUseSegments)
             {
                 return DurableLog.Open(directory, stateMachine, disk, options.LogPageSize, logger, beforeFlush);
             }
@@ -44,6 +45,9 @@ internal static class NodeLogFactory
         DeleteLegacyLog(directory);
         return log;
     }
+
+    private static bool CanConvert(DataDirectory directory, ReplicatedStateMachine stateMachine, ILogger logger) =>
+        stateMachine.FeatureLevel >= FeatureLevels.SegmentLog && LogConversion.HasEnoughDiskSpace(directory, logger);
 
     // Deletes the legacy log, including any leftovers from a crash. The data directory is flushed first, so that the
     // new log is certain to exist on disk before the legacy log is deleted.

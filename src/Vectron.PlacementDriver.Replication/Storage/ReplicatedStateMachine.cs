@@ -206,9 +206,18 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
         }
 
         var snapshotBytes = snapshots.CurrentSizeBytes;
-        return bytesSinceCapture >= LogSizeThresholdBytes + snapshotBytes
-            || (index - captureIndex >= snapshotInterval
-                && (snapshotBytes < LogSizeThresholdBytes || bytesSinceCapture >= snapshotBytes / SnapshotGrowthDivisor));
+        if (bytesSinceCapture >= LogSizeThresholdBytes + snapshotBytes)
+        {
+            return true;
+        }
+
+        if (index - captureIndex < snapshotInterval)
+        {
+            return false;
+        }
+
+        var isSnapshotSmall = snapshotBytes < LogSizeThresholdBytes;
+        return isSnapshotSmall || bytesSinceCapture >= snapshotBytes / SnapshotGrowthDivisor;
     }
 
     // A follower that has not reached the current snapshot is receiving that snapshot, or the log before it. A new
@@ -225,8 +234,13 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
         }
 
         var sinceCapture = time.GetElapsedTime(captureTimestamp);
-        return (applyTimeSinceCapture >= ReplayTimeLimit && applyTimeSinceCapture >= lastSaveDuration)
-            || (sinceCapture >= MinIdleSnapshotAge && sinceCapture >= 10 * lastSaveDuration && snapshots.CurrentSizeBytes >= LogSizeThresholdBytes);
+        if (applyTimeSinceCapture >= ReplayTimeLimit && applyTimeSinceCapture >= lastSaveDuration)
+        {
+            return true;
+        }
+
+        var isSnapshotOld = sinceCapture >= MinIdleSnapshotAge && sinceCapture >= 10 * lastSaveDuration;
+        return isSnapshotOld && snapshots.CurrentSizeBytes >= LogSizeThresholdBytes;
     }
 
     private void SaveSnapshot(ICapturedState captured, long index, long term)

@@ -42,7 +42,9 @@ internal sealed record SnapshotFileHeader(long Index, long Term, long Length, st
     {
         var text = Encoding.ASCII.GetString(bytes);
         var parts = text.TrimEnd('\n').Split(' ');
-        if (text.Length != Size || parts.Length != 6 || !text.StartsWith(Prefix, StringComparison.Ordinal)
+        var hasHeaderForm = text.Length == Size && parts.Length == 6
+            && text.StartsWith(Prefix, StringComparison.Ordinal);
+        if (!hasHeaderForm
             || !int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var version)
             || version < 1)
         {
@@ -55,9 +57,15 @@ internal sealed record SnapshotFileHeader(long Index, long Term, long Length, st
                 $"{sourceName} has version {version}, but this program knows versions up to {Version}: run the newer program");
         }
 
-        return TryParseNumber(parts[2], out var index) && TryParseNumber(parts[3], out var term) && TryParseNumber(parts[4], out var length)
-            ? new SnapshotFileHeader(index, term, length, parts[5])
-            : throw DataDirectoryException.CreateForDamage($"{sourceName} is damaged: its header has an invalid index, term or length");
+        if (!TryParseNumber(parts[2], out var index)
+            || !TryParseNumber(parts[3], out var term)
+            || !TryParseNumber(parts[4], out var length))
+        {
+            throw DataDirectoryException.CreateForDamage(
+                $"{sourceName} is damaged: its header has an invalid index, term or length");
+        }
+
+        return new SnapshotFileHeader(index, term, length, parts[5]);
     }
 
     private static bool TryParseNumber(string text, out long number) =>

@@ -52,7 +52,16 @@ internal sealed class SnapshotStore
         && Directory.EnumerateFiles(directory).Any(path => SnapshotFile.TryParseFileName(path, out _, out _));
 
     /// <summary>Returns the path of the current snapshot if it was deleted or emptied; otherwise null.</summary>
-    public string? FindLostFile() => current is { SizeBytes: 0 } snapshot && snapshot == current ? snapshot.Path : null;
+    public string? FindLostFile()
+    {
+        if (current is not { SizeBytes: 0 } snapshot)
+        {
+            return null;
+        }
+
+        // The file is not needed if a newer snapshot has replaced it meanwhile.
+        return snapshot == current ? snapshot.Path : null;
+    }
 
     /// <summary>Returns a new path for an unfinished snapshot.</summary>
     public string CreateUnfinishedPath() =>
@@ -85,7 +94,7 @@ internal sealed class SnapshotStore
     {
         lock (publishLock)
         {
-            if (current is { } existing && (existing.Index > index || (existing.Index == index && FindLostFile() is null)))
+            if (!ShouldReplaceCurrent(index))
             {
                 File.Delete(unfinishedPath);
                 return;
@@ -114,6 +123,17 @@ internal sealed class SnapshotStore
         {
             File.Delete(snapshot.Path);
         }
+    }
+
+    private bool ShouldReplaceCurrent(long index)
+    {
+        var existing = current;
+        if (existing is null || existing.Index < index)
+        {
+            return true;
+        }
+
+        return existing.Index == index && FindLostFile() is not null;
     }
 
     private IEnumerable<StoredSnapshot> EnumerateSnapshots()

@@ -71,7 +71,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         where TEntry : IRaftLogEntry
         where TList : IReadOnlyList<TEntry>
     {
-        for (var nextOffset = 0; ;)
+        var nextOffset = 0;
+        while (true)
         {
             Task<Result<ReplicationStatus>> sendTask;
             await sendLock.WaitAsync(cancellationToken);
@@ -137,7 +138,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         // lock while it waits for the send lock. If the log's cleanup is waiting for that read lock, the log blocks all
         // new readers. A read under the send lock would then wait forever.
         var request = new AppendEntriesRequest { Term = term, PrevIndex = lastSent.Index, PrevTerm = lastSent.Term };
-        var hasEntriesInLog = engine.LastIndex is var lastIndex && lastIndex <= lastSent.Index
+        var lastIndex = engine.LastIndex;
+        var hasEntriesInLog = lastIndex <= lastSent.Index
             || await engine.ReadEntriesAsync(lastSent.Index + 1, lastIndex, request, cancellationToken);
         await sendLock.WaitAsync(cancellationToken);
         try
@@ -175,7 +177,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         where TEntry : IRaftLogEntry
         where TList : IReadOnlyList<TEntry>
     {
-        for (var (nextOffset, size) = (startOffset, 0); nextOffset < entries.Count && size < PeerChannel.ChunkSize; nextOffset++)
+        var size = 0;
+        for (var nextOffset = startOffset; nextOffset < entries.Count && size < PeerChannel.ChunkSize; nextOffset++)
         {
             var entry = await CopyAsync(entries[nextOffset], cancellationToken);
             request.Entries.Add(entry);
@@ -219,7 +222,9 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             request.Term, request.PrevIndex + request.Entries.Count, request.Entries is [.., var lastEntry] ? lastEntry.Term : request.PrevTerm);
         using var span = tracedEntries.StartAppendSpan(request.PrevIndex, request.Entries.Count, peer.NodeId);
         request.Traceparent = span?.Id ?? string.Empty;
-        var (startTimestamp, size, entryRequestIncrement) = (Stopwatch.GetTimestamp(), request.CalculateSize(), Math.Min(request.Entries.Count, 1));
+        var startTimestamp = Stopwatch.GetTimestamp();
+        var size = request.CalculateSize();
+        var entryRequestIncrement = request.Entries.Count > 0 ? 1 : 0;
         _ = Interlocked.Increment(ref requestsInFlight);
         _ = Interlocked.Add(ref requestsWithEntriesInFlight, entryRequestIncrement);
         _ = Interlocked.Add(ref bytesInFlight, size);

@@ -145,7 +145,13 @@ internal sealed class AppendStream : IDisposable
     {
         lock (sync)
         {
-            if (!pendingAppends.TryPeek(out var oldest) || time.GetElapsedTime(Math.Max(oldest.StartTimestamp, lastResponseTimestamp)) < timeout)
+            if (!pendingAppends.TryPeek(out var oldest))
+            {
+                return;
+            }
+
+            var silence = time.GetElapsedTime(Math.Max(oldest.StartTimestamp, lastResponseTimestamp));
+            if (silence < timeout)
             {
                 return;
             }

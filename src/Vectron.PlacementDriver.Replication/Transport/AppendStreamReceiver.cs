@@ -63,12 +63,15 @@ internal static class AppendStreamReceiver
     public static bool TryMerge(AppendEntriesRequest request, AppendEntriesRequest next)
     {
         var count = request.Entries.Count;
-        if (next.Term != request.Term
-            || next.Sequence <= request.Sequence
-            || next.PrevIndex != request.PrevIndex + count
-            || next.PrevTerm != (count == 0 ? request.PrevTerm : request.Entries[^1].Term)
-            || count + next.Entries.Count > MaxMergedEntries
-            || request.CalculateSize() > PeerChannel.ChunkSize)
+        var lastTerm = count == 0 ? request.PrevTerm : request.Entries[^1].Term;
+        var isLaterInSameTerm = next.Term == request.Term && next.Sequence > request.Sequence;
+        var continuesEntries = next.PrevIndex == request.PrevIndex + count && next.PrevTerm == lastTerm;
+        if (!isLaterInSameTerm || !continuesEntries)
+        {
+            return false;
+        }
+
+        if (count + next.Entries.Count > MaxMergedEntries || request.CalculateSize() > PeerChannel.ChunkSize)
         {
             return false;
         }

@@ -27,9 +27,8 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
             throw Refuse($"{LocalNodeName} is not admitted to the cluster yet");
         }
 
-        return members.Find(caller.FromNodeId) is { } member && member.Incarnation == caller.FromIncarnation
-            ? caller
-            : throw Refuse(DescribeUnknownCaller(caller));
+        var isListed = members.Find(caller.FromNodeId)?.Incarnation == caller.FromIncarnation;
+        return isListed ? caller : throw Refuse(DescribeUnknownCaller(caller));
     }
 
     /// <summary>
@@ -46,11 +45,13 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
             throw Refuse($"node {caller.FromNodeId} ({caller.FromIncarnation:N}) is not admitted to the cluster and cannot lead it");
         }
 
-        return caller.MembersVersion > members.Version
-            || members.Count == 0
-            || members.Find(caller.FromNodeId)?.Incarnation == caller.FromIncarnation
-            ? caller
-            : throw Refuse(DescribeUnknownCaller(caller));
+        if (caller.MembersVersion > members.Version || members.Count == 0)
+        {
+            return caller;
+        }
+
+        var isListed = members.Find(caller.FromNodeId)?.Incarnation == caller.FromIncarnation;
+        return isListed ? caller : throw Refuse(DescribeUnknownCaller(caller));
     }
 
     /// <summary>
@@ -64,7 +65,8 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
     private PeerCaller RequireMatchingIdentities(ServerCallContext context)
     {
         var caller = PeerMetadata.Read(context.RequestHeaders);
-        if (context.GetHttpContext().Features.Get<AuthenticatedNode>() is { } authenticated && authenticated.NodeId != caller.FromNodeId)
+        var authenticated = context.GetHttpContext().Features.Get<AuthenticatedNode>();
+        if (authenticated is not null && authenticated.NodeId != caller.FromNodeId)
         {
             throw Refuse($"the caller says that it is node {caller.FromNodeId}, but its certificate belongs to node {authenticated.NodeId}");
         }

@@ -24,8 +24,15 @@ internal static class HistoryCheck
         // request's entries, use the last one whose index this node has committed.
         var committedCount = (int)Math.Min(commitIndex - request.PrevIndex, request.Entries.Count);
         var term = committedCount == 0 ? request.PrevTerm : request.Entries[committedCount - 1].Term;
-        return await FindConflictAsync(engine, request.PrevIndex + committedCount, term, leaderNodeId, cancellationToken)
-            ?? (committedCount == 0 ? null : await FindContentConflictAsync(engine, request, committedCount, leaderNodeId, cancellationToken));
+        var index = request.PrevIndex + committedCount;
+        if (await FindConflictAsync(engine, index, term, leaderNodeId, cancellationToken) is { } conflict)
+        {
+            return conflict;
+        }
+
+        return committedCount == 0
+            ? null
+            : await FindContentConflictAsync(engine, request, committedCount, leaderNodeId, cancellationToken);
     }
 
     /// <summary>Returns the conflict that a snapshot reveals; null if there is no conflict.</summary>
@@ -45,9 +52,16 @@ internal static class HistoryCheck
     {
         var commitIndex = engine.CommitIndex;
         var localTerm = await ReadTermAsync(engine, Math.Min(index, commitIndex), cancellationToken);
-        return index > 0 && ((index <= commitIndex && term > localTerm) || (index >= commitIndex && term < localTerm))
-            ? new HistoryConflict(commitIndex, await ReadTermAsync(engine, commitIndex, cancellationToken), leaderNodeId, index, term)
-            : null;
+        var isTermTooHigh = index <= commitIndex && term > localTerm;
+        var isTermTooLow = index >= commitIndex && term < localTerm;
+        var isTermPossible = !isTermTooHigh && !isTermTooLow;
+        if (index <= 0 || isTermPossible)
+        {
+            return null;
+        }
+
+        var commitTerm = await ReadTermAsync(engine, commitIndex, cancellationToken);
+        return new HistoryConflict(commitIndex, commitTerm, leaderNodeId, index, term);
     }
 
     // A node that lost its vote record can help elect a second leader in the same term. The two leaders' entries then
@@ -57,7 +71,12 @@ internal static class HistoryCheck
     {
         var localCopy = new AppendEntriesRequest();
         var isInLog = await engine.ReadEntriesAsync(request.PrevIndex + 1, request.PrevIndex + count, localCopy, cancellationToken);
-        for (var i = 0; isInLog && i < localCopy.Entries.Count; i++)
+        if (!isInLog)
+        {
+            return null;
+        }
+
+        for (var i = 0; i < localCopy.Entries.Count; i++)
         {
             if (localCopy.Entries[i].Data != request.Entries[i].Data)
             {

@@ -46,10 +46,19 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     /// This node's address in the member list, if it differs from the configured address. Null if they match or this
     /// node is not a member.
     /// </summary>
-    public PeerAddress? FormerAddress =>
-        IsAdmitted && members.Current.Find(Identity.NodeId) is { } member && !member.Address.Equals(Identity.Address)
-            ? member.Address
-            : null;
+    public PeerAddress? FormerAddress
+    {
+        get
+        {
+            if (!IsAdmitted)
+            {
+                return null;
+            }
+
+            var listedAddress = members.Current.Find(Identity.NodeId)?.Address;
+            return listedAddress == Identity.Address ? null : listedAddress;
+        }
+    }
 
     /// <summary>Why peers cannot reach this node, to append to a message about them; usually empty.</summary>
     public string ListenerHint => options.ListenerProblem is { } problem ? $". This node's {problem}" : "";
@@ -61,10 +70,16 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     public ImmutableSortedSet<ulong> InitialMemberIds { get; } = [.. options.InitialMembers.Select(member => member.NodeId)];
 
     /// <summary>Returns a listed member with the address at which it runs now, as far as this node knows.</summary>
-    public PeerIdentity Locate(PeerIdentity member) =>
-        member.MemberId == Identity.MemberId ? Identity
-        : movedMembers.TryGetValue(member.NodeId, out var move) && move.Listed == member ? member with { Address = move.Address }
-        : member;
+    public PeerIdentity Locate(PeerIdentity member)
+    {
+        if (member.MemberId == Identity.MemberId)
+        {
+            return Identity;
+        }
+
+        var hasMoved = movedMembers.TryGetValue(member.NodeId, out var move) && move.Listed == member;
+        return hasMoved ? member with { Address = move.Address } : member;
+    }
 
     /// <summary>Records that a member answers at another address than the listed one.</summary>
     public void RecordMove(PeerIdentity member, PeerAddress address) => movedMembers[member.NodeId] = (member, address);

@@ -17,23 +17,50 @@ internal static class PeerCallFailure
     /// Whether connecting failed, which means that the call was never sent and had no effect. The cause is a socket
     /// exception or an HTTP exception, depending on which layer made the connection.
     /// </summary>
-    public static bool IsUnsent(RpcException failure) => failure is { StatusCode: StatusCode.Unavailable, Status.DebugException: { } cause }
-        && cause is SocketException { SocketErrorCode: SocketError.ConnectionRefused or SocketError.HostUnreachable or SocketError.NetworkUnreachable or SocketError.HostNotFound }
-            or HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError };
+    public static bool IsUnsent(RpcException failure) =>
+        failure.StatusCode == StatusCode.Unavailable && IsConnectFailure(failure.Status.DebugException);
 
     /// <summary>
     /// Describes the misconfiguration that caused the failure, as a phrase in which "it" means the other node. Returns
     /// null if that node may simply be down.
     /// </summary>
-    public static string? FindMisconfiguration(RpcException failure) =>
-        IsUnknownHost(failure) ? "its host name cannot be resolved: correct the name or check DNS"
-        : IsPeerUsingPlainText(failure) ? "it answers in plain text, but this node uses TLS: set -tls-cert, -tls-key and -tls-ca on all nodes or on none"
-        : IsTlsRequiredByPeer(failure) ? "it does not accept plain text: if it runs with TLS, this node needs -tls-cert, -tls-key and -tls-ca too"
-        : FindCertificateRejection(failure);
+    public static string? FindMisconfiguration(RpcException failure)
+    {
+        if (IsUnknownHost(failure))
+        {
+            return "its host name cannot be resolved: correct the name or check DNS";
+        }
+
+        if (IsPeerUsingPlainText(failure))
+        {
+            return "it answers in plain text, but this node uses TLS: "
+                + "set -tls-cert, -tls-key and -tls-ca on all nodes or on none";
+        }
+
+        if (IsTlsRequiredByPeer(failure))
+        {
+            return "it does not accept plain text: "
+                + "if it runs with TLS, this node needs -tls-cert, -tls-key and -tls-ca too";
+        }
+
+        return FindCertificateRejection(failure);
+    }
 
     /// <summary>Whether the other node's host name cannot be resolved, so that no connection was even tried.</summary>
     public static bool IsUnknownHost(RpcException failure) => EnumerateCauses(failure).Any(cause => cause
         is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain });
+
+    private static bool IsConnectFailure(Exception? cause)
+    {
+        if (cause is SocketException { SocketErrorCode: var socketError })
+        {
+            return socketError is SocketError.ConnectionRefused or SocketError.HostUnreachable
+                or SocketError.NetworkUnreachable or SocketError.HostNotFound;
+        }
+
+        return cause is HttpRequestException http
+            && http.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError;
+    }
 
     // A listener without TLS does not answer with a handshake, so SslStream finds no valid frame.
     private static bool IsPeerUsingPlainText(RpcException failure) =>

@@ -206,7 +206,7 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         lock (streamLock)
         {
             var callerMetadata = GetCallerMetadata();
-            if (stream is null or { HasFailed: true } || (streamMetadata != callerMetadata && stream.IsIdle))
+            if (stream is null or { HasFailed: true } || IsStreamOutdatedAndIdle(callerMetadata))
             {
                 stream?.Dispose();
                 stream = new AppendStream(controlClient.StreamEntries(new CallOptions(callerMetadata.Metadata)), timings.AppendTimeout, time);
@@ -216,6 +216,9 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
             return stream;
         }
     }
+
+    private bool IsStreamOutdatedAndIdle(CallerMetadata callerMetadata) =>
+        streamMetadata != callerMetadata && stream!.IsIdle;
 
     private CallOptions CreateCallOptions(TimeSpan deadline, CancellationToken cancellationToken) =>
         new(GetCallerMetadata().Metadata, (time.GetUtcNow() + deadline).UtcDateTime, cancellationToken);
@@ -227,7 +230,8 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         var cached = Volatile.Read(ref cachedMetadata);
         if (cached?.Caller != caller)
         {
-            Volatile.Write(ref cachedMetadata, cached = new CallerMetadata(caller, PeerMetadata.Write(caller)));
+            cached = new CallerMetadata(caller, PeerMetadata.Write(caller));
+            Volatile.Write(ref cachedMetadata, cached);
         }
 
         return cached;

@@ -141,7 +141,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
                 replicationState.NextIndex = Math.Max(replicationState.NextIndex, Math.Min(sentIndex, appendSender.GetMatchIndex(term)) + 1);
             }
 
-            if (snapshotSender?.OutdatedIndex is > 0 and { } installedIndex)
+            if (snapshotSender?.OutdatedIndex is { } installedIndex && installedIndex > 0)
             {
                 replicationState.NextIndex = Math.Max(replicationState.NextIndex, installedIndex + 1);
             }
@@ -242,9 +242,18 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         base.Dispose(disposing);
     }
 
-    // The log is not kept for a member that is down, because it may stay away for good.
-    private long? GetRetainedIndex() =>
-        engine.Leader is { IsRemote: false } && (appendSender!.Link.IsAlive || snapshotSender!.IsSending) ? MatchIndex : null;
+    private long? GetRetainedIndex()
+    {
+        var isThisNodeLeader = engine.Leader is { IsRemote: false };
+        if (!isThisNodeLeader)
+        {
+            return null;
+        }
+
+        // The log is not kept for a member that is down, because it may stay away for good.
+        var isUp = appendSender!.Link.IsAlive || snapshotSender!.IsSending;
+        return isUp ? MatchIndex : null;
+    }
 
     private async Task<long?> SendTermRequestAsync()
     {

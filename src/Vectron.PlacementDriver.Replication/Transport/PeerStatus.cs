@@ -36,10 +36,18 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
         }
         else if (hasChanged && failure is not OperationCanceledException)
         {
-            var reason = failure is not RpcException rpc ? failure.Message
-                : PeerCallFailure.FindMisconfiguration(rpc) ?? $"{rpc.StatusCode}: {rpc.Status.Detail}";
-            TransportLog.PeerSilent(logger, peer.NodeId, peer.Address, reason);
+            TransportLog.PeerSilent(logger, peer.NodeId, peer.Address, Describe(failure));
         }
+    }
+
+    private static string Describe(Exception failure)
+    {
+        if (failure is not RpcException rpc)
+        {
+            return failure.Message;
+        }
+
+        return PeerCallFailure.FindMisconfiguration(rpc) ?? $"{rpc.StatusCode}: {rpc.Status.Detail}";
     }
 
     private bool TryChangeStatus(ClusterMemberStatus newStatus) => Interlocked.Exchange(ref current, (int)newStatus) != (int)newStatus;

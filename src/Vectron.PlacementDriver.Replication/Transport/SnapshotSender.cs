@@ -135,8 +135,13 @@ internal sealed class SnapshotSender(
         }
 
         transfer = null;
-        if (finishedTransfer.GetAwaiter().GetResult() is not { } response
-            || WireOutcome.FromWire(response.Outcome) is not (HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm))
+        if (finishedTransfer.GetAwaiter().GetResult() is not { } response)
+        {
+            return null;
+        }
+
+        var outcome = WireOutcome.FromWire(response.Outcome);
+        if (outcome is not (HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm))
         {
             return null;
         }
@@ -147,6 +152,6 @@ internal sealed class SnapshotSender(
             return new Result<HeartbeatResult> { Term = response.Term, Value = HeartbeatResult.Rejected };
         }
 
-        return new Result<HeartbeatResult> { Term = response.Term, Value = WireOutcome.FromWire(response.Outcome) };
+        return new Result<HeartbeatResult> { Term = response.Term, Value = outcome };
     }
 }

@@ -27,7 +27,8 @@ internal sealed class LogEndMarker : IDisposable
         this.path = path;
         file = Open(path);
         Span<byte> bytes = stackalloc byte[Size];
-        if (RandomAccess.Read(file, bytes, 0) == Size && ComputeHash(bytes) == BinaryPrimitives.ReadUInt64LittleEndian(bytes[(2 * sizeof(long))..]))
+        var isComplete = RandomAccess.Read(file, bytes, 0) == Size;
+        if (isComplete && ComputeHash(bytes) == BinaryPrimitives.ReadUInt64LittleEndian(bytes[(2 * sizeof(long))..]))
         {
             Position = BinaryPrimitives.ReadInt64LittleEndian(bytes);
             CommitIndex = BinaryPrimitives.ReadInt64LittleEndian(bytes[sizeof(long)..]);

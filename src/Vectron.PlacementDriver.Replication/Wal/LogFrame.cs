@@ -38,10 +38,14 @@ internal static class LogFrame
         }
 
         var length = BinaryPrimitives.ReadInt32LittleEndian(bytes);
-        return length > 0 && length <= bytes.Length - HeaderSize
-            && XxHash3.HashToUInt64(bytes.Slice(HeaderSize, length), position) == BinaryPrimitives.ReadUInt64LittleEndian(bytes[sizeof(int)..])
-                ? HeaderSize + length
-                : 0;
+        if (length <= 0 || length > bytes.Length - HeaderSize)
+        {
+            return 0;
+        }
+
+        var actualHash = XxHash3.HashToUInt64(bytes.Slice(HeaderSize, length), position);
+        var storedHash = BinaryPrimitives.ReadUInt64LittleEndian(bytes[sizeof(int)..]);
+        return actualHash == storedHash ? HeaderSize + length : 0;
     }
 
     /// <summary>Whether a valid frame begins anywhere after the first byte.</summary>

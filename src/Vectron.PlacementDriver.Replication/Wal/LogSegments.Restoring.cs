@@ -17,7 +17,15 @@ internal sealed partial class LogSegments
             bounds = [.. segments.Select(segment => segment.Position), EndPosition];
         }
 
-        return bounds.Zip(bounds.Skip(1)).Where(range => !IsIntact(range.First, range.Second)).Select(range => GetSegmentPath(range.First)).FirstOrDefault();
+        for (var i = 0; i < bounds.Length - 1; i++)
+        {
+            if (!IsIntact(bounds[i], bounds[i + 1]))
+            {
+                return GetSegmentPath(bounds[i]);
+            }
+        }
+
+        return null;
     }
 
     /// <summary>Replaces all segments with one that holds these entries. If the write fails, the old ones stay in use.</summary>
@@ -73,8 +81,14 @@ internal sealed partial class LogSegments
         try
         {
             using var segment = File.OpenHandle(GetSegmentPath(position), share: FileShare.ReadWrite);
+            if (RandomAccess.GetLength(segment) < endPosition - position)
+            {
+                return false;
+            }
+
             Span<byte> header = stackalloc byte[LogFrame.HeaderSize];
-            return RandomAccess.GetLength(segment) >= endPosition - position && RandomAccess.Read(segment, header, 0) == header.Length && header.ContainsAnyExcept((byte)0);
+            var hasHeader = RandomAccess.Read(segment, header, 0) == header.Length;
+            return hasHeader && header.ContainsAnyExcept((byte)0);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {

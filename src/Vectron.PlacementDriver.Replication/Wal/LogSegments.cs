@@ -54,8 +54,11 @@ internal sealed partial class LogSegments : IDisposable
     public bool IsLastSegmentFull => LastSegmentBytes >= MaxSegmentBytes;
 
     /// <summary>Whether a folder holds a log that is not empty.</summary>
-    public static bool HasContent(string folder) =>
-        GetSegmentFiles(folder) is var files && (files.Length > 1 || files.Any(path => new FileInfo(path).Length > EmptySegmentBytes));
+    public static bool HasContent(string folder)
+    {
+        var files = GetSegmentFiles(folder);
+        return files.Length > 1 || files.Any(path => new FileInfo(path).Length > EmptySegmentBytes);
+    }
 
     /// <summary>Whether a folder holds a log.</summary>
     public static bool HasSegments(string folder) => GetSegmentFiles(folder).Length > 0;
@@ -134,7 +137,8 @@ internal sealed partial class LogSegments : IDisposable
         lock (sync)
         {
             segment = segments.FindLast(candidate => candidate.Position <= position) ?? throw new IOException($"the log in {folder} no longer contains position {position}");
-            if (RandomAccess.Read(OpenForReading(segment.Position), bytes, position - segment.Position) == length && XxHash3.HashToUInt64(bytes) == hash)
+            var readLength = RandomAccess.Read(OpenForReading(segment.Position), bytes, position - segment.Position);
+            if (readLength == length && XxHash3.HashToUInt64(bytes) == hash)
             {
                 return bytes;
             }
@@ -226,36 +230,9 @@ internal sealed partial class LogSegments : IDisposable
         }
 
         var bytes = File.ReadAllBytes(path);
-        var baseIndex = log.LastIndex;
-        var validLength = 0;
-        for (int size; (size = LogFrame.GetValidFrameSize(bytes.AsSpan(validLength), position + validLength)) > 0; validLength += size)
-        {
-            ReadRecords(path, bytes.AsMemory(validLength + LogFrame.HeaderSize, size - LogFrame.HeaderSize), position + validLength + LogFrame.HeaderSize, log);
-            baseIndex = validLength == 0 ? log.LastIndex : baseIndex;
-        }
-
+        var (validLength, baseIndex) = ReadFrames(path, bytes, position, log);
         EndPosition = position + validLength;
-
-        // Old files are deleted only after a later file has a frame. So if files were deleted, the oldest remaining
-        // file must have a valid frame.
-        var isOldestSegmentLost = validLength == 0 && segments.Count == 0 && position > 0;
-        if (isLast && EndPosition < knownEndPosition && validLength > 0 && validLength == bytes.Length)
-        {
-            throw DataDirectoryException.CreateForDamage($"the last {knownEndPosition - EndPosition} bytes of the log are lost: {GetSegmentPath(EndPosition)} is missing, or {path} was truncated");
-        }
-
-        if (isOldestSegmentLost || (isLast && EndPosition < knownEndPosition) || (validLength < bytes.Length && (!isLast || LogFrame.ContainsLaterFrame(bytes.AsSpan(validLength), EndPosition))))
-        {
-            throw DataDirectoryException.CreateForDamage($"the log is damaged: {path} is invalid after byte {validLength}");
-        }
-
-        if (knownEndPosition is null && (validLength == 0 || validLength < bytes.Length))
-        {
-            throw DataDirectoryException.CreateForDamage(
-                $"{path} is invalid after byte {validLength}, and the log's end marker {Path.Combine(folder, LogEndMarker.FileName)} is missing or " +
-                $"damaged. Acknowledged writes may be lost. To accept that loss, {(validLength == 0 ? $"remove {path}" : $"truncate {path} to {validLength} bytes")}");
-        }
-
+        ThrowIfDamaged(path, bytes, validLength, isLast, knownEndPosition);
         if (validLength == 0)
         {
             File.Delete(path); // The power failed while this file was being created.
@@ -270,9 +247,75 @@ internal sealed partial class LogSegments : IDisposable
             StorageLog.IncompleteWriteRemoved(logger, path, bytes.Length - validLength);
         }
 
-        if (validLength < bytes.Length || (isLast && EndPosition > (knownEndPosition ?? 0)))
+        var mayBeOnlyInPageCache = isLast && EndPosition > (knownEndPosition ?? 0);
+        if (validLength < bytes.Length || mayBeOnlyInPageCache)
         {
             DurableFile.Write(path, bytes.AsSpan(0, validLength));
+        }
+    }
+
+    private void ThrowIfDamaged(string path, byte[] bytes, int validLength, bool isLast, long? knownEndPosition)
+    {
+        var isWhollyValid = validLength > 0 && validLength == bytes.Length;
+        var isEndLost = isLast && EndPosition < knownEndPosition;
+        if (isEndLost && isWhollyValid)
+        {
+            throw DataDirectoryException.CreateForDamage(
+                $"the last {knownEndPosition - EndPosition} bytes of the log are lost: "
+                + $"{GetSegmentPath(EndPosition)} is missing, or {path} was truncated");
+        }
+
+        // Old files are deleted only after a later file has a frame. So if files were deleted, the oldest remaining
+        // file must have a valid frame.
+        var isOldestSegmentLost = validLength == 0 && segments.Count == 0 && EndPosition > 0;
+        if (isOldestSegmentLost || isEndLost || ContinuesAfterInvalidFrame(bytes, validLength, isLast))
+        {
+            throw DataDirectoryException.CreateForDamage(
+                $"the log is damaged: {path} is invalid after byte {validLength}");
+        }
+
+        if (knownEndPosition is null && !isWhollyValid)
+        {
+            var remedy = validLength == 0 ? $"remove {path}" : $"truncate {path} to {validLength} bytes";
+            throw DataDirectoryException.CreateForDamage(
+                $"{path} is invalid after byte {validLength}, and the log's end marker "
+                + $"{Path.Combine(folder, LogEndMarker.FileName)} is missing or damaged. "
+                + $"Acknowledged writes may be lost. To accept that loss, {remedy}");
+        }
+    }
+
+    private bool ContinuesAfterInvalidFrame(byte[] bytes, int validLength, bool isLast)
+    {
+        if (validLength == bytes.Length)
+        {
+            return false;
+        }
+
+        return !isLast || LogFrame.ContainsLaterFrame(bytes.AsSpan(validLength), EndPosition);
+    }
+
+    // Reads up to the first invalid frame. The first frame holds the index after which the segment begins.
+    private static (int ValidLength, long BaseIndex) ReadFrames(
+        string path, byte[] bytes, long position, LogContent log)
+    {
+        var baseIndex = log.LastIndex;
+        var offset = 0;
+        while (true)
+        {
+            var size = LogFrame.GetValidFrameSize(bytes.AsSpan(offset), position + offset);
+            if (size == 0)
+            {
+                return (offset, baseIndex);
+            }
+
+            var recordsOffset = offset + LogFrame.HeaderSize;
+            ReadRecords(path, bytes.AsMemory(recordsOffset, size - LogFrame.HeaderSize), position + recordsOffset, log);
+            if (offset == 0)
+            {
+                baseIndex = log.LastIndex;
+            }
+
+            offset += size;
         }
     }
 

@@ -27,13 +27,16 @@ internal sealed partial class SegmentLog
         lock (sync)
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThan(endIndex, content.LastIndex);
-            if (startIndex < content.BaseIndex || (startIndex == content.BaseIndex && startIndex > 0 && !reader.LogEntryMetadataOnly))
+            if (NeedsSnapshot(startIndex, reader))
             {
                 var newestSnapshot = stateMachine.Snapshot!;
                 (snapshot, snapshotIndex, startIndex) = (newestSnapshot, newestSnapshot.Index, newestSnapshot.Index + 1);
             }
 
-            entries = content.GetRange(startIndex, reader.LogEntryMetadataOnly ? endIndex : Math.Min(endIndex, startIndex + INodeLog.MaxEntriesPerRead - 1));
+            var lastIndex = reader.LogEntryMetadataOnly
+                ? endIndex
+                : Math.Min(endIndex, startIndex + INodeLog.MaxEntriesPerRead - 1);
+            entries = content.GetRange(startIndex, lastIndex);
             isFromDisk = Array.Exists(entries, entry => entry.IsOnDiskOnly);
             if (isFromDisk)
             {
@@ -54,5 +57,16 @@ internal sealed partial class SegmentLog
                 segments.EndReading();
             }
         }
+    }
+
+    private bool NeedsSnapshot<TResult>(long startIndex, ILogEntryConsumer<IRaftLogEntry, TResult> reader)
+    {
+        if (startIndex < content.BaseIndex)
+        {
+            return true;
+        }
+
+        // The log knows only the term of the entry at its base index.
+        return startIndex == content.BaseIndex && startIndex > 0 && !reader.LogEntryMetadataOnly;
     }
 }

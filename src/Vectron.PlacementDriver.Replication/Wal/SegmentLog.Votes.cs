@@ -53,11 +53,18 @@ internal sealed partial class SegmentLog
     // Returns the candidate that this node will probably vote for. DotNext, the Raft library, stores the term and
     // the vote in two separate writes. Storing the predicted vote along with the term makes the second write
     // unnecessary. DotNext still decides whether to grant the vote. A stored vote that is never granted is harmless.
-    private ClusterMemberId? PredictVote(long term) =>
-        Volatile.Read(ref expectedCandidate) is { } candidate && candidate.Term == term && term > content.Vote.Term
-        && (candidate.LastTerm, candidate.LastIndex).CompareTo((content.LastTerm, content.LastIndex)) >= 0
-            ? candidate.Id
-            : null;
+    private ClusterMemberId? PredictVote(long term)
+    {
+        var candidate = Volatile.Read(ref expectedCandidate);
+        if (candidate is null || candidate.Term != term || term <= content.Vote.Term)
+        {
+            return null;
+        }
+
+        var candidateLogEnd = (candidate.LastTerm, candidate.LastIndex);
+        var isUpToDate = candidateLogEnd.CompareTo((content.LastTerm, content.LastIndex)) >= 0;
+        return isUpToDate ? candidate.Id : null;
+    }
 
     // DotNext never calls this concurrently.
     private long UpdateVote(Func<LogVote, LogVote> change)

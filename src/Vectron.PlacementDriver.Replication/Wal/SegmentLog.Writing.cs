@@ -204,7 +204,8 @@ internal sealed partial class SegmentLog
             segments.StartSegment(nextSegmentStart);
         }
 
-        if (segments.ReleaseUpTo(index) is var releasedSegments && (snapshotIndex > cleaner.SnapshotIndex || releasedSegments is not null))
+        var releasedSegments = segments.ReleaseUpTo(index);
+        if (snapshotIndex > cleaner.SnapshotIndex || releasedSegments is not null)
         {
             cleaner.ScheduleDeletion(releasedSegments, snapshotIndex);
         }
