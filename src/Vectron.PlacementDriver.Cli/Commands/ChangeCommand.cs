@@ -112,15 +112,16 @@ internal sealed record ChangeCommand
             if (result is { CountRemaining: null, Poll: null } || !session.Get(ChangeWaiter.WaitOption))
             {
                 messages.Add(result.Message);
+                continue;
             }
-            else if (await ChangeWaiter.WaitForCompletionAsync(session, result, cancellationToken) is var outcome && outcome.Code != ExitCode.Done)
+
+            var outcome = await ChangeWaiter.WaitForCompletionAsync(session, result, cancellationToken);
+            if (outcome.Code != ExitCode.Done)
             {
                 return ShowReport(session, new MessageReport(outcome.Message), outcome.Code);
             }
-            else
-            {
-                messages.Add(outcome.Message);
-            }
+
+            messages.Add(outcome.Message);
         }
 
         return ShowReport(session, new MessageReport(messages.Count == 0 ? NoChangeMessage : string.Join("; ", messages)), ExitCode.Done);
@@ -135,7 +136,8 @@ internal sealed record ChangeCommand
         }
 
         // The driver's own notes may already describe the risk.
-        if (DescribeRisk is not null && await DescribeRisk(session, cancellationToken) is { } risk && !responses.Any(response => response.Notes.Contains(risk)))
+        var risk = DescribeRisk is null ? null : await DescribeRisk(session, cancellationToken);
+        if (risk is not null && !responses.Any(response => response.Notes.Contains(risk)))
         {
             Confirmation.Warn(session, risk + ".", shouldPrompt: false);
         }

@@ -34,8 +34,10 @@ internal static class ChangeWaiter
         }
         catch (OperationCanceledException)
         {
-            var message = string.Create(
-                CultureInfo.InvariantCulture, $"{change.Message}; {(remaining < 0 ? "the progress is not known" : $"{change.ProgressLabel}: {remaining} left")}; the change continues");
+            var progress = remaining < 0
+                ? "the progress is not known"
+                : string.Create(CultureInfo.InvariantCulture, $"{change.ProgressLabel}: {remaining} left");
+            var message = $"{change.Message}; {progress}; the change continues";
             if (!cancellationToken.IsCancellationRequested)
             {
                 return (ExitCode.WaitTimedOut, message);
@@ -49,7 +51,11 @@ internal static class ChangeWaiter
         {
             return change.Poll is { } poll ? poll(ReportRemaining, timeoutSource.Token) : WatchAsync(session, change, ReportRemaining, timeoutSource.Token);
 
-            void ReportRemaining(int current) => showRemaining(remaining = current);
+            void ReportRemaining(int current)
+            {
+                remaining = current;
+                showRemaining(current);
+            }
         }
     }
 
@@ -61,7 +67,7 @@ internal static class ChangeWaiter
         {
             var remaining = change.CountRemaining!(update.Picture);
             reportRemaining(remaining);
-            if (remaining == 0 && (change.HasMoreWork is null || !await change.HasMoreWork(cancellationToken)))
+            if (remaining == 0 && !await HasMoreWorkAsync(change, cancellationToken))
             {
                 return (ExitCode.Done, change.FinalMessage);
             }
@@ -72,7 +78,8 @@ internal static class ChangeWaiter
             }
 
             // The watch sends a progress update every second, so this code runs even if the cluster does not change.
-            foreach (var note in stallReporter is null ? [] : await stallReporter.UpdateAsync(remaining, cancellationToken))
+            var notes = stallReporter is null ? [] : await stallReporter.UpdateAsync(remaining, cancellationToken);
+            foreach (var note in notes)
             {
                 StallReporter.Write(note);
             }
@@ -80,6 +87,10 @@ internal static class ChangeWaiter
 
         throw new OperationCanceledException(cancellationToken);
     }
+
+    private static async Task<bool> HasMoreWorkAsync(
+        ChangeCommand.Result change, CancellationToken cancellationToken) =>
+        change.HasMoreWork is not null && await change.HasMoreWork(cancellationToken);
 
     private static Option<string> CreateTimeoutOption()
     {

@@ -45,17 +45,29 @@ internal static class CommandExtensions
         {
             var (code, message) = MapException(failure)!.Value;
             var hint = GetTlsHint(failure);
-            CommandOutput.WriteError(hint.Length > 0 && GlobalOptions.GetSecurity(parsed) is null ? message + hint : message);
+            var mayNeedTls = hint.Length > 0 && GlobalOptions.GetSecurity(parsed) is null;
+            CommandOutput.WriteError(mayNeedTls ? message + hint : message);
             return code;
         }
     }
 
     // Suggests --ca if the driver seems to require TLS. A TLS listener closes a plain-text connection with the error
     // INADEQUATE_SECURITY. In the driver's first release, the listener closes it without an error code.
-    private static string GetTlsHint(Exception failure) => failure.InnerException is not RpcException { Status.DebugException: HttpRequestException http } ? ""
-        : http.InnerException is HttpProtocolException { ErrorCode: Http2InadequateSecurity } ? ": specify --ca"
-        : http.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded ? "; if the driver runs with TLS, specify --ca"
-        : "";
+    private static string GetTlsHint(Exception failure)
+    {
+        if (failure.InnerException is not RpcException { Status.DebugException: HttpRequestException http })
+        {
+            return "";
+        }
+
+        if (http.InnerException is HttpProtocolException { ErrorCode: Http2InadequateSecurity })
+        {
+            return ": specify --ca";
+        }
+
+        var wasClosed = http.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded;
+        return wasClosed ? "; if the driver runs with TLS, specify --ca" : "";
+    }
 
     // Maps an expected exception to an exit code and a message. Returns null for any other exception, which indicates
     // a bug and is not caught.
@@ -75,14 +87,23 @@ internal static class CommandExtensions
         _ => null,
     };
 
-    private static string Describe(PlacementDriverException failure) => GetExitCode(failure) switch
+    private static string Describe(PlacementDriverException failure)
     {
-        ExitCode.Unreachable => failure.MayHaveHappened
-            ? $"{failure.Message}; the change may have been applied anyway: check before you retry"
-            : failure.Message,
-        _ when failure.StatusCode == StatusCode.Unimplemented => $"{failure.Node} does not support this call: it runs a different version, or this is not its gRPC address; nothing was changed",
-        _ => failure.Detail.Length > 0 ? failure.Detail : failure.Message,
-    };
+        if (GetExitCode(failure) == ExitCode.Unreachable)
+        {
+            return failure.MayHaveHappened
+                ? $"{failure.Message}; the change may have been applied anyway: check before you retry"
+                : failure.Message;
+        }
+
+        if (failure.StatusCode == StatusCode.Unimplemented)
+        {
+            return $"{failure.Node} does not support this call: "
+                + "it runs a different version, or this is not its gRPC address; nothing was changed";
+        }
+
+        return failure.Detail.Length > 0 ? failure.Detail : failure.Message;
+    }
 
     private static ExitCode GetExitCode(PlacementDriverException failure) => failure.StatusCode switch
     {

@@ -23,7 +23,8 @@ internal static class CommandTree
 
         // Synonyms apply only to a line that means nothing as it is typed, so they never change what a command means.
         // --help hides errors, so unknown words are checked too.
-        if ((!isValid || parsed.UnmatchedTokens.Count > 0) && Synonyms.Translate(args) is { } translated)
+        var isUnderstood = isValid && parsed.UnmatchedTokens.Count == 0;
+        if (!isUnderstood && Synonyms.Translate(args) is { } translated)
         {
             parsed = Parse(Root, translated);
             isValid = parsed.Errors.Count == 0 && parsed.UnmatchedTokens.Count == 0;
@@ -38,7 +39,9 @@ internal static class CommandTree
         try
         {
             // Commands report their own errors. The help and the version are written by the library, synchronously.
-            return (ExitCode)await parsed.InvokeAsync(new InvocationConfiguration { EnableDefaultExceptionHandler = parsed.Action is not SynchronousCommandLineAction });
+            var isHelpOrVersion = parsed.Action is SynchronousCommandLineAction;
+            var configuration = new InvocationConfiguration { EnableDefaultExceptionHandler = !isHelpOrVersion };
+            return (ExitCode)await parsed.InvokeAsync(configuration);
         }
         catch (IOException failure)
         {

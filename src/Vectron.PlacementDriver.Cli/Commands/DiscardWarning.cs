@@ -23,14 +23,18 @@ internal static class DiscardWarning
         try
         {
             var shards = await TryListAsync(session, request, cancellationToken);
-            var advice = AskForScrub(shards?.Where(shard => (change.MoveReplica is null || shard.ShardId == change.MoveReplica.ShardId)
-                && shard.Copies.Any(copy => !copy.SearchOnly && Display.Format(copy.WorkerId) == request.WorkerId.TrimStart('0'))));
+            var movedShards = shards?
+                .Where(shard => change.MoveReplica is null || shard.ShardId == change.MoveReplica.ShardId)
+                .Where(shard => HasReplicaOn(shard, request.WorkerId));
+            var advice = AskForScrub(movedShards);
             if (advice is null || await IsRefusedAsync(session, change, cancellationToken))
             {
                 return null;
             }
 
-            return change.DrainWorker is { } drain && await IsDrainingAsync(session, drain.WorkerId, cancellationToken) ? null : advice;
+            var repeatsDrain = change.DrainWorker is not null
+                && await IsDrainingAsync(session, change.DrainWorker.WorkerId, cancellationToken);
+            return repeatsDrain ? null : advice;
         }
         catch (PlacementDriverException refusal) when (refusal.StatusCode is StatusCode.InvalidArgument or StatusCode.NotFound)
         {
@@ -50,17 +54,40 @@ internal static class DiscardWarning
             return null;
         }
 
-        // From feature level 5 on, the driver itself waits for a scrub.
         var shrinking = shards?.Where(shard => CountSurplus(shard) > 0).ToArray();
-        var advice = shrinking is not [{ ScrubStart: not null }, ..] ? AskForScrub(shrinking)
-            : shrinking.All(shard => shard.KnownComplete) ? null
-            : change.AcceptLoss ? $"With --accept-loss nothing is checked, so {Consequence}"
-            : "They are deleted only after a scrub has found that the others lack nothing that they hold";
-        return $"Lowering the replication factor of '{change.Collection}' to {factor} deletes {surplus switch { null => "copies", 1 => "1 copy", _ => $"{surplus} copies" }} of its shards. "
+        var advice = AdviseOnShrinking(shrinking, change.AcceptLoss);
+        var copies = surplus switch
+        {
+            null => "copies",
+            1 => "1 copy",
+            _ => $"{surplus} copies",
+        };
+        return $"Lowering the replication factor of '{change.Collection}' to {factor} deletes {copies} of its shards. "
             + "They cannot come back: a worker never rejoins a shard that it has left, and workers without full_snapshots cannot fill a new replica"
             + (advice is null ? "" : $". {advice}");
 
         int CountSurplus(ShardCopies shard) => Math.Max(0, shard.Copies.Count(copy => !copy.SearchOnly) - factor);
+    }
+
+    private static bool HasReplicaOn(ShardCopies shard, string workerId) =>
+        shard.Copies.Any(copy => !copy.SearchOnly && Display.Format(copy.WorkerId) == workerId.TrimStart('0'));
+
+    private static string? AdviseOnShrinking(ShardCopies[]? shards, bool acceptsLoss)
+    {
+        // From feature level 5 on, the driver sends ScrubStart, and waits for a scrub by itself.
+        if (shards is not [{ ScrubStart: not null }, ..])
+        {
+            return AskForScrub(shards);
+        }
+
+        if (shards.All(shard => shard.KnownComplete))
+        {
+            return null;
+        }
+
+        return acceptsLoss
+            ? $"With --accept-loss nothing is checked, so {Consequence}"
+            : "They are deleted only after a scrub has found that the others lack nothing that they hold";
     }
 
     private static string? AskForScrub(IEnumerable<ShardCopies>? shards) =>

@@ -75,8 +75,17 @@ internal static class NumberParsers
             return T.Zero;
         }
 
-        var isNumber = BigInteger.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value);
-        result.AddError($"{name} is '{text}', {(!isNumber ? "but must be a whole number" : value.Sign < 0 ? "which is too small" : "which is too large")}");
+        result.AddError($"{name} is '{text}', {DescribeProblem(text)}");
         return null;
+    }
+
+    private static string DescribeProblem(string text)
+    {
+        if (!BigInteger.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value))
+        {
+            return "but must be a whole number";
+        }
+
+        return value.Sign < 0 ? "which is too small" : "which is too large";
     }
 }

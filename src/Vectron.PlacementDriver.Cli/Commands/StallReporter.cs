@@ -41,7 +41,12 @@ internal sealed class StallReporter(Func<CancellationToken, Task<IEnumerable<str
             (lastRemaining, lastChangeTimestamp) = (remaining, time.GetTimestamp());
         }
 
-        if (time.GetElapsedTime(lastChangeTimestamp) < InitialDelay || (lastFetchTimestamp is { } lastFetch && time.GetElapsedTime(lastFetch) < FetchInterval))
+        if (time.GetElapsedTime(lastChangeTimestamp) < InitialDelay)
+        {
+            return [];
+        }
+
+        if (lastFetchTimestamp is { } lastFetch && time.GetElapsedTime(lastFetch) < FetchInterval)
         {
             return [];
         }

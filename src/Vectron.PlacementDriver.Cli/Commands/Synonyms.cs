@@ -77,9 +77,12 @@ internal static class Synonyms
 
         var typed = string.Join(' ', words);
         var meant = Rules.Aggregate(typed, (line, rule) => Regex.Replace(line, $"^{rule.Pattern}(?= |$)", rule.Replacement).TrimStart());
-        return meant == typed && !options.Contains("--wide") ? null
-            : meant == "--version" ? [meant]
-            : [.. meant.Split(' '), .. options, .. args[next..]];
+        if (meant == typed && !options.Contains("--wide"))
+        {
+            return null;
+        }
+
+        return meant == "--version" ? [meant] : [.. meant.Split(' '), .. options, .. args[next..]];
     }
 
     private static bool IsNameOf(Option option, string text) => option.Name == text || option.Aliases.Contains(text);

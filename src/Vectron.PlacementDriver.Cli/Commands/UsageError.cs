@@ -19,16 +19,28 @@ internal static class UsageError
             CommandOutput.WriteError(VisibleText.Of(problem));
         }
 
-        string[] parameters =
-        [
-            .. command.Arguments.Select(argument => argument.Arity.MinimumNumberOfValues > 0 ? FormatValue(argument) : $"[{FormatValue(argument)}]"),
-            .. command.Options.Where(option => !option.Hidden && !option.Recursive).Select(option => option.Required ? FormatOption(option) : $"[{FormatOption(option)}]"),
-        ];
-        var subcommands = $"{path} {string.Join('|', command.Subcommands.Select(subcommand => subcommand.Name))}";
-        var direct = string.Join(' ', parameters.Prepend(path));
-        CommandOutput.WriteNote($"usage: {(command.Subcommands.Count == 0 ? direct : command.Action is null ? subcommands : $"{direct}, or {subcommands}")}");
+        CommandOutput.WriteNote($"usage: {FormatUsage(command, path)}");
         CommandOutput.WriteNote($"For more, run '{path} --help'.");
     }
+
+    private static string FormatUsage(Command command, string path)
+    {
+        var arguments = command.Arguments
+            .Select(argument => BracketIfOptional(FormatValue(argument), argument.Arity.MinimumNumberOfValues == 0));
+        var options = command.Options
+            .Where(option => !option.Hidden && !option.Recursive)
+            .Select(option => BracketIfOptional(FormatOption(option), !option.Required));
+        var direct = string.Join(' ', arguments.Concat(options).Prepend(path));
+        if (command.Subcommands.Count == 0)
+        {
+            return direct;
+        }
+
+        var subcommands = $"{path} {string.Join('|', command.Subcommands.Select(subcommand => subcommand.Name))}";
+        return command.Action is null ? subcommands : $"{direct}, or {subcommands}";
+    }
+
+    private static string BracketIfOptional(string text, bool isOptional) => isOptional ? $"[{text}]" : text;
 
     private static IEnumerable<string> DescribeProblems(ParseResult parsed)
     {
@@ -36,7 +48,7 @@ internal static class UsageError
         var (command, unmatched) = (parsed.CommandResult.Command, parsed.UnmatchedTokens);
         if (unmatched is [var word, ..])
         {
-            yield return $"{(word.StartsWith('-') ? "unknown option" : command is { Subcommands.Count: > 0, Arguments.Count: 0 } ? "unknown command" : "unexpected argument")} '{word}'";
+            yield return DescribeUnmatched(command, word);
         }
         else if (command.Action is null)
         {
@@ -53,6 +65,17 @@ internal static class UsageError
                 _ => error.Message,
             };
         }
+    }
+
+    private static string DescribeUnmatched(Command command, string word)
+    {
+        if (word.StartsWith('-'))
+        {
+            return $"unknown option '{word}'";
+        }
+
+        var expectsCommand = command is { Subcommands.Count: > 0, Arguments.Count: 0 };
+        return expectsCommand ? $"unknown command '{word}'" : $"unexpected argument '{word}'";
     }
 
     private static string DescribeMissing(OptionResult result) =>

@@ -66,7 +66,10 @@ internal static class BasicChecks
         ];
         foreach (var (check, isError, problem, isViolated) in checks)
         {
-            if (picture.Shards.Values.Where(shard => !shard.Retiring && !shard.Forming && isViolated(shard)).ToArray() is [_, ..] shards)
+            var shards = picture.Shards.Values
+                .Where(shard => !shard.Retiring && !shard.Forming && isViolated(shard))
+                .ToArray();
+            if (shards.Length > 0)
             {
                 var finding = Findings.Create(isError, $"shards {problem}: {shards.Length}", "bring the missing workers back; see 'vectron-pd shards --problems'");
                 (finding.Degrades, finding.Count) = (true, shards.Length);

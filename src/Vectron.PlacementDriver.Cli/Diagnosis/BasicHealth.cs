@@ -17,7 +17,9 @@ internal static class BasicHealth
     {
         foreach (var worker in picture.Workers.Values)
         {
-            (worker.Health, worker.Draining, worker.InMaintenance) = (GetStatus(worker), worker.State == "draining", worker.State == "in maintenance");
+            worker.Health = GetStatus(worker);
+            worker.Draining = worker.State == "draining";
+            worker.InMaintenance = worker.State == "in maintenance";
         }
 
         foreach (var shard in picture.Shards.Values)
@@ -38,6 +40,21 @@ internal static class BasicHealth
         _ => "up",
     };
 
+    private static string GetStatus(ShardView shard, int liveCount, int replicationFactor)
+    {
+        if (liveCount == 0)
+        {
+            return "none";
+        }
+
+        if (liveCount < GetMajority(shard))
+        {
+            return "no majority";
+        }
+
+        return liveCount < replicationFactor ? "reduced" : ReportedHealth.UnknownStatus;
+    }
+
     private static ShardHealthView Evaluate(ClusterPicture picture, ShardView shard)
     {
         var liveCount = shard.Replicas.Count(IsServing);
@@ -49,7 +66,7 @@ internal static class BasicHealth
             return health;
         }
 
-        health.Status = liveCount == 0 ? "none" : liveCount < GetMajority(shard) ? "no majority" : liveCount < factor ? "reduced" : ReportedHealth.UnknownStatus;
+        health.Status = GetStatus(shard, liveCount, factor);
         health.UnderReplicated = health.Status != ReportedHealth.UnknownStatus;
         if (!health.HasLeader)
         {

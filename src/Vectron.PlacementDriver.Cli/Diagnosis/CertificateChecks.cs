@@ -9,12 +9,18 @@ namespace Vectron.PlacementDriver.Cli.Diagnosis;
 internal static class CertificateChecks
 {
     /// <summary>Reports a certificate that will expire soon, or whose chain will. The file name is null if the operator uses no certificate.</summary>
-    public static IEnumerable<DoctorFinding> CheckClientCertificate(string? certificateFile, long nowUnixMs) =>
-        certificateFile is not null && TryReadExpiry(certificateFile) is { } expiry
-            ? Findings.OfCheck(
-                "certificate",
-                CertificateExpiry.Check($"your certificate {certificateFile}", expiry, nowUnixMs, "every node rejects your calls", "request a new certificate")).Select(DoctorFinding.Of)
-            : [];
+    public static IEnumerable<DoctorFinding> CheckClientCertificate(string? certificateFile, long nowUnixMs)
+    {
+        if (certificateFile is null || TryReadExpiry(certificateFile) is not { } expiry)
+        {
+            return [];
+        }
+
+        var subject = $"your certificate {certificateFile}";
+        var findings = CertificateExpiry.Check(
+            subject, expiry, nowUnixMs, "every node rejects your calls", "request a new certificate");
+        return Findings.OfCheck("certificate", findings).Select(DoctorFinding.Of);
+    }
 
     // The client has already read this file to connect. If the file cannot be read now, it is probably being replaced,
     // so skip the check.

@@ -31,23 +31,54 @@ internal static class InvariantChecks
 
         var isSameRevision = picture.Revision == reference.Revision;
         var shardFindings = picture.Shards.Values
-            .Where(shard => reference.Shards.GetValueOrDefault(shard.ShardId) is { } counterpart
-                && (shard.Epoch == counterpart.Epoch || isSameRevision)
-                && (!shard.Replicas.Equals(counterpart.Replicas)
-                    || (shard.KeyRangeStart, shard.KeyRangeEnd, shard.Collection) != (counterpart.KeyRangeStart, counterpart.KeyRangeEnd, counterpart.Collection)
-                    || (isSameRevision && (shard.LeaderId, shard.Epoch) != (counterpart.LeaderId, counterpart.Epoch))))
+            .Where(shard => Differs(shard, reference.Shards.GetValueOrDefault(shard.ShardId), isSameRevision))
             .Select(shard => CreateMismatchFinding($"shard {shard.ShardId} at epoch {shard.Epoch} is not the same on {nodeName} as on {referenceName}"));
+        if (!isSameRevision)
+        {
+            return shardFindings;
+        }
+
         var workerFindings = picture.Workers.Values
-            .Where(worker => reference.Workers.GetValueOrDefault(worker.WorkerId) is { } counterpart
-                && (counterpart.RaftAddress != worker.RaftAddress) && isSameRevision)
+            .Where(worker => Differs(worker, reference.Workers.GetValueOrDefault(worker.WorkerId)))
             .Select(worker => CreateMismatchFinding($"worker {worker.WorkerId} is at {worker.RaftAddress} according to {nodeName}, but at {reference.Workers[worker.WorkerId].RaftAddress} according to {referenceName}"));
-        var keySetFindings = isSameRevision && !(picture.Shards.Keys.SequenceEqual(reference.Shards.Keys)
-            && picture.Workers.Keys.SequenceEqual(reference.Workers.Keys)
-            && picture.Collections.Keys.SequenceEqual(reference.Collections.Keys))
-            ? [CreateMismatchFinding($"{nodeName} and {referenceName} do not have the same workers, collections and shards at revision {picture.Revision}")]
-            : Array.Empty<DoctorFinding>();
-        return shardFindings.Concat(workerFindings).Concat(keySetFindings);
+        var findings = shardFindings.Concat(workerFindings);
+        if (HaveSameKeys(picture, reference))
+        {
+            return findings;
+        }
+
+        return findings.Append(CreateMismatchFinding(
+            $"{nodeName} and {referenceName} do not have the same workers, collections and shards "
+            + $"at revision {picture.Revision}"));
     }
+
+    private static bool Differs(ShardView shard, ShardView? counterpart, bool isSameRevision)
+    {
+        if (counterpart is null)
+        {
+            return false;
+        }
+
+        var hasSameEpoch = shard.Epoch == counterpart.Epoch;
+        var hasSamePlacement = shard.Replicas.Equals(counterpart.Replicas)
+            && shard.KeyRangeStart == counterpart.KeyRangeStart
+            && shard.KeyRangeEnd == counterpart.KeyRangeEnd
+            && shard.Collection == counterpart.Collection;
+        if (isSameRevision)
+        {
+            return !hasSameEpoch || !hasSamePlacement || shard.LeaderId != counterpart.LeaderId;
+        }
+
+        return hasSameEpoch && !hasSamePlacement;
+    }
+
+    private static bool Differs(WorkerView worker, WorkerView? counterpart) =>
+        counterpart is not null && counterpart.RaftAddress != worker.RaftAddress;
+
+    private static bool HaveSameKeys(ClusterPicture picture, ClusterPicture reference) =>
+        picture.Shards.Keys.SequenceEqual(reference.Shards.Keys)
+        && picture.Workers.Keys.SequenceEqual(reference.Workers.Keys)
+        && picture.Collections.Keys.SequenceEqual(reference.Collections.Keys);
 
     private static ShardView[] GetServingShards(ClusterPicture picture, string collection) =>
     [

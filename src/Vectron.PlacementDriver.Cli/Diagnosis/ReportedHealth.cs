@@ -85,7 +85,11 @@ internal static class ReportedHealth
         WorkerAddresses[] workers =
             [.. (picture?.Workers.Values ?? []).Select(worker => new WorkerAddresses(worker.WorkerId, worker.GrpcAddress, worker.RaftAddress, worker.State == "retired"))];
         ClusterVerdict.Complete(status, AddressCheckers.CheckWorkers(workers), isServing: true);
-        status.Health.Status = isBasic && status.Health.Status == ClusterVerdict.Healthy ? UnknownStatus : status.Health.Status;
+        if (isBasic && status.Health.Status == ClusterVerdict.Healthy)
+        {
+            status.Health.Status = UnknownStatus;
+        }
+
         return status;
     }
 }

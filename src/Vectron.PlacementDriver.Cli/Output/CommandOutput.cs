@@ -23,10 +23,7 @@ internal static class CommandOutput
     /// </summary>
     public static void DiscardOutputIfClosed()
     {
-        const string standardOutputInfoPath = "/proc/self/fdinfo/1";
-        const int accessModeMask = 3;
-        if (OperatingSystem.IsLinux() && (!File.Exists(standardOutputInfoPath) || File.ReadLines(standardOutputInfoPath)
-            .Any(line => line.StartsWith("flags:", StringComparison.Ordinal) && (Convert.ToInt32(line[6..].Trim(), 8) & accessModeMask) == 0)))
+        if (OperatingSystem.IsLinux() && IsStandardOutputClosed())
         {
             Console.SetOut(TextWriter.Null);
         }
@@ -50,6 +47,23 @@ internal static class CommandOutput
 
     /// <summary>Writes additional information to standard error.</summary>
     public static void WriteNote(string message) => Console.Error.WriteLine(VisibleText.EscapeMultiline(message));
+
+    private static bool IsStandardOutputClosed()
+    {
+        const string infoPath = "/proc/self/fdinfo/1";
+        const string flagsPrefix = "flags:";
+        const int accessModeMask = 3;
+        const int readOnlyMode = 0;
+        if (!File.Exists(infoPath))
+        {
+            return true;
+        }
+
+        return File.ReadLines(infoPath)
+            .Where(line => line.StartsWith(flagsPrefix, StringComparison.Ordinal))
+            .Select(line => Convert.ToInt32(line[flagsPrefix.Length..].Trim(), fromBase: 8))
+            .Any(flags => (flags & accessModeMask) == readOnlyMode);
+    }
 
     private static void Show(Report report, bool asJson, TextWriter writer, IAnsiConsole console)
     {

@@ -13,8 +13,14 @@ internal static partial class OutputPipe
     /// <summary>Whether standard output is a pipe, socket or terminal whose other end is closed.</summary>
     public static bool IsBroken()
     {
+        if (OperatingSystem.IsWindows())
+        {
+            return false;
+        }
+
         var descriptor = new PollDescriptor(StandardOutput, PollOut, ReturnedEvents: 0);
-        return !OperatingSystem.IsWindows() && Poll(ref descriptor, 1, 0) > 0 && (descriptor.ReturnedEvents & (PollError | PollHangUp)) != 0;
+        var hasEvents = Poll(ref descriptor, count: 1, timeoutMs: 0) > 0;
+        return hasEvents && (descriptor.ReturnedEvents & (PollError | PollHangUp)) != 0;
     }
 
     [LibraryImport("libc", EntryPoint = "poll")]

@@ -25,12 +25,22 @@ internal static class ProgressDisplay
         (int Remaining, long Timestamp)? lastLine = null;
         return remaining =>
         {
-            if (lastLine is not { } last || (remaining != last.Remaining && time.GetElapsedTime(last.Timestamp) >= LineInterval))
+            if (IsLineDue(remaining))
             {
                 lastLine = (remaining, time.GetTimestamp());
                 writeLine(string.Create(CultureInfo.InvariantCulture, $"{label}: {remaining} left"));
             }
         };
+
+        bool IsLineDue(int remaining)
+        {
+            if (lastLine is not { } last)
+            {
+                return true;
+            }
+
+            return remaining != last.Remaining && time.GetElapsedTime(last.Timestamp) >= LineInterval;
+        }
     }
 
     private static Action<int> CreateBar(ProgressContext context, string label)

@@ -12,7 +12,14 @@ internal static partial class RepeatedReasons
         foreach (var line in lines)
         {
             var reason = ReasonRegex().Match(line);
-            yield return !reason.Success || seen.Add(VaryingPartRegex().Replace(reason.Value, "")) ? line : $"{line[..reason.Index]}The reason is the same as above.";
+            if (!reason.Success)
+            {
+                yield return line;
+                continue;
+            }
+
+            var isNew = seen.Add(VaryingPartRegex().Replace(reason.Value, ""));
+            yield return isNew ? line : $"{line[..reason.Index]}The reason is the same as above.";
         }
     }
 

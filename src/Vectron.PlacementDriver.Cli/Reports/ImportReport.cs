@@ -44,7 +44,12 @@ internal sealed record ImportReport : Report
 
     /// <inheritdoc/>
     [JsonIgnore]
-    public override ExitCode ExitCode => Obstacles.IsEmpty ? ExitCode.Done : DryRun ? ExitCode.No : ExitCode.Refused;
+    public override ExitCode ExitCode => this switch
+    {
+        { Obstacles.IsEmpty: true } => ExitCode.Done,
+        { DryRun: true } => ExitCode.No,
+        _ => ExitCode.Refused,
+    };
 
     /// <summary>Creates the report from the old driver's state, before anything is imported.</summary>
     public static ImportReport Of(OldClusterState cluster, string source, bool dryRun, ImmutableArray<string> obstacles, ImmutableArray<string> notes)

@@ -55,9 +55,13 @@ internal sealed record PlacementReport(
         console.WriteLine($"required capabilities  {FormatList(RequiredCapabilities, "none")}");
         console.WriteLine($"allowed zones          {FormatList(UseZones, "any")}");
         console.WriteLine($"forbidden zones        {FormatList(AvoidZones, "none")}");
-        if ((StopReason ?? Scrub) is { } scrub)
+        if (StopReason is not null)
         {
-            console.WriteLine(StopReason is null ? scrub : $"The rules are set, but the scrub stopped: {scrub}.");
+            console.WriteLine($"The rules are set, but the scrub stopped: {StopReason}.");
+        }
+        else if (Scrub is not null)
+        {
+            console.WriteLine(Scrub);
         }
 
         foreach (var warning in Warnings)

@@ -156,7 +156,7 @@ internal sealed record ScrubReport(
             }
         }
 
-        if (!GetProblems().Any() && (Sampled > 0 || EmptyShardIds.IsEmpty))
+        if (!GetProblems().Any() && !FoundOnlyEmptyShards())
         {
             yield return $"No sampled vector is missing from any copy (vectors: {Sampled}, shards: {Shards - EmptyShardIds.Length}). Sampling cannot prove that a copy is complete.";
             foreach (var worker in Copies.Where(copy => copy.Marked).Select(copy => copy.WorkerId).Distinct().Order())
@@ -166,6 +166,8 @@ internal sealed record ScrubReport(
             }
         }
     }
+
+    private bool FoundOnlyEmptyShards() => Sampled == 0 && !EmptyShardIds.IsEmpty;
 
     private IEnumerable<string> DescribeMarks()
     {
@@ -213,7 +215,11 @@ internal sealed record ScrubReport(
     {
         if (Copies.Any(copy => copy.Status == CopyStatus.PoorIndex))
         {
-            yield return (DryRun || RecordFailure is not null ? "Gateways may still search the replicas with a poor index." : "Routes avoid a replica with a poor index as long as its shard has a better one.")
+            var isRecorded = !DryRun && RecordFailure is null;
+            var effect = isRecorded
+                ? "Routes avoid a replica with a poor index as long as its shard has a better one."
+                : "Gateways may still search the replicas with a poor index.";
+            yield return effect
                 + " Its vectors are not lost. Repair the index as docs/vectron-workers.md describes, then scrub again.";
         }
 

@@ -20,10 +20,17 @@ internal sealed record SettingsChangeReport(bool DryRun, long Revision, Immutabl
             console.MarkupLineInterpolated($"{change.Name}: {change.From} -> {change.To}");
         }
 
-        console.MarkupLine(
-            Changes.IsEmpty ? "nothing changed: the settings already have these values"
-            : DryRun ? "dry run: nothing was changed"
-            : $"changed, revision {Revision}");
+        console.MarkupLine(GetConclusion());
+    }
+
+    private string GetConclusion()
+    {
+        if (Changes.IsEmpty)
+        {
+            return "nothing changed: the settings already have these values";
+        }
+
+        return DryRun ? "dry run: nothing was changed" : $"changed, revision {Revision}";
     }
 
     /// <summary>The old and new value of one setting.</summary>

@@ -31,7 +31,7 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
                 shard.Retiring ? "retiring" : string.Join(", ", shard.Health?.Problems ?? []),
                 shard.PlacementReason,
                 shard.Health?.Status ?? ReportedHealth.UnknownStatus,
-                shard.Health is { CleanScrubUnixMs: > 0 and var cleanUnixMs } ? Math.Max(0, snapshot.ClockUnixMs - cleanUnixMs) : null))
+                GetScrubAgeMs(shard.Health?.CleanScrubUnixMs ?? 0, snapshot.ClockUnixMs)))
             .Where(shard => !problemsOnly || shard.Problem.Length > 0)]);
 
     /// <inheritdoc/>
@@ -49,6 +49,9 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
 
         Display.WriteTable(console, table);
     }
+
+    private static long? GetScrubAgeMs(long scrubUnixMs, long nowUnixMs) =>
+        scrubUnixMs > 0 ? Math.Max(0, nowUnixMs - scrubUnixMs) : null;
 
     private static string FormatKey(ulong key) => key.ToString("x16", CultureInfo.InvariantCulture);
 

@@ -52,7 +52,9 @@ internal sealed record StatusReport(
     [JsonIgnore]
     public override ExitCode ExitCode => Health == ClusterVerdict.Unavailable ? ExitCode.Unreachable : ExitCode.Done;
 
-    private string HealthMarkup => ServesNoShard ? $"[red]{ClusterVerdict.Outage}[/]" : $"[{(Health == ClusterVerdict.Healthy ? "green" : "yellow")}]{Health}[/]";
+    private string HealthMarkup => ServesNoShard ? $"[red]{ClusterVerdict.Outage}[/]" : $"[{HealthColor}]{Health}[/]";
+
+    private string HealthColor => Health == ClusterVerdict.Healthy ? "green" : "yellow";
 
     private string LeaderText => LeaderNodeId == 0 ? "no leader" : $"node {LeaderNodeId} leads in term {Term}";
 
@@ -108,14 +110,17 @@ internal sealed record StatusReport(
 
         if (!Findings.IsEmpty)
         {
-            console.WriteLine($"For {(Findings.Length > MaxFindingsShown ? $"the remaining findings ({Findings.Length - MaxFindingsShown} more), " : "")}details and advice, run 'vectron-pd doctor'.");
+            var hiddenCount = Findings.Length - MaxFindingsShown;
+            var remaining = hiddenCount > 0 ? $"the remaining findings ({hiddenCount} more), " : "";
+            console.WriteLine($"For {remaining}details and advice, run 'vectron-pd doctor'.");
         }
     }
 
-    private static string FormatBreakdown(ImmutableArray<StatusCount> counts) =>
-        counts.Where(count => count.Count > 0).Select(count => $"{count.Count} {count.Status}").ToArray() is [_, ..] parts
-            ? $" ({string.Join(", ", parts)})"
-            : "";
+    private static string FormatBreakdown(ImmutableArray<StatusCount> counts)
+    {
+        var parts = counts.Where(count => count.Count > 0).Select(count => $"{count.Count} {count.Status}").ToArray();
+        return parts.Length > 0 ? $" ({string.Join(", ", parts)})" : "";
+    }
 
     private static ImmutableArray<StatusCount> ToStatusCounts(IEnumerable<HealthCount> counts) =>
         [.. counts.Select(count => new StatusCount(count.Status, count.Count))];

@@ -48,9 +48,22 @@ internal sealed record VerifyReport(
 
         console.WriteLine($"nodes {string.Join(", ", Nodes)} compared at {(EqualRevision ? "the same revision" : "slightly different revisions, so only shards with equal epochs were compared")}");
         console.WriteLine($"{Plural.Of(Collections, "collection")}, {Plural.Of(Shards, "shard")} and {Plural.Of(Workers, "worker")} checked, revision {Revision}");
-        console.MarkupLine(
-            !Sound ? "[red]not sound[/]"
-            : SkippedNodes.IsEmpty ? "[green]sound[/]"
-            : $"[yellow]incomplete: no fault was found, but {Plural.Of(SkippedNodes.Length, "node")} could not be checked[/]");
+        console.MarkupLine(GetConclusion());
+    }
+
+    private string GetConclusion()
+    {
+        if (!Sound)
+        {
+            return "[red]not sound[/]";
+        }
+
+        if (SkippedNodes.IsEmpty)
+        {
+            return "[green]sound[/]";
+        }
+
+        var skipped = Plural.Of(SkippedNodes.Length, "node");
+        return $"[yellow]incomplete: no fault was found, but {skipped} could not be checked[/]";
     }
 }

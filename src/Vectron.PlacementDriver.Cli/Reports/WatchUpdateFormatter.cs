@@ -71,7 +71,12 @@ internal static class WatchUpdateFormatter
     }
 
     // Older nodes do not report health, so fall back to the worker's state.
-    private static string GetStatus(WorkerView worker) => worker.Health.Length > 0 ? worker.Health : $"{worker.State}{(worker.Healthy ? "" : " without heartbeats")}";
+    private static string GetStatus(WorkerView worker) => worker switch
+    {
+        { Health.Length: > 0 } => worker.Health,
+        { Healthy: true } => worker.State,
+        _ => $"{worker.State} without heartbeats",
+    };
 
     private static string FormatLeader(ShardView shard) => shard.LeaderId == 0 ? "-" : $"{shard.LeaderId}";
 

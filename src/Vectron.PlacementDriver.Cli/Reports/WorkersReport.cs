@@ -23,7 +23,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         ("raft", true, worker => worker.RaftAddress),
         ("zone", false, worker => string.Join('/', new[] { worker.Region, worker.Zone, worker.Rack }.Where(part => part.Length > 0))),
         ("role", true, worker => worker.Role),
-        ("health", false, worker => string.Join(", ", worker.Modes.Select(mode => mode == "draining" && worker.Replicas == 0 ? "drained" : mode).Prepend(worker.Health).Concat(DescribeIncompleteCopies(worker)))),
+        ("health", false, DescribeHealth),
         ("heard", false, worker => Display.FormatAge(TimeSpan.FromMilliseconds(worker.HeardAgoMs))),
         ("replicas#", false, worker => Display.Format(worker.Replicas)),
         ("leads#", false, worker => Display.Format(worker.Leads)),
@@ -122,8 +122,18 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         }
     }
 
-    private static IEnumerable<string> DescribeIncompleteCopies(WorkerRow worker) =>
-        worker.IncompleteCopies == 0 ? [] : [$"{worker.IncompleteCopies} incomplete {(worker.IncompleteCopies == 1 ? "copy" : "copies")}"];
+    private static string DescribeHealth(WorkerRow worker)
+    {
+        var modes = worker.Modes.Select(mode => mode == "draining" && worker.Replicas == 0 ? "drained" : mode);
+        return string.Join(", ", modes.Prepend(worker.Health).Concat(DescribeIncompleteCopies(worker)));
+    }
+
+    private static IEnumerable<string> DescribeIncompleteCopies(WorkerRow worker) => worker.IncompleteCopies switch
+    {
+        0 => [],
+        1 => ["1 incomplete copy"],
+        var count => [$"{count} incomplete copies"],
+    };
 
     private static IEnumerable<string> GetProblems(WorkerRow worker)
     {

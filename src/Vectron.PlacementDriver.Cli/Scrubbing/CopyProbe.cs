@@ -72,12 +72,7 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
         copy.WorkerId,
         copy.GrpcAddress,
         copy.SearchOnly,
-        Findings.Missing.Count > 0 ? CopyStatus.Lacking
-            : Findings.Stale.Count > 0 ? CopyStatus.Stale
-            : Failure is not null ? CopyStatus.Unchecked
-            : HasPoorIndex ? CopyStatus.PoorIndex
-            : Findings.Differing.Count > 0 ? CopyStatus.Differs
-            : CopyStatus.Ok,
+        GetStatus(),
         Findings.Sampled,
         Findings.HeldPercent,
         [.. Findings.Missing.Order(StringComparer.Ordinal)],
@@ -89,6 +84,16 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
         Recall.Sought,
         Recall.Found,
         HasPoorIndex);
+
+    private CopyStatus GetStatus() => this switch
+    {
+        { Findings.Missing.Count: > 0 } => CopyStatus.Lacking,
+        { Findings.Stale.Count: > 0 } => CopyStatus.Stale,
+        { Failure: not null } => CopyStatus.Unchecked,
+        { HasPoorIndex: true } => CopyStatus.PoorIndex,
+        { Findings.Differing.Count: > 0 } => CopyStatus.Differs,
+        _ => CopyStatus.Ok,
+    };
 
     private async Task<T?> TryCallAsync<T>(
         string method, Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
@@ -104,7 +109,8 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
 
             // A search-only worker refuses every get, which still shows that it runs.
             var absence = copy.SearchOnly ? StatusCode.FailedPrecondition : StatusCode.NotFound;
-            if (failure.StatusCode != absence || typeof(T) != typeof(GetVectorResponse))
+            var isVectorAbsent = failure.StatusCode == absence && typeof(T) == typeof(GetVectorResponse);
+            if (!isVectorAbsent)
             {
                 RecordFailure($"{method} failed with {failure.StatusCode}{(failure.Status.Detail.Length > 0 ? $": {failure.Status.Detail}" : "")}");
             }

@@ -49,7 +49,12 @@ internal sealed record CopyResult(
     /// <summary>A few of the vectors that the status rests on.</summary>
     public ImmutableArray<string> Examples => [.. BlamedIds.Take(MaxExamples)];
 
-    private ImmutableArray<string> BlamedIds => Missing > 0 ? MissingIds : Stale > 0 ? StaleIds : DifferingIds;
+    private ImmutableArray<string> BlamedIds => this switch
+    {
+        { Missing: > 0 } => MissingIds,
+        { Stale: > 0 } => StaleIds,
+        _ => DifferingIds,
+    };
 
     /// <summary>Picks the vector to store with a mark. The driver does not store long ids.</summary>
     public string GetShortestId() => BlamedIds.MinBy(id => id.Length) ?? "";

@@ -30,26 +30,46 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
         // A vector that only this replica's own searches have turned up would flatter its index.
         Vector[] independent = [.. sample.Where(vector => others.Any(other => other.FoundIds.Contains(vector.Id)))];
         var queries = independent.Length > 0 ? independent : sample;
-        foreach (var query in queries.Take(distance == "dot" ? MaxDotQueries : queries.Count).TakeWhile(_ => !replica.Recall.IsSettled))
+        var maxQueries = distance == "dot" ? MaxDotQueries : queries.Count;
+        foreach (var query in queries.Take(maxQueries))
         {
+            if (replica.Recall.IsSettled)
+            {
+                return;
+            }
+
             // Search this replica last, so that it has seen every write that the others have.
             var expectedIds = await FindExpectedIdsAsync(query, cancellationToken);
             var results = await replica.SearchAsync(query.Vector_, ShardScrubber.MaxResults, cancellationToken);
             foreach (var id in expectedIds)
             {
-                if (!soughtIds.Contains(id) && (results.Contains(id) || await WasMissedAsync(id, query, results, cancellationToken)))
+                if (soughtIds.Contains(id))
+                {
+                    continue;
+                }
+
+                var wasFound = results.Contains(id);
+                if (wasFound || await WasMissedAsync(id, query, results, cancellationToken))
                 {
                     soughtIds.Add(id);
-                    replica.Recall = replica.Recall.Add(results.Contains(id));
+                    replica.Recall = replica.Recall.Add(wasFound);
                 }
             }
         }
     }
 
-    // By the dot product, a vector is not its own nearest neighbour. So also expect what the other replicas find.
-    private async Task<IEnumerable<string>> FindExpectedIdsAsync(Vector query, CancellationToken cancellationToken) => distance == "dot"
-        ? (await Task.WhenAll(others.Select(other => other.SearchAsync(query.Vector_, ReferenceResults, cancellationToken)))).SelectMany(ids => ids).Append(query.Id)
-        : [query.Id];
+    private async Task<IEnumerable<string>> FindExpectedIdsAsync(Vector query, CancellationToken cancellationToken)
+    {
+        if (distance != "dot")
+        {
+            return [query.Id];
+        }
+
+        // By the dot product, a vector is not its own nearest neighbour. So also expect what the other replicas find.
+        var otherResults = await Task.WhenAll(
+            others.Select(other => other.SearchAsync(query.Vector_, ReferenceResults, cancellationToken)));
+        return otherResults.SelectMany(ids => ids).Append(query.Id);
+    }
 
     // The index is not to blame if the replica does not store the vector, or if all results are at least as near.
     private async Task<bool> WasMissedAsync(string id, Vector query, IReadOnlyList<string> results, CancellationToken cancellationToken)
@@ -85,23 +105,32 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
         var reads = results.Chunk(results.Count / RankingProbes)
             .Select(ids => replica.GetAsync(ids[0], cancellationToken));
         var ranked = (await Task.WhenAll(reads)).OfType<Vector>().ToArray();
-        var fitting = Array.FindAll(metrics, metric =>
-            !ranked.Zip(ranked.Skip(1)).Any(pair => IsNearer(metric, query, pair.Second, pair.First)));
+        var fitting = Array.FindAll(metrics, metric => IsSortedBy(metric, query, ranked));
         metrics = fitting.Length == 1 ? fitting : metrics;
     }
+
+    private static bool IsSortedBy(string metric, Vector query, Vector[] vectors) =>
+        !vectors.Zip(vectors.Skip(1)).Any(pair => IsNearer(metric, query, pair.Second, pair.First));
 
     private static bool IsNearer(string metric, Vector query, Vector vector, Vector other)
     {
         var limit = Measure(metric, query, other);
-        return Measure(metric, query, vector) < limit - (TieTolerance * (metric == "cosine" ? 1 : Math.Abs(limit)));
+        var scale = metric == "cosine" ? 1 : Math.Abs(limit);
+        return Measure(metric, query, vector) < limit - (TieTolerance * scale);
     }
 
     private static double Measure(string metric, Vector from, Vector to) => metric switch
     {
         "dot" => -Dot(from, to),
         "euclidean" => from.Vector_.Zip(to.Vector_, (left, right) => Math.Pow((double)left - right, 2)).Sum(),
-        _ => Dot(from, to) is var dot and not 0 ? 1 - (dot / Math.Sqrt(Dot(from, from) * Dot(to, to))) : 1,
+        _ => CosineDistance(from, to),
     };
+
+    private static double CosineDistance(Vector from, Vector to)
+    {
+        var dot = Dot(from, to);
+        return dot == 0 ? 1 : 1 - (dot / Math.Sqrt(Dot(from, from) * Dot(to, to)));
+    }
 
     private static double Dot(Vector from, Vector to) => from.Vector_.Zip(to.Vector_, (left, right) => (double)left * right).Sum();
 }

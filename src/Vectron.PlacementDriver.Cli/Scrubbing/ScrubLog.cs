@@ -49,7 +49,8 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
     /// <summary>Takes the pauses that are in force, and writes what has changed.</summary>
     public void WritePauses(IEnumerable<string> current)
     {
-        (var earlier, pauses) = (pauses, current.ToList());
+        var earlier = pauses;
+        pauses = [.. current];
         pauses.Except(earlier).ToList().ForEach(WriteLine);
         if (earlier.Except(pauses).Any())
         {
@@ -69,14 +70,22 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
 
     private void WriteText(ScrubReport report)
     {
-        // After a break, the pause explains the unchecked copies.
-        var findings = report.Copies.RemoveAll(copy =>
-            copy.Status == CopyStatus.Ok || (copy.Status == CopyStatus.Unchecked && report.Break is not null));
-
-        // A worker that does not answer gets one line for all its shards.
-        foreach (var copy in findings.Where(copy => shownFindings.Add((copy.Status == CopyStatus.Unchecked ? 0 : copy.ShardId, copy.WorkerId, copy.Status))))
+        var findings = report.Copies.RemoveAll(copy => copy.Status == CopyStatus.Ok);
+        if (report.Break is not null)
         {
-            WriteLine(copy.Describe() + (copy.Marked ? "; it is marked" : ""));
+            // After a break, the pause explains the unchecked copies.
+            findings = findings.RemoveAll(copy => copy.Status == CopyStatus.Unchecked);
+        }
+
+        foreach (var copy in findings)
+        {
+            // A worker that does not answer gets one line for all its shards.
+            var shardId = copy.Status == CopyStatus.Unchecked ? 0 : copy.ShardId;
+            var isNew = shownFindings.Add((shardId, copy.WorkerId, copy.Status));
+            if (isNew)
+            {
+                WriteLine(copy.Describe() + (copy.Marked ? "; it is marked" : ""));
+            }
         }
 
         var shards = report.Copies.Where(copy => copy.Status != CopyStatus.Unchecked).DistinctBy(copy => copy.ShardId);

@@ -34,11 +34,21 @@ internal sealed record ScrubOptions(int Searches, int Rate, TimeSpan Timeout, bo
     /// <exception cref="UsageException">A value is out of bounds.</exception>
     public static ScrubOptions Of(Session session, bool follows = false) => new(
         ReadInRange(session, SearchesOption, MaxSearches),
-        follows && session.ParseResult.GetResult(RateOption) is not { Implicit: false } ? FollowRate : ReadInRange(session, RateOption, MaxRate),
+        follows && !IsRateGiven(session) ? FollowRate : ReadInRange(session, RateOption, MaxRate),
         session.Timeout,
         session.Get(ChangeCommand.DryRun));
 
-    private static int ReadInRange(Session session, Option<int> option, int maxValue) => session.Get(option) is var value && value >= 1 && value <= maxValue
-        ? value
-        : throw new UsageException($"{option.Name} is {value}, must be from 1 to {maxValue}");
+    private static bool IsRateGiven(Session session) =>
+        session.ParseResult.GetResult(RateOption) is { Implicit: false };
+
+    private static int ReadInRange(Session session, Option<int> option, int maxValue)
+    {
+        var value = session.Get(option);
+        if (value < 1 || value > maxValue)
+        {
+            throw new UsageException($"{option.Name} is {value}, must be from 1 to {maxValue}");
+        }
+
+        return value;
+    }
 }

@@ -33,26 +33,38 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
     public void Add(ShardOutcome outcome) => pending.Enqueue(outcome);
 
     /// <summary>Returns a result that says whether the copy is marked now.</summary>
-    public CopyResult UpdateMark(CopyResult copy) =>
-        confirmedWorkerIds.Contains(copy.WorkerId) ? copy with { Marked = false }
-        : marked.Contains((copy.ShardId, copy.WorkerId)) ? copy with { Marked = true }
-        : copy;
+    public CopyResult UpdateMark(CopyResult copy)
+    {
+        if (confirmedWorkerIds.Contains(copy.WorkerId))
+        {
+            return copy with { Marked = false };
+        }
+
+        return marked.Contains((copy.ShardId, copy.WorkerId)) ? copy with { Marked = true } : copy;
+    }
 
     /// <summary>Sends outcomes until the scrub has ended and none is left.</summary>
     public async Task RunAsync(Task scrub, TimeProvider time, CancellationToken cancellationToken)
     {
-        for (var isLast = false; !isLast;)
+        var isLast = false;
+        while (!isLast)
         {
             await scrub.WaitAsync(CheckInterval, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
             isLast = scrub.IsCompleted;
-            while ((isLast ? !pending.IsEmpty : pending.Count >= MaxShardsPerCall) || pending.Any(outcome => outcome.IsUrgent))
+            while (IsBatchDue(isLast))
             {
                 var batch = TakeBatch();
                 await MarkAsync([.. batch.Where(outcome => !outcome.IsStoredInFull)], cancellationToken);
                 await RecordAsync(batch, cancellationToken);
             }
         }
+    }
+
+    private bool IsBatchDue(bool hasScrubEnded)
+    {
+        var hasEnough = hasScrubEnded ? !pending.IsEmpty : pending.Count >= MaxShardsPerCall;
+        return hasEnough || pending.Any(outcome => outcome.IsUrgent);
     }
 
     private List<ShardOutcome> TakeBatch()
@@ -104,7 +116,7 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
         {
             // Older drivers and feature levels keep no record. That matters only if routes should avoid a replica.
             var isUnsupported = failure.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition;
-            if (!isUnsupported || batch.Any(outcome => outcome.IsStoredInFull || outcome.Copies.Any(copy => copy.PoorIndex)))
+            if (!isUnsupported || batch.Any(NeedsRecord))
             {
                 RecordFailure = Describe(failure);
                 MarkFailure = copiesToMark.Length > 0 ? RecordFailure : MarkFailure;
@@ -112,8 +124,15 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
         }
     }
 
+    private static bool NeedsRecord(ShardOutcome outcome) =>
+        outcome.IsStoredInFull || outcome.Copies.Any(copy => copy.PoorIndex);
+
     private static IEnumerable<CopyResult> GetCopiesToMark(IEnumerable<ShardOutcome> batch) => batch.SelectMany(outcome => outcome.Copies.Where(outcome.ShouldMark));
 
-    private static string Describe(PlacementDriverException failure) =>
-        failure.StatusCode == StatusCode.Unimplemented ? "it runs an older version" : failure.Detail.Length > 0 ? failure.Detail : failure.Message;
+    private static string Describe(PlacementDriverException failure) => failure switch
+    {
+        { StatusCode: StatusCode.Unimplemented } => "it runs an older version",
+        { Detail.Length: > 0 } => failure.Detail,
+        _ => failure.Message,
+    };
 }

@@ -53,9 +53,13 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
     }
 
     // The worker's own errors have no local cause, and a refused connection has no I/O error.
-    private static bool IsBreak(Exception? cause) =>
-        cause is not (null or HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError })
-        && (cause is IOException || IsBreak(cause.InnerException));
+    private static bool IsBreak(Exception? cause) => cause switch
+    {
+        null => false,
+        HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError } => false,
+        IOException => true,
+        _ => IsBreak(cause.InnerException),
+    };
 
     // Stopping needs the turn too. Otherwise it could cancel a search that is crashing another worker, unnoticed.
     private async Task TakeTurnOrStopAsync(CopySearch search)

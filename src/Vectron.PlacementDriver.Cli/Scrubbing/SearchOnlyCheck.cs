@@ -22,7 +22,7 @@ internal static class SearchOnlyCheck
     public static async Task RunAsync(
         CopyProbe copy, IReadOnlyList<CopyProbe> replicas, IReadOnlyList<Vector> sample, TimeProvider time, CancellationToken cancellationToken)
     {
-        if (replicas.Where(replica => replica.Failure is null).MinBy(replica => (replica.Findings.Missing.Count + replica.Findings.Stale.Count, replica.Recall.IsPoor(wasPoor: false))) is not { } referenceReplica)
+        if (FindBestReplica(replicas) is not { } referenceReplica)
         {
             copy.RecordFailure("no replica could be read for comparison");
             return;
@@ -39,7 +39,9 @@ internal static class SearchOnlyCheck
                 // would miss the same vector again.
                 float[] query = [.. vector.Select(value => value * (1 + (QueryJitter * (Random.Shared.NextSingle() - 0.5f))))];
                 var resultIds = await copy.SearchAsync(query, ShardScrubber.MaxResults - round, cancellationToken);
-                if (resultIds.Contains(id) || !(await referenceReplica.SearchAsync(query, ReplicaTopK, cancellationToken)).Contains(id))
+                var isMissing = !resultIds.Contains(id)
+                    && (await referenceReplica.SearchAsync(query, ReplicaTopK, cancellationToken)).Contains(id);
+                if (!isMissing)
                 {
                     possiblyMissing.Remove(id);
                 }
@@ -58,6 +60,12 @@ internal static class SearchOnlyCheck
         }
     }
 
+    private static CopyProbe? FindBestReplica(IReadOnlyList<CopyProbe> replicas) => replicas
+        .Where(replica => replica.Failure is null)
+        .OrderBy(replica => replica.Findings.Missing.Count + replica.Findings.Stale.Count)
+        .ThenBy(replica => replica.Recall.IsPoor(wasPoor: false))
+        .FirstOrDefault();
+
     // Chooses the ids to look for, each with its query vector. With the dot product metric, a search for a vector may
     // not return that vector. In that case, the id of the top result is used instead.
     private static async Task<Dictionary<string, IEnumerable<float>>> ChooseTargetsAsync(
@@ -66,7 +74,8 @@ internal static class SearchOnlyCheck
         var targets = new Dictionary<string, IEnumerable<float>>(StringComparer.Ordinal);
         foreach (var vector in sample)
         {
-            if (await referenceReplica.SearchAsync(vector.Vector_, ReplicaTopK, cancellationToken) is [var nearest, ..] resultIds)
+            var resultIds = await referenceReplica.SearchAsync(vector.Vector_, ReplicaTopK, cancellationToken);
+            if (resultIds is [var nearest, ..])
             {
                 targets.TryAdd(resultIds.Contains(vector.Id) ? vector.Id : nearest, vector.Vector_);
             }

@@ -15,14 +15,25 @@ internal readonly record struct SearchRecall(int Sought, int Found)
     private const int MaxSought = 500;
 
     /// <summary>Whether further searches would add little.</summary>
-    public bool IsSettled => Sought >= MaxSought || (Sought >= MinSought && Excess > Margin);
+    public bool IsSettled => Sought >= MaxSought || IsClearlySound;
+
+    private bool IsClearlySound => Sought >= MinSought && Excess > Margin;
 
     private double Excess => Found - (Threshold * Sought);
 
     private double Margin => StandardErrors * Math.Sqrt(Threshold * (1 - Threshold) * Sought);
 
     /// <summary>Whether the index is poor. An index that was poor before stays so until it reaches the threshold.</summary>
-    public bool IsPoor(bool wasPoor) => Sought == 0 ? wasPoor : Excess < (wasPoor ? 0 : -Margin);
+    public bool IsPoor(bool wasPoor)
+    {
+        if (Sought == 0)
+        {
+            return wasPoor;
+        }
+
+        var tolerance = wasPoor ? 0 : Margin;
+        return Excess < -tolerance;
+    }
 
     /// <summary>Counts one more vector.</summary>
     public SearchRecall Add(bool wasFound) => new(Sought + 1, Found + (wasFound ? 1 : 0));

@@ -32,8 +32,13 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
         IsEmpty && HasEvidence ? Copies.Select(copy => copy.AsUnchecked("no replica returned a vector")) : Copies;
 
     /// <summary>Whether the driver is asked to mark a copy. Marking one again could undo its confirmation.</summary>
-    public bool ShouldMark(CopyResult copy) =>
-        !copy.Marked && (copy.Status == CopyStatus.Lacking || (copy.Status == CopyStatus.Stale && IsStoredInFull));
+    public bool ShouldMark(CopyResult copy) => copy switch
+    {
+        { Marked: true } => false,
+        { Status: CopyStatus.Lacking } => true,
+        { Status: CopyStatus.Stale } => IsStoredInFull,
+        _ => false,
+    };
 
     /// <summary>Creates the record for the driver.</summary>
     public ScrubbedShard ToRecord()
@@ -41,14 +46,11 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
         // An empty sample says nothing about a written shard, whose indexes may be lost. Nor does it about a search-only
         // worker, which may be receiving no writes at all.
         var isBlind = Shard.ScrubStart?.AppliedIndex > 0 && Copies.All(copy => copy.Sampled == 0);
-        var checkedCopies = Copies.Where(copy => copy.Failure is null && (copy.Sampled > 0 || !(copy.SearchOnly || isBlind))).ToArray();
-        var findings = Copies.Where(copy => copy.HeldPercent is not null && (copy.Marked || ShouldMark(copy))).Select(copy => new CopyFinding
-        {
-            WorkerId = copy.WorkerId,
-            Verdict = !ShouldMark(copy) ? CopyVerdict.Unspecified : copy.Status == CopyStatus.Stale ? CopyVerdict.Stale : CopyVerdict.Lacking,
-            HeldPercent = copy.HeldPercent!.Value,
-            VectorId = ShouldMark(copy) ? copy.GetShortestId() : "",
-        });
+        var checkedCopies = Copies.Where(copy => WasChecked(copy, isBlind)).ToArray();
+        var findings = Copies
+            .Where(copy => copy.HeldPercent is not null)
+            .Where(copy => copy.Marked || ShouldMark(copy))
+            .Select(CreateFinding);
         return new ScrubbedShard
         {
             ShardId = Shard.ShardId,
@@ -63,5 +65,28 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
                 Empty = isBlind && Copies.All(copy => copy.SearchOnly || copy.Failure is null),
             },
         };
+    }
+
+    private static bool WasChecked(CopyResult copy, bool isBlind)
+    {
+        if (copy.Failure is not null)
+        {
+            return false;
+        }
+
+        var needsSample = copy.SearchOnly || isBlind;
+        return !needsSample || copy.Sampled > 0;
+    }
+
+    private CopyFinding CreateFinding(CopyResult copy)
+    {
+        var finding = new CopyFinding { WorkerId = copy.WorkerId, HeldPercent = copy.HeldPercent!.Value };
+        if (ShouldMark(copy))
+        {
+            finding.Verdict = copy.Status == CopyStatus.Stale ? CopyVerdict.Stale : CopyVerdict.Lacking;
+            finding.VectorId = copy.GetShortestId();
+        }
+
+        return finding;
     }
 }

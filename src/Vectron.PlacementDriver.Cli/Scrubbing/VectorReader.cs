@@ -28,7 +28,7 @@ internal sealed class VectorReader(IReadOnlyList<CopyProbe> replicas)
             var earlier = values;
             values = await GetAllAsync(id, cancellationToken);
             reading = VectorReading.Of(id, replicas, values);
-            if (!reading.IsUnanimous && replicas.Where((replica, i) => replica.Failure is null && !Equals(values[i], earlier[i])).Any())
+            if (!reading.IsUnanimous && HasAnyAnswerChanged(earlier, values))
             {
                 return null;
             }
@@ -37,6 +37,9 @@ internal sealed class VectorReader(IReadOnlyList<CopyProbe> replicas)
         countsByPattern[pattern] = countsByPattern.GetValueOrDefault(pattern) + (reading.IsUnanimous ? 0 : 1);
         return (reading, Array.Find(values, value => value is not null));
     }
+
+    private bool HasAnyAnswerChanged(Vector?[] earlier, Vector?[] later) =>
+        replicas.Where((replica, i) => replica.Failure is null && !Equals(later[i], earlier[i])).Any();
 
     private Task<Vector?[]> GetAllAsync(string id, CancellationToken cancellationToken) =>
         Task.WhenAll(replicas.Select(replica => replica.GetAsync(id, cancellationToken)));

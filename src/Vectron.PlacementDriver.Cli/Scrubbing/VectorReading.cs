@@ -23,10 +23,19 @@ internal sealed record VectorReading(string Id, ImmutableArray<int> Versions)
     public int this[Voter voter] => Versions[voter.Position];
 
     /// <summary>Numbers the values that the replicas returned.</summary>
-    public static VectorReading Of(string id, IReadOnlyList<CopyProbe> replicas, Vector?[] values) => new(
-        id,
-        [.. values.Select((value, i) => replicas[i].Failure is not null ? Unknown : value is null ? Absent : Array.IndexOf(values, value) + 1)]);
+    public static VectorReading Of(string id, IReadOnlyList<CopyProbe> replicas, Vector?[] values) =>
+        new(id, [.. values.Select((value, i) => GetVersion(replicas[i], value, values))]);
 
     /// <summary>Whether a replica holds the vector, with any value.</summary>
     public bool IsHeldBy(int replica) => Versions[replica] > Absent;
+
+    private static int GetVersion(CopyProbe replica, Vector? value, Vector?[] allValues)
+    {
+        if (replica.Failure is not null)
+        {
+            return Unknown;
+        }
+
+        return value is null ? Absent : Array.IndexOf(allValues, value) + 1;
+    }
 }

@@ -41,7 +41,13 @@ internal static class FeatureLevelWaiter
         ];
     }
 
-    // A member that does not answer has level 0, and may still be starting.
-    private static bool MayRise(GetClusterStatusResponse status) => status.GetMembers().All(member =>
-        member.MaxFeatureLevel > status.FeatureLevel || (member.MaxFeatureLevel == 0 && status.FeatureLevel == 1));
+    private static bool MayRise(GetClusterStatusResponse status) =>
+        status.GetMembers().All(member => MaySupportHigherLevel(member, status.FeatureLevel));
+
+    private static bool MaySupportHigherLevel(NodeStatus member, uint level)
+    {
+        // A member that does not answer has level 0.
+        var mayBeStarting = member.MaxFeatureLevel == 0 && level == 1;
+        return member.MaxFeatureLevel > level || mayBeStarting;
+    }
 }

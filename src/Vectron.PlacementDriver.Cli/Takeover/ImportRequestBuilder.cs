@@ -49,10 +49,15 @@ internal static class ImportRequestBuilder
             GetPartWithRoomFor(collection.Shards.Count).Collections.Add(ToImported(collection, replicationFactor));
         }
 
+        // Even an empty cluster is sent as one part.
         _ = GetPartWithRoomFor(0);
         for (var partIndex = 0; partIndex < parts.Count; partIndex++)
         {
-            (parts[partIndex].ImportId, parts[partIndex].Source, parts[partIndex].Part, parts[partIndex].Parts) = (importId, source, partIndex, parts.Count);
+            var part = parts[partIndex];
+            part.ImportId = importId;
+            part.Source = source;
+            part.Part = partIndex;
+            part.Parts = parts.Count;
         }
 
         return [.. parts];

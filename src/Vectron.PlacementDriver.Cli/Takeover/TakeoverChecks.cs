@@ -188,7 +188,9 @@ internal sealed class TakeoverChecks
             return;
         }
 
-        foreach (var id in shard.Replicas.Where(id => workers.TryGetValue(id, out var worker) && !shard.ReplicaGrpcAddresses.Contains(worker.GrpcAddress)))
+        bool IsUnreachable(ulong id) =>
+            workers.TryGetValue(id, out var worker) && !shard.ReplicaGrpcAddresses.Contains(worker.GrpcAddress);
+        foreach (var id in shard.Replicas.Where(IsUnreachable))
         {
             AddObstacle($"{shardLabel} has a replica on worker {id} that is not reachable");
         }
@@ -199,8 +201,9 @@ internal sealed class TakeoverChecks
         }
     }
 
-    private bool IsExpectedAddress(string address, Func<ulong, bool> isReplica) => workers.Any(worker =>
-        worker.Value.GrpcAddress == address && (isReplica(worker.Key) || OldClusterState.IsSearchOnly(worker.Value)));
+    private bool IsExpectedAddress(string address, Func<ulong, bool> isReplica) => workers
+        .Where(worker => worker.Value.GrpcAddress == address)
+        .Any(worker => isReplica(worker.Key) || OldClusterState.IsSearchOnly(worker.Value));
 
     private void CheckWorkerCollections()
     {
@@ -213,10 +216,16 @@ internal sealed class TakeoverChecks
             }
         }
 
-        for (var i = 0; i < cluster.AddressesByCollection?.Length; i++)
+        if (cluster.AddressesByCollection is not { } addresses)
+        {
+            return;
+        }
+
+        for (var i = 0; i < addresses.Length; i++)
         {
             var collectionName = cluster.CollectionNames[i];
-            foreach (var address in cluster.AddressesByCollection.Value[i].Where(address => !IsExpectedAddress(address, id => collectionsByWorker.GetValueOrDefault(id)?.Contains(collectionName) == true)))
+            bool HoldsReplica(ulong id) => collectionsByWorker.GetValueOrDefault(id)?.Contains(collectionName) == true;
+            foreach (var address in addresses[i].Where(address => !IsExpectedAddress(address, HoldsReplica)))
             {
                 AddObstacle($"the old driver lists {address} as serving collection '{collectionName}', but the collection has no replica there");
             }

@@ -67,9 +67,12 @@ internal static class BackupFile
                 if (json.RootElement.TryGetProperty("end", out var trailer))
                 {
                     ValidateTrailer(trailer, lineNumber, Convert.ToHexStringLower(hash.GetHashAndReset()), name);
-                    return !lines.MoveNext()
-                        ? summary with { Sha256 = trailer.GetProperty("sha256").GetString()! }
-                        : throw new InvalidDataException($"{name} is damaged: it has data after its checksum");
+                    if (lines.MoveNext())
+                    {
+                        throw new InvalidDataException($"{name} is damaged: it has data after its checksum");
+                    }
+
+                    return summary with { Sha256 = trailer.GetProperty("sha256").GetString()! };
                 }
 
                 hash.AppendData(line);
@@ -105,10 +108,15 @@ internal static class BackupFile
             throw new InvalidDataException($"{name} is not a backup");
         }
 
-        return header.TryGetProperty("version", out var version)
-            && version.GetInt32() > 0 && version.GetInt32() <= MaxFormatVersion
-            ? version.GetInt32()
-            : throw new InvalidDataException($"{name} has an unsupported format version (this program reads up to {MaxFormatVersion}): use the release that wrote the backup, or a newer release");
+        var version = header.TryGetProperty("version", out var property) ? property.GetInt32() : 0;
+        if (version <= 0 || version > MaxFormatVersion)
+        {
+            throw new InvalidDataException(
+                $"{name} has an unsupported format version (this program reads up to {MaxFormatVersion}): "
+                + "use the release that wrote the backup, or a newer release");
+        }
+
+        return version;
     }
 
     // Finds duplicate ids and missing shards. The cluster would detect these only after the whole upload.
@@ -122,10 +130,18 @@ internal static class BackupFile
             }
         }
 
-        if (line.TryGetProperty("collection", out var collection)
-            && collection.GetProperty("shardIds").EnumerateArray().FirstOrDefault(id => !seenIds.Contains(("shard", id.GetUInt64()))) is { ValueKind: JsonValueKind.Number } missingShardId)
+        if (!line.TryGetProperty("collection", out var collection))
         {
-            throw new FormatException($"shard {missingShardId.GetUInt64()} of collection '{collection.GetProperty("name").GetString()}' is missing");
+            return;
+        }
+
+        foreach (var shardId in collection.GetProperty("shardIds").EnumerateArray().Select(id => id.GetUInt64()))
+        {
+            if (!seenIds.Contains(("shard", shardId)))
+            {
+                var name = collection.GetProperty("name").GetString();
+                throw new FormatException($"shard {shardId} of collection '{name}' is missing");
+            }
         }
     }
 

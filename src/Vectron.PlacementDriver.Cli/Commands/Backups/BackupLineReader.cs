@@ -28,10 +28,12 @@ internal static class BackupLineReader
         using var input = new BufferedStream(utf16Encoding is null ? source : Encoding.CreateTranscodingStream(source, utf16Encoding, Encoding.UTF8), BufferBytes);
         using var line = new MemoryStream();
         line.Write(utf16Encoding is null ? firstBytes : []);
-        for (var nextByte = 0; nextByte >= 0;)
+        var isAtEnd = false;
+        while (!isAtEnd)
         {
-            nextByte = input.ReadByte();
-            if (nextByte >= 0 && nextByte != '\n')
+            var nextByte = input.ReadByte();
+            isAtEnd = nextByte < 0;
+            if (!isAtEnd && nextByte != '\n')
             {
                 line.WriteByte((byte)nextByte);
                 if (line.Length > MaxLineBytes)
@@ -49,7 +51,12 @@ internal static class BackupLineReader
     private static byte[] FinishLine(MemoryStream line)
     {
         var text = line.GetBuffer().AsSpan(0, (int)line.Length).Trim("\r\n"u8);
-        byte[] completeLine = [.. text.StartsWith(Encoding.UTF8.Preamble) ? text[Encoding.UTF8.Preamble.Length..] : text, (byte)'\n'];
+        if (text.StartsWith(Encoding.UTF8.Preamble))
+        {
+            text = text[Encoding.UTF8.Preamble.Length..];
+        }
+
+        byte[] completeLine = [.. text, (byte)'\n'];
         line.SetLength(0);
         return completeLine;
     }

@@ -36,9 +36,13 @@ internal static class BackupListCommand
             CommandOutput.Show(list, session.IsJsonOutput);
         }
 
-        return list.Backups.IsEmpty
-            ? throw new NotFoundException($"{directory} has no intact backup{(uidPrefix.Length > 0 ? $" of a cluster whose random id starts with '{uidPrefix}'" : "")}")
-            : ExitCode.Done;
+        if (list.Backups.IsEmpty)
+        {
+            var ofCluster = uidPrefix.Length > 0 ? $" of a cluster whose random id starts with '{uidPrefix}'" : "";
+            throw new NotFoundException($"{directory} has no intact backup{ofCluster}");
+        }
+
+        return ExitCode.Done;
     }
 
     private static BackupListReport ReadDirectory(string directory, string uidPrefix, CancellationToken cancellationToken)
@@ -58,7 +62,12 @@ internal static class BackupListCommand
             cancellationToken.ThrowIfCancellationRequested();
             try
             {
-                backups.Add(HasContent(file) ? BackupFile.Check(file) : throw new InvalidDataException($"{file} is empty or not a regular file"));
+                if (!HasContent(file))
+                {
+                    throw new InvalidDataException($"{file} is empty or not a regular file");
+                }
+
+                backups.Add(BackupFile.Check(file));
             }
             catch (Exception failure) when (failure is InvalidDataException or IOException or UnauthorizedAccessException)
             {

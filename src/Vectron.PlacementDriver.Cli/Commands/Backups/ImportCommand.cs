@@ -58,9 +58,17 @@ internal static class ImportCommand
 
         var parts = ImportRequestBuilder.Build(cluster, replicationFactor, source);
         var refusal = await FindRefusalReasonAsync(session, parts[0], cancellationToken);
-        return isDryRun || refusal is not null
-            ? report with { Obstacles = refusal is null ? [] : [refusal] }
-            : report with { Done = true, Revision = await SendAsync(session, parts, cancellationToken) };
+        if (refusal is not null)
+        {
+            return report with { Obstacles = [refusal] };
+        }
+
+        if (isDryRun)
+        {
+            return report;
+        }
+
+        return report with { Done = true, Revision = await SendAsync(session, parts, cancellationToken) };
     }
 
     private static async Task<int> GetReplicationFactorAsync(Session session, CancellationToken cancellationToken)

@@ -58,14 +58,30 @@ internal static class HaproxyConfigCommand
             throw new UsageException($"--http-port has {httpPorts.Length} ports for {Plural.Of(members.Length, "member")}: give one port, or one for each member");
         }
 
-        var targets = members.OrderBy(member => member.NodeId).Select((member, i) => TrySplit(member.GrpcAddress) is var (host, port)
-            ? new ProxyTarget(member.NodeId, host, port, httpPorts[i % httpPorts.Length])
-            : throw new RefusedException($"node {member.NodeId} has not announced a usable gRPC address: retry a few seconds after it has started, or remove it")).ToArray();
-        return targets.GroupBy(target => (target.Host.ToUpperInvariant(), target.HttpPort)).FirstOrDefault(group => group.Count() > 1)?.ToArray() is [var first, var second, ..]
-            ? throw new UsageException(
-                $"nodes {first.NodeId} and {second.NodeId} both run on {first.Host}, so port {first.HttpPort} cannot check both: "
-                + "give --http-port one port for each member, for example 8001,8002,8003")
-            : targets;
+        var targets = members
+            .OrderBy(member => member.NodeId)
+            .Select((member, i) => CreateTarget(member, httpPorts[i % httpPorts.Length]))
+            .ToArray();
+        var clash = targets
+            .GroupBy(target => (target.Host.ToUpperInvariant(), target.HttpPort))
+            .FirstOrDefault(group => group.Count() > 1);
+        if (clash?.ToArray() is [var first, var second, ..])
+        {
+            throw new UsageException(
+                $"nodes {first.NodeId} and {second.NodeId} both run on {first.Host}, "
+                + $"so port {first.HttpPort} cannot check both: "
+                + "give --http-port one port for each member, for example 8001,8002,8003");
+        }
+
+        return targets;
+    }
+
+    private static ProxyTarget CreateTarget(NodeStatus member, int httpPort)
+    {
+        var (host, port) = TrySplit(member.GrpcAddress)
+            ?? throw new RefusedException($"node {member.NodeId} has not announced a usable gRPC address: "
+                + "retry a few seconds after it has started, or remove it");
+        return new ProxyTarget(member.NodeId, host, port, httpPort);
     }
 
     private static async Task<Report> RunAsync(
@@ -76,7 +92,8 @@ internal static class HaproxyConfigCommand
             throw new UsageException($"--user is '{user}', must be the name of a user, for example haproxy");
         }
 
-        var (listenHost, listenPort) = TrySplit(listenAddress.StartsWith(':') && listenAddress.LastIndexOf(':') == 0 ? $"0.0.0.0{listenAddress}" : listenAddress)
+        var isPortOnly = listenAddress.LastIndexOf(':') == 0;
+        var (listenHost, listenPort) = TrySplit(isPortOnly ? $"0.0.0.0{listenAddress}" : listenAddress)
             ?? throw new UsageException($"--listen is '{listenAddress}', must be host:port, for example 127.0.0.1:6000");
         var status = (await session.Admin.GetClusterStatusAsync(new PlacementCallOptions { Consistency = Consistency.Local }, cancellationToken)).Value;
         var results = await Task.WhenAll(GetTargets(status, httpPorts).Select(target => ProxyTargetCheck.RunAsync(target, cancellationToken)));
@@ -98,17 +115,31 @@ internal static class HaproxyConfigCommand
     private static bool IsUserName(string text) => text.Any(char.IsAsciiLetter)
         && text.All(character => char.IsAsciiLetterOrDigit(character) || character is '.' or '-' or '_');
 
-    private static int[] ParsePorts(string text) =>
-    [
-        .. text.Split(',', StringSplitOptions.TrimEntries).Select(part => ushort.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out var port) && port > 0
-            ? (int)port
-            : throw new UsageException($"--http-port is '{text}', must be one or more ports from 1 to 65535, separated by commas")),
-    ];
+    private static int[] ParsePorts(string text)
+    {
+        var ports = new List<int>();
+        foreach (var part in text.Split(',', StringSplitOptions.TrimEntries))
+        {
+            if (!ushort.TryParse(part, NumberStyles.None, CultureInfo.InvariantCulture, out var port) || port == 0)
+            {
+                throw new UsageException(
+                    $"--http-port is '{text}', must be one or more ports from 1 to 65535, separated by commas");
+            }
+
+            ports.Add(port);
+        }
+
+        return [.. ports];
+    }
+
+    private static (string Host, int Port)? TrySplit(string address)
+    {
+        var (writtenHost, port) = AddressParser.Split(address);
+        var host = writtenHost.Trim('[', ']');
+        return port > 0 && IsSafeHost(host) ? (host, port) : null;
+    }
 
     // The host becomes part of a configuration file, so it may have no character that means something there.
-    private static (string Host, int Port)? TrySplit(string address) =>
-        AddressParser.Split(address) is (var written, > 0 and var port) && written.Trim('[', ']') is { Length: > 0 } host
-        && host.All(character => char.IsAsciiLetterOrDigit(character) || character is '.' or '-' or '_' or ':')
-            ? (host, port)
-            : null;
+    private static bool IsSafeHost(string host) => host.Length > 0
+        && host.All(character => char.IsAsciiLetterOrDigit(character) || character is '.' or '-' or '_' or ':');
 }

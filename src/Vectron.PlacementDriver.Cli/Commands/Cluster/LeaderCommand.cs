@@ -18,9 +18,13 @@ internal static class LeaderCommand
     {
         var response = await session.Admin.TransferLeadershipAsync(change.TransferLeadership, null, cancellationToken);
         var (targetId, leaderId) = (change.TransferLeadership.NodeId, response.Value.LeaderNodeId);
-        return targetId == 0 || leaderId == targetId
-            ? new ChangeCommand.Result($"node {leaderId} leads")
-            : throw new RefusedException($"node {targetId} did not win the election: {(leaderId == 0 ? "the leader is not known yet" : $"node {leaderId} leads")}");
+        if (targetId == 0 || leaderId == targetId)
+        {
+            return new ChangeCommand.Result($"node {leaderId} leads");
+        }
+
+        var outcome = leaderId == 0 ? "the leader is not known yet" : $"node {leaderId} leads";
+        throw new RefusedException($"node {targetId} did not win the election: {outcome}");
     }
 
     private static Command BuildTransfer()
@@ -51,7 +55,8 @@ internal static class LeaderCommand
         }
 
         var status = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value;
-        if (status.Nodes.FirstOrDefault(node => node.NodeId == status.LeaderNodeId) is { Version: ['0', '.', ..] } leader)
+        var leader = status.Nodes.FirstOrDefault(node => node.NodeId == status.LeaderNodeId);
+        if (leader is not null && leader.Version.StartsWith("0.", StringComparison.Ordinal))
         {
             throw new RefusedException($"node {leader.NodeId} leads with version {leader.Version}, which chooses its successor itself: upgrade it, or name no node");
         }

@@ -48,15 +48,22 @@ internal static class MembersCommand
                 var status = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value;
                 ValidateReplacement(status, oldId, newId, session.GetRequired(address));
                 var (add, remove) = (CreateAddRequest(newId, session.GetRequired(address)), CreateRemoveRequest(oldId));
-                var transfer = new DryRunRequest { TransferLeadership = new TransferLeadershipRequest() };
+                if (status.LeaderNodeId != oldId)
+                {
+                    return [add, remove];
+                }
 
-                // The leader cannot remove itself, so it must transfer leadership first. In a dry run, the old node
-                // remains the leader, so its removal cannot be checked. If it is the only member, the transfer cannot
-                // be checked either.
-                return status.LeaderNodeId != oldId ? [add, remove]
-                    : !session.Get(ChangeCommand.DryRun) ? [add, transfer, remove]
-                    : status.Nodes.Count(node => node.Member) == 1 ? [add]
-                    : [add, transfer];
+                // The leader cannot remove itself, so it must transfer leadership first.
+                var transfer = new DryRunRequest { TransferLeadership = new TransferLeadershipRequest() };
+                if (!session.Get(ChangeCommand.DryRun))
+                {
+                    return [add, transfer, remove];
+                }
+
+                // In a dry run, the old node remains the leader, so its removal cannot be checked. If it is the only
+                // member, the transfer cannot be checked either.
+                var isOnlyMember = status.Nodes.Count(node => node.Member) == 1;
+                return isOnlyMember ? [add] : [add, transfer];
             },
             DescribeIrreversibleEffects = (session, _) => Task.FromResult<string?>(
                 $"Node {session.GetRequired(oldNode)} will no longer be a member once node {session.GetRequired(newNode)} is up to date."),
@@ -136,8 +143,7 @@ internal static class MembersCommand
         timeoutSource.CancelAfter(session.Timeout);
         try
         {
-            while (!(await session.Admin.GetClusterStatusAsync(null, timeoutSource.Token)).Value.Nodes
-                .Any(node => node.NodeId == nodeId && node is { Member: true, Problem: "", WaitingFor: "" }))
+            while (!await IsServingAsync(session, nodeId, timeoutSource.Token))
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(50), timeoutSource.Token);
             }
@@ -146,6 +152,12 @@ internal static class MembersCommand
         {
             CommandOutput.WriteNote($"node {nodeId} is not serving yet: see 'vectron-pd members'");
         }
+    }
+
+    private static async Task<bool> IsServingAsync(Session session, ulong nodeId, CancellationToken cancellationToken)
+    {
+        var status = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value;
+        return status.Nodes.Any(node => node.NodeId == nodeId && node is { Member: true, Problem: "", WaitingFor: "" });
     }
 
     private static DryRunRequest CreateAddRequest(ulong id, string address) =>

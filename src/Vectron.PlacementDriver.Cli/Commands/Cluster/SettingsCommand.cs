@@ -103,11 +103,17 @@ internal static class SettingsCommand
     {
         var separatorIndex = text.IndexOf('=', StringComparison.Ordinal);
         var (name, value) = separatorIndex < 1 ? ("", "") : (text[..separatorIndex].ToLowerInvariant(), text[(separatorIndex + 1)..]);
-        return long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
-            ? (name, number)
-            : Durations.Parse(value) is { } duration && name.EndsWith("_ms", StringComparison.Ordinal)
-                ? (name, (long)duration.TotalMilliseconds)
-                : throw new UsageException(
-                    $"'{text}' must be name=value with a whole number, or with a duration like 45s if the name ends in _ms");
+        if (long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number))
+        {
+            return (name, number);
+        }
+
+        if (Durations.Parse(value) is { } duration && name.EndsWith("_ms", StringComparison.Ordinal))
+        {
+            return (name, (long)duration.TotalMilliseconds);
+        }
+
+        throw new UsageException(
+            $"'{text}' must be name=value with a whole number, or with a duration like 45s if the name ends in _ms");
     }
 }

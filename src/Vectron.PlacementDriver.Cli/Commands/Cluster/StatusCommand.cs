@@ -37,7 +37,8 @@ internal static class StatusCommand
         }
         catch (PlacementDriverException failure) when (failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
         {
-            if (await (localRead ?? TryReadLocalStatusAsync(session, localTimeout, cancellationToken)) is { } localStatus)
+            localRead ??= TryReadLocalStatusAsync(session, localTimeout, cancellationToken);
+            if (await localRead is { } localStatus)
             {
                 return StatusReport.Of(ReportedHealth.CompleteLocal(localStatus, failure.Detail));
             }

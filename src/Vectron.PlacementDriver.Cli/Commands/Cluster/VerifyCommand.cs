@@ -48,13 +48,18 @@ internal static class VerifyCommand
     private static async Task<(List<(NodeStatus Node, ClusterPicture Picture)> Pictures, List<DoctorFinding> Skipped)> FetchAllAsync(
         Session session, GetClusterStatusResponse status, CancellationToken cancellationToken)
     {
-        var clients = status.Nodes.Where(node => node.Member && node.GrpcAddress.Length > 0).Select(node => (node, session.CreateNodeClient(node.GrpcAddress))).ToArray();
+        var clients = status.Nodes
+            .Where(node => node.Member && node.GrpcAddress.Length > 0)
+            .Select(node => (Node: node, Client: session.CreateNodeClient(node.GrpcAddress)))
+            .ToArray();
         try
         {
             var failed = new Dictionary<ulong, DoctorFinding>();
             for (var attempt = 1; ; attempt++)
             {
-                var results = await Task.WhenAll(clients.Where(item => !failed.ContainsKey(item.node.NodeId)).Select(item => FetchAsync(item.node, item.Item2, cancellationToken)));
+                var results = await Task.WhenAll(clients
+                    .Where(item => !failed.ContainsKey(item.Node.NodeId))
+                    .Select(item => FetchAsync(item.Node, item.Client, cancellationToken)));
                 foreach (var (node, _, problem) in results.Where(item => item.Problem is not null))
                 {
                     failed.Add(node.NodeId, problem!);
@@ -93,16 +98,23 @@ internal static class VerifyCommand
                 node.Problem.Length == 0 ? DoctorSeverity.Error : DoctorSeverity.Warning,
                 "node-silent",
                 $"{DescribeNode(node)} was not compared: {reason}",
-                node.Problem.Length > 0 ? "start it, then run 'vectron-pd verify' again"
-                    : node.WaitingFor.Length > 0 ? "see its log, and run 'vectron-pd doctor'"
-                    : "run 'vectron-pd verify' from a host that can reach the nodes' advertised addresses, for example from a container; see also 'vectron-pd doctor'"));
+                GetAdviceForSilentNode(node)));
         }
     }
+
+    private static string GetAdviceForSilentNode(NodeStatus node) => node switch
+    {
+        { Problem.Length: > 0 } => "start it, then run 'vectron-pd verify' again",
+        { WaitingFor.Length: > 0 } => "see its log, and run 'vectron-pd doctor'",
+        _ => "run 'vectron-pd verify' from a host that can reach the nodes' advertised addresses, "
+            + "for example from a container; see also 'vectron-pd doctor'",
+    };
 
     // A node that has never served requests has no gRPC address in the state. It cannot be compared, but must still be
     // reported.
     private static IEnumerable<DoctorFinding> FindNodesWithoutAddress(GetClusterStatusResponse status) => status.Nodes
-        .Where(node => node is { Member: true, GrpcAddress.Length: 0 } && node.Problem.Length + node.WaitingFor.Length > 0)
+        .Where(node => node.Member && node.GrpcAddress.Length == 0)
+        .Where(node => node.Problem.Length > 0 || node.WaitingFor.Length > 0)
         .Select(node => new DoctorFinding(
             node.Problem.Length == 0 ? DoctorSeverity.Error : DoctorSeverity.Warning,
             "node-silent",

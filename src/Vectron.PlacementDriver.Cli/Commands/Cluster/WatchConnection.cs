@@ -22,8 +22,13 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
         {
             lock (sync)
             {
-                return failure is null ? null
-                    : $"no node has answered for {time.GetElapsedTime(lastUpdateTimestamp).TotalSeconds:0} s{(failure.Length > 0 ? $": {failure}" : "")}";
+                if (failure is null)
+                {
+                    return null;
+                }
+
+                var cause = failure.Length > 0 ? $": {failure}" : "";
+                return $"no node has answered for {time.GetElapsedTime(lastUpdateTimestamp).TotalSeconds:0} s{cause}";
             }
         }
     }
@@ -44,7 +49,10 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
                 writeNote("a node answers again");
             }
 
-            (lastUpdateTimestamp, failure, hasStarted, isLossReported) = (time.GetTimestamp(), null, true, false);
+            lastUpdateTimestamp = time.GetTimestamp();
+            failure = null;
+            hasStarted = true;
+            isLossReported = false;
         }
     }
 

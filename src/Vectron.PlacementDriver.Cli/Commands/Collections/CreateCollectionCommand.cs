@@ -35,8 +35,11 @@ internal static class CreateCollectionCommand
         return new ChangeCommand { BuildRequests = ChangeCommand.SingleRequest(BuildRequest), Execute = ExecuteAsync, ShouldShowWarnings = true, IsLongRunning = true }.AttachTo(command);
     }
 
+    private static bool HasCustomOption(Session session) =>
+        CustomOptions.Any(option => session.ParseResult.GetResult(option) is { Implicit: false });
+
     // If no custom option is given, use CreateCollection, because every version of the driver supports that call.
-    private static DryRunRequest BuildRequest(Session session) => CustomOptions.All(option => session.ParseResult.GetResult(option) is null or { Implicit: true })
+    private static DryRunRequest BuildRequest(Session session) => !HasCustomOption(session)
         ? new() { CreateCollection = new CreateCollectionRequest { Name = session.GetRequired(Name), Dimension = session.Get(Dimension), Distance = session.Get(Distance) } }
         : new()
         {
@@ -64,9 +67,15 @@ internal static class CreateCollectionCommand
 
     private static async Task<ChangeCommand.Result> ExecuteAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
-        await (change.CreateCustomCollection is { } custom
-            ? (Task)session.Admin.CreateCustomCollectionAsync(custom, null, cancellationToken)
-            : session.Client.CreateCollectionAsync(change.CreateCollection, null, cancellationToken));
+        if (change.CreateCustomCollection is { } custom)
+        {
+            await session.Admin.CreateCustomCollectionAsync(custom, null, cancellationToken);
+        }
+        else
+        {
+            await session.Client.CreateCollectionAsync(change.CreateCollection, null, cancellationToken);
+        }
+
         var collectionName = session.GetRequired(Name);
         return new ChangeCommand.Result(
             $"{collectionName} is created; to see its shards, run 'vectron-pd shards {collectionName}'",

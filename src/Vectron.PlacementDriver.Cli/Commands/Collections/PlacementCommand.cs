@@ -83,8 +83,11 @@ internal static class PlacementCommand
         CancellationToken cancellationToken)
     {
         var (name, rules) = (request.Collection, request.Rules);
-        if ((rules.ReplicationFactor < oldRules.ReplicationFactor || request.AcceptLoss)
-            && await DiscardWarning.DescribeLowerFactorAsync(session, request, cancellationToken) is { } risk)
+        var mayDiscard = rules.ReplicationFactor < oldRules.ReplicationFactor || request.AcceptLoss;
+        var risk = mayDiscard
+            ? await DiscardWarning.DescribeLowerFactorAsync(session, request, cancellationToken)
+            : null;
+        if (risk is not null)
         {
             Confirmation.Warn(session, risk + ".", shouldPrompt: !session.Get(ChangeCommand.DryRun));
         }
@@ -107,13 +110,13 @@ internal static class PlacementCommand
 
         // Naming the present factor again repeats a scrub that has failed.
         var mayShrink = session.Get(PlacementRuleOptions.ReplicationFactor) <= oldRules.ReplicationFactor;
-        var code = mayShrink || session.Get(Wait)
-            ? await removalScrub.RunAsync(session.Get(Wait) ? WaitAsync : null, cancellationToken)
-            : ExitCode.Done;
-        var summary = !oldRules.Equals(rules) ? "changed; to see the moves, run 'vectron-pd moves'"
-            : request.AcceptLoss ? "it already has these rules; surplus replicas no longer wait for a scrub"
-            : withdrawsLoss ? "it already has these rules"
-            : "nothing was changed: it already has these rules";
+        var code = ExitCode.Done;
+        if (mayShrink || session.Get(Wait))
+        {
+            code = await removalScrub.RunAsync(session.Get(Wait) ? WaitAsync : null, cancellationToken);
+        }
+
+        var summary = DescribeChange(request, oldRules, withdrawsLoss);
         summary += withdrawsLoss ? ". The earlier --accept-loss is withdrawn" : "";
         summary += session.Get(Wait) && code == ExitCode.Done ? ". No surplus replica is left" : "";
         return PlacementReport.Of(name, summary, rules) with
@@ -125,12 +128,28 @@ internal static class PlacementCommand
         };
     }
 
+    private static string DescribeChange(SetPlacementRequest request, PlacementRules oldRules, bool withdrawsLoss)
+    {
+        if (!oldRules.Equals(request.Rules))
+        {
+            return "changed; to see the moves, run 'vectron-pd moves'";
+        }
+
+        if (request.AcceptLoss)
+        {
+            return "it already has these rules; surplus replicas no longer wait for a scrub";
+        }
+
+        return withdrawsLoss ? "it already has these rules" : "nothing was changed: it already has these rules";
+    }
+
     private static async Task<PlacementRules> GetRulesAsync(Session session, string collection, CancellationToken cancellationToken) =>
         (await session.Admin.GetPlacementAsync(new GetPlacementRequest { Collection = collection }, null, cancellationToken)).Value.Clone();
 
     private static void UpdateRule(RepeatedField<string> rule, string[]? values, bool isCleared)
     {
-        if ((values is { Length: > 0 } || isCleared) && !rule.ToHashSet(StringComparer.Ordinal).SetEquals(values ?? []))
+        var isGiven = values is { Length: > 0 } || isCleared;
+        if (isGiven && !rule.ToHashSet(StringComparer.Ordinal).SetEquals(values ?? []))
         {
             rule.Clear();
             rule.AddRange(values ?? []);

@@ -59,7 +59,10 @@ internal sealed class RemovalScrub(
             if (wait is not null && StopReason is null)
             {
                 (code, var message) = await wait();
-                warnings.AddRange(code == ExitCode.Done ? [] : [message]);
+                if (code != ExitCode.Done)
+                {
+                    warnings.Add(message);
+                }
             }
 
             await NoteWhatWaitsAsync(cancellationToken);
@@ -92,7 +95,8 @@ internal sealed class RemovalScrub(
                 return (ExitCode.No, "the rules are set, but the removals cannot go on now");
             }
 
-            if (shards.RemoveAll(shard => shard.SurplusCheck != SurplusCheck.Due) is [_, ..] due)
+            var due = shards.Where(shard => shard.SurplusCheck == SurplusCheck.Due).ToImmutableArray();
+            if (!due.IsEmpty)
             {
                 var report = await scrubber.RunAsync(due, reportRemaining: _ => { }, cancellationToken);
                 problems.AddRange(report.GetProblems().Where(copy => copy.Status != CopyStatus.Unchecked));
@@ -107,21 +111,35 @@ internal sealed class RemovalScrub(
 
     private async Task ScrubOnceAsync(CancellationToken cancellationToken)
     {
-        var shards = (await ListSurplusAsync(cancellationToken)).RemoveAll(shard => shard is { ScrubStart: null }
-            or { SurplusCheck: SurplusCheck.Waived } or { KnownComplete: true, RemovalObstacle: "" });
-        if (!shards.IsEmpty)
+        var shards = (await ListSurplusAsync(cancellationToken)).Where(NeedsScrub).ToImmutableArray();
+        if (shards.IsEmpty)
         {
-            var report = await scrubber.RunWithProgressAsync(shards, cancellationToken);
-            Summary = $"A scrub compared {report.DescribeSample()}. A sample can miss a small loss.";
-            StopReason = report.StopReason;
-            problems.AddRange(report.GetProblems());
-            warnings.AddRange(report.EmptyShardIds.IsEmpty
-                ? []
-                : [$"nothing was compared in {report.DescribeEmptyShards()}: no replica returned a vector"]);
-            warnings.AddRange(report.RecordFailure is null
-                ? []
-                : [$"the driver could not record the scrub: {report.RecordFailure}"]);
+            return;
         }
+
+        var report = await scrubber.RunWithProgressAsync(shards, cancellationToken);
+        Summary = $"A scrub compared {report.DescribeSample()}. A sample can miss a small loss.";
+        StopReason = report.StopReason;
+        problems.AddRange(report.GetProblems());
+        if (!report.EmptyShardIds.IsEmpty)
+        {
+            warnings.Add($"nothing was compared in {report.DescribeEmptyShards()}: no replica returned a vector");
+        }
+
+        if (report.RecordFailure is not null)
+        {
+            warnings.Add($"the driver could not record the scrub: {report.RecordFailure}");
+        }
+    }
+
+    private static bool NeedsScrub(ShardCopies shard)
+    {
+        if (shard.ScrubStart is null || shard.SurplusCheck == SurplusCheck.Waived)
+        {
+            return false;
+        }
+
+        return !shard.KnownComplete || shard.RemovalObstacle != "";
     }
 
     private async Task NoteWhatWaitsAsync(CancellationToken cancellationToken)
@@ -133,13 +151,17 @@ internal sealed class RemovalScrub(
         }
 
         var shards = await ListSurplusAsync(cancellationToken);
-        if (shards.RemoveAll(shard => shard.RemovalObstacle == "") is [var first, ..] blocked)
+        var blocked = shards.Where(shard => shard.RemovalObstacle != "").ToArray();
+        if (blocked.Length > 0)
         {
-            warnings.Add($"the removal waits in {Plural.Of(blocked.Length, "shard")}: {first.RemovalObstacle}");
+            warnings.Add($"the removal waits in {Plural.Of(blocked.Length, "shard")}: {blocked[0].RemovalObstacle}");
         }
 
-        if (shards.RemoveAll(shard => shard.RemovalObstacle != "") is [{ ShardId: var id }, ..] pending)
+        var pending = shards.Where(shard => shard.RemovalObstacle == "").ToArray();
+        if (pending.Length > 0)
         {
+            var id = pending[0].ShardId;
+
             // An explanation ends with the shard's move, and what that waits for.
             var explanation = await client.Admin.ExplainShardAsync(new() { ShardId = id }, null, cancellationToken);
             warnings.Add($"surplus replicas remain in {Plural.Of(pending.Length, "shard")}, such as shard {id}. "
@@ -153,9 +175,11 @@ internal sealed class RemovalScrub(
         }
     }
 
-    private async Task<bool> AreRemovalsPausedAsync(CancellationToken cancellationToken) =>
-        (await client.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken)).Value is var scheduling
-        && (scheduling.Freeze is not null || scheduling.Pauses.Any(pause => pause.Kind == "repair"));
+    private async Task<bool> AreRemovalsPausedAsync(CancellationToken cancellationToken)
+    {
+        var scheduling = await client.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken);
+        return scheduling.Value.Freeze is not null || scheduling.Value.Pauses.Any(pause => pause.Kind == "repair");
+    }
 
     // Reads the factor each time, because another operator may change it.
     private async Task<ImmutableArray<ShardCopies>> ListSurplusAsync(CancellationToken cancellationToken)

@@ -29,9 +29,14 @@ internal static class ScrubCommand
 
     private static async Task<ExitCode> RunAsync(Session session, string? collection, CancellationToken cancellationToken)
     {
-        if (session.Get(All) == collection is not null)
+        if (collection is null && !session.Get(All))
         {
-            throw new UsageException($"name a collection or add {All.Name}{(collection is null ? "" : ", not both")}");
+            throw new UsageException($"name a collection or add {All.Name}");
+        }
+
+        if (collection is not null && session.Get(All))
+        {
+            throw new UsageException($"name a collection or add {All.Name}, not both");
         }
 
         var (options, time) = (ScrubOptions.Of(session, session.Get(Follow)), TimeProvider.System);

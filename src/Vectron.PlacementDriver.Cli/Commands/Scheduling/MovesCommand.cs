@@ -62,13 +62,16 @@ internal static class MovesCommand
             {
                 var id = session.GetRequired(shard);
                 var warning = (await session.Admin.CancelMoveAsync(change.CancelMove, null, cancellationToken)).Value.Warning;
-                return warning.Length == 0
-                    ? new ChangeCommand.Result($"the move of shard {id} is cancelled")
-                    : new ChangeCommand.Result(
-                        $"the move of shard {id} is being rolled back{FormatWarningSuffix(warning)}",
-                        "rollbacks",
-                        picture => FindMove(picture, id) is { TargetWorkerId: 0 } ? 1 : 0,
-                        $"the move of shard {id} has been rolled back");
+                if (warning.Length == 0)
+                {
+                    return new ChangeCommand.Result($"the move of shard {id} is cancelled");
+                }
+
+                return new ChangeCommand.Result(
+                    $"the move of shard {id} is being rolled back{FormatWarningSuffix(warning)}",
+                    "rollbacks",
+                    picture => FindMove(picture, id) is { TargetWorkerId: 0 } ? 1 : 0,
+                    $"the move of shard {id} has been rolled back");
             },
             IsLongRunning = true,
         }.AttachTo(new Command("cancel", "Cancels the move of a shard; refused once the removal of the old replica has started") { shard });

@@ -49,7 +49,12 @@ internal static class PlanCommand
                     1 => "1 move has started",
                     var moveCount => string.Create(CultureInfo.InvariantCulture, $"{moveCount} moves have started"),
                 };
-                return response.Value.Begun == 0 ? new ChangeCommand.Result(startedMessage) : new ChangeCommand.Result(
+                if (response.Value.Begun == 0)
+                {
+                    return new ChangeCommand.Result(startedMessage);
+                }
+
+                return new ChangeCommand.Result(
                     startedMessage,
                     "moves of the plan",
                     picture => picture.Shards.Values.Count(shard => shard.Move is not null && plannedShardIds.Contains(shard.ShardId)),

@@ -18,13 +18,18 @@ internal static class RebalanceCommand
         {
             var response = await session.Client.RebalanceAsync(change.Rebalance, null, cancellationToken);
             var suffix = response.Value is { Started: true, Message.Length: > 0 } ? $". {response.Value.Message}" : "";
-            return DescribeRound(response.Value.Started, await ClusterStateReader.FetchAsync(session, cancellationToken)) is { } roundDescription
-                ? new ChangeCommand.Result(roundDescription + suffix, "balancing moves", CountBalancingMoves, $"{roundDescription}, and nothing is left to balance{suffix}")
-                {
-                    HasMoreWork = async cancellationToken => HasPlannedBalancingMoves((await session.Admin.PlanMovesAsync(
-                        new PlanMovesRequest(), null, cancellationToken)).Value),
-                }
-                : new ChangeCommand.Result(ExplainNotStarted(response.Value));
+            var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
+            if (DescribeRound(response.Value.Started, picture) is not { } round)
+            {
+                return new ChangeCommand.Result(ExplainNotStarted(response.Value));
+            }
+
+            var doneMessage = $"{round}, and nothing is left to balance{suffix}";
+            return new ChangeCommand.Result(round + suffix, "balancing moves", CountBalancingMoves, doneMessage)
+            {
+                HasMoreWork = async token => HasPlannedBalancingMoves(
+                    (await session.Admin.PlanMovesAsync(new PlanMovesRequest(), null, token)).Value),
+            };
         },
         IsLongRunning = true,
     }.AttachTo(new Command(MoveKind, "Starts a round of balancing that makes only safe moves"));
@@ -33,8 +38,15 @@ internal static class RebalanceCommand
     /// Describes the round of balancing in progress; null if no round is running. The driver also starts rounds by
     /// itself.
     /// </summary>
-    internal static string? DescribeRound(bool hasStarted, ClusterPicture picture) =>
-        hasStarted ? "a round of balancing has started" : CountBalancingMoves(picture) > 0 ? "a round of balancing was already in progress" : null;
+    internal static string? DescribeRound(bool hasStarted, ClusterPicture picture)
+    {
+        if (hasStarted)
+        {
+            return "a round of balancing has started";
+        }
+
+        return CountBalancingMoves(picture) > 0 ? "a round of balancing was already in progress" : null;
+    }
 
     private static int CountBalancingMoves(ClusterPicture picture) => picture.Shards.Values.Count(shard => shard.Move?.Kind == MoveKind);
 

@@ -91,10 +91,18 @@ internal static class SchedulingCommand
         (await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken)).Value;
 
     // Returns null if the driver will refuse the request anyway, so that the operator is not asked to confirm.
-    private static async Task<string?> DescribeConsequencesAsync(Session session, bool isForced, CancellationToken cancellationToken) =>
-        (await FetchSchedulingAsync(session, cancellationToken)).Freeze is { } freeze && (freeze.Obstacles.Count == 0 || isForced)
-            ? DescribeConsequences(freeze)
-            : null;
+    private static async Task<string?> DescribeConsequencesAsync(
+        Session session, bool isForced, CancellationToken cancellationToken)
+    {
+        var freeze = (await FetchSchedulingAsync(session, cancellationToken)).Freeze;
+        if (freeze is null)
+        {
+            return null;
+        }
+
+        var mayLeave = freeze.Obstacles.Count == 0 || isForced;
+        return mayLeave ? DescribeConsequences(freeze) : null;
+    }
 
     private static string DescribeConsequences(ClusterFreeze freeze)
     {

@@ -16,9 +16,12 @@ internal static class CanStopCommand
             .WithReport(async (session, cancellationToken) =>
             {
                 var request = new CanStopRequest { WorkerIds = { session.Get(workers) ?? [] }, Zone = session.Get(zone) ?? "" };
-                return request.WorkerIds.Count == 0 && request.Zone.Length == 0
-                    ? throw new UsageException("specify the workers by their ids, or with --zone")
-                    : SentencesReport.Of((await session.Admin.CanStopAsync(request, null, cancellationToken)).Value);
+                if (request.WorkerIds.Count == 0 && request.Zone.Length == 0)
+                {
+                    throw new UsageException("specify the workers by their ids, or with --zone");
+                }
+
+                return SentencesReport.Of((await session.Admin.CanStopAsync(request, null, cancellationToken)).Value);
             });
     }
 }

@@ -73,13 +73,28 @@ internal static class ConfirmCommand
         return ExitCode.Done;
     }
 
-    private static string? FindObstacle(ScrubReport report, ulong workerId, bool allowsEmpty) =>
-        report.StopReason
-        ?? report.GetProblems().FirstOrDefault(copy => copy.Failure is not null || copy.WorkerId == workerId)
-            ?.Describe()
-        ?? (allowsEmpty || report.EmptyShardIds.IsEmpty
-            ? null
-            : $"the sample is empty in {report.DescribeEmptyShards()}, which may have been written to. If no vectors are expected there, add {AllowEmpty.Name}");
+    private static string? FindObstacle(ScrubReport report, ulong workerId, bool allowsEmpty)
+    {
+        if (report.StopReason is { } stopReason)
+        {
+            return stopReason;
+        }
+
+        var problem = report.GetProblems()
+            .FirstOrDefault(copy => copy.Failure is not null || copy.WorkerId == workerId);
+        if (problem is not null)
+        {
+            return problem.Describe();
+        }
+
+        if (allowsEmpty || report.EmptyShardIds.IsEmpty)
+        {
+            return null;
+        }
+
+        return $"the sample is empty in {report.DescribeEmptyShards()}, which may have been written to. "
+            + $"If no vectors are expected there, add {AllowEmpty.Name}";
+    }
 
     private static async Task<Report> ConfirmAsync(Session session, ConfirmCopiesRequest request, string scrubSummary, CancellationToken cancellationToken)
     {

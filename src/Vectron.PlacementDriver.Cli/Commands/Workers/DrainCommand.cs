@@ -63,7 +63,8 @@ internal static class DrainCommand
         Session session, ulong worker, HashSet<(ulong ShardId, long SinceUnixMs)> seenPhases, CancellationToken cancellationToken)
     {
         var progress = (await session.Admin.GetProgressAsync(new GetProgressRequest(), null, cancellationToken)).Value;
-        if (progress.Moves.Where(move => move.SourceWorkerId == worker).ToArray() is [_, ..] moves)
+        var moves = progress.Moves.Where(move => move.SourceWorkerId == worker).ToArray();
+        if (moves.Length > 0)
         {
             var stalled = moves.Where(move => !seenPhases.Add((move.ShardId, move.PhaseSinceUnixMs))).ToArray();
             return stalled.Take(MaxExplainedMoves).Select(move => $"shard {move.ShardId} is waiting: {move.WaitsFor}");
@@ -91,7 +92,9 @@ internal static class DrainCommand
             }
 
             wasDraining |= view.Draining || view.State == "draining";
-            return wasDraining && (view.Health.Length > 0 ? !view.Draining : view.State is "ready" or "joining")
+            var reportsHealth = view.Health.Length > 0;
+            var isUndrained = reportsHealth ? !view.Draining : view.State is "ready" or "joining";
+            return wasDraining && isUndrained
                 ? $"worker {worker} is no longer draining: the drain was cancelled (remaining replicas: {view.Replicas})"
                 : null;
         };

@@ -39,7 +39,8 @@ internal static class MaintenanceCommand
             {
                 var (worker, untilUnixMs) = (change.SetMaintenance.WorkerId, change.SetMaintenance.UntilUnixMs);
                 var waiter = new MaintenanceWaiter(session.Admin, worker, TimeProvider.System);
-                if (untilUnixMs != 0 && session.Get(ChangeWaiter.WaitOption) && await waiter.FindRefusalAsync(cancellationToken) is { } refusal)
+                var waitsForStop = untilUnixMs != 0 && session.Get(ChangeWaiter.WaitOption);
+                if (waitsForStop && await waiter.FindRefusalAsync(cancellationToken) is { } refusal)
                 {
                     return new ChangeCommand.Result(refusal) { Poll = (_, _) => Task.FromResult((ExitCode.No, refusal)) };
                 }
@@ -64,12 +65,30 @@ internal static class MaintenanceCommand
         TimeSpan GetRouteTtl(Session session) => Durations.Parse(session.Get(routeTtl))!.Value;
     }
 
-    // Adds almost a second to the duration. The driver applies the request a moment later and rounds the remaining time
-    // down, so 10m would otherwise show as 599 s.
-    private static long ComputeEndUnixMs(string text, TimeSpan routeWait) => text == "0" ? 0
-        : Durations.Parse(text) is not { } duration ? throw new UsageException($"'{text}' must be a time like 90s, 15m, 2h or 7d, or 0")
-        : routeWait > TimeSpan.Zero && duration < routeWait + MinRestartTime
-            ? throw new UsageException($"a maintenance of {text} leaves no time for a restart: with --wait, the maintenance must be at least a minute longer than --route-ttl")
-        : duration > MaxDuration ? throw new UsageException($"a maintenance of {text} is longer than 7 days: drain the worker instead")
-        : (TimeProvider.System.GetUtcNow() + (duration + RoundingMargin > MaxDuration ? MaxDuration - RoundingMargin : duration + RoundingMargin)).ToUnixTimeMilliseconds();
+    private static long ComputeEndUnixMs(string text, TimeSpan routeWait)
+    {
+        if (text == "0")
+        {
+            return 0;
+        }
+
+        var duration = Durations.Parse(text)
+            ?? throw new UsageException($"'{text}' must be a time like 90s, 15m, 2h or 7d, or 0");
+        if (routeWait > TimeSpan.Zero && duration < routeWait + MinRestartTime)
+        {
+            throw new UsageException($"a maintenance of {text} leaves no time for a restart: "
+                + "with --wait, the maintenance must be at least a minute longer than --route-ttl");
+        }
+
+        if (duration > MaxDuration)
+        {
+            throw new UsageException($"a maintenance of {text} is longer than 7 days: drain the worker instead");
+        }
+
+        // Add almost a second. The driver applies the request a moment later and rounds the remaining time down, so
+        // 10m would otherwise show as 599 s.
+        var padded = duration + RoundingMargin;
+        var requested = padded > MaxDuration ? MaxDuration - RoundingMargin : padded;
+        return (TimeProvider.System.GetUtcNow() + requested).ToUnixTimeMilliseconds();
+    }
 }

@@ -49,7 +49,15 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
                 return (ExitCode.Refused, $"worker {workerId} is in maintenance, but this version of the driver keeps it in the routes: upgrade the driver. {HowToEnd}");
             }
 
-            unroutedTimestamp = stopImpact.ShardsRouted > 0 ? null : unroutedTimestamp ?? time.GetTimestamp();
+            if (stopImpact.ShardsRouted > 0)
+            {
+                unroutedTimestamp = null;
+            }
+            else
+            {
+                unroutedTimestamp ??= time.GetTimestamp();
+            }
+
             var remaining = routeTtl - time.GetElapsedTime(unroutedTimestamp ?? startTimestamp);
             reportProgress((int)Math.Ceiling(Math.Max(remaining.TotalSeconds, 0)));
             if (remaining <= TimeSpan.Zero)
@@ -88,12 +96,27 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
         }
     }
 
-    private static string? FindObstacle(CanStopResponse stopImpact) =>
-        FindLoss(stopImpact) is { } loss ? loss
-        : stopImpact.ShardsLosingQuorumWithMaintenance > 0
-            ? $"{Plural.Of(stopImpact.ShardsLosingQuorumWithMaintenance, "shard")} would have no majority, because another worker is in maintenance too"
-        : stopImpact.ShardsRouted > 0 ? $"it is still in the routes of {Plural.Of(stopImpact.ShardsRouted, "shard")} with no other complete, serving replica"
-        : null;
+    private static string? FindObstacle(CanStopResponse stopImpact)
+    {
+        if (FindLoss(stopImpact) is { } loss)
+        {
+            return loss;
+        }
+
+        if (stopImpact.ShardsLosingQuorumWithMaintenance > 0)
+        {
+            return $"{Plural.Of(stopImpact.ShardsLosingQuorumWithMaintenance, "shard")} would have no majority, "
+                + "because another worker is in maintenance too";
+        }
+
+        if (stopImpact.ShardsRouted > 0)
+        {
+            return $"it is still in the routes of {Plural.Of(stopImpact.ShardsRouted, "shard")} "
+                + "with no other complete, serving replica";
+        }
+
+        return null;
+    }
 
     private static string? FindLoss(CanStopResponse stopImpact) => stopImpact switch
     {

@@ -87,10 +87,20 @@ internal static class WorkerCommand
     private static async Task<string> DescribeLastHeartbeatAsync(Session session, string id, CancellationToken cancellationToken)
     {
         var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
-        return ulong.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var workerId)
-            && picture.Workers.TryGetValue(workerId, out var worker) && worker.Healthy
-            ? string.Create(CultureInfo.InvariantCulture, $" The worker is running at {worker.GrpcAddress} and sent a heartbeat {Math.Max(0, picture.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000.0:0.0} s ago: check that this is the right worker.")
-            : "";
+        if (!ulong.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var workerId))
+        {
+            return "";
+        }
+
+        if (!picture.Workers.TryGetValue(workerId, out var worker) || !worker.Healthy)
+        {
+            return "";
+        }
+
+        var seconds = Math.Max(0, picture.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000.0;
+        var age = seconds.ToString("0.0", CultureInfo.InvariantCulture);
+        return $" The worker is running at {worker.GrpcAddress} and sent a heartbeat {age} s ago: "
+            + "check that this is the right worker.";
     }
 
     /// <summary>

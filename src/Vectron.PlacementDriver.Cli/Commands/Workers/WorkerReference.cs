@@ -49,7 +49,8 @@ internal static class WorkerReference
     internal static string FindId(IEnumerable<WorkerInfo> workers, string text)
     {
         var hasPort = text.LastIndexOf(':') > text.LastIndexOf(']');
-        var (host, port) = (AddressText.GetNormalizedHost(hasPort ? text : $"{text}:0"), hasPort ? text[text.LastIndexOf(':')..] : "");
+        var host = AddressText.GetNormalizedHost(hasPort ? text : $"{text}:0");
+        var port = hasPort ? text[text.LastIndexOf(':')..] : "";
         WorkerInfo[] matches = [.. workers.Where(worker => IsMatch(worker.GrpcAddress) || IsMatch(worker.RaftAddress))];
         return matches switch
         {
