@@ -28,6 +28,14 @@ public sealed partial class CodeStyleTests
             .Should().BeEmpty();
 
     [Fact]
+    public void ProductCode_NestsNoConditionalExpressions() =>
+        SourceFile.ProductFiles
+            .SelectMany(file => file.Nodes.OfType<ConditionalExpressionSyntax>()
+                .Where(inner => inner.Ancestors().OfType<ConditionalExpressionSyntax>().Any())
+                .Select(inner => $"{file.Path}: {inner.Condition}"))
+            .Should().BeEmpty("early returns and switch expressions read from top to bottom");
+
+    [Fact]
     public void ProductFiles_AreNamedAfterTheirOnlyType() =>
         SourceFile.ProductFiles
             .Where(file => file.TopLevelTypes.Count() > 1 || file.TopLevelTypes.Any(type => !IsNamedAfter(file, type)))
