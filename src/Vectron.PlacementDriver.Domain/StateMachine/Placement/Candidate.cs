@@ -3,7 +3,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Placement;
 
-/// <summary>A worker that may receive replicas, with the counters that the placement algorithm needs.</summary>
+/// <summary>
+/// A worker that may receive replicas, with the counters that the placement algorithm needs. A candidate's load is its
+/// number of replicas.
+/// </summary>
 internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack rack)
 {
     /// <summary>
@@ -32,12 +35,12 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     public int CollectionReplicaCount { get; private set; }
 
     /// <summary>
-    /// How many replicas of the collection that is being placed the candidate holds beyond its share; null if shares do not
-    /// count. See <see cref="CollectionSpread"/>.
+    /// The number of replicas that the candidate holds beyond its share of the collection that is being placed. The
+    /// value is negative below the share, and null if placement ignores shares. See <see cref="CollectionSpread"/>.
     /// </summary>
     public int? Excess { get; set; }
 
-    /// <summary>The load divided by the capacity, as a fixed-point number.</summary>
+    /// <summary>The load divided by the capacity, as a fixed-point number with 96 fraction bits.</summary>
     public UInt128 RelativeLoad => ((UInt128)(uint)Math.Max(Load, 0) << 96) / capacity;
 
     /// <summary>Whether the candidate's existing replica sets were added with <see cref="AddReplicaSet"/>.</summary>
@@ -88,15 +91,20 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     public bool CanOffloadTo(Candidate other) =>
         (UInt128)(uint)Math.Max(Load - 1, 0) * other.Capacity >= (UInt128)(uint)(other.Load + 1) * Capacity;
 
-    /// <summary>Compares the excess, and then the load relative to capacity, without division.</summary>
+    /// <summary>
+    /// Compares by <see cref="Excess"/>, then by load relative to capacity, then by
+    /// <see cref="CollectionReplicaCount"/>. The lower candidate is the better choice for a new replica.
+    /// </summary>
     public int CompareLoad(Candidate other)
     {
-        // Candidates below their shares get more replicas whatever their load. Letting them tie mixes the replica sets.
+        // Candidates that are equally far below their shares tie, because both will get more replicas whatever their
+        // load. The tie lets placement vary which workers hold a shard together.
         if (Excess != other.Excess || Excess < 0)
         {
             return Nullable.Compare(Excess, other.Excess);
         }
 
+        // Cross-multiplying compares the two ratios of load to capacity without rounding.
         var comparison = ((UInt128)(uint)Load * other.Capacity).CompareTo((UInt128)(uint)other.Load * Capacity);
         return comparison != 0 ? comparison : CollectionReplicaCount.CompareTo(other.CollectionReplicaCount);
     }

@@ -4,8 +4,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// The workers that may get replicas (the candidates), grouped by zone and rack and sorted by load. Zones and racks are
-/// sorted by their least loaded candidate, so the best candidate is found without scanning all candidates.
+/// The workers that may get replicas (the candidates), grouped by zone and rack and sorted by load. Load means the
+/// number of replicas relative to capacity. Zones and racks are sorted by their least loaded candidate, so the best
+/// candidate is found without scanning all candidates.
 /// </summary>
 internal sealed class CandidatePool
 {
@@ -27,7 +28,10 @@ internal sealed class CandidatePool
     /// <param name="getReplicaCount">Returns how many replicas a worker will hold when all moves are done.</param>
     /// <param name="getCapacity">Returns the capacity of a worker.</param>
     /// <param name="featureLevel">The cluster's feature level.</param>
-    /// <param name="spread">The collection that is being placed, if its shares come before the load; otherwise null.</param>
+    /// <param name="spread">
+    /// The replica counts of the collection that is being placed. If given, the candidates that are furthest below
+    /// their share of the collection come first. Pass null to ignore shares.
+    /// </param>
     public CandidatePool(
         ImmutableArray<Worker> workers,
         Func<Worker, int> getReplicaCount,
@@ -99,12 +103,12 @@ internal sealed class CandidatePool
 
         if (racksByLocation.TryGetValue(worker.Location, out var rack))
         {
-            return new Candidate(worker, 0, 1, rack);
+            return new Candidate(worker, load: 0, capacity: 1, rack);
         }
 
         if (zonesByLocation.TryGetValue(worker.Location, out var zone))
         {
-            return new Candidate(worker, 0, 1, new Rack(zone));
+            return new Candidate(worker, load: 0, capacity: 1, new Rack(zone));
         }
 
         return null;

@@ -4,14 +4,16 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
 /// Counts the replicas of one collection on each worker, as they will be when all moves are done. A worker's excess is
-/// its count minus its share, rounded down. So the collection is spread evenly if every excess is 0 or 1. Not thread-safe.
+/// its count minus its share. Shares are rounded down, so the collection is spread evenly if every excess is 0 or 1.
+/// Not thread-safe.
 /// </summary>
 internal sealed class CollectionSpread
 {
     private readonly FairShares shares;
     private readonly int shardCount;
 
-    // Sorted by id. Lists are much faster to build than a tree, and every plan counts all collections.
+    // These parallel lists are sorted by worker id. Lists are much faster to build than a tree, which matters because
+    // every plan counts the replicas of all collections.
     private readonly List<ulong> workerIds = [];
     private readonly List<int> counts = [];
 
@@ -32,13 +34,16 @@ internal sealed class CollectionSpread
         replicas.Sort();
         foreach (var id in replicas)
         {
-            // The ids are sorted, so a binary search would end at the last entry or just behind it.
+            // The ids arrive in order, so no search is needed: a worker is either the last entry or must be appended.
             var isListed = workerIds is [.., var last] && last == id;
             Add(isListed ? workerIds.Count - 1 : ~workerIds.Count, id, 1);
         }
     }
 
-    /// <summary>The workers with at least this excess that hold replicas of the collection, or did so before a planned move.</summary>
+    /// <summary>
+    /// Finds the holders whose excess is at least <paramref name="minExcess"/>. A holder is a worker that has replicas
+    /// of the collection, or had some before a planned move.
+    /// </summary>
     public IEnumerable<(ulong WorkerId, int Excess)> FindHoldersWithExcess(long minExcess)
     {
         for (var position = 0; position < counts.Count; position++)
@@ -72,7 +77,8 @@ internal sealed class CollectionSpread
         var lowest = int.MaxValue;
         foreach (var id in shares.LargestFirst)
         {
-            // No later worker can be further below its share.
+            // A worker's excess is at least minus its share. The remaining workers have no larger shares, so they
+            // cannot have a lower excess.
             if (-GetShare(id) >= lowest)
             {
                 break;
@@ -84,14 +90,15 @@ internal sealed class CollectionSpread
         return lowest;
     }
 
-    /// <summary>Counts a planned move. Either id may be 0.</summary>
+    /// <summary>Counts a planned move. An id of 0 means that the move has no source or no target.</summary>
     public void AddMove(ulong sourceId, ulong targetId)
     {
         Add(workerIds.BinarySearch(sourceId), sourceId, -1);
         Add(workerIds.BinarySearch(targetId), targetId, 1);
     }
 
-    // The position is the result of a binary search.
+    // Adds to a worker's count. As in List.BinarySearch, a negative position means that the worker is not listed yet
+    // and belongs at index ~position.
     private void Add(int position, ulong workerId, int count)
     {
         if (position >= 0)

@@ -10,12 +10,14 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// Asks <see cref="RemovalTable"/> when a move is planned, and again just before it removes its source. This class only
-/// works out what is known about the replacement at that time.
+/// Keeps a move from removing a replica whose vectors may still be needed. The rule is checked when the move is
+/// planned, and again just before the move removes its source. This class works out what is known about the replacement
+/// at that time, and <see cref="RemovalTable"/> decides.
 /// </summary>
 internal static class CopyRule
 {
-    // Vector counts can be compared only in a pause between writes, which a busy shard may never have.
+    // A new replica is proven once it reports as many vectors as a proven replica. The wait for equal counts is
+    // limited, because counts can be compared only in a pause between writes, which a busy shard may never have.
     private const int MaxWaitsForEqualCounts = 2;
 
     /// <summary>Whether a new replica might lack vectors, or might never be proven.</summary>
@@ -34,6 +36,8 @@ internal static class CopyRule
             return false;
         }
 
+        // Equal vector counts can prove the new replica, if a proven replica reports its count. The driver no longer
+        // expects such a proof once an earlier new replica of this shard has failed to get one.
         var canCountsProve = shard.CopyFailedUnixMs is null && CopyProof.HasReferenceVectorCount(state, shard);
         return !canCountsProve;
     }
@@ -102,7 +106,10 @@ internal static class CopyRule
             : MessageCode.ShardHasMarkedReplica.With(shard.FindMarkedReplica(), shard.Id);
     }
 
-    /// <summary>Whether every replica that has its disk is marked. A refill would then overwrite vectors that only one of them holds.</summary>
+    /// <summary>
+    /// Whether scrubs have marked every replica whose disk is not lost. Refilling one replica from another would then
+    /// overwrite vectors that only the refilled replica holds.
+    /// </summary>
     public static bool AreAllMarked(IPlacementState state, Shard shard) =>
         shard.FindMarkedReplica() != 0 && !state.GetReplicas(shard).Any(replica => replica is { IsMarked: false, IsDiskLost: false });
 
@@ -160,6 +167,8 @@ internal static class CopyRule
             return true;
         }
 
+        // The reason says why the copy is distrusted. A clean scrub can clear Doubt (the replica seemed to lag). Equal
+        // vector counts can clear Late (the replica joined after the first write).
         var isProvable = target is { Reason: CopyReason.Doubt } or { Reason: CopyReason.Late, VectorCount: not null };
         return isProvable && target.Shard.Move!.Attempts < MaxWaitsForEqualCounts;
     }
@@ -182,11 +191,13 @@ internal static class CopyRule
 
     private static bool IsLegacy(IPlacementState state) => state.FeatureLevel < FeatureLevels.ProvenRemovals;
 
-    // The table ignores the replacement if replicas are trusted, so the costly forecast is skipped then.
+    // With trust_replicas=1, no proof is required and RemovalTable ignores the replacement. The costly check
+    // WillGetAllVectors is skipped in that case.
     private static Replacement ForecastReplacement(IPlacementState state, Shard shard, Worker? target) =>
         CopyProof.IsRequired(state) && WillGetAllVectors(state, shard, target) ? Replacement.Assured : Replacement.None;
 
-    // Vector counts do not help here, because they can be compared only after the new replica exists.
+    // A new replica is certain to be complete if it gets a snapshot with all vectors, or if the shard has no writes.
+    // Vector counts give no such certainty, because they can be compared only after the new replica exists.
     private static bool WillGetAllVectors(IPlacementState state, Shard shard, Worker? target) =>
         (CopyProof.CanSendAllVectors(state, shard, shard.LeaderId) && target?.HasFullSnapshots != false) || CopyProof.WasNeverWrittenTo(state, shard);
 }

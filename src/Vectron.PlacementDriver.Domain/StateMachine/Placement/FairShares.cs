@@ -4,13 +4,16 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// Each worker's share of a collection's replicas. Shares are proportional to capacity, but zones come first: no zone
-/// gets more replicas of a shard than an even spread needs. With only one zone, that applies to its racks.
+/// Each worker's share of a collection's replicas. Shares are proportional to capacity, with one limit: no failure
+/// domain gets more replicas of a shard than an even spread over the domains needs. The domains are the zones, or the
+/// racks if there is only one zone.
 /// </summary>
 internal sealed class FairShares
 {
-    // Shares are fixed-point numbers. They are rounded up, so that a whole share stays whole.
+    // replicasPerShard holds each worker's share of one shard, as a fixed-point number from 0 to 1. The numbers are
+    // rounded up. Otherwise a share of 1/3 in each of 3 shards would add up to less than one replica.
     private const int FractionBits = 32;
+    private const long OneReplica = 1L << FractionBits;
 
     private readonly WorkerIndex index;
     private readonly long[] replicasPerShard;
@@ -33,7 +36,7 @@ internal sealed class FairShares
                 Capacity: domain.Positions.Aggregate(UInt128.Zero, (sum, position) => sum + capacities[position])))
             .OrderByDescending(domain => domain.Capacity).ToArray();
 
-        // Workers without a zone or rack could be anywhere, so they do not allow a wider spread.
+        // Only domains with a name count, because workers that report no zone or rack could be anywhere.
         var namedDomainCount = Math.Max(domains.Count(domain => domain.IsNamed), 1);
         var maxPerDomain = (uint)((replicationFactor + namedDomainCount - 1) / namedDomainCount);
         var (replicasLeft, capacityLeft) = ((uint)replicationFactor, domains.Aggregate(UInt128.Zero, (sum, domain) => sum + domain.Capacity));
@@ -41,7 +44,7 @@ internal sealed class FairShares
         {
             // A domain whose capacity would earn it too many replicas gets the maximum. The others share the rest.
             var isCapped = isNamed && replicasLeft * capacity > maxPerDomain * capacityLeft;
-            var (replicas, sharedBy) = isCapped ? (maxPerDomain, capacity) : (replicasLeft, capacityLeft);
+            var (replicas, totalCapacity) = isCapped ? (maxPerDomain, capacity) : (replicasLeft, capacityLeft);
             if (isCapped)
             {
                 replicasLeft -= maxPerDomain;
@@ -50,8 +53,9 @@ internal sealed class FairShares
 
             foreach (var position in positions)
             {
-                var share = ((((UInt128)replicas * capacities[position]) << FractionBits) + sharedBy - 1) / sharedBy;
-                replicasPerShard[position] = Math.Min((long)share, 1L << FractionBits);
+                var numerator = ((UInt128)replicas * capacities[position]) << FractionBits;
+                var shareRoundedUp = (numerator + totalCapacity - 1) / totalCapacity;
+                replicasPerShard[position] = Math.Min((long)shareRoundedUp, OneReplica);
             }
         }
 
@@ -61,11 +65,14 @@ internal sealed class FairShares
     /// <summary>The ids of the workers, in descending order of their shares.</summary>
     public ImmutableArray<ulong> LargestFirst { get; }
 
-    /// <summary>A worker's share of a collection with this many shards, rounded down; 0 for other workers.</summary>
+    /// <summary>
+    /// A worker's share of a collection with this many shards, rounded down; 0 for an unknown worker.
+    /// </summary>
     public int GetShare(ulong workerId, int shardCount) =>
         index.IndexOf(workerId) is >= 0 and var position ? (int)((replicasPerShard[position] * shardCount) >> FractionBits) : 0;
 
-    // Groups the workers' positions by zone, or by rack if there is only one zone.
+    // Groups the workers' array positions by zone, or by rack if there is only one zone. IsNamed is false for a group
+    // whose workers report no name for their zone or rack.
     private static IEnumerable<(int[] Positions, bool IsNamed)> GroupByDomain(
         ImmutableArray<Worker> workers, int featureLevel)
     {

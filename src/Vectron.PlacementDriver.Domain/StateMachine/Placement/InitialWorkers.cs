@@ -7,8 +7,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// Chooses the workers among which new shards are placed. A replica that is added later may never get the vectors, so a
-/// worker that is away for a moment is better than too few replicas. But a majority must be able to start.
+/// Chooses the workers among which new shards are placed. If too few workers are available, workers that are suspect or
+/// in maintenance fill the gap, because a replica that is added later may never get the vectors. However, a majority of
+/// the chosen workers must be able to start the shards now.
 /// </summary>
 internal static class InitialWorkers
 {
@@ -24,37 +25,42 @@ internal static class InitialWorkers
             return FrequentRestartDecider.PreferStableWorkers(state, eligible, replicationFactor);
         }
 
-        var present = eligible.RemoveAll(worker => worker.IsSuspect);
-        if (present.Length >= replicationFactor)
+        var unsuspected = eligible.RemoveAll(worker => worker.IsSuspect);
+        if (unsuspected.Length >= replicationFactor)
         {
-            return FrequentRestartDecider.PreferStableWorkers(state, present, replicationFactor);
+            return FrequentRestartDecider.PreferStableWorkers(state, unsuspected, replicationFactor);
         }
 
-        var others = eligible.Where(worker => worker.IsSuspect).Concat(rules.Filter(FindInMaintenance(state))).ToList();
-        var chosen = present.ToList();
+        var fallbacks = eligible.Where(worker => worker.IsSuspect)
+            .Concat(rules.Filter(FindInMaintenance(state)))
+            .ToList();
+        var chosen = unsuspected.ToList();
         var byZone = LocationComparer.ByZone(state.FeatureLevel);
-        while (chosen.Count < replicationFactor && others.MinBy(worker => GetRank(worker, chosen, byZone)) is { } next)
+        while (chosen.Count < replicationFactor
+            && fallbacks.MinBy(worker => GetRank(worker, chosen, byZone)) is { } next)
         {
             chosen.Add(next);
-            others.Remove(next);
+            fallbacks.Remove(next);
         }
 
-        // If no worker can start now, the suspicion is probably wrong, and no other choice would start sooner.
+        // If no chosen worker can start the shards now, all eligible workers are suspect. Use them anyway: they have
+        // probably not all crashed, and no other choice would start the shards sooner.
         var startingCount = chosen.Count(CanStart);
         if (startingCount == 0)
         {
             return eligible;
         }
 
-        // The workers that can start must be a majority.
+        // Drop the workers that were chosen last, until the workers that can start the shards are a majority.
         var maxCount = (2 * startingCount) - 1;
         return [.. chosen.Take(maxCount).OrderBy(worker => worker.Id)];
     }
 
     private static bool CanStart(Worker worker) => worker is { IsServing: true, IsSuspect: false };
 
-    // Workers that are expected back come before those that may have crashed.
-    private static (bool, bool, int, int, ulong) GetRank(
+    // The lowest rank is chosen first, and false sorts before true. A worker in maintenance is expected back, so it
+    // comes before a suspect worker, which may have crashed.
+    private static (bool CannotStart, bool MayHaveCrashed, int ChosenInZone, int ShardCount, ulong Id) GetRank(
         Worker worker, List<Worker> chosen, LocationComparer byZone) => (
         !CanStart(worker),
         !worker.IsInMaintenance,

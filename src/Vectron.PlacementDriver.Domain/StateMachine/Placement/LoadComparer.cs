@@ -1,8 +1,9 @@
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// Sorts candidates in ascending order: by load relative to capacity, then by how many of the collection's replicas
-/// they already hold, then by id.
+/// Sorts candidates so that the best choice for a new replica comes first. They are compared by
+/// <see cref="Candidate.Excess"/>, then by their number of replicas relative to capacity, then by how many of the
+/// collection's replicas they already hold, then by id.
 /// </summary>
 internal sealed class LoadComparer : IComparer<Candidate>, IComparer<Rack>, IComparer<Zone>
 {

@@ -5,8 +5,9 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>Compares locations by zone or by rack. Zone names are unique within a region, rack names within a zone.</summary>
 /// <remarks>
-/// Vectron's workers report default names where no location is set, and imported workers have no names until they
-/// register. Both mean the same, so they are equal from <see cref="FeatureLevels.DefaultLocations"/> on.
+/// A Vectron worker without a configured location reports names such as "default-zone". An imported worker has empty
+/// names until it registers. In both cases the location is unknown, so a default name equals an empty name from
+/// <see cref="FeatureLevels.DefaultLocations"/> on.
 /// </remarks>
 internal sealed class LocationComparer : IComparer<WorkerLocation>
 {

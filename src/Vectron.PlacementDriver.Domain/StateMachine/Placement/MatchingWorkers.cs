@@ -85,7 +85,8 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
         int CountIfEligible(ulong workerId) => index.IndexOf(workerId) >= 0 ? 1 : 0;
     }
 
-    // In a large cluster there is no need to count. A move involves at most two workers besides the replicas.
+    // The first condition avoids counting in a large cluster: enough workers remain even without the shard's replicas,
+    // its former hosts, and the 2 workers of a move (source and target).
     private bool HasSpareWorkers(Shard shard, int count) =>
         EligibleWorkers.Length >= shard.Replicas.Length + shard.FormerHosts.Length + 2 + count || CountSpareWorkers(shard) >= count;
 

@@ -88,6 +88,7 @@ public sealed class ReplicaPlacer
             pool.AddReplica(candidate);
         }
 
+        // Consecutive shards with equal explanations share one message instance, which saves memory.
         var reason = Explain(chosen, replicationFactor);
         return new ReplicaSet(replicas, reason.Equals(previousReason) ? previousReason : reason);
     }
@@ -107,9 +108,12 @@ public sealed class ReplicaPlacer
 
         // Prefer large zones. A zone gets at most one replica of each shard, so a large zone that is skipped now cannot
         // make up for it with later shards.
-        static (int, int, ulong) GetRank(Candidate candidate) => (-candidate.Rack.Zone.CandidateCount, candidate.SharedReplicaSetCount, candidate.Id);
+        static (int NegatedZoneSize, int SharedReplicaSets, ulong Id) GetRank(Candidate candidate) =>
+            (-candidate.Rack.Zone.CandidateCount, candidate.SharedReplicaSetCount, candidate.Id);
     }
 
+    // A partner is a candidate that has a shard in common with the chosen worker. The partners are collected so that
+    // the caller can reset their counts before the next shard.
     private void CountSharedReplicaSets(Candidate chosen, List<Candidate> partners)
     {
         foreach (var set in chosen.ReplicaSets)
@@ -161,7 +165,9 @@ public sealed class ReplicaPlacer
     {
         var zoneCount = chosen.Where(candidate => candidate.Worker.Location.Zone.Length > 0)
             .Select(candidate => candidate.Rack.Zone).Distinct().Count();
-        var reason = (chosen.Count < replicationFactor, zoneCount == 0) switch
+        var hasTooFewReplicas = chosen.Count < replicationFactor;
+        var hasNoNamedZone = zoneCount == 0;
+        var reason = (hasTooFewReplicas, hasNoNamedZone) switch
         {
             (false, true) => MessageCode.ReplicasPlaced,
             (false, false) => MessageCode.ReplicasPlacedInZones,

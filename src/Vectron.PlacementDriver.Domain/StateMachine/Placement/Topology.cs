@@ -42,7 +42,8 @@ internal sealed class Topology
 
     /// <summary>
     /// Counts a shard's replicas in the location's zone, and in its rack. Replicas on the excluded workers are ignored.
-    /// For settled locations, see <see cref="WorkerChange.GetSettledLocation"/>.
+    /// With <paramref name="usesSettledLocations"/>, a worker whose location has just changed counts at its former
+    /// location: see <see cref="WorkerChange.GetSettledLocation"/>.
     /// </summary>
     public static (int InZone, int InRack) CountNeighbours(
         IPlacementState state, Shard shard, WorkerLocation location, ulong excludedId, ulong secondExcludedId = 0, bool usesSettledLocations = false)
@@ -110,11 +111,13 @@ internal sealed class Topology
         {
             foreach (var (location, workerCount) in racks)
             {
+                // Skip the whole zone if even a rack with 0 neighbours would reach the limit.
                 if (limit is { } maxNeighbours && (CountNeighbours(state, shard, location, sourceId).InZone, 0).CompareTo(maxNeighbours) >= 0)
                 {
                     break;
                 }
 
+                // The rack must also have a worker that holds no replica of the shard yet.
                 if (IsBelowNeighbourLimit(state, shard, location, sourceId, limit) && workerCount > CountReplicasInRack(shard, location))
                 {
                     return true;

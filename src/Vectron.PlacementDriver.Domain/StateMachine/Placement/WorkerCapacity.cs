@@ -26,8 +26,9 @@ internal static class WorkerCapacity
         resources.MemoryBytes >= MinPlausibleMemoryBytes ? RoundToSignificantBits((ulong)resources.MemoryBytes) : 0,
         resources.DiskBytes > 0 ? RoundToSignificantBits((ulong)resources.DiskBytes) : 0);
 
-    // A worker without a memory size is assumed to have as much memory per disk as a typical worker. One without any
-    // size counts as a typical worker. Workers that are away count too, so that maintenance changes no capacity.
+    // A worker's capacity is its memory size. If a worker reports only its disk size, its memory is estimated from the
+    // ratio of memory to disk of a typical (median) worker. A worker that reports neither size gets the typical
+    // capacity. The medians include workers that are not eligible now, so that maintenance changes no capacity.
     private static Func<Worker, ulong> EstimateMissingSizes(IEnumerable<Worker> workers)
     {
         (ulong Memory, ulong Disk)[] sizes = [.. workers.Where(worker => worker is { IsRetired: false, IsSearchOnly: false }).Select(worker => Measure(worker.Resources))];
@@ -38,19 +39,21 @@ internal static class WorkerCapacity
 
         var typicalMemory = FindMedian(sizes.Select(size => size.Memory));
         var typicalDisk = FindMedian(sizes.Where(size => size.Memory > 0).Select(size => size.Disk)) ?? FindMedian(sizes.Select(size => size.Disk)) ?? 1;
-        var typical = typicalMemory ?? typicalDisk;
+        var typicalCapacity = typicalMemory ?? typicalDisk;
         return worker => Measure(worker.Resources) switch
         {
             ( > 0 and var memory, _) => memory,
-            (_, > 0 and var disk) => (ulong)UInt128.Clamp((UInt128)disk * typical / typicalDisk, 1, long.MaxValue),
-            _ => typical,
+            (_, > 0 and var disk) =>
+                (ulong)UInt128.Clamp((UInt128)disk * typicalCapacity / typicalDisk, 1, long.MaxValue),
+            _ => typicalCapacity,
         };
     }
 
     private static ulong? FindMedian(IEnumerable<ulong> sizes) =>
         sizes.Where(size => size > 0).Order().ToArray() is [_, ..] sorted ? sorted[(sorted.Length - 1) / 2] : null;
 
-    // Uses the first size that all workers report. If there is none, they count as equal.
+    // Uses the memory size if all workers report it, or else the disk size if all workers report that. Otherwise all
+    // workers get the same capacity.
     private static Func<Worker, ulong> ChooseCommonMeasure(ImmutableArray<Worker> workers, int featureLevel)
     {
         var minMemoryBytes = featureLevel >= FeatureLevels.IgnoreImplausibleMemory ? MinPlausibleMemoryBytes : 1;

@@ -26,7 +26,7 @@ public sealed record RegisterReranker(
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         var existing = draft.FindReranker(GrpcAddress);
-        if (existing is null && IsBeingFilled(draft) && draft.Freeze is { } freeze)
+        if (existing is null && IsRestoringOrImporting(draft) && draft.Freeze is { } freeze)
         {
             return freeze.Reject(MessageCode.NoIdForReranker.With(GrpcAddress));
         }
@@ -51,7 +51,7 @@ public sealed record RegisterReranker(
         return CommandOutcome.Accepted(reranker.Id);
     }
 
-    // Until the last part has arrived, a new id could collide with a restored or imported one.
-    private static bool IsBeingFilled(PlacementDraft draft) => draft.IncomingBackup is not null
+    // No id is assigned during a restore or import, because a reranker with the same id may still arrive in its data.
+    private static bool IsRestoringOrImporting(PlacementDraft draft) => draft.IncomingBackup is not null
         || (draft.FeatureLevel >= FeatureLevels.EarlyRerankers && draft.Freeze?.Import is not null);
 }

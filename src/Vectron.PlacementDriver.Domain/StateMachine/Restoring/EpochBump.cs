@@ -53,7 +53,8 @@ internal static class EpochBump
         IncomingBackup = null,
     };
 
-    // A backup cannot know of later restarts, which empty the copies on search-only workers and outdate scrubs.
+    // Raises a shard's epoch, and clears what may have become untrue since the backup. Workers may have restarted in
+    // the meantime. A restart empties the copies on search-only workers, and makes earlier scrub results outdated.
     private static KeyValuePair<ulong, Shard> Raise(KeyValuePair<ulong, Shard> entry) => new(
         entry.Key,
         entry.Value with

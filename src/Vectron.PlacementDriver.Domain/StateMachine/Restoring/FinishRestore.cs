@@ -61,9 +61,10 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
     private static void Install(PlacementDraft draft, PlacementSnapshot raisedState, PlacementSnapshot backup)
     {
         var (reason, previousFreeze) = (draft.IncomingBackup!.Reason, draft.Freeze);
-        var dropped = backup.Rerankers.Values.Where(each => RestoreRule.IsRerankerIdTaken(draft, each.Id)).ToList();
+        var rerankersWithTakenIds =
+            backup.Rerankers.Values.Where(each => RestoreRule.IsRerankerIdTaken(draft, each.Id)).ToList();
         draft.ReplaceWith(raisedState);
-        dropped.ForEach(draft.RemoveReranker);
+        rerankersWithTakenIds.ForEach(draft.RemoveReranker);
         if (backup.FeatureLevel < FeatureLevels.CopyReasons && draft.FeatureLevel >= FeatureLevels.CopyReasons)
         {
             Level4Upgrade.ConvertToReasons(draft);

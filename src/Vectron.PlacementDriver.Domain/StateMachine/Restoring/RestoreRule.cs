@@ -49,13 +49,16 @@ public static class RestoreRule
         ? draft.Freeze.Reason
         : FindObstacle(draft.Identity, draft.FeatureLevel, GetNextIds(draft));
 
-    /// <summary>Whether a cluster has assigned no id that prevents a restore or an import.</summary>
+    /// <summary>
+    /// Whether a cluster can accept a restore or an import, because it has never had a worker or shard. Below
+    /// <see cref="FeatureLevels.EarlyRerankers"/>, it must never have had a reranker either.
+    /// </summary>
     internal static bool IsNewCluster(PlacementDraft draft) => IsNewCluster(draft.FeatureLevel, GetNextIds(draft));
 
     /// <summary>Whether a restore or import must drop a reranker, because this cluster has given out its id.</summary>
     /// <remarks>
-    /// Another reranker may hold that id now. Its heartbeats would keep the wrong address healthy. Without the entry
-    /// they fail, and it registers again.
+    /// Another reranker may hold that id now, and its heartbeats would keep the restored reranker's address healthy.
+    /// Once the restored reranker is dropped, heartbeats with that id are rejected, so their sender registers again.
     /// </remarks>
     internal static bool IsRerankerIdTaken(PlacementDraft draft, ulong id) =>
         draft.FeatureLevel >= FeatureLevels.EarlyRerankers && id < draft.NextRerankerId;

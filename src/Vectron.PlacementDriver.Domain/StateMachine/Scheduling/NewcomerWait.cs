@@ -5,15 +5,16 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Keeps automatic balancing from using up a new worker that is a shard's last spare worker. The newcomer may be meant to
-/// replace an old worker, whose drain would then have no target.
+/// Makes automatic balancing wait before it moves a shard to a worker that has just joined (a newcomer), if the
+/// newcomer is the shard's last spare worker. The operator may have added the newcomer to replace an old worker. If
+/// balancing used the newcomer first, the drain of the old worker would have no target.
 /// </summary>
 internal static class NewcomerWait
 {
     /// <summary>The default of <see cref="Settings.ClusterSettings.NewcomerWaitMs"/>.</summary>
     public const long DefaultMs = 3_600_000;
 
-    /// <summary>When a worker stops being a newcomer, by the cluster clock; 0 if it is none.</summary>
+    /// <summary>When a worker stops being a newcomer, by the cluster clock; 0 if it is not a newcomer.</summary>
     public static long GetEndUnixMs(IPlacementState state, Worker worker)
     {
         if (worker.JoinedUnixMs is not { } joinedUnixMs)
@@ -32,7 +33,7 @@ internal static class NewcomerWait
     /// <summary>Returns a state in which balancing waits for no newcomer.</summary>
     public static PlacementSnapshot Ignore(PlacementSnapshot snapshot) => snapshot with { Settings = snapshot.Settings with { NewcomerWaitMs = 0 } };
 
-    /// <summary>Ends the wait for all present workers.</summary>
+    /// <summary>Ends the wait for all current newcomers, so that balancing may use them at once.</summary>
     public static void End(PlacementDraft draft)
     {
         foreach (var worker in draft.AllWorkers.Where(worker => GetEndUnixMs(draft, worker) != 0).ToArray())

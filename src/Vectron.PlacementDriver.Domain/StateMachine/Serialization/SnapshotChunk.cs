@@ -12,8 +12,8 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// </summary>
 public sealed class SnapshotChunk
 {
-    // A chunk may exceed this size by part of its last line. The size leaves room for that, so that the buffer stays
-    // off the large object heap.
+    // A chunk may exceed this size by part of its last line, so the buffer is 8 KiB larger. The buffer is still small
+    // enough to stay off the large object heap.
     private const int TargetSizeBytes = 64 * 1024;
 
     private readonly ArrayBufferWriter<byte> bytes = new(TargetSizeBytes + (8 * 1024));

@@ -43,6 +43,8 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
         WriteLines(snapshot.Workers.Values.Select(worker => new SnapshotLine { Worker = worker }));
         WriteLines(snapshot.AbsentWorkers.Values.Select(absent => new SnapshotLine { Absent = absent }));
         WriteLines(snapshot.Rerankers.Values.Select(reranker => new SnapshotLine { Reranker = reranker }));
+
+        // Older formats have no record per copy. They store lists of worker ids, such as the list of complete copies.
         var needsLists = level < FeatureLevels.CopyReasons && snapshot.FeatureLevel >= FeatureLevels.CopyReasons;
         WriteLines(snapshot.Shards.Values.Select(shard => new SnapshotLine { Shard = needsLists ? Level4Upgrade.ConvertToLists(shard) : shard }));
         WriteLines(snapshot.Reshapes.Values.Select(reshape => new SnapshotLine { Reshape = reshape }));

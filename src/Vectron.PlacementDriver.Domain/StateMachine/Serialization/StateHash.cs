@@ -21,10 +21,10 @@ public readonly record struct StateHash(int Version, string Hash)
     /// </summary>
     /// <remarks>
     /// Some decisions do read what is left out, so nodes with equal hashes can still decide differently later.
-    /// <c>ObsoleteMoves</c> and <c>ShardMove</c> read the codes in a move's reason, an abandoned restore reads the
-    /// code of the freeze's reason, and <c>ConfirmCopies</c>, <c>RecordScrub</c> and <c>Level3Copies</c> read the
-    /// history. <c>DecidingCodeTests</c> pins these codes. Also, <c>PauseScheduling</c> compares the operator's reason
-    /// with the stored one.
+    /// <c>ObsoleteMoves</c> and <c>ShardMove</c> read the message that says why a move began. <c>AbandonRestore</c>
+    /// reads the message that says why the cluster is frozen. <c>ConfirmCopies</c>, <c>RecordScrub</c> and
+    /// <c>Level3Copies</c> read the history. <c>DecidingCodeTests</c> keeps the codes of these messages from changing.
+    /// Also, <c>PauseScheduling</c> compares the operator's comment with the stored comment.
     /// </remarks>
     public const int WithoutMessagesVersion = 2;
 

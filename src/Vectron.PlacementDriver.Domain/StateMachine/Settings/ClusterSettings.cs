@@ -171,7 +171,10 @@ public sealed record ClusterSettings
     [SinceLevel(FeatureLevels.Participation)]
     public long? RouteGraceMs { get; init; }
 
-    /// <summary>Two missed heartbeats and a second, or a third of the unhealthy timeout if that is longer.</summary>
+    /// <summary>
+    /// The default of <see cref="SuspectAfterMs"/>: 11 s, which is two heartbeat intervals plus a second, or a third of
+    /// <see cref="UnhealthyAfterMs"/> if that is longer.
+    /// </summary>
     internal long DefaultSuspectAfterMs => Math.Max(11_000, UnhealthyAfterMs / 3);
 
     /// <summary>Whether all replicas are assumed to be complete.</summary>

@@ -37,7 +37,10 @@ public sealed record SettingDefinition(
     /// <summary>The value that the setting has if nobody has changed it.</summary>
     public long GetDefault(ClusterSettings settings) => DerivedDefault?.Invoke(settings) ?? Read(ClusterSettings.Default);
 
-    /// <summary>Whether a value would change the settings. An explicit value differs from an equal derived default, which may change later.</summary>
+    /// <summary>
+    /// Whether setting this value would change the settings. Replacing a derived default with an equal explicit value
+    /// counts as a change, because the setting then stops following the default.
+    /// </summary>
     internal bool IsChangedBy(ClusterSettings settings, long value) =>
         DerivedDefault is null ? Read(settings) != value : WithValue(settings, value) != settings;
 

@@ -133,10 +133,11 @@ public static class ReshapeRule
         }
 
         var hostingOrigin = context.State.FindShard(start.HostsOfId)!;
+        var successorCount = start.Kind == ReshapeKind.Split ? 2 : 1;
         foreach (var id in hostingOrigin.Replicas)
         {
             var request = new PlacementRequest(context, context.State.FindWorker(id)!);
-            if (!context.HasRoomInAssignmentList(request.Worker, hostingOrigin, start.Kind == ReshapeKind.Split ? 2 : 1))
+            if (!context.HasRoomInAssignmentList(request.Worker, hostingOrigin, successorCount))
             {
                 // The worker's assignment list has no room for the new shards.
                 return MessageCode.DeciderListFull.With(id, request.Worker.Shards.Count);

@@ -55,6 +55,8 @@ internal static class ReshapeSteps
         foreach (var id in reshape.Origins)
         {
             var origin = draft.FindShard(id)!;
+
+            // Gateways keep getting the old epoch until the origin's leader has reported the new epoch.
             var published = new Membership(origin.RouteEpoch, origin.RouteReplicas);
             PutAndNotify(draft, origin with { Epoch = origin.Epoch + 1, Sealed = true, Published = published });
         }
@@ -149,7 +151,8 @@ internal static class ReshapeSteps
             Dimension = template.Dimension,
             Distance = template.Distance,
             Range = range,
-            // Search-only workers do not get the vectors that a successor copies from its origins.
+            // The empty list says that no search-only worker has a complete copy. Such workers do not get the vectors
+            // that a successor copies from its origins.
             SearchCopies = draft.FeatureLevel >= FeatureLevels.SearchCopies ? [] : null,
             Epoch = 1,
             ReplicationFactor = template.ReplicationFactor,

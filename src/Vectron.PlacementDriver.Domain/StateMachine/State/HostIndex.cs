@@ -74,7 +74,9 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
         var updated = worker with
         {
             Shards = SetMembership(worker.Shards, shardId, isHost),
-            // The worker runs its last deleted shard until it gets the new list. Earlier levels forget that shard at once.
+            // LastShard is a deleted shard that keeps the worker's assignment list from being empty. Below the level
+            // PromptDeletion, it is cleared as soon as the worker hosts another shard. From that level on it is kept
+            // here, because the worker runs the deleted shard until it receives the new list.
             LastShard = isHost && draft.FeatureLevel < FeatureLevels.PromptDeletion ? null : worker.LastShard,
             HungShards = hungShardIds.IsEmpty ? null : hungShardIds,
             RetiringShards = SetMembership(worker.RetiringShards, shardId, isHost && shard is { Retiring: true }),

@@ -11,6 +11,9 @@ public sealed partial class IdDictionary<T>
         private IdDictionary<T> lastImmutable;
         private Node? root;
         private int shift;
+
+        // This token marks the nodes that the builder may change in place. ToImmutable replaces the token, so that the
+        // nodes of a returned map never change.
         private object owner = new();
 
         internal Builder(IdDictionary<T> map) => (lastImmutable, root, shift, Count) = (map, map.root, map.shift, map.Count);

@@ -43,7 +43,8 @@ public sealed partial class IdDictionary<T>
         }
     }
 
-    // The other map may be taller. Above its own root, this map has everything in the first slot.
+    // The comparison starts at the root level of the taller tree. At levels above its own root, the shorter tree acts
+    // as if it had a node whose first slot leads to that root, and whose other slots are empty.
     private object? GetSlot(Node? node, int levelShift, int index) => (levelShift > shift, index) switch
     {
         (false, _) => node?.Slots[index],

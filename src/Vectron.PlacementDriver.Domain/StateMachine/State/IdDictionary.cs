@@ -19,6 +19,8 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
     private const int IdBits = 64;
 
     private readonly Node? root;
+
+    // An id is shifted right by this many bits to find its slot in the root. The value is 0 if the root is a leaf.
     private readonly int shift;
 
     /// <summary>Creates an empty map.</summary>
@@ -110,7 +112,7 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
         return node is null ? null : Unsafe.As<T?>(node.Slots[GetSlotIndex(id, 0)]);
     }
 
-    // Skips type checks as Find does.
+    // As in Find, Unsafe.As avoids the cache miss of a type check.
     private static IEnumerable<KeyValuePair<ulong, T>> Enumerate(Node? root, int shift)
     {
         foreach (var (leaf, firstId) in EnumerateLeaves(root, shift))
@@ -125,7 +127,8 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
         }
     }
 
-    // Plans and reports scan all values many times, so this skips the pairs and a second iterator.
+    // Repeats the loop of Enumerate to avoid creating key-value pairs and a second iterator. Speed matters, because
+    // plans and reports scan all values many times.
     private static IEnumerable<T> EnumerateValues(Node? root, int shift)
     {
         foreach (var (leaf, _) in EnumerateLeaves(root, shift))

@@ -263,6 +263,9 @@ internal sealed partial class PlacementDraft : IPlacementState
         var before = FindShard(shard.Id);
         shards[shard.Id] = shard;
         hasChanges = true;
+
+        // The assignment lists of search-only workers name the replica to copy from. That replica can change even if
+        // the shard's leader stays the same.
         shouldUpdateSearchOnlyWorkers |= before is not null && before.LeaderId == shard.LeaderId && FindCopySource(before) != FindCopySource(shard);
         hostIndex.Update(shard.Id, before, shard);
     }

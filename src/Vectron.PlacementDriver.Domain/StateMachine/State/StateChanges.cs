@@ -37,7 +37,8 @@ public sealed record StateChanges(long FromRevision, long Revision)
     /// <param name="before">The earlier state.</param>
     /// <param name="after">The later state.</param>
     /// <param name="touchedCollections">
-    /// The only collections that may have changed, sorted. Without them, a change of one collection costs a pass over all.
+    /// The sorted names of the collections that may have changed. If null, all collections are compared, which is
+    /// slower.
     /// </param>
     public static StateChanges Between(PlacementSnapshot before, PlacementSnapshot after, IEnumerable<string>? touchedCollections = null) =>
         new(before.Revision, after.Revision)
@@ -81,7 +82,8 @@ public sealed record StateChanges(long FromRevision, long Revision)
         var (hasOld, hasCurrent) = (old.MoveNext(), current.MoveNext());
         while (hasOld || hasCurrent)
         {
-            // The side with the lower key goes next. Both sides do if their keys are equal.
+            // Both dictionaries are sorted, so take the entry with the lower key next. A negative order means a removed
+            // entry, a positive order means an added entry, and 0 means that both dictionaries have the key.
             var order = (hasOld, hasCurrent) switch
             {
                 (false, _) => 1,

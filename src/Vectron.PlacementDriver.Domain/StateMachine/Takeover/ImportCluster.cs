@@ -137,8 +137,10 @@ public sealed record ImportCluster(
         var reason = draft.ToStoredForm(MessageCode.ShardImported.With(Source));
         foreach (var imported in collection.Shards)
         {
+            // From the level CopyReasons on, a shard has a record for each distrusted copy. At earlier levels it lists
+            // the trusted copies instead.
             var completeIds = draft.FeatureLevel >= FeatureLevels.CompleteCopies ? FindCompleteCopies(imported) : null;
-            var hasReasons = draft.FeatureLevel >= FeatureLevels.CopyReasons;
+            var usesCopyRecords = draft.FeatureLevel >= FeatureLevels.CopyReasons;
             var shard = new Shard
             {
                 Id = imported.Id,
@@ -151,9 +153,10 @@ public sealed record ImportCluster(
                 Replicas = imported.Replicas,
                 BootstrapMembers = imported.Replicas,
                 Bootstrapped = true,
-                CopyRecords = hasReasons && completeIds is { } ids ? RecordOthersAsLate(imported, ids) : null,
-                CompleteCopies = hasReasons ? null : completeIds,
-                ProvenCopies = !hasReasons && draft.FeatureLevel >= FeatureLevels.ProvenRemovals ? completeIds : null,
+                CopyRecords = usesCopyRecords && completeIds is { } ids ? RecordOthersAsLate(imported, ids) : null,
+                CompleteCopies = usesCopyRecords ? null : completeIds,
+                ProvenCopies =
+                    !usesCopyRecords && draft.FeatureLevel >= FeatureLevels.ProvenRemovals ? completeIds : null,
                 LeaderId = imported.LeaderId,
                 PlacementReason = reason,
             };
@@ -174,7 +177,7 @@ public sealed record ImportCluster(
 
     // The other driver starts a shard at epoch 1, increments the epoch for each membership change, and lists new
     // members last. A new member might hold no vectors, so only the original members count as complete. If a shard has
-    // a single replica, that replica always counts as complete.
+    // a single replica, that replica always counts as complete. Returns null if all replicas are complete.
     private static ImmutableArray<ulong>? FindCompleteCopies(ImportedShard shard)
     {
         if (shard.Epoch <= 1 || shard.Replicas.Length == 1)

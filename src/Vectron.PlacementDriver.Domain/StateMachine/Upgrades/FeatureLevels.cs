@@ -129,7 +129,10 @@ public static class FeatureLevels
     /// <summary>Repairs are delayed after a shard regains its majority, and workers that keep restarting get no new replicas.</summary>
     public const int ReturningWorkers = 3;
 
-    /// <summary>Only facts allow the removal of a replica. A short log no longer proves that a new replica is complete.</summary>
+    /// <summary>
+    /// The removal of a replica relies only on copies that are proven complete. A short Raft log does not count as
+    /// proof that a new replica is complete.
+    /// </summary>
     public const int ProvenRemovals = 4;
 
     /// <summary>A worker that has probably crashed is suspect, and ranks lower in routes until its next heartbeat.</summary>
@@ -144,12 +147,15 @@ public static class FeatureLevels
     /// <summary>Each collection is spread over its workers. A worker of unknown size gets an estimated capacity.</summary>
     public const int CollectionSpread = 4;
 
-    /// <summary>Balancing leaves room for repairs at every limit, and stalled moves do not block repairs.</summary>
+    /// <summary>
+    /// Balancing leaves room for repairs under every limit on concurrent moves. Stalled moves do not block repairs.
+    /// </summary>
     public const int RepairsFirst = 4;
 
     /// <summary>
-    /// The state records new and changed workers and replicas that were placed by hand, so that planners can wait or leave
-    /// them alone. A move is cancelled if its reason is gone.
+    /// The state records when a worker joined or changed its location or size, so that planners can delay moves. It
+    /// also records which replicas an operator placed, so that planners leave them alone. A move is cancelled if it is
+    /// no longer needed.
     /// </summary>
     public const int PatientPlanning = 4;
 
@@ -160,18 +166,24 @@ public static class FeatureLevels
     public const int FirstPlacement = 5;
 
     /// <summary>
-    /// A deleted shard leaves a worker's list as soon as that worker has released it. The folders that an absent worker
-    /// keeps are recorded.
+    /// A deleted shard leaves a worker's assignment list as soon as that worker has released it. If a worker misses the
+    /// deletion, the state records the folder that stays on the worker's disk.
     /// </summary>
     public const int PromptDeletion = 5;
 
-    /// <summary>The balancing moves of one shard leader overlap. Repairs and drains get slots on top of them.</summary>
+    /// <summary>
+    /// Under the limit on moves per shard leader, a balancing move can start once an earlier move has added its
+    /// replica. Repairs and drains get extra slots.
+    /// </summary>
     public const int ExtraLeaderSlots = 5;
 
     /// <summary>A scrub records when it began, which copies it compared, and how they differed. It can mark a copy as stale.</summary>
     public const int ContinuousScrubs = 5;
 
-    /// <summary>Each copy has one stored reason against it, or none. A lower replication factor waits for a scrub.</summary>
+    /// <summary>
+    /// The state stores at most one reason to distrust each copy. After a replication factor is lowered, the removal of
+    /// surplus replicas waits for a scrub.
+    /// </summary>
     public const int CopyReasons = 5;
 
     /// <summary>
@@ -186,13 +198,16 @@ public static class FeatureLevels
     /// <summary>A scrub can record that all copies of a written shard are empty.</summary>
     public const int EmptiedShards = 6;
 
-    /// <summary>A confirmation outdates a scrub even if the scrub's result is already on its way to the log.</summary>
+    /// <summary>
+    /// When an operator confirms a worker's copies, what earlier scrubs read from that worker is ignored, even if a
+    /// scrub's result is already on its way to the log.
+    /// </summary>
     public const int OutdatedScrubs = 6;
 
     /// <summary>During the freeze after a restore, routes carry the epochs that the workers hold.</summary>
     public const int RestoredRoutes = 6;
 
-    /// <summary>Vectron's default location does not set a worker apart from workers without a location.</summary>
+    /// <summary>Vectron's default location names, such as "default-zone", count as no location.</summary>
     public const int DefaultLocations = 7;
 
     /// <summary>Rerankers that have registered with an empty cluster prevent neither a restore nor an import.</summary>

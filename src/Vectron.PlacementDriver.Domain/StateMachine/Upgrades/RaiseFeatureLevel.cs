@@ -27,6 +27,7 @@ public sealed record RaiseFeatureLevel(int Level) : Command
     {
         if (Level > draft.FeatureLevel)
         {
+            // Some levels need the stored state to be converted. The command may pass several such levels at once.
             if (draft.FeatureLevel < FeatureLevels.SearchCopies && Level >= FeatureLevels.SearchCopies)
             {
                 SearchCopies.HandleUpgrade(draft);
@@ -34,6 +35,7 @@ public sealed record RaiseFeatureLevel(int Level) : Command
 
             if (draft.FeatureLevel < FeatureLevels.ProvenRemovals && Level >= FeatureLevels.ProvenRemovals)
             {
+                // This conversion requires the draft to be at the level ProvenRemovals already.
                 draft.RaiseFeatureLevel(FeatureLevels.ProvenRemovals);
                 Level3Copies.HandleUpgrade(draft);
             }

@@ -26,6 +26,7 @@ public static class AddressRule
         var isBracketed = host[0] == '[';
         if (isBracketed)
         {
+            // The shortest IPv6 host, "[::]", has 4 characters.
             if (host.Length < 4 || host[^1] != ']')
             {
                 return false;

@@ -34,8 +34,8 @@ internal static class BasicWorkers
     }
 
     /// <summary>
-    /// Whether a worker uses the extended protocol. In a cluster that has only just started, its heartbeats may have come
-    /// before the feature level that records the protocol.
+    /// Whether a worker uses the extended protocol. The worker's stored reports are checked too, because a new cluster
+    /// starts at a feature level that does not record <see cref="Worker.Protocol"/>.
     /// </summary>
     public static bool IsExtended(Worker worker) => worker.Protocol == WorkerProtocol.Extended || HasReportedExtendedFields(worker);
 

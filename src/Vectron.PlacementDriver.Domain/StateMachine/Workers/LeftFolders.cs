@@ -5,8 +5,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// The shards that were deleted while a worker was away. A worker deletes only the folders of shards that it runs, so
-/// these stay on its disk if it has restarted. Heartbeats do not show folders, so the record expires by itself.
+/// The data folders that deleted shards may have left on a worker's disk. A worker deletes a shard's folder only if it
+/// is running the shard. So the folder stays if the shard was deleted while the worker was stopped. Heartbeats do not
+/// show whether a folder still exists, so this record expires after a fixed time.
 /// </summary>
 /// <param name="Folders">The first <see cref="MaxFolders"/> folders, in the order of their deletion.</param>
 /// <param name="UntilUnixMs">When the record expires, by the cluster clock; 0 until the worker has returned.</param>
@@ -18,7 +19,11 @@ public sealed record LeftFolders(ImmutableArray<LeftFolder> Folders, long UntilU
     /// <summary>How long the record is kept after the worker has returned, in milliseconds.</summary>
     public const long KeptMs = 86_400_000;
 
-    /// <summary>Records the folder of a shard that leaves the lists of hosts that may not be running it.</summary>
+    /// <summary>
+    /// Records that the folder of a deleted collection's shard may stay on the given workers. Call this when the shard
+    /// is taken out of their assignment lists. Workers that have released the shard (acknowledged its deletion) are
+    /// skipped.
+    /// </summary>
     internal static void Record(PlacementDraft draft, Shard shard, IEnumerable<ulong> hostIds)
     {
         if (draft.FeatureLevel < FeatureLevels.PromptDeletion)
@@ -26,6 +31,7 @@ public sealed record LeftFolders(ImmutableArray<LeftFolder> Folders, long UntilU
             return;
         }
 
+        // A shard is superseded if its collection was deleted and a new collection has taken the name.
         var isCollectionDeleted =
             draft.FindCollection(shard.Collection) is null || ShardRetirement.IsSuperseded(draft, shard);
         if (!isCollectionDeleted)
@@ -49,7 +55,8 @@ public sealed record LeftFolders(ImmutableArray<LeftFolder> Folders, long UntilU
     }
 
     /// <summary>
-    /// Returns the record after a heartbeat; null if nothing is left. The worker deletes the shards that it still runs.
+    /// Returns the record after a heartbeat; null if the record has expired or has no folders left. Shards that the
+    /// worker still runs are dropped from the record, because the worker will delete their folders itself.
     /// </summary>
     internal LeftFolders? AfterHeartbeat(ImmutableArray<ulong> runningShards, long unixMs)
     {

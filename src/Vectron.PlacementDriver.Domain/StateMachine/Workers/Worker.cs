@@ -88,8 +88,8 @@ public sealed partial record Worker
     public ImmutableArray<ReplicaIndex>? Indexes { get; init; }
 
     /// <summary>
-    /// Below feature level 5: the applied indexes from before the worker's last restart, until the driver knows whether the
-    /// replicas can catch up from their groups' logs.
+    /// The applied log indexes from before the worker's last restart. They are kept until the driver knows whether the
+    /// replicas can catch up from their groups' logs. Used only below <see cref="FeatureLevels.CopyReasons"/>.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public ImmutableArray<ReplicaIndex>? EarlierIndexes { get; init; }
@@ -183,7 +183,10 @@ public sealed partial record Worker
     [SinceLevel(FeatureLevels.SuspectWorkers)]
     public bool? Suspected { get; init; }
 
-    /// <summary>Whether the worker still counts as serving, but has probably crashed. Its replicas stay live, but take no part.</summary>
+    /// <summary>
+    /// Whether the worker still counts as serving, but has probably crashed. Its replicas still count as live, but
+    /// routes avoid them and membership changes do not rely on them.
+    /// </summary>
     [JsonIgnore]
     public bool IsSuspect => Suspected == true && IsServing;
 
@@ -191,7 +194,7 @@ public sealed partial record Worker
     [SinceLevel(FeatureLevels.ScrubRecords)]
     public bool? WasScrubbed { get; init; }
 
-    /// <summary>The shards that were deleted while the worker was away; null for none.</summary>
+    /// <summary>The folders that deleted shards may have left on the worker's disk; null for none.</summary>
     [SinceLevel(FeatureLevels.PromptDeletion)]
     public LeftFolders? LeftFolders { get; init; }
 

@@ -7,8 +7,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// A change of a worker's location or size. It may be a mistake, such as a restart without a variable, and a replica can
-/// never move back. So planners hold the moves that the change causes for the down time.
+/// A change of a worker's location or size (memory or disk). Planners delay the moves that the change causes by
+/// <c>down_after_ms</c>; this delay is called the hold. The hold gives an operator time to correct a mistake, such as a
+/// restart with a missing environment variable, because a replica can never move back to a worker that it has left.
 /// </summary>
 /// <param name="UnixMs">When the worker registered with the new values, by the cluster clock.</param>
 public sealed record WorkerChange(long UnixMs)
@@ -21,7 +22,9 @@ public sealed record WorkerChange(long UnixMs)
     /// <summary>Whether the moves that a worker's last change causes must still wait.</summary>
     internal static bool HoldsMoves(IPlacementState state, Worker worker) => worker.LastChange?.GetHoldEndUnixMs(state) > state.ClockUnixMs;
 
-    /// <summary>A worker's former location for as long as the change is held; otherwise its reported location.</summary>
+    /// <summary>
+    /// A worker's settled location: its former location during the hold, and its current location otherwise.
+    /// </summary>
     internal static WorkerLocation GetSettledLocation(IPlacementState state, Worker worker) =>
         HoldsMoves(state, worker) && worker.LastChange!.FormerLocation is { } formerLocation ? formerLocation : worker.Location;
 
@@ -50,11 +53,14 @@ public sealed record WorkerChange(long UnixMs)
             draft.AddHistoryEntry(HistorySubject.Worker, MessageCode.WorkerResized.With(after.Id, Describe(before.Resources), Describe(after.Resources)), after.Id);
         }
 
+        // After several changes in a row, the former location is the location from before the first change.
         var formerLocation = before.LastChange?.FindReportedLocation(draft) ?? before.Location;
         return after with { LastChange = new WorkerChange(draft.ClockUnixMs) { FormerLocation = formerLocation == after.Location ? null : formerLocation } };
     }
 
-    /// <summary>Whether no more is known about a worker than an import records.</summary>
+    /// <summary>
+    /// Whether a worker still looks as an import creates it: without a location, a size, a join time or a change.
+    /// </summary>
     internal static bool IsAsImported(Worker worker) => worker is
     {
         JoinedUnixMs: null,
@@ -69,11 +75,15 @@ public sealed record WorkerChange(long UnixMs)
     /// <summary>When the moves that the change causes may start, by the cluster clock.</summary>
     internal long GetHoldEndUnixMs(IPlacementState state) => UnixMs + state.Settings.EffectiveDownAfterMs;
 
-    /// <summary>The former location, until a day after the hold has ended; otherwise null.</summary>
+    /// <summary>
+    /// The former location, for as long as health reports mention it: until a day after the hold has ended. Returns
+    /// null afterwards.
+    /// </summary>
     internal WorkerLocation? FindReportedLocation(IPlacementState state) =>
         state.ClockUnixMs < GetHoldEndUnixMs(state) + ReportingPeriodMs ? FormerLocation : null;
 
-    // An import knows neither a worker's location nor its size, so its first registration afterwards changes nothing.
+    // The first location and size that the driver learns do not count as a change. This applies to a new worker, and
+    // also to an imported worker, because an import records neither value.
     private static bool IsFirstDescription(PlacementDraft draft, Worker before) => before.RegisteredUnixMs == 0
         || (draft.FeatureLevel >= FeatureLevels.ImportedWorkers && IsAsImported(before));
 

@@ -5,7 +5,8 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 /// <summary>A worker's failure domains, from the narrowest to the widest; empty means unknown.</summary>
 public sealed record WorkerLocation(string Rack, string Zone, string Region)
 {
-    // A collision or a race only replaces an entry, so the table needs no lock and never changes a result.
+    // The cache of Deduplicate, indexed by hash. It needs no lock: a hash collision or a race only overwrites an entry,
+    // and Deduplicate still returns an equal location.
     private static readonly WorkerLocation?[] SharedInstances = new WorkerLocation?[4_096];
 
     /// <summary>

@@ -79,8 +79,11 @@ internal sealed class DiskSpaceDecider : IDecider
         var limit = GetLimitMilliPercent(context.State, kind);
         var reportedBytes = worker.Resources.DiskBytes > 0 ? ReplicaSize.GetReportedBytes(context.State, request.Shard!) : 0;
         var incoming = context.InFlight.GetIncomingSize(worker.Id);
-        var leastBytes = reportedBytes + (context.EnforcesMoveLimits ? 0 : incoming.ReportedBytes);
-        if (GetUsageAfterAdding(worker, leastBytes) >= limit)
+
+        // If move limits apply, the move can wait for the replicas that are on their way to the worker, so their size
+        // is checked further below. Without limits no move waits, so their size counts towards the lower bound.
+        var lowerBoundBytes = reportedBytes + (context.EnforcesMoveLimits ? 0 : incoming.ReportedBytes);
+        if (GetUsageAfterAdding(worker, lowerBoundBytes) >= limit)
         {
             return Verdict.No;
         }
@@ -110,6 +113,7 @@ internal sealed class DiskSpaceDecider : IDecider
         return kind == MoveKind.Rebalance ? Math.Max(highWaterMark - BalancingMarginMilliPercent, highWaterMark / 2) : highWaterMark;
     }
 
+    // Returns the disk usage in thousandths of a percent. If the disk's size is unknown, the bytes are ignored.
     private static Int128 GetUsageAfterAdding(Worker worker, long bytes) =>
         worker.Load.DiskMilliPercent + (bytes == 0 || worker.Resources.DiskBytes <= 0 ? 0 : (Int128)bytes * 100_000 / worker.Resources.DiskBytes);
 }

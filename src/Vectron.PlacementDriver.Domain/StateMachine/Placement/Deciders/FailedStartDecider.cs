@@ -30,6 +30,7 @@ internal sealed class FailedStartDecider : IDecider
             return Verdict.No;
         }
 
+        // A former host that never became a member was the target of a failed or cancelled move of this shard.
         foreach (var formerHost in request.Shard!.FormerHosts)
         {
             if (!formerHost.WasMember

@@ -37,6 +37,7 @@ internal sealed class SpareWorkerDecider : IDecider
             return Verdict.Yes;
         }
 
+        // The move uses up one spare worker, and a second must remain for repairs.
         return CountSpareWorkers(request.Context, request.Shard!) >= 2 ? Verdict.Yes : Verdict.No;
     }
 

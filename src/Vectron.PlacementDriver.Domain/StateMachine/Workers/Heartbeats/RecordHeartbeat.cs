@@ -167,6 +167,7 @@ public sealed record RecordHeartbeat(
             var isLowestSoFar = unassignedShardId == 0 || id < unassignedShardId;
             if (!MayRun(draft, worker, id) && isLowestSoFar)
             {
+                // A result of 0 means "none", so the invalid shard id 0 is returned as 1.
                 unassignedShardId = Math.Max(id, 1);
             }
         }
@@ -208,6 +209,8 @@ public sealed record RecordHeartbeat(
             }
         }
 
+        // For each hosted shard that the heartbeat omits, record that the worker knows no leader (id 0). The views and
+        // the worker's shards are both sorted by shard id.
         var viewIndex = 0;
         foreach (var id in worker.Shards)
         {

@@ -114,7 +114,7 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
             if (before[i].ShardId != after[i].ShardId
                 || after[i].Applied < before[i].Applied
                 || after[i].Applied - before[i].Applied >= CopyEvidence.MaxMissedEntries / 2
-                || before[i].Applied < CopyEvidence.CompactionStartIndex != after[i].Applied < CopyEvidence.CompactionStartIndex)
+                || IsBeforeCompaction(before[i]) != IsBeforeCompaction(after[i]))
             {
                 return true;
             }
@@ -122,6 +122,8 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
 
         return false;
     }
+
+    private static bool IsBeforeCompaction(ReplicaIndex index) => index.Applied < CopyEvidence.CompactionStartIndex;
 
     private static bool DiffersSignificantly(long before, long after, long minChange) => Math.Abs(after - before) >= Math.Max(minChange, before / RelativeChangeDivisor);
 }

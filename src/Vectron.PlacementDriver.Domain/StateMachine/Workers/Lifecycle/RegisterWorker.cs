@@ -84,7 +84,8 @@ public sealed record RegisterWorker(
             HungShards = null,
             WasScrubbed = null,
             ShardLoads = [],
-            // A restarted worker reports no index until the next write, so its last ones are kept.
+            // A restarted worker reports no applied log index until the next write, so its last indexes are kept: in
+            // EarlierIndexes below the level CopyReasons, and in Indexes from that level on.
             EarlierIndexes = draft.FeatureLevel < FeatureLevels.CopyReasons ? Level4Evidence.GetIndexesBeforeRestart(draft, before) : null,
             Indexes = draft.FeatureLevel < FeatureLevels.CopyReasons ? null : before.Indexes,
             RetiredSinceUnixMs = 0,

@@ -7,7 +7,10 @@ namespace Vectron.PlacementDriver.Domain.Workers.Liveness;
 /// Marks workers that have probably crashed as suspect. A worker is skipped if it is not serving, or if it has sent a
 /// later heartbeat than the one that the command names.
 /// </summary>
-/// <remarks>Adds no history entry, because one restart of a proxy would push all others out of the history.</remarks>
+/// <remarks>
+/// The command adds no history entries. A restart of the proxy in front of the driver makes many workers suspect at
+/// once, and their entries would push all other events out of the bounded history.
+/// </remarks>
 public sealed record MarkWorkersSuspect(ImmutableArray<SilentWorker> Workers) : Command
 {
     /// <summary>The most workers that a node puts into one command.</summary>

@@ -37,6 +37,7 @@ public sealed record WorkerRestartHistory(int Restarts, long UnsteadyUntilUnixMs
             return before.LastReturn;
         }
 
+        // A registration ends a period of silence, just as a heartbeat does.
         var history = UpdateOnHeartbeat(state, before);
         if (before.MayBeStoppedForMaintenance)
         {
@@ -63,8 +64,9 @@ public sealed record WorkerRestartHistory(int Restarts, long UnsteadyUntilUnixMs
     internal static WorkerRestartHistory? UpdateOnHeartbeat(IPlacementState state, Worker before)
     {
         var silenceMs = state.ClockUnixMs - before.LastHeartbeatUnixMs;
-        var wasMissed = !before.Healthy && !before.Shards.IsEmpty && silenceMs >= state.Settings.UnhealthyAfterMs;
-        if (state.FeatureLevel < FeatureLevels.ReturningWorkers || !wasMissed)
+        var wasSilentWithReplicas =
+            !before.Healthy && !before.Shards.IsEmpty && silenceMs >= state.Settings.UnhealthyAfterMs;
+        if (state.FeatureLevel < FeatureLevels.ReturningWorkers || !wasSilentWithReplicas)
         {
             return before.LastReturn;
         }

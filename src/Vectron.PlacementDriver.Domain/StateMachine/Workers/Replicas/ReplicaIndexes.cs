@@ -59,8 +59,9 @@ internal static class ReplicaIndexes
     public static bool AreReported(Worker worker) => worker.Indexes is { IsEmpty: false };
 
     /// <summary>
-    /// Returns the worker after its copies were confirmed. It gets each shard's current index, so that the driver can
-    /// tell after a future outage which writes it missed. The indexes from before a restart are forgotten.
+    /// Returns the worker with each stored index set to the highest index that any replica of the shard has applied.
+    /// Call this when an operator has confirmed that the worker's copies are complete. After a future outage, the
+    /// driver can then tell which writes the worker missed. The indexes from before a restart are forgotten.
     /// </summary>
     public static Worker ResetToCurrent(IPlacementState state, Worker worker)
     {
@@ -74,8 +75,9 @@ internal static class ReplicaIndexes
     }
 
     /// <summary>
-    /// Returns the worker with the current index for those of the given replicas that name a leader but report no index.
-    /// Such a replica has applied no write since its start, so its stored index would stay behind until the next one.
+    /// Returns the worker with some stored indexes set to the shard's highest applied index. This affects each given
+    /// shard for which the heartbeat names a leader but reports no index. Such a replica has applied no write since it
+    /// started, so its stored index would otherwise stay behind until the next write.
     /// </summary>
     public static Worker ResetUnreported(IPlacementState state, Worker worker, IEnumerable<ulong> shardIds, RecordHeartbeat heartbeat)
     {
