@@ -9,8 +9,9 @@ using Vectron.PlacementDriver.Domain.Serialization;
 namespace Vectron.PlacementDriver.Server.Backups;
 
 /// <summary>
-/// Manages the scheduled backups of one node, and its extra backup. The folder may also hold other nodes' backups and
-/// unrelated files, so only files with this node's name pattern are touched.
+/// Manages the backup files of one node: its scheduled backups, and the extra backup that it takes between them when
+/// the placement changes. The folder may also hold other nodes' backups and unrelated files, so only files with this
+/// node's name pattern are touched.
 /// </summary>
 /// <param name="path">The folder.</param>
 /// <param name="nodeId">This node's id.</param>
@@ -29,12 +30,13 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     // The last line of a backup, which has the checksum, is shorter than this limit.
     private const int MaxFooterBytes = 256;
 
-    // How far the last failed backup got. Unlike the free space, this also reflects a quota.
+    // The bytes that the last failed backup wrote. This measures the available room better than the volume's free space
+    // does, because it also reflects a quota.
     private long roomBytes;
 
     /// <summary>
-    /// Returns the time of this node's newest scheduled backup of a state's history; null if there is none. Backups
-    /// with a time in the future do not count, because their age is unknown.
+    /// Returns the time of this node's newest scheduled backup of the given state or an earlier state; null if there is
+    /// none. Backups with a time in the future do not count, because their age is unknown.
     /// </summary>
     public DateTimeOffset? FindNewestBackupTime(PlacementSnapshot state, DateTimeOffset now) => ListBackups(state, now)
         .Where(backup => backup.Time <= now && !IsExtra(backup.Path))
@@ -100,8 +102,8 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     }
 
     /// <summary>
-    /// Makes room for a scheduled backup by deleting files that it would replace: the oldest backups or, if those are
-    /// gone, the extra one. An intact backup always stays.
+    /// Makes room for a scheduled backup by deleting the files that it would replace anyway. The backups beyond the
+    /// retained count are deleted first. If there are none, the extra backup is deleted. An intact backup always stays.
     /// </summary>
     /// <returns>The number of deleted files.</returns>
     public int MakeRoom(PlacementSnapshot state, DateTimeOffset now, int retainedCount)
@@ -126,7 +128,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
             return false;
         }
 
-        // The extra backup is the newest one, so it goes only if its replacement will then fit.
+        // Delete the extra backup only if the new backup will then fit, because the extra backup has the newest state.
         return roomBytes + extras.Sum(GetSizeOnDisk) >= SnapshotCodec.GetLength(state);
     }
 
@@ -135,7 +137,8 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     private static long GetSizeOnDisk(string file) =>
         (new FileInfo(file).Length + BlockBytes - 1) / BlockBytes * BlockBytes;
 
-    // Returns the oldest scheduled backups, but never the newest intact one.
+    // Returns the oldest scheduled backups that would exceed retainedCount once a new backup is added. The newest
+    // intact backup is never returned. The files must be sorted newest first.
     private static List<string> FindSurplus(List<string> files, int retainedCount)
     {
         var scheduled = files.FindAll(file => !IsExtra(file));
@@ -189,6 +192,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     private static bool BelongsTo(string file, ClusterIdentity cluster) =>
         MatchTotals(file, totals => totals.GetProperty("identity").GetProperty("uid").ValueEquals(cluster.Uid));
 
+    // Tests the object "totals" on the second line of a backup. An unreadable file does not match.
     private static bool MatchTotals(string file, Func<JsonElement, bool> matches)
     {
         try

@@ -10,8 +10,9 @@ namespace Vectron.PlacementDriver.Server.Backups;
 
 /// <summary>
 /// Saves a backup every <c>-backup-interval</c>. This runs on every node that has a <c>-backup-dir</c>, not just the
-/// leader, so that backups survive the loss of any host. A failed backup never stops the node. In between,
-/// it keeps one extra backup, because workers would have to delete the shards that a restored state lacks.
+/// leader, so that backups survive the loss of any machine. A failed backup never stops the node. If the placement
+/// changes between two scheduled backups, the node also saves an extra backup. Otherwise a restored state would lack
+/// the new shards, and workers would have to delete them.
 /// </summary>
 internal sealed partial class BackupSchedule : BackgroundService
 {
@@ -174,11 +175,12 @@ internal sealed partial class BackupSchedule : BackgroundService
             newestBackupTime = found;
             SetAgeOrigin(found);
 
-            // A start is no reason for an extra backup, but it must not cancel the one for an earlier change.
+            // The node has just started. It needs an extra backup only if no file has the current placement, as when
+            // the node stopped shortly after a change.
             extra.Reset(state, isSaved: backups.HasPlacementOf(state, now));
         }
 
-        // A frozen state is probably outdated. Its backup would count as the newest, and replace better ones.
+        // Do not back up a frozen state, which is probably outdated. Its backup would replace better backups.
         if (state.Freeze is not null)
         {
             return;

@@ -28,7 +28,8 @@ internal sealed partial class BackupService(
         var description = CreateDescription(snapshot, formatLevel);
         if (description.Omissions.Count > 0)
         {
-            // An older program cannot show the omissions, so the node logs them too.
+            // An omission is data that the requested format cannot hold. The node logs the omissions, because an older
+            // command line does not show them.
             LogOmissions(logger, formatLevel, string.Join(", ", description.Omissions));
         }
 

@@ -3,7 +3,10 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 
-/// <summary>Decides when a change is too important to wait for the next scheduled backup.</summary>
+/// <summary>
+/// Decides when to take an extra backup between two scheduled backups. An extra backup is due shortly after the set of
+/// workers or the placement of a shard has changed.
+/// </summary>
 internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider time)
 {
     // Extra backups wait so that the node spends at most a twentieth of its time on backups.
@@ -11,11 +14,16 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
 
     // Changes come in bursts, and one backup should cover a burst.
     private static readonly TimeSpan Delay = TimeSpan.FromSeconds(15);
+
+    // If scheduled backups are at least this frequent, no extra backups are taken.
     private static readonly TimeSpan SufficientInterval = TimeSpan.FromSeconds(30);
 
     private readonly long startTimestamp = time.GetTimestamp();
     private PlacementSnapshot? lastState;
+
+    // When the oldest change that no backup contains was noticed; null if there is no such change.
     private TimeSpan? unsavedSince;
+
     private TimeSpan pauseEnd;
 
     private TimeSpan Now => time.GetElapsedTime(startTimestamp);
@@ -42,21 +50,28 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
         return Now >= unsavedSince + Delay && Now >= pauseEnd;
     }
 
-    /// <summary>Sets the state with which later ones are compared.</summary>
+    /// <summary>
+    /// Sets the baseline for finding changes. If no backup contains this state, it counts as a change itself.
+    /// </summary>
     public void Reset(PlacementSnapshot state, bool isSaved) =>
         (lastState, unsavedSince) = (state, isSaved ? null : Now);
 
-    /// <summary>Lengthens the pause after a backup of either kind, whether it succeeded or not.</summary>
+    /// <summary>
+    /// Postpones the next extra backup in proportion to the duration of a backup that has just ended. Scheduled and
+    /// failed backups count too.
+    /// </summary>
     public void PauseAfter(TimeSpan duration)
     {
         var start = Now - duration;
         var end = (pauseEnd > start ? pauseEnd : start) + (duration * TimeShareDivisor);
 
-        // Without this limit, a volume that hung for hours would prevent extra backups for days.
+        // The pause lasts at most one backup interval. Otherwise a volume that hung for hours would prevent extra
+        // backups for days.
         pauseEnd = end - Now < backupInterval ? end : Now + backupInterval;
     }
 
-    // A collection comes and goes with its shards.
+    // Looks for workers that were added, removed or retired, and for shards whose placement differs. Collections need
+    // no check, because creating or deleting a collection also changes its shards.
     private static bool HasChanged(PlacementSnapshot before, PlacementSnapshot after) =>
         after.Workers.FindChangesSince(before.Workers).Any(pair => pair.Before?.IsRetired != pair.After?.IsRetired)
         || after.Shards.FindChangesSince(before.Shards).Any(pair => !HasSamePlacement(pair.Before, pair.After));

@@ -35,7 +35,7 @@ internal sealed class LogQueue : ILogEventSink, ILoggingFailureListener, IAsyncL
     /// <summary>Raised for each dropped line. Handlers must not log.</summary>
     public event Action? LineDropped;
 
-    /// <summary>Raised after a loss, before the first line for which the queue has ample room. Handlers may log.</summary>
+    /// <summary>Raised when lines were dropped and the queue is at most half full again. Handlers may log.</summary>
     public event Action? Recovered;
 
     /// <summary>The number of audit lines that were dropped.</summary>

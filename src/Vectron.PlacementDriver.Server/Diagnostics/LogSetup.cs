@@ -15,7 +15,8 @@ internal static class LogSetup
 {
     private const string OutputTemplate = "{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u3} {Message:lj}{NewLine}{Exception}";
 
-    // Unlike the console's sink, the plain formatter would put enums, ids and durations in quotes with the format "j".
+    // This template omits the format "j". With that format, the pipe's formatter would put enums, ids and durations in
+    // quotes, although the console's sink does not.
     private const string PipeOutputTemplate = "{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u3} {Message:l}{NewLine}{Exception}";
 
     // Log sources whose Information-level messages matter to developers, not to operators.

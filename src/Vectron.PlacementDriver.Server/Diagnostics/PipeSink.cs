@@ -23,13 +23,15 @@ internal sealed class PipeSink(ITextFormatter formatter, Stream pipe, Stream con
     /// <summary>Creates a sink for standard output; null unless that is a pipe or socket.</summary>
     public static PipeSink? TryCreate(ITextFormatter formatter)
     {
-        // A program that hosts nodes, such as a test, may have replaced Console.Out.
+        // Use this sink only in the server's own program. Another program that runs nodes, such as a test, may have
+        // replaced Console.Out, which this sink would bypass.
         if (!OperatingSystem.IsLinux() || !Console.IsOutputRedirected || Assembly.GetEntryAssembly() != typeof(PipeSink).Assembly)
         {
             return null;
         }
 
-        // In a file, this stream would keep its own offset and overwrite what standard error has written.
+        // Do not use this sink if standard output is a regular (seekable) file. The stream would keep its own offset,
+        // and overwrite what standard error has written to the same file.
         var output = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, bufferSize: 0);
         if (output.CanSeek)
         {

@@ -41,7 +41,7 @@ internal sealed class MemberMonitor(IReplicationHost replication, TimeProvider t
         {
             return await replication.DescribeMembersAsync(stoppingToken);
         }
-#pragma warning disable CA1031 // A failed survey must neither stop the node nor leave the earlier reports standing.
+#pragma warning disable CA1031 // A failed survey must neither stop the node nor keep outdated reports in use.
         catch (Exception failure)
 #pragma warning restore CA1031
         {

@@ -48,6 +48,8 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
             errors.Add(values[NodeSettings.TlsKey], "must be given together with -tls-cert: set both or neither");
         }
 
+        // A token normally replaces the certificate. But an operator's certificate that is given as a flag wins over a
+        // token from the environment.
         var certificateWins = values[NodeSettings.TlsCert].Source == SettingSource.CommandLine
             && values[NodeSettings.TokenFile].Source != SettingSource.CommandLine
             && OperatorCertificate.IsIn(target.CertificateFile);

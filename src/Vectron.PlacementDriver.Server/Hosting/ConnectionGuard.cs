@@ -16,7 +16,7 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// penalized for each flood, and for throttled connections on which no call was answered. If that keeps happening, new
 /// connections from the address are served with an increasing delay. This delay does not apply to connections that are
 /// already open, so other clients behind the same address keep working. A connection that merely ends without a call
-/// costs nothing, because a proxy passes on hundreds of those during an outage.
+/// is not penalized, because a proxy passes on hundreds of such connections during an outage.
 /// </summary>
 internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
 {
@@ -53,7 +53,8 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         var frames = new Http2FrameLimiter(connection.Transport.Input, budget, delay => PauseOrAbortAsync(connection, clientAddress, budget, delay));
         connection.Transport = new MeteredPipe(frames, new CountingPipeWriter(connection.Transport.Output, budget));
 
-        // Kestrel cancels this token when the node asks to close the connection, but also when the client does.
+        // If the node itself closes the connection, the worker on it must not become suspect. Kestrel cancels this
+        // token whichever side asks to close. A GOAWAY frame from the client shows that the client asked.
         var closeRequested = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? CancellationToken.None;
         await using var registration = closeRequested.Register(() =>
         {
@@ -81,7 +82,8 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
 
     private async Task PauseOrAbortAsync(ConnectionContext connection, IPAddress clientAddress, FrameBudget budget, TimeSpan delay)
     {
-        // Without an answered call, a pause counts too. Otherwise a client could spend the budget of one new connection after the other.
+        // A flood always earns strikes. A shorter pause earns strikes only if no call was answered on the connection.
+        // Each connection has a fresh budget, so a client could otherwise avoid the limit by reconnecting.
         if (delay > MaxPause || budget.AnsweredCallCount == 0)
         {
             GetOrAddRecord(clientAddress).AddStrikes(StrikesPerFlood * Math.Min(1, delay / MaxPause), time);

@@ -1,8 +1,8 @@
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// Fails the stop if a background loop had failed before it. The host stops the node after such a failure, but reports
-/// success, so a supervisor would not restart the node.
+/// Throws during shutdown if a background loop has failed earlier, so that the process exits with an error. The .NET
+/// host stops the node after such a failure, but reports success. A supervisor would then not restart the node.
 /// </summary>
 internal sealed class FailedLoopCheck(IServiceProvider services) : LifecycleService
 {

@@ -23,6 +23,8 @@ internal static class GoDriverData
             return;
         }
 
+        // Go data in this node's own folder is always refused. Go data in another node's folder is refused only if no
+        // node of this program uses the data directory yet.
         var nodeDirectories = ListNodeDirectories(options.DataDirectory);
         var goDataPath = FindGoData(options.NodeDirectory);
         if (goDataPath is null && !nodeDirectories.Any(HasOwnData))

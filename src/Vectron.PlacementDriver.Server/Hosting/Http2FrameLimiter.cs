@@ -31,7 +31,10 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     // Streams up to this id are old enough that resetting them is not charged to the budget.
     private int maxFreeResetStreamId;
     private long bytesToSkip = PrefaceBytes;
+
+    // The bytes at the start of the buffer that were already counted. A read returns unconsumed bytes again.
     private long countedBytes;
+
     private ReadOnlySequence<byte> buffer;
 
     /// <summary>Whether the client has announced that it closes the connection.</summary>
@@ -112,6 +115,8 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
             if (headerBytesRead == FrameHeaderBytes)
             {
                 headerBytesRead = 0;
+
+                // A frame header starts with the payload's length (three bytes) and the frame's type (one byte).
                 bytesToSkip = (header[0] << 16) | (header[1] << 8) | header[2];
                 var streamId = BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(StreamIdOffset)) & int.MaxValue;
                 switch (header[3])

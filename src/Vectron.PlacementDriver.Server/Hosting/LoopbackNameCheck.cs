@@ -17,7 +17,10 @@ internal sealed partial class LoopbackNameCheck(
     private bool IsLocalCluster => isLocalCluster ??= options.InitialMembers.Length > 1
         && options.InitialMembers.All(member => FindLoopback(member.RaftAddress) is not null);
 
-    /// <summary>Warns about each such listener. Returns the problem of the listener for peers, or null.</summary>
+    /// <summary>
+    /// Logs a warning for each listener whose name resolves to loopback. Returns the warning about the Raft listener;
+    /// null if there is none.
+    /// </summary>
     public string? Run()
     {
         _ = Check(NodeSettings.GrpcAddr, options.GrpcListen);

@@ -21,8 +21,8 @@ internal sealed partial class ReplicationHostedService(
         await replication.StartAsync(cancellationToken);
         _ = ExitOnFailureAsync();
 
-        // A node that was removed or cut off never hears from a leader again. Its calls must fail before CallDrain
-        // gives up on them.
+        // During a stop, calls wait for a leader for at most a quarter of the shutdown timeout. They thus end before
+        // CallDrain gives up, after half of the timeout. A node that was removed or cut off would never find a leader.
         _ = lifetime.ApplicationStopping.Register(() => replication.BeginStop(options.ShutdownTimeout / 4));
     }
 

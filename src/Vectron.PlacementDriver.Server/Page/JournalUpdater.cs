@@ -23,7 +23,8 @@ internal sealed class JournalUpdater(Journal journal, IReplicationHost replicati
             {
                 var (newState, newStatus, newReports) = (replication.Current, replication.Status, members.Reports);
 
-                // The clock in the state stands still without a leader, which is when these events happen.
+                // These events get the node's current time, not the time in the state. They often happen while there is
+                // no leader, and the state's clock stands still then.
                 journal.RecordChanges(reports, newReports, replication.NowUnixMs);
                 journal.RecordChanges(status, newStatus, replication.NowUnixMs);
                 if (!ReferenceEquals(state, newState))

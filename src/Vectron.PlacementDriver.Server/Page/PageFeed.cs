@@ -88,7 +88,7 @@ internal sealed class PageFeed(
             var change = PageChange.Between(lastSentState, state, DescribeNode(localNode), status, newEntries) with { Samples = samples };
             await WriteEventAsync(output, change, cancellationToken);
 
-            // The first event has the whole state, so its cost says nothing about the next one.
+            // The first event does not lengthen the pause. It holds the whole state, so later events cost far less.
             var elapsed = lastSentState is null ? TimeSpan.Zero : time.GetElapsedTime(startTimestamp);
             lastSentState = state;
             var pause = elapsed * PauseFactor;

@@ -24,7 +24,8 @@ internal sealed class PageState
                 unhealthyShards[shard.Id] = health;
             }
 
-            // A full shard can still have an incomplete copy on a search-only worker, or among surplus replicas.
+            // Look for incomplete copies only where they are possible. A shard with full redundancy can have such a
+            // copy only among its surplus replicas, or as a marked copy on a search-only worker.
             if (health != PageShardHealth.Full || shard.Replicas.Length > shard.ReplicationFactor || !shard.GetMarkedWorkerIds().IsEmpty)
             {
                 foreach (var id in ShardContents.FindIncompleteWorkerIds(Snapshot, shard))

@@ -9,12 +9,14 @@ using Vectron.PlacementDriver.Server.Rpc.Workers;
 namespace Vectron.PlacementDriver.Server.Scheduling;
 
 /// <summary>
-/// On every node: reports workers whose heartbeat connections have closed as suspect. Only the leader knows whether a
-/// worker has since sent a heartbeat to another node, so the report names the connection's last heartbeat.
+/// On every node: reports a worker as suspect when the connection that carried its heartbeats has closed. The worker
+/// may just have switched to another node. So the report has the time of the connection's last heartbeat, and the
+/// leader ignores the report if it knows of a later heartbeat.
 /// </summary>
 internal sealed class ClosedConnectionMonitor(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
-    // The web server closes a connection itself after a longer silence than this, and does not say so.
+    // A connection that closes this long after its last heartbeat is not reported. Kestrel may have closed it for being
+    // silent, which looks the same as a close by the worker.
     private const long MaxSilenceMs = 45_000;
 
     // The time that a worker has to send a heartbeat on a new connection.

@@ -35,7 +35,9 @@ internal sealed class HungReplicaMonitor : IScheduledTask
     private readonly IReplicationHost replication;
     private readonly ObservationPeriod observationPeriod;
     private readonly MembershipReportTimes reportTimes = new();
-    private readonly Dictionary<(ulong Worker, ulong Shard), (long ProgressMarker, long SinceUnixMs)> suspects = [];
+
+    // The replicas that may be hung, each with its progress marker (see IsHung) and the time when it was first seen.
+    private readonly Dictionary<(ulong Worker, ulong Shard), (long ProgressMarker, long SinceUnixMs)> stalls = [];
     private long observationStartUnixMs;
     private ulong currentWorkerGroup;
 
@@ -58,7 +60,7 @@ internal sealed class HungReplicaMonitor : IScheduledTask
         {
             observationStartUnixMs = observationPeriod.SinceUnixMs;
             reportTimes.Restart(observationStartUnixMs);
-            suspects.Clear();
+            stalls.Clear();
         }
 
         var state = replication.Current;
@@ -150,24 +152,24 @@ internal sealed class HungReplicaMonitor : IScheduledTask
     {
         if (progressMarker is not { } currentMarker)
         {
-            suspects.Remove(key);
+            stalls.Remove(key);
             return false;
         }
 
-        if (!suspects.TryGetValue(key, out var suspect) || suspect.ProgressMarker != currentMarker)
+        if (!stalls.TryGetValue(key, out var stall) || stall.ProgressMarker != currentMarker)
         {
-            suspects[key] = (currentMarker, observationPeriod.NowUnixMs);
+            stalls[key] = (currentMarker, observationPeriod.NowUnixMs);
             return false;
         }
 
-        return observationPeriod.NowUnixMs - suspect.SinceUnixMs >= stallMs;
+        return observationPeriod.NowUnixMs - stall.SinceUnixMs >= stallMs;
     }
 
     private void ForgetUnassignedReplicas(PlacementSnapshot state)
     {
-        foreach (var key in suspects.Keys.Where(key => !IsAssigned(state, key.Worker, key.Shard)).ToArray())
+        foreach (var key in stalls.Keys.Where(key => !IsAssigned(state, key.Worker, key.Shard)).ToArray())
         {
-            suspects.Remove(key);
+            stalls.Remove(key);
         }
     }
 

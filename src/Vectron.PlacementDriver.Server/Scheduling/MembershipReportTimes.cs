@@ -9,7 +9,10 @@ internal sealed class MembershipReportTimes
     private const int PageSize = 1024;
 
     private readonly Lock sync = new();
+
+    // Each page covers PageSize consecutive shard ids. A value is the time of a report, in seconds since startUnixMs.
     private readonly Dictionary<ulong, int[]> pages = [];
+
     private readonly HashSet<ulong> reporters = [];
     private long startUnixMs;
 

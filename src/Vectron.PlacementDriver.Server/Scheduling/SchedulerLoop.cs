@@ -41,7 +41,8 @@ internal sealed partial class SchedulerLoop(
         {
             while (true)
             {
-                // The interval is chosen first, so that the feature level is raised soon after the initialization.
+                // Choose the interval before running the tasks. The round that initializes the cluster is then followed
+                // by the short interval, so that the next round raises the feature level soon.
                 var interval = replication.Current.Identity is null ? NewClusterPollInterval : PollInterval;
                 await RunTasksAsync(stoppingToken);
                 await Task.Delay(interval, time, stoppingToken);

@@ -74,7 +74,7 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
         lastArchived = state;
         lock (sync)
         {
-            // The budget does not count idempotency keys, and no question about the past needs them.
+            // Archive the state without its idempotency keys. Nobody reads them here, and their memory is not counted.
             states.Enqueue((state with { Idempotency = IdempotencyLedger.Empty }, addedBytes));
             bytes += addedBytes;
             while (HasTooManyStates(state))

@@ -25,7 +25,8 @@ internal sealed class SuspectMonitor(IReplicationHost replication, TimeProvider 
             return null;
         }
 
-        // The stored time of a heartbeat may lag by more than the timeout, so the buffered time decides.
+        // Check each worker again with the time in the leader's heartbeat buffer. Steady heartbeats reach the log late,
+        // so the time in the state may be older than the timeout even for a live worker.
         var cutoffUnixMs = observationPeriod.NowUnixMs - state.Settings.GetSuspectAfterMs();
         var silent = LivenessCheck.FindSuspect(state, observationPeriod.NowUnixMs, observationPeriod.SinceUnixMs)
             .Select(replication.BufferedHeartbeats.WithLatestHeartbeat)

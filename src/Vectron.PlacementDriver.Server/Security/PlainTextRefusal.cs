@@ -124,7 +124,8 @@ internal static class PlainTextRefusal
         }
     }
 
-    // RFC 9113, section 6.8.
+    // The payload has the last stream id (four bytes, here 0), the error code (four bytes) and the reason. See RFC
+    // 9113, section 6.8.
     private static byte[] CreateGoAwayFrame(ReadOnlySpan<byte> reason)
     {
         var frame = new byte[FrameHeaderLength + 8 + reason.Length];

@@ -45,8 +45,9 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
             return;
         }
 
-        // Kestrel would close the socket right after its GOAWAY. A call that the client is just starting would then
-        // fail, instead of moving to a new connection. So at a renewal, let the client close first.
+        // If the connection ends because either side renews its certificate, give the client time to close first.
+        // Kestrel would close the socket right after sending GOAWAY. A call that the client is just starting would then
+        // fail, instead of moving to a new connection.
         var hasNodeRenewed = caller is { Credentials.Superseded.IsCompleted: true };
         if (hasNodeRenewed || expiry?.IsExpiring(caller!.NotAfter) == true)
         {
@@ -96,7 +97,8 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
             ? AuthenticationResult.Anonymous
             : CertificateValidator.Validate(certificate, chain?.ChainPolicy.ExtraStore, credentialSet.Tls.Authorities, credentials.ClusterId, CertificateValidator.ClientAuthentication);
 
-        // Connections between nodes outlive their certificates, so that a missed renewal does not cost the majority.
+        // A connection between nodes stays usable after its certificate has expired. Otherwise a missed renewal could
+        // leave the cluster without a majority.
         var notAfter = kind == ListenerKind.Peers ? DateTimeOffset.MaxValue : result.NotAfter;
         connection.Features.Set(new CallerFeature(result, credentialSet, notAfter));
         if (kind != ListenerKind.Peers)

@@ -31,6 +31,8 @@ internal sealed class AssignmentSession(
         var confirmation = confirmer.ConfirmAsync(cancellationToken);
         while (true)
         {
+            // The confirmation proves that this node's state is up to date. Check it before reading the feed, so that
+            // the feed already contains everything that was confirmed.
             var isConfirmed = confirmation.IsCompleted;
             var lookup = feed.FindStepsAfter(feed.LatestState.Revision);
             var worker = lookup.LatestState.Workers.GetValueOrDefault(workerId)

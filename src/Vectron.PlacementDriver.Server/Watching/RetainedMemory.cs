@@ -4,8 +4,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>
-/// Estimates the memory that a node spends on its past. States share their unchanged parts, so an earlier state keeps
-/// only the records alive that have changed since.
+/// Estimates the memory that a node needs to keep earlier states. States share their unchanged parts, so an earlier
+/// state costs only the memory of the records that have been replaced since.
 /// </summary>
 internal static class RetainedMemory
 {

@@ -57,6 +57,7 @@ internal sealed class WatchSession(
 
     private async Task<long> SendSnapshotAsync(PlacementSnapshot snapshot, CancellationToken cancellationToken)
     {
+        // Each part is sent only once the next part is known, because the last part must be flagged.
         WatchResponse? part = null;
         foreach (var state in view.GetSnapshotParts(snapshot))
         {

@@ -4,8 +4,9 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
-/// The two caches of the real gateway: the routes of each collection, and the shard's route for each vector that was
-/// used. An entry is dropped early only when a worker reports a stale epoch, and an expired one is never used.
+/// Simulates the real gateway's two caches. The route cache has the routes of each collection. The resolve cache has,
+/// for each vector that was used, the route of its shard. An entry is used until it expires, or until a worker reports
+/// that its epoch is stale.
 /// </summary>
 /// <param name="timeline">The clock.</param>
 /// <param name="network">The network to the driver.</param>

@@ -14,7 +14,10 @@ internal sealed class GroupReplica
     /// <summary>When the replica last stopped.</summary>
     public DateTimeOffset StoppedAt { get; set; }
 
-    /// <summary>Whether the replica has caught up with its group.</summary>
+    /// <summary>
+    /// Whether the replica has finished its first catch-up, and has not lost its disk since. Unlike a complete copy in
+    /// the driver, the replica may still lack vectors: see <see cref="Gaps"/>.
+    /// </summary>
     public bool IsComplete { get; set; }
 
     /// <summary>Whether the replica has ever caught up, even if its disk was lost later.</summary>

@@ -7,6 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// </summary>
 internal sealed partial class ShardGroup
 {
+    // The group's writes, in order. A "position" is an offset in this list, and an "index" is a Raft index.
     private readonly List<VectorWrite> log = [];
 
     // For each vector key, the position in the log of its newest entry.
@@ -130,6 +131,7 @@ internal sealed partial class ShardGroup
         }
         else if (replica.LogEnd < leader.LogStart || replica.LogEnd + CompactionOverhead < SnapshotIndex)
         {
+            // The entries that the replica needs next were compacted, so the leader sends a snapshot.
             if (leader.SendsVectors)
             {
                 replica.Gaps = leader.Gaps;

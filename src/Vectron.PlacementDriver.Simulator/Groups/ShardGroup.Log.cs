@@ -2,7 +2,8 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>
 /// Numbers the entries of a group's Raft log. Each initial member, election, membership change and batch of writes
-/// takes one entry. Workers report only the index of the last write, so a log can be compacted while that index is low.
+/// takes one entry. Workers report only the index of the last write. The other entries also lead to snapshots, so a log
+/// may already be compacted although the reported index is low.
 /// </summary>
 internal sealed partial class ShardGroup
 {

@@ -15,7 +15,10 @@ internal sealed partial class ShardGroup
     private ImmutableArray<ShardGroup> origins = [];
     private KeyRange range;
     private DateTimeOffset? initialCopyEndsAt;
+
+    // The number of writes that came from clients, and were not copied from an origin.
     private int directWriteCount;
+
     private bool wasDeletedAsSuperseded;
     private bool wasAbandoned;
 

@@ -48,6 +48,8 @@ internal sealed partial class ShardGroup
             return;
         }
 
+        // The seed, the shard and the next term determine the election's winner and its duration. The top 24 bits give
+        // a fraction from 0 to 1.
         var randomBits = SplitMix.Of(seed ^ (shardId << 20) ^ (term + 1));
         var randomFraction = (randomBits >> 40) / (double)(1 << 24);
         electionEndsAt ??= now + (timings.ElectionTime * (1 + randomFraction));

@@ -235,6 +235,7 @@ internal sealed partial class ShardGroup(
         return true;
     }
 
+    // Explains why the driver should not have requested a removal; null if the removal was safe.
     private string? FindRemovalProblem(ulong workerId, bool wasComplete, int remainingComplete)
     {
         if (wasComplete && remainingComplete < redundancyFloor.MinCompleteReplicas)
@@ -258,6 +259,7 @@ internal sealed partial class ShardGroup(
 
     private bool IsRunning(ulong workerId) => replicas.GetValueOrDefault(workerId) is { IsRunning: true };
 
+    // In a simulated group, a replica is live if it is running and has finished its first catch-up.
     private bool IsLive(ulong workerId) => replicas.GetValueOrDefault(workerId) is { IsRunning: true, IsComplete: true };
 
     // Whether a replica is live and has no gaps in its data. A gap arises when the replica installs a snapshot that

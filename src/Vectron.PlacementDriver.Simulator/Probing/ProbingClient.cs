@@ -8,15 +8,16 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Simulator.Probing;
 
 /// <summary>
-/// Chooses a node as Vectron's Go programs do, faults included. It stays with one node until a call fails. Then it probes
-/// its addresses from the first, under a lock that all calls need, and repeats the call once. Every failed call probes.
+/// Chooses a node as Vectron's Go programs do, including their weaknesses. The client uses one node until a call fails.
+/// It then probes: it sends a test call to each address in order, until a node answers. The failed call is repeated
+/// once, on that node. Each failed call runs its own probe, and new calls wait meanwhile.
 /// </summary>
 public sealed class ProbingClient : IDisposable
 {
     private static readonly TimeSpan GatewayCallTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan WorkerStartTimeout = TimeSpan.FromSeconds(5);
 
-    // Probes have no deadline. This is how long gRPC for Go waits for a server that does not answer.
+    // The real probes have no deadline, but gRPC for Go gives up on a silent server after this time.
     private static readonly TimeSpan SilentAddressTimeout = TimeSpan.FromSeconds(20);
 
     private readonly ImmutableArray<string> addresses;
@@ -36,8 +37,8 @@ public sealed class ProbingClient : IDisposable
     public static ProbingClient ForGateway(IEnumerable<string> addresses, TimeProvider time) => new(addresses, isWorker: false, time);
 
     /// <summary>
-    /// Creates a worker's client. It probes with <c>ListWorkers</c> over new connections, and its calls have no deadline. At its
-    /// start, all addresses together get five seconds.
+    /// Creates a worker's client. It probes with <c>ListWorkers</c> over new connections, and its calls have no
+    /// deadline. The first probe after a start has five seconds for all addresses together.
     /// </summary>
     public static ProbingClient ForWorker(IEnumerable<string> addresses, TimeProvider time) => new(addresses, isWorker: true, time);
 

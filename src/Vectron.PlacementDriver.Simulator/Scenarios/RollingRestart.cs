@@ -20,7 +20,8 @@ internal sealed class RollingRestart(
 {
     private static readonly TimeSpan MaintenanceMargin = TimeSpan.FromMinutes(10);
 
-    // Routes from before the maintenance may reach a gateway a moment after it has begun.
+    // The operator waits until the gateway's cached routes have expired, plus this margin. Routes that were sent just
+    // before the maintenance began may reach the gateway a moment later.
     private static readonly TimeSpan RoutesInFlight = TimeSpan.FromSeconds(1);
 
     private readonly Queue<int> pendingWorkers = new(cluster.Scenario.SelectWorkers(step.Workers));

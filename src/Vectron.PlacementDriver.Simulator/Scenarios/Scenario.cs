@@ -119,6 +119,7 @@ internal sealed record Scenario
         Zone = Zones.IsEmpty ? "" : Zones[(number - 1) % Zones.Length],
         ReportsDiskId = ReportsDiskIds,
         OpenTime = OpenTime,
+        // Current Vectron workers report their process's memory, so the sizes vary: 12 to 14 MiB.
         MemoryBytes = (Kind == WorkerKind.Today ? 12L + (number % 3) : 13L) << 20,
         ReportsMembershipLate = (number + Seed) % 2 == 0,
     };

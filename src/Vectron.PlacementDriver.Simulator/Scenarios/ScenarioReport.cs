@@ -43,7 +43,7 @@ internal sealed record ScenarioReport
     /// <summary>The outcomes of the gateway's writes and reads.</summary>
     public required RequestTally Requests { get; init; }
 
-    /// <summary>The outcomes of the writes that followed the creation of a collection at once.</summary>
+    /// <summary>The outcomes of the writes that were sent immediately after a collection was created.</summary>
     public required RequestTally FirstWrites { get; init; }
 
     /// <summary>The outcomes of the gateway's single-shard searches.</summary>

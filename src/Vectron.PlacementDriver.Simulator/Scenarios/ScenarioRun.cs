@@ -163,6 +163,7 @@ internal sealed class ScenarioRun
             result = result with { Problems = result.Problems.Add(problem) };
         }
 
+        // The cluster must stay healed for the scenario's quiet time. A problem or a new move restarts that time.
         if (!result.Problems.IsEmpty || Cluster.Tally.AddedMembers != membersAddedWhenHealed)
         {
             healedAt = null;

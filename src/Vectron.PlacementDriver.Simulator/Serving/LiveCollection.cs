@@ -93,7 +93,8 @@ public sealed class LiveCollection
     {
         lock (gate)
         {
-            // Each search scans all vectors. Unbounded growth would outrun a scrub on a busy machine.
+            // Stop growing at MaxLoadVectors. Each search scans all vectors, so on a busy machine a scrub could not
+            // keep up with a collection that grows without limit.
             if (ids.Count < MaxLoadVectors)
             {
                 TryWrite();

@@ -59,7 +59,8 @@ public sealed class LiveWorker : IAsyncDisposable
         {
             listener = await WorkerListener.StartAsync(endpoint, cancellationToken);
 
-            // Nobody dials the raft address, but it must be new. It is on loopback, or doctor would report workers on several machines.
+            // Nobody dials the Raft address, but it identifies the worker, so it must be unique. It is a loopback
+            // address, because 'vectron-pd doctor' would otherwise report workers on several machines.
             var raftAddress = $"127.{string.Join('.', RandomNumberGenerator.GetBytes(3))}:7201";
             worker.Profile = worker.Profile with { GrpcAddress = listener.Address, RaftAddress = raftAddress };
         }
@@ -89,7 +90,10 @@ public sealed class LiveWorker : IAsyncDisposable
         driver = new PlacementDriverClient(clientOptions);
     }
 
-    /// <summary>Stops the worker but closes no connection, as in a power cut. Only its silence shows that.</summary>
+    /// <summary>
+    /// Stops the worker but closes no connection, as in a power cut. The driver notices only that heartbeats are
+    /// missing.
+    /// </summary>
     public async Task StopSilentlyAsync(CancellationToken cancellationToken = default)
     {
         // Let any heartbeat in flight finish first, so that it cannot arrive after the worker has restarted.
@@ -151,8 +155,8 @@ public sealed class LiveWorker : IAsyncDisposable
     }
 
     /// <summary>
-    /// Cuts the worker off from its groups for the duration of an action. That happens between two of its heartbeats, so none of
-    /// them shows it.
+    /// Cuts the worker off from its groups while an action runs. No heartbeat is sent meanwhile, so the driver does not
+    /// learn of the interruption.
     /// </summary>
     public async Task RunCutOffAsync(Action action)
     {
@@ -194,14 +198,17 @@ public sealed class LiveWorker : IAsyncDisposable
         }
     }
 
-    /// <summary>Makes searches rank "dot" by the dot product, which the real worker does not.</summary>
+    /// <summary>
+    /// Makes searches use the dot product for the metric "dot". The real worker uses the Euclidean distance instead.
+    /// </summary>
     public void ComputeDotProducts() => WithLock(() => endpoint.ComputesDotProducts = true);
 
-    /// <summary>Ends the worker during each search that matches. The caller's connection breaks.</summary>
+    /// <summary>Crashes the worker during each search that matches. The caller's connection breaks.</summary>
     public void CrashDuringSearch(Func<SearchRequest, bool> isFatal) => WithLock(() => endpoint.IsFatal = isFatal);
 
     /// <summary>
-    /// Turns on a fault of today's worker: after a delete, each search of that shard ends it, also after a restart.
+    /// Simulates a bug of the current Vectron worker: once a vector was deleted from a shard, each search of that shard
+    /// crashes the worker. A restart does not help.
     /// </summary>
     public void CrashAfterDeletes() => CrashDuringSearch(request => groups.HasDeletion(request.ShardId));
 

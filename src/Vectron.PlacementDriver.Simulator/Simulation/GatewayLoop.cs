@@ -103,7 +103,7 @@ internal sealed class GatewayLoop(
         }
     }
 
-    // A call may fail although it created the collection. Its repeat then gets ALREADY_EXISTS.
+    // ALREADY_EXISTS counts as success, because an earlier attempt may have created the collection before it failed.
     private async Task<bool> TryCreateAsync(CreateCollectionRequest request, CancellationToken cancellationToken)
     {
         while (true)

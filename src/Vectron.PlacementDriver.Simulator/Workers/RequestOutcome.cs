@@ -6,7 +6,7 @@ internal enum RequestOutcome
     /// <summary>The vector was written or found.</summary>
     Served,
 
-    /// <summary>The worker does not run the shard, or still opens it.</summary>
+    /// <summary>The worker does not run the shard, or is still loading it after a restart.</summary>
     NotHere,
 
     /// <summary>

@@ -14,10 +14,10 @@ internal sealed class RunningReplica(Assignment assignment, ulong indexAtStart)
     /// </summary>
     public ulong IndexAtStart { get; } = indexAtStart;
 
-    /// <summary>When the replica will have rebuilt its index from its disk; null once it has.</summary>
+    /// <summary>When the replica will have rebuilt its search index from its disk; null once that is done.</summary>
     public DateTimeOffset? OpensAt { get; set; }
 
-    /// <summary>Whether the replica still rebuilds its index. Meanwhile it neither votes nor serves.</summary>
+    /// <summary>Whether the replica is rebuilding its search index. Meanwhile it neither votes nor serves.</summary>
     public bool IsOpening => OpensAt is not null;
 
     /// <summary>

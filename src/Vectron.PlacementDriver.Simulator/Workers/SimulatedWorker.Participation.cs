@@ -1,8 +1,9 @@
 namespace Vectron.PlacementDriver.Simulator.Workers;
 
 /// <summary>
-/// When a worker's replicas take part in their groups. A replica that still opens, or is isolated, is reported as running
-/// without a leader. To its group it is a stopped member.
+/// Decides when a worker's replicas take part in their groups. A replica does not take part while it is opening
+/// (rebuilding its search index after a restart), or while its worker is isolated. Heartbeats report such a replica as
+/// running without a leader, and its group treats it as stopped.
 /// </summary>
 internal sealed partial class SimulatedWorker
 {

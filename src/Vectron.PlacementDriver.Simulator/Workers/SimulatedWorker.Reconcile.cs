@@ -17,7 +17,10 @@ internal sealed partial class SimulatedWorker
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly Queue<Assignment> assignmentsToReconcile = [];
+
+    // The workers for which a change of the current shard has timed out. They are skipped until the next list arrives.
     private readonly HashSet<ulong> failedTargets = [];
+
     private PendingChange? currentChange;
 
     /// <summary>Carries out as many of the pending changes as are possible now.</summary>

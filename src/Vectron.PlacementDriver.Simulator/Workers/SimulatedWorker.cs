@@ -172,6 +172,8 @@ internal sealed partial class SimulatedWorker(
 
     private RegisterWorkerRequest StripUnsupportedFields(RegisterWorkerRequest request) => Profile.SupportsNewerFields ? request : BasicWorkerRequests.From(request);
 
+    // Every third heartbeat collects the members of the groups that this worker leads. A worker that reports late sends
+    // them with the following heartbeat.
     private void ReportMembership(HeartbeatRequest heartbeat, DateTimeOffset now)
     {
         var previousMemberships = delayedMemberships;

@@ -9,8 +9,8 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
 /// <summary>Logs the <see cref="ChangeWarnings"/> of a call, and stores them for the call's response.</summary>
 /// <remarks>
-/// Warnings that need a forecast are found before the change is proposed. Otherwise a call could time out although its
-/// change was committed.
+/// Some warnings need a forecast, which plans the moves that the change would cause and can be slow. Those warnings are
+/// found before the change is proposed. Otherwise a call could time out although its change was committed.
 /// </remarks>
 internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvider time, ILogger logger)
 {

@@ -3,8 +3,9 @@ using Vectron.PlacementDriver.Domain;
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
 /// <summary>
-/// Runs the answers that have to plan moves. They are the most expensive ones, so they run one at a time and leave the other
-/// processors to lookups and Raft. Callers that ask the same question about the same revision share one answer.
+/// Computes forecasts: the answers for which moves have to be planned. Forecasts are expensive, so they run one at a
+/// time and leave the other processors to lookups and Raft. Callers that ask the same question about the same revision
+/// share one answer.
 /// </summary>
 internal sealed class ForecastRunner : IDisposable
 {

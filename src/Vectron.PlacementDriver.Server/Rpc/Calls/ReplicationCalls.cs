@@ -111,7 +111,10 @@ internal sealed class ReplicationCalls(
         return committed;
     }
 
-    /// <summary>Creates a collection, and may then <see cref="FirstRoutes.PauseCreationAsync">pause</see>.</summary>
+    /// <summary>
+    /// Creates a collection. If workers still run a deleted collection of the same name, the answer is delayed (see
+    /// <see cref="FirstRoutes.PauseCreationAsync"/>). Dry runs and retries of a committed call are not delayed.
+    /// </summary>
     public async Task CreateCollectionAsync(CreateCollection command, IMessage request, ServerCallContext call)
     {
         var mayPause = DryRunContext.Of(call) is null

@@ -120,8 +120,9 @@ internal sealed partial class RpcInterceptor(
 
         if (status != StatusCode.OK)
         {
-            // The library writes a message unless the method throws, which would cost more than the whole call. Discard
-            // that message, so that the caller gets a Trailers-Only response, which proxies and clients may retry.
+            // Discard the placeholder response of a failed call, so that the caller gets a Trailers-Only response,
+            // which proxies and clients may retry. The gRPC library omits the response only if the method throws, and
+            // an exception would cost more than the whole call.
             httpContext.Response.Body = Stream.Null;
             LogRefusal(method, context);
         }

@@ -17,7 +17,10 @@ internal static class RpcStatus
     /// <summary>The call cannot be served now; trying again, here or on another node, is safe.</summary>
     public static RpcException Unavailable(string message) => new(new Status(StatusCode.Unavailable, message));
 
-    /// <summary>Refuses a unary call without an exception. Use it for refusals that come in floods. Nobody sees the returned message.</summary>
+    /// <summary>
+    /// Refuses a unary call by setting its status. This is cheaper than an exception, so use it for frequent refusals.
+    /// The returned response is a placeholder that is never sent.
+    /// </summary>
     public static TResponse Refuse<TResponse>(ServerCallContext call, StatusCode code, string message)
         where TResponse : new()
     {

@@ -9,9 +9,9 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
 /// <summary>
-/// Implements <c>-stale-routes</c>: without a leader, gateways' reads are answered from this node's own state, for a limited
-/// time after that state was last known to be up to date. Only a linearizable read shows that, so an idle node makes one
-/// periodically.
+/// Implements <c>-stale-routes</c>: without a leader, the node answers gateways' reads from its own state. It does so
+/// only for a limited time after that state was last confirmed to be up to date. Only a linearizable read confirms the
+/// state, so this service makes such a read periodically.
 /// </summary>
 internal sealed class StaleReads : BackgroundService
 {

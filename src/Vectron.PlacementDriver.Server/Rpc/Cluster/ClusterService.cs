@@ -57,6 +57,8 @@ internal sealed class ClusterService(IReplicationHost replication, ReplicationCa
         }
 
         var committed = await calls.ExecuteCommandAsync(command, request, context);
+
+        // For this command, Outcome.Id is the revision of the change, or 0 if no setting changed.
         return committed.Outcome.Id == 0
             ? new UpdateSettingsResponse { Revision = committed.Snapshot.Revision }
             : SettingDescription.Of((long)committed.Outcome.Id, committed.Snapshot.SettingsHistory);

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 internal sealed record HistoryFilter(
     ulong WorkerId, ulong ShardId, string Collection, HistorySubject? Subject, long AfterRevision, int Limit)
 {
-    // This is the upper bound of history_kept, so that every entry is within reach.
+    // Equals the highest value of the setting history_kept, so that one request can return the whole history.
     private const int MaxEntries = 100_000;
     private const int DefaultEntries = 100;
 

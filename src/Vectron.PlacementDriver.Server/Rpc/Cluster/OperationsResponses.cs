@@ -80,7 +80,8 @@ internal static class OperationsResponses
         response.Sentences.AddRange(forecast.Sentences);
         response.WorkerIds.AddRange(forecast.WorkerIds.Select(id => id.ToString(CultureInfo.InvariantCulture)));
 
-        // Released clients read the first entry of this list whenever the answer is no.
+        // LosingQuorum must not be empty when the workers cannot stop, because released clients then read its first
+        // entry. So if no shard loses its quorum, the field lists the shards that lose their last copy.
         var endangeredShards = forecast.ShardsLosingQuorum.IsEmpty
             ? forecast.ShardsLosingLastCopy
             : forecast.ShardsLosingQuorum;

@@ -76,6 +76,8 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         // A shard may still change after the hash check above. Each move therefore includes the shard epoch that it was
         // planned for, and is skipped if that epoch has changed.
         var committed = await calls.ExecuteCommandAsync(new StartMoves(plan.Moves), request, context);
+
+        // For this command, Outcome.Id is the number of moves that were started.
         return new ApplyPlanResponse { Begun = (int)committed.Outcome.Id };
     }
 

@@ -10,8 +10,9 @@ using Vectron.PlacementDriver.Server.Rpc.Calls;
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>
-/// Prepares a cluster for a restore or an import. A new cluster stays at the first feature level until its leader has
-/// checked every node, and neither of the two should run by the rules of that level.
+/// Raises a new cluster's feature level before a restore or an import. A new cluster stays at the first level until its
+/// leader has asked every node which levels it supports. Without this step, an early restore or import would run by the
+/// rules of the first level.
 /// </summary>
 internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost replication)
 {
@@ -24,8 +25,8 @@ internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost rep
     public async Task<PlacementSnapshot> PrepareAsync(uint backupLevel, bool isDryRun, ServerCallContext context)
     {
         var state = await calls.ReadAsync(context);
-        var mayBeStarting = RestoreRule.IsUnused(state) && state.FeatureLevel < FeatureLevels.Newest;
-        if (!mayBeStarting && backupLevel <= state.FeatureLevel)
+        var mayAwaitRaise = RestoreRule.IsUnused(state) && state.FeatureLevel < FeatureLevels.Newest;
+        if (!mayAwaitRaise && backupLevel <= state.FeatureLevel)
         {
             return state;
         }
@@ -57,7 +58,7 @@ internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost rep
                 + $"Run a version that supports it on every node, without -max-feature-level, and restore again"));
         }
 
-        // The state machine would refuse too, but its message at feature level 1 is frozen and lacks this advice.
+        // The state machine would also refuse, but without this advice: its message at feature level 1 must not change.
         if (RestoreRule.IsBlockedByRerankers(state))
         {
             throw Refuse(string.Create(

@@ -48,8 +48,8 @@ internal sealed class CollectionStatusCache
 
         var response = CollectionDescription.Of(snapshot, collection);
 
-        // A change of a worker invalidates only the shards that it hosts. So a response cannot be cached if it names a
-        // leader that has left its shard.
+        // Do not cache a response that names a leader that has left its shard. A change of a worker invalidates only
+        // the shards that the worker hosts, so the cache would miss changes of that leader.
         if (collection.Routes.ShardIds.Any(id => HasLeaderLeft(snapshot.Shards[id])))
         {
             return response;
@@ -67,7 +67,8 @@ internal sealed class CollectionStatusCache
     {
         lock (sync)
         {
-            // A response from an earlier state may have missed its invalidation.
+            // Cache only responses that were built from the latest state. The log entry that invalidates an older
+            // response may already have been processed.
             if (!ReferenceEquals(snapshot, latestState) || entry.Bytes > maxBytes)
             {
                 return;
@@ -114,7 +115,9 @@ internal sealed class CollectionStatusCache
             Remove((before ?? after)!.Name);
         }
 
-        // Whether a collection is ready also depends on the deleted shards of its name.
+        // A collection is not ready while workers run shards of a deleted collection with the same name. So its
+        // response can change when such a shard leaves the state, or stops being a worker's LastShard (the deleted
+        // shard that keeps an assignment list from being empty).
         foreach (var (before, _) in changes.Shards.Where(change => change.After is null))
         {
             Remove(before!.Collection);

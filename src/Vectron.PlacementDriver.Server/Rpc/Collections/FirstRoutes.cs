@@ -12,21 +12,27 @@ using Vectron.PlacementDriver.Server.Shedding;
 namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 
 /// <summary>
-/// Lets requests for routes wait while <see cref="NewCollections"/> holds them back. Gateways ignore <c>ready</c>, and do
-/// not repeat a write that reaches a worker before its shard does.
+/// Delays requests for the routes of a new collection until the workers have started its shards.
+/// <see cref="NewCollections"/> decides for how long. The delay is needed because gateways ignore the field
+/// <c>ready</c>, and do not retry a write that a worker refused because it did not run the shard yet.
 /// </summary>
 internal sealed class FirstRoutes
 {
-    /// <summary>The most calls that wait on one node. Further calls get UNAVAILABLE, because a gateway would cache early routes.</summary>
+    /// <summary>
+    /// The maximum number of waiting calls on one node. Further calls get UNAVAILABLE rather than routes, because a
+    /// gateway would cache routes that do not work yet.
+    /// </summary>
     public const int MaxWaitingCalls = 1_000;
 
     /// <summary>How often a waiting call looks at the state.</summary>
     public static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(25);
 
-    // The answer must leave 300 ms before the deadline. The rest covers the last poll and a late timer.
+    // A wait ends this long before the call's deadline: 300 ms for the answer to reach the caller, and 100 ms for the
+    // last poll and a late timer.
     private static readonly TimeSpan DeadlineMargin = TimeSpan.FromMilliseconds(400);
 
-    // Routes of a reused name wait for up to 12 s, but Vectron's clients allow one call only 10 s.
+    // If a collection reuses a deleted collection's name, its routes are held back for up to 12 s. Vectron's clients
+    // allow a call only 10 s, so CreateCollection takes over this part of the wait.
     private static readonly TimeSpan CreationPause = TimeSpan.FromSeconds(3);
 
     private readonly NewCollections newCollections;
@@ -43,7 +49,8 @@ internal sealed class FirstRoutes
         NewCollections newCollections, IReplicationHost replication, AdmissionLimiters limiters, CallGate gate,
         PlacementDriverOptions options, IMeterFactory meters, TimeProvider time)
     {
-        // A gateway has one connection, which must keep streams free for its other lookups.
+        // Waiting calls may use four fifths of a connection's streams. A gateway has only one connection, and needs the
+        // remaining streams for its other lookups.
         maxWaitingPerConnection = Math.Max(options.MaxStreams * 4 / 5, 1);
         (this.newCollections, this.replication, this.limiters, this.gate, this.time) = (newCollections, replication, limiters, gate, time);
         meters.Create(ServerMetrics.MeterName).CreateObservableGauge(
@@ -112,7 +119,8 @@ internal sealed class FirstRoutes
             RpcStatus.Unavailable($"collection {QuotedText.Of(name)} is not ready{reason}; try again in a few seconds");
     }
 
-    // Waits outside the admission limits. Returns false if too many calls wait, the caller leaves, or the node stops.
+    // Waits until the hold ends or the time is up, and returns true in both cases. Returns false if too many calls
+    // wait, the caller cancels, or the node stops. Load shedding does not count the call while it waits.
     private async Task<bool> TryWaitWhileAsync(Func<bool> isHeld, TimeSpan limit, ServerCallContext call)
     {
         var startTimestamp = time.GetTimestamp();
@@ -144,7 +152,7 @@ internal sealed class FirstRoutes
         }
     }
 
-    // Returns whether the node and the connection are within their limits.
+    // Adjusts the numbers of waiting calls. Returns whether the node and the connection are within their limits.
     private bool CountWaiting(string connectionId, int change)
     {
         lock (sync)

@@ -7,28 +7,31 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 
 /// <summary>
-/// Decides for how long the routes of a new collection are held back. It needs only the replicated state, so it does not
-/// matter which nodes the workers and gateways call.
+/// Decides for how long the routes of a new collection are held back. Routes wait until the workers have stopped the
+/// shards of any deleted collection with the same name, and the new shards have had time to elect leaders. Both waits
+/// have a time limit. The decision uses only the replicated state, so it does not matter which nodes the workers and
+/// gateways call.
 /// </summary>
 internal sealed class NewCollections
 {
     // A group elects its leader within a second after a majority has started.
     private const long ElectionMs = 1_000;
 
-    // A worker stops shards as soon as it gets a list without them.
+    // The time that a worker needs to stop a shard, once it has an assignment list without that shard.
     private const long StopMs = 500;
 
-    // A worker needs one more heartbeat to release a deleted shard than to learn of a new one.
+    // The wait for deleted shards may last this much longer than the wait for new shards. A worker needs one more
+    // heartbeat to release a deleted shard than to learn of a new shard.
     private const long HeartbeatIntervalMs = 5_000;
 
-    // By the collection's lowest shard id, because a name can be used again.
+    // The key is the collection's lowest shard id, because a later collection can reuse the name.
     private readonly ConcurrentDictionary<ulong, Progress> progressByShardId = [];
     private readonly TimeProvider time;
     private readonly long startTimestamp;
     private readonly long startLimitMs;
     private readonly long deletionLimitMs;
     private long clockOffsetMs;
-    private long quietFromUnixMs;
+    private long allHoldsEndUnixMs;
     private long nextPruningUnixMs;
 
     /// <summary>Subscribes to this node's state changes, unless the wait is turned off.</summary>
@@ -51,7 +54,7 @@ internal sealed class NewCollections
     /// <summary>Finds why a collection's routes must wait now. Costs one comparison while no collection is new.</summary>
     public RouteHold FindHold(PlacementSnapshot snapshot, string name)
     {
-        if (snapshot.ClockUnixMs >= Volatile.Read(ref quietFromUnixMs))
+        if (snapshot.ClockUnixMs >= Volatile.Read(ref allHoldsEndUnixMs))
         {
             return RouteHold.None;
         }
@@ -74,6 +77,9 @@ internal sealed class NewCollections
             {
                 progress.Revision = snapshot.Revision;
                 progress.AwaitsDeletion = CollectionStart.AwaitsDeletion(snapshot, collection);
+
+                // Keep the earliest time that any state has shown, because CollectionStart may estimate too late a
+                // time.
                 progress.LastAnswerUnixMs = CollectionStart.FindLastAnswerUnixMs(snapshot, collection) is { } answerUnixMs
                     ? Math.Min(answerUnixMs, progress.LastAnswerUnixMs ?? answerUnixMs)
                     : null;
@@ -118,15 +124,16 @@ internal sealed class NewCollections
 
     private void Record(PlacementSnapshot state, StateChanges? changes)
     {
-        // The offset must be able to shrink: the cluster clock runs slower after a wall clock was set back.
+        // Always overwrite the offset, even with a lower value. After a wall clock was set back, the cluster clock runs
+        // slower than this node's monotonic clock.
         Volatile.Write(ref clockOffsetMs, state.ClockUnixMs - ElapsedMs);
         var mayHaveNewCollections = changes is null || !changes.Collections.IsEmpty;
         if (mayHaveNewCollections)
         {
-            Volatile.Write(ref quietFromUnixMs, state.ClockUnixMs + deletionLimitMs);
+            Volatile.Write(ref allHoldsEndUnixMs, state.ClockUnixMs + deletionLimitMs);
         }
 
-        if (changes is not null && state.ClockUnixMs < quietFromUnixMs)
+        if (changes is not null && state.ClockUnixMs < allHoldsEndUnixMs)
         {
             RecordDrops(state, changes);
         }
@@ -155,12 +162,17 @@ internal sealed class NewCollections
 
     private sealed class Progress(long endUnixMs)
     {
+        // When the hold ends at the latest.
         public long EndUnixMs => endUnixMs;
 
+        // The revision of the last state that was examined.
         public long Revision { get; set; } = -1;
 
+        // When the last of the collection's workers got the new shards in the answer to a heartbeat. Null while a
+        // worker has not got them yet.
         public long? LastAnswerUnixMs { get; set; }
 
+        // When a shard of a deleted collection with the same name last left a worker's assignment list.
         public long LastDropUnixMs { get; set; }
 
         public bool AwaitsDeletion { get; set; }

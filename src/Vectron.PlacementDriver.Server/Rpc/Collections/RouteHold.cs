@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 /// <summary>Why the routes of a new collection are held back.</summary>
 internal enum RouteHold
 {
-    /// <summary>They are not.</summary>
+    /// <summary>The routes are not held back.</summary>
     None,
 
     /// <summary>Workers are starting the shards, so writes would fail.</summary>

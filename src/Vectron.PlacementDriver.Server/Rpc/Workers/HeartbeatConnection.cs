@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 /// </summary>
 internal sealed class HeartbeatConnection
 {
-    // A worker that connects anew for each heartbeat closes each connection too.
+    // A connection counts only after this many heartbeats. A worker may open a new connection for each heartbeat, and
+    // the end of such a connection does not suggest a crash.
     private const int MinHeartbeats = 2;
 
     private static readonly string HeartbeatPath = $"/{Contract.PlacementService.Descriptor.FullName}/Heartbeat";
@@ -58,8 +59,8 @@ internal sealed class HeartbeatConnection
     }
 
     /// <summary>
-    /// Returns the worker that may have crashed now that the connection has ended; null for none. A worker whose last
-    /// heartbeat failed is not among them: it closes the connection itself, to try another node.
+    /// Returns the worker that may have crashed now that the connection has ended; null for none. The result is also
+    /// null if the last heartbeat failed, because a worker then closes the connection itself to try another node.
     /// </summary>
     public SilentWorker? FindLostWorker()
     {

@@ -82,7 +82,8 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
         var snapshot = await calls.ReadAsync(context);
         var command = new RequestValidator().EnsureValid(ScrubRequests.ToCommand(request, snapshot.FeatureLevel));
 
-        // Below feature level 6, the state machine does not drop outdated readings itself.
+        // If an operator confirmed a worker's copies after the scrub began, the scrub's results for that worker are
+        // outdated. They are dropped here, because the state machine drops them only from feature level 6 on.
         var current = command.WithoutOutdatedReadings(snapshot.History);
         await calls.ExecuteCommandAsync(current, request, context);
         var dropped = command.Shards.Zip(current.Shards)

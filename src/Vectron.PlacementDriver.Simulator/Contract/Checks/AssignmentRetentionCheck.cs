@@ -20,7 +20,8 @@ internal sealed class AssignmentRetentionCheck : IContractCheck
 
         foreach (var (shardId, previous) in sender.LastAssignments)
         {
-            // A restored driver shows its old replicas while it is frozen, but a worker that was told of its removal stays removed.
+            // A shard may leave the list of a worker that was told of its removal from that shard. This holds even if
+            // the driver names the worker as a replica again, as a restored driver does while it is frozen.
             var wasToldOfRemoval = !previous.Replicas.Contains(sender.Id)
                 && cluster.Shards.TryGetValue(shardId, out var shard)
                 && shard.FormerReplicas.Contains(sender.Id);

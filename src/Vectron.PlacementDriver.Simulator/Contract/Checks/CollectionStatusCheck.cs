@@ -64,8 +64,8 @@ internal sealed class CollectionStatusCheck : IContractCheck
         var searchOnlyAddresses = cluster.Workers.Values.Where(worker => worker.IsSearchOnly).Select(worker => worker.GrpcAddress);
         var listsMember = listedAddresses.Any(memberAddresses.Contains);
         var hasDuplicates = listedAddresses.Distinct().Count() != listedAddresses.Count;
-        var strangeAddresses = listedAddresses.Except(memberAddresses).Except(searchOnlyAddresses);
-        if (!listsMember || hasDuplicates || strangeAddresses.Any())
+        var unexpectedAddresses = listedAddresses.Except(memberAddresses).Except(searchOnlyAddresses);
+        if (!listsMember || hasDuplicates || unexpectedAddresses.Any())
         {
             yield return $"has addresses [{string.Join(", ", listedAddresses)}], but its replicas are at [{string.Join(", ", memberAddresses)}]";
         }
@@ -73,6 +73,8 @@ internal sealed class CollectionStatusCheck : IContractCheck
 
     private static IEnumerable<string> CheckLeader(string collection, ShardStatus shard, ObservedCluster cluster)
     {
+        // A shard is ready once it has a leader. It may stay unready only if a collection with the same name was
+        // deleted, because workers may still run that collection's shards.
         var hasLeader = shard.LeaderId != 0;
         var isReadyTooEarly = shard.Ready && !hasLeader;
         var isUnreadyWithoutReason = !shard.Ready && hasLeader && !cluster.HasDeletedShards(collection);

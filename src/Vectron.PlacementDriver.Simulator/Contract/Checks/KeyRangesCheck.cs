@@ -53,6 +53,7 @@ internal sealed class KeyRangesCheck : IContractCheck
             expectedStart = unchecked(shard.KeyRangeEnd + 1);
         }
 
+        // After a range that ends at the last key, expectedStart has wrapped around to 0.
         if (expectedStart != 0)
         {
             yield return $"the last shard ends at {unchecked(expectedStart - 1)}, not at the last key";

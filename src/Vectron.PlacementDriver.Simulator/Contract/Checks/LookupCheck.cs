@@ -52,7 +52,8 @@ internal sealed class LookupCheck : IContractCheck
         }
     }
 
-    // Returns null if the vector falls into a gap between the ranges. KeyRangesCheck reports such gaps.
+    // An empty vector id selects the shard with the lowest id. Returns null if the vector falls into a gap between the
+    // ranges. KeyRangesCheck reports such gaps.
     private static ObservedShard? FindOwningShard(string vectorId, ObservedCollection collection, ObservedCluster cluster)
     {
         var hash = KeyHash.Of(vectorId);

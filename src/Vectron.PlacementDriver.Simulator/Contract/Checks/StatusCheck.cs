@@ -88,6 +88,7 @@ internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : ICon
             return [StatusCode.NotFound];
         }
 
+        // The driver may refuse routes while workers still run a deleted collection of the same name.
         var awaitsDeletion = status == StatusCode.Unavailable && cluster.HasDeletedShards(collection);
         return awaitsDeletion ? [StatusCode.Unavailable] : [StatusCode.OK];
     }
