@@ -79,8 +79,9 @@ public static class AssignmentList
             return false;
         }
 
-        // Search-only workers report no epochs, so they never release a shard. They must not search it under its old
-        // name.
+        // A deleted shard leaves the list as soon as a new collection takes its collection's name. Otherwise searches
+        // in the new collection would reach the deleted shard. The driver cannot wait for a search-only worker to
+        // acknowledge the deletion, because such a worker reports no epochs.
         return snapshot.FeatureLevel < FeatureLevels.PromptDeletion || !ShardRetirement.IsSuperseded(snapshot, shard);
     }
 

@@ -36,6 +36,8 @@ public static class AssignmentListSize
     public static ImmutableArray<ulong> FindUndeliverable(PlacementSnapshot snapshot)
     {
         var workerIds = ImmutableArray.CreateBuilder<ulong>();
+
+        // All search-only workers get the same list of all shards, so that list is measured only once.
         long? allShardsBytes = null;
         foreach (var worker in snapshot.Workers.Values)
         {
@@ -115,6 +117,7 @@ public static class AssignmentListSize
 
     private static long Estimate(IPlacementState state, string collection, ImmutableArray<ulong> replicas)
     {
+        // An id appears in replicas, initial_members and bootstrap_members, with up to 10 digits and a separator.
         const int BytesPerReplicaId = 3 * 11;
         long bytes = FixedBytesPerShard + JsonEncodedText.Encode(collection).EncodedUtf8Bytes.Length;
         foreach (var replica in replicas)

@@ -70,8 +70,8 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
                 MessageCode.NoWorkerForCollection.With(Name, eligible.ExplainIneligible()));
         }
 
-        // There must be enough suitable workers right now. If a replica were added later, it might not receive the
-        // vectors that had been written by then.
+        // A request with options needs a suitable worker for every replica, unless it is forced. A replica that is
+        // added later might not receive the vectors that have been written by then.
         if (suitable.IsEmpty || (Options is { Forced: false } && suitable.Length < GetReplicationFactor(draft)))
         {
             return CommandOutcome.Rejected(

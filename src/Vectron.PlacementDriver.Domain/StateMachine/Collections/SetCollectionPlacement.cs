@@ -22,8 +22,8 @@ public sealed record SetCollectionPlacement(
     string Name, int ReplicationFactor, CollectionPlacement Placement, bool Forced) : Command
 {
     /// <summary>
-    /// True to remove surplus replicas without a scrub, even if vectors are lost; otherwise null. It holds until they
-    /// are removed, or until the next such command without it.
+    /// True to remove the replicas beyond the replication factor without a scrub, even if vectors are lost; otherwise
+    /// null. The permission ends when these replicas are gone, or when a later command omits it.
     /// </summary>
     public bool? AcceptsLoss { get; init; }
 
@@ -75,20 +75,21 @@ public sealed record SetCollectionPlacement(
 
     private void SetAcceptsLoss(PlacementDraft draft, Collection collection, bool acceptsLoss)
     {
-        Shard[] waiting =
+        Shard[] shardsToUpdate =
         [
             .. collection.Routes.ShardIds.Select(draft.FindShard).OfType<Shard>()
                 .Where(shard => shard.Replicas.Length > ReplicationFactor && (shard.Surplus?.AcceptsLoss ?? false) != acceptsLoss),
         ];
-        foreach (var shard in waiting)
+        foreach (var shard in shardsToUpdate)
         {
             draft.Put(SurplusRule.RequireNewScrub(draft, shard, acceptsLoss));
         }
 
-        if (waiting.Length > 0)
+        if (shardsToUpdate.Length > 0)
         {
             var code = acceptsLoss ? MessageCode.LossAccepted : MessageCode.LossNoLongerAccepted;
-            draft.AddHistoryEntry(HistorySubject.Collection, code.With(Name, waiting.Length), collection: Name);
+            var message = code.With(Name, shardsToUpdate.Length);
+            draft.AddHistoryEntry(HistorySubject.Collection, message, collection: Name);
         }
     }
 

@@ -32,7 +32,8 @@ public sealed record CommandOutcome
     public ulong Id { get; }
 
     /// <summary>
-    /// The time at which the leader buffered a steady heartbeat, which the state does not show yet; otherwise null.
+    /// For a heartbeat that needed no log entry, the time at which the leader buffered it; otherwise null. The state
+    /// does not show such a heartbeat yet.
     /// </summary>
     [SinceLevel(FeatureLevels.SuspectWorkers)]
     public long? HeartbeatUnixMs { get; init; }

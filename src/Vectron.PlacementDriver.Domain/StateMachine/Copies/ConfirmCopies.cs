@@ -12,8 +12,8 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
 /// Records an operator's confirmation that the current copies on one worker are complete, after a scrub found nothing
-/// missing. This clears every <see cref="CopyReason"/> of them. Copies that the worker gets later are not covered.
-/// Returns the number of confirmed copies.
+/// missing. This clears every reason to distrust these copies (<see cref="CopyReason"/>). Copies that the worker gets
+/// later are not covered. Returns the number of confirmed copies.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker. Rejected with

@@ -10,8 +10,10 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// Gives a copy a <see cref="CopyReason"/> when it falls so far behind that it may get a snapshot instead of log entries.
-/// That is evidence only if the replica is known not to run: any report can be old.
+/// Records a reason to distrust a copy (<see cref="CopyReason"/>) when its replica falls far behind. Such a replica may
+/// get a Raft snapshot instead of log entries, and many workers' snapshots contain no vectors. If the replica is known
+/// not to have run, the lag is <em>evidence</em>, which takes the copy out of the routes. Otherwise the lag is only a
+/// <em>doubt</em>, because the reported index may just be old.
 /// </summary>
 internal static class CopyEvidence
 {
@@ -21,10 +23,14 @@ internal static class CopyEvidence
     /// <summary>The maximum number of entries that a member can miss and still catch up from the log.</summary>
     public const ulong MaxMissedEntries = 50;
 
-    // The first routes of a collection wait until each member has had its list for a second, but at most 7 s.
+    // Gateways get the first routes of a new collection once each member has had its assignment list for ElectionMs.
+    // They wait at most FirstRoutesWaitMs for that.
     private const long ElectionMs = 1_000, FirstRoutesWaitMs = 7_000;
 
-    /// <summary>Records a worker's restart: a gap in each copy that is far behind. Earlier scrubs no longer release replicas.</summary>
+    /// <summary>
+    /// Records a reason against each copy of a restarted worker that is far behind. The worker's shards also need a new
+    /// scrub before they may remove a surplus replica.
+    /// </summary>
     public static void HandleRestart(PlacementDraft draft, Worker worker)
     {
         if (draft.FeatureLevel < FeatureLevels.CopyReasons)
@@ -34,14 +40,15 @@ internal static class CopyEvidence
 
         foreach (var replica in GetReplicas(draft, worker))
         {
+            // A replica that has reported neither a write nor a leader counts as starting for the first time.
             var reason = replica is { AppliedIndex: 0, LeaderView: 0 } ? CopyReason.Late : CopyReason.Gap;
             Update(draft, replica.Shard, SurplusRule.RequireNewScrub(draft, WithLag(draft, replica, replica.AppliedIndex, reason)));
         }
     }
 
     /// <summary>
-    /// Call this before a worker gains full snapshots. Its old process may have sent an empty one to a member that is
-    /// just returning.
+    /// Call this before recording that a worker now sends snapshots with vectors. The worker's old process may have
+    /// sent an empty snapshot to a member that is just returning, so such a member gets a doubt if it is far behind.
     /// </summary>
     public static void HandleUpgrade(PlacementDraft draft, Worker before)
     {
@@ -68,7 +75,10 @@ internal static class CopyEvidence
         }
     }
 
-    /// <summary>Records a heartbeat. The draft must already hold its indexes, but not yet its views of the leaders.</summary>
+    /// <summary>
+    /// Updates the reasons against a worker's copies after a heartbeat. The draft must already hold the applied indexes
+    /// from the heartbeat, but not yet the leaders that the heartbeat names.
+    /// </summary>
     public static void ApplyHeartbeat(PlacementDraft draft, Worker before, RecordHeartbeat heartbeat)
     {
         if (draft.FeatureLevel < FeatureLevels.CopyReasons)
@@ -86,13 +96,15 @@ internal static class CopyEvidence
                 continue;
             }
 
-            // A replica that was away may have caught up by a snapshot since, so its earlier index counts.
+            // A replica that was away is judged by its index from before this heartbeat. The new index would hide the
+            // lag if the replica has caught up through a snapshot.
             var earlier = draft.GetReplica(replica.Shard, before);
             var wasAway = (!earlier.TakesPart || earlier.IsHung) && !HasStartedInTime(earlier);
             var reason = replica is { IsStopped: true, AppliedIndex: 0 } ? CopyReason.Late : CopyReason.Doubt;
             var shard = WithLag(draft, replica, wasAway ? earlier.AppliedIndex : replica.AppliedIndex, reason);
 
-            // A move is about to give up a copy for its target, without a scrub. Elections compact the log too, so any absence counts.
+            // The target of a move gets a doubt after any absence, because the source will be removed without a scrub.
+            // Elections compact the log too, so the target may have got a snapshot even if it missed few writes.
             if (wasAway && shard.Move?.TargetId == worker.Id && replica.Reason == CopyReason.None && !CopyProof.ReceivesFullSnapshots(replica, CopyProof.IsProvenSender))
             {
                 shard = shard.WithReason(draft, worker.Id, CopyReason.Doubt);
@@ -101,6 +113,8 @@ internal static class CopyEvidence
             var mayProve = shard.CopyRecords is not null && !replica.IsStopped;
             Update(draft, replica.Shard, mayProve ? CopyProof.ApplyReport(draft.GetReplica(shard, worker)) : shard);
 
+            // After a start, a replica reports no index until the next write. Its stored index is therefore refreshed
+            // below, or the replica would seem far behind at every heartbeat.
             var mayIndexBeOutdated = !earlier.TakesPart || replica.AppliedIndex == 0 || shard.NeedsScrub;
             if (mayIndexBeOutdated && IsFarBehind(replica, replica.AppliedIndex))
             {
@@ -114,10 +128,15 @@ internal static class CopyEvidence
         }
     }
 
-    /// <summary>Whether the others have reported more entries beyond an index than a compacted log keeps.</summary>
+    /// <summary>
+    /// Whether another replica is more than <see cref="MaxMissedEntries"/> ahead of the given index. Always false for a
+    /// basic worker, which reports no indexes.
+    /// </summary>
     public static bool IsFarBehind(in Replica replica, ulong index) =>
         CopyProof.GetHighestAppliedIndex(replica.State, replica.Shard, exceptId: replica.WorkerId) > index + MaxMissedEntries && replica.Worker is { IsBasic: false };
 
+    // Returns the shard with a reason against the replica, if the index is so far behind that the replica may get an
+    // empty snapshot. The given reason is weakened to a doubt unless the lag counts as evidence.
     private static Shard WithLag(PlacementDraft draft, in Replica replica, ulong index, CopyReason reason)
     {
         var shard = replica.Shard;
@@ -133,7 +152,8 @@ internal static class CopyEvidence
             && isIndexKnown
             && !CopyProof.ReceivesFullSnapshots(replica, sender => sender.Reason <= CopyReason.Doubt);
 
-        // Vector counts can prove a late copy. They must not once it has missed writes, because it may hold old values.
+        // A late copy that falls behind after it has applied writes gets the stronger reason Gap. Equal vector counts
+        // would clear Late, but counts cannot reveal the old values that this copy may now hold.
         if (replica.Reason == CopyReason.Late && index > 0)
         {
             reason = CopyReason.Gap;
@@ -146,7 +166,8 @@ internal static class CopyEvidence
         return SurplusRule.RequireNewScrub(draft, shard.WithReason(draft, replica.WorkerId, reason));
     }
 
-    // Whether an initial member got its first list before gateways got their first routes, and started the shard at once.
+    // Whether an initial member got the new shard before gateways could write to it, and started it at once. Such a
+    // member has missed nothing, so it does not count as having been away.
     private static bool HasStartedInTime(Replica earlier)
     {
         var isFirstStart =

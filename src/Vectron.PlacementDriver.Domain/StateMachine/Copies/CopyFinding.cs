@@ -4,7 +4,9 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>What a scrub concluded about one copy.</summary>
 /// <param name="WorkerId">The worker that holds the copy; may be search-only.</param>
-/// <param name="Verdict">Why the copy is to be marked, if it is.</param>
+/// <param name="Verdict">
+/// What is wrong with the copy. Any verdict but <see cref="CopyVerdict.None"/> marks the copy.
+/// </param>
 /// <param name="HeldPercent">The share of the sample that the copy had right, from 0 to 100, rounded down.</param>
 /// <param name="VectorId">A vector that the verdict rests on; null for none.</param>
 [method: JsonConstructor]

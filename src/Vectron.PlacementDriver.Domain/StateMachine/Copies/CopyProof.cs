@@ -9,8 +9,9 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// The facts that clear a copy's <see cref="CopyReason"/> without an operator. None of them clears a scrub's mark. Proof
-/// is needed because many workers write snapshots without vectors: a member that gets one still reports the right index.
+/// Decides when a copy is <em>proven</em> to hold all vectors, which clears the reason to distrust it
+/// (<see cref="CopyReason"/>). Proof is needed because many workers write Raft snapshots without vectors, and a member
+/// that gets such a snapshot still reports the right index. Only an operator can clear a scrub's mark.
 /// </summary>
 internal static class CopyProof
 {
@@ -18,7 +19,10 @@ internal static class CopyProof
     public static bool IsRequired(IPlacementState state) =>
         state.FeatureLevel >= FeatureLevels.CompleteCopies && !state.Settings.TrustsReplicas;
 
-    /// <summary>Proves a replica that has caught up, if it was sent all vectors or counts as many. Returns the updated shard.</summary>
+    /// <summary>
+    /// Proves a replica that has caught up, if it was sent all vectors or reports as many vectors as a proven replica.
+    /// Returns the updated shard.
+    /// </summary>
     public static Shard Evaluate(in Replica replica)
     {
         if (replica.State.FeatureLevel < FeatureLevels.CopyReasons)
@@ -36,7 +40,10 @@ internal static class CopyProof
             : replica.Shard;
     }
 
-    /// <summary>Applies the report of a running replica. If it shows that the shard is unwritten, no member has missed anything.</summary>
+    /// <summary>
+    /// Tries to prove a running replica that has just reported. If the report shows that the shard was never written
+    /// to, no member can have missed a vector, so the other members are proven too. Returns the updated shard.
+    /// </summary>
     public static Shard ApplyReport(in Replica reporter)
     {
         var (state, shard) = (reporter.State, Evaluate(reporter));
@@ -66,10 +73,14 @@ internal static class CopyProof
         _ => false,
     };
 
-    /// <summary>Applies a scrub that began at a revision and compared all replicas. Returns the updated shard.</summary>
+    /// <summary>
+    /// Proves the copies in which a scrub of all replicas found no difference. The scrub began at the given revision,
+    /// so it cannot clear a reason that was recorded later. Returns the updated shard.
+    /// </summary>
     public static Shard ApplyScrub(IPlacementState state, Shard shard, long revision)
     {
-        // A vector that only a copy with evidence lacks does not speak against its holder.
+        // A difference normally counts against both replicas, because the holder may have missed a delete. The holder
+        // is not blamed if the replica that lacks the vector already has a reason stronger than a doubt.
         bool SpeaksAgainstHolder(CopyDifference found) =>
             state.GetReplica(shard, found.WorkerId).Reason <= CopyReason.Doubt;
 
@@ -134,7 +145,10 @@ internal static class CopyProof
         return highest;
     }
 
-    /// <summary>Whether nothing was ever written to a shard: no replica reports progress, although one would know of it.</summary>
+    /// <summary>
+    /// Whether nothing was ever written to a shard: no replica reports a write, and at least one replica would know of
+    /// any write.
+    /// </summary>
     public static bool WasNeverWrittenTo(IPlacementState state, Shard shard) =>
         !state.GetReplicas(shard).Any(replica => replica.HighestAppliedIndex != 0) && state.GetReplicas(shard).Any(replica => CanWitnessWrites(replica));
 
@@ -143,8 +157,9 @@ internal static class CopyProof
         state.GetReplicas(shard).Any(replica => replica is { VectorCount: not null, IsProven: true });
 
     /// <summary>
-    /// Whether a replica would know of any write to its shard. A worker reports only the writes since its start, so this
-    /// takes an initial member that has run since before the shard existed. Basic workers never report writes.
+    /// Whether a replica would know of any write to its shard. A worker reports only the writes since its start, so the
+    /// replica must be an initial member whose worker has run since before the shard existed. Basic workers never
+    /// report writes.
     /// </summary>
     public static bool CanWitnessWrites(in Replica replica)
     {
@@ -165,7 +180,10 @@ internal static class CopyProof
             || BasicWorkers.FindBasicHost(replica.State, replica.Shard) == 0;
     }
 
-    /// <summary>Whether two replicas count the same vectors at the same moment. An empty one could reach an older count by new writes.</summary>
+    /// <summary>
+    /// Whether two replicas report the same number of vectors at the same log index, as far as their indexes are known.
+    /// The other replica's count must be current, because new writes could bring an empty copy up to an old count.
+    /// </summary>
     public static bool HaveEqualCounts(in Replica replica, in Replica other)
     {
         var isCountCurrent = other is { IsLive: true, IsHung: false };
@@ -179,11 +197,13 @@ internal static class CopyProof
 
     private static bool IsProvable(in Replica replica) => IsRequired(replica.State) && replica is { Reason: not CopyReason.None, IsMarked: false };
 
-    // The senders were proven when they sent. If the shard has lost all its proofs since, the move proves nothing.
+    // Full snapshots prove a move's target only while the shard still has a proven replica. The senders counted as
+    // proven when they sent, but may have turned out to be incomplete since.
     private static bool WasSentAllVectors(in Replica replica) =>
         replica.WasSentFullSnapshots && replica.State.GetReplicas(replica.Shard).Any(other => other.Reason == CopyReason.None);
 
-    // Counts prove only a late copy: one that returns may hold old values. If all copies are late, none is better than the others.
+    // Equal vector counts prove only a copy that joined late. A copy that was away may have the right number of
+    // vectors, but with old values.
     private static bool HasEqualVectorCount(Replica replica)
     {
         if (replica is not { Reason: CopyReason.Late, VectorCount: not null, Shard.Replicas.Length: > 1 })
@@ -197,6 +217,7 @@ internal static class CopyProof
             return true;
         }
 
+        // The copy is also proven if all copies are late and have equal counts, because no better copy exists.
         return !replicas.Any(other => other.Reason != CopyReason.Late || !HaveEqualCounts(replica, other));
     }
 }

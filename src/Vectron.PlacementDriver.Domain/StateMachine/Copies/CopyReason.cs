@@ -9,18 +9,21 @@ public enum CopyReason
     /// <summary>Nothing speaks against the copy.</summary>
     None,
 
-    /// <summary>It seemed far behind, which an old report can cause too. It stays in the routes until a scrub decides.</summary>
+    /// <summary>
+    /// The replica seemed far behind, but its report may just have been old. The copy stays in the routes until a scrub
+    /// has checked it.
+    /// </summary>
     Doubt,
 
-    /// <summary>It was added after the first write, or first ran after the log was compacted.</summary>
+    /// <summary>The replica was added after the first write, or first ran after the log was compacted.</summary>
     Late,
 
-    /// <summary>It was too far behind to catch up from the log when its worker restarted.</summary>
+    /// <summary>The replica was too far behind to catch up from the log when its worker restarted.</summary>
     Gap,
 
-    /// <summary>A scrub found old values or deleted vectors in it.</summary>
+    /// <summary>A scrub found old values or deleted vectors in the copy.</summary>
     Stale,
 
-    /// <summary>A scrub found that it lacks vectors.</summary>
+    /// <summary>A scrub found that the copy lacks vectors.</summary>
     Lacking,
 }

@@ -5,7 +5,10 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
-/// <summary>Maintains what a shard records about its copies.</summary>
+/// <summary>
+/// Reads and updates what a shard records about its copies, chiefly the reasons to distrust them
+/// (<see cref="CopyReason"/>). A <em>mark</em> is a reason that a scrub found: the copy is stale or lacks vectors.
+/// </summary>
 public static class CopyRecords
 {
     private const int MostOfSamplePercent = 90;
@@ -34,7 +37,7 @@ public static class CopyRecords
     /// <summary>The ids of the vectors that marked copies lacked.</summary>
     public static IEnumerable<string> GetMissingVectorIds(this Shard shard) => (shard.MissingVectors ?? []).Select(vector => vector.Id);
 
-    /// <summary>The stored reason of a copy; null for none.</summary>
+    /// <summary>The record of why a worker's copy is distrusted; null if there is none.</summary>
     internal static CopyRecord? FindRecord(this Shard shard, ulong workerId)
     {
         foreach (var record in shard.CopyRecords ?? [])
@@ -48,17 +51,25 @@ public static class CopyRecords
         return null;
     }
 
-    /// <summary>Returns the shard with a reason against a copy, unless it has a stronger one. Earlier scrubs can no longer clear it.</summary>
+    /// <summary>
+    /// Returns the shard with a reason recorded against a copy. If the copy already has a stronger reason, that reason
+    /// stays. In both cases, scrubs that have already begun can no longer clear the record.
+    /// </summary>
     internal static Shard WithReason(this Shard shard, PlacementDraft draft, ulong workerId, CopyReason reason)
     {
         var earlier = shard.FindRecord(workerId);
         var record = earlier?.Reason >= reason ? earlier.Value : new CopyRecord(workerId, reason, 0);
         var updated = shard.WithRecord(workerId, record with { Revision = draft.CurrentRevision + 1 });
+
+        // The leader fills a move's target. If the leader's copy is distrusted, the target may not get all vectors.
         var isSender = shard.LeaderId == workerId && shard.Move?.TargetId != workerId;
         return isSender ? updated.WithoutSentVectors() : updated;
     }
 
-    /// <summary>Returns the shard with what a scrub found about a copy. Without a verdict, an earlier mark only gets the new share.</summary>
+    /// <summary>
+    /// Returns the shard with a copy marked according to a scrub's finding. A finding without a verdict only updates
+    /// <see cref="CopyRecord.HeldMost"/> of an existing mark.
+    /// </summary>
     internal static Shard WithFinding(this Shard shard, PlacementDraft draft, CopyFinding finding)
     {
         var (workerId, heldMost) = (finding.WorkerId, finding.HeldPercent >= MostOfSamplePercent);
@@ -72,11 +83,15 @@ public static class CopyRecords
             ? shard.WithListedMark(workerId, isMarked: true)
             : shard.WithRecord(workerId, new CopyRecord(workerId, reason, draft.CurrentRevision + 1, heldMost));
 
-        // A move's target may have got its snapshot from the marked replica, even if another one leads now.
+        // A mark on any replica means that a move's target may not have got all vectors. The marked replica may have
+        // sent the snapshot, even if another replica leads now.
         return (shard.Replicas.Contains(workerId) ? marked.WithoutSentVectors() : marked).WithMissingVector(workerId, finding.VectorId);
     }
 
-    /// <summary>Returns the shard without a copy's reason or mark. Below feature level 5, it also takes <see cref="WithProof"/>.</summary>
+    /// <summary>
+    /// Returns the shard without a copy's reason or mark. Below feature level 5, the copy counts as proven only after a
+    /// call to <see cref="WithProof"/> as well.
+    /// </summary>
     internal static Shard WithoutMark(this Shard shard, ulong workerId) =>
         shard.WithRecord(workerId, null).WithListedMark(workerId, isMarked: false).WithMissingVector(workerId, null);
 
@@ -85,7 +100,9 @@ public static class CopyRecords
         ? shard.WithListedProof(state, workerId)
         : shard.WithRecord(workerId, null).WithoutNewcomer(workerId);
 
-    /// <summary>Returns the shard with a replica that is about to be added recorded as late.</summary>
+    /// <summary>
+    /// Returns the shard with <see cref="CopyReason.Late"/> recorded against a replica that is about to be added.
+    /// </summary>
     /// <param name="shard">The shard.</param>
     /// <param name="draft">The state.</param>
     /// <param name="workerId">The replica's worker.</param>
@@ -109,6 +126,7 @@ public static class CopyRecords
     internal static Shard WithoutCopy(this Shard shard, ulong workerId) =>
         shard.WithoutMark(workerId).WithoutListing(workerId).WithPoorIndex(workerId, isPoor: false).WithoutNewcomer(workerId) with
         {
+            // Replicas still includes the leaving replica. Keep Surplus only if too many replicas remain without it.
             Surplus = shard.Replicas.Length - 1 > shard.ReplicationFactor ? shard.Surplus : null,
         };
 

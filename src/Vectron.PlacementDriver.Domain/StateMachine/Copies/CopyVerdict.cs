@@ -1,9 +1,9 @@
 namespace Vectron.PlacementDriver.Domain.Copies;
 
-/// <summary>What a scrub blames a copy for.</summary>
+/// <summary>What a scrub found wrong with a copy.</summary>
 public enum CopyVerdict
 {
-    /// <summary>Nothing. An earlier mark stays.</summary>
+    /// <summary>This scrub does not mark the copy. A mark from an earlier scrub stays.</summary>
     None,
 
     /// <summary>The copy lacks vectors that exist.</summary>

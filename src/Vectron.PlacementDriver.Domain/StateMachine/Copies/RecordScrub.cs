@@ -8,8 +8,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// Records which copies a scrub has checked, and what it found. A replica that was checked and is not listed as poor has a
-/// good index again. Skips shards and workers that no longer exist. Only new marks and changed indexes enter the history.
+/// Records which copies a scrub has checked, and what it found. If a checked replica is not listed as having a poor
+/// search index, its index counts as good again. Skips shards and workers that no longer exist. The history gets
+/// entries only for newly marked copies, and for search indexes that became poor or good.
 /// </summary>
 /// <param name="Shards">The shards.</param>
 public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
@@ -47,7 +48,10 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
             BytesPerShard + (BytesPerWorkerId * (shard.CheckedWorkerIds.Length + shard.PoorIndexWorkerIds.Length)) + (shard.Result?.EstimateBytes() ?? 0));
     }
 
-    /// <summary>Drops the readings of workers that were confirmed after the scrub began.</summary>
+    /// <summary>
+    /// Drops what the scrub read from a worker if an operator confirmed that worker's copies after the scrub began. The
+    /// confirmation is the newer information.
+    /// </summary>
     public RecordScrub WithoutOutdatedReadings(HistoryLedger history)
     {
         var confirmations = history.Entries.Where(entry => entry.Text.Code == MessageCode.CopiesConfirmed).ToArray();
@@ -68,12 +72,13 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
                 continue;
             }
 
+            // A scrub is a comparison if it read every replica that has its disk, and the members have not changed.
             var isComparison = scrubbed.Epoch == shard.Epoch
                 && shard.Replicas.All(id => scrubbed.CheckedWorkerIds.Contains(id) || draft.GetReplica(shard, id).IsDiskLost);
             var updated = isComparison && shard.NeedsScrub ? shard with { ScrubbedEpoch = shard.Epoch } : shard;
             updated = ApplyIndexes(draft, updated, scrubbed, events);
 
-            // A revision that this cluster has not reached was read from another one.
+            // Ignore a result with a revision that this cluster has not reached: it comes from another cluster.
             if (scrubbed.Result is { } result && result.Revision <= draft.CurrentRevision)
             {
                 updated = ApplyFindings(draft, updated, result, events);
@@ -148,11 +153,12 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         };
         if (result.IsEmpty == true && scrubbed.Epoch == shard.Epoch && result.Revision >= record.ComparedRevision)
         {
+            // An empty result lists no checked workers, but it means that every replica answered.
             record = WithDifferences(draft, record, shard, scrubbed with { CheckedWorkerIds = shard.Replicas }, result);
             return ApplyEmptyResult(draft, shard, record, result);
         }
 
-        // Two scrubbers may finish in another order than they began.
+        // Keep the comparison that began last. Two scrubbers may finish in a different order than they began.
         if (isComparison && result.Revision >= record.ComparedRevision)
         {
             var comparedIds = shard.Replicas.RemoveAll(id => !scrubbed.CheckedWorkerIds.Contains(id));
@@ -165,6 +171,8 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         return isComparison ? CopyProof.ApplyScrub(draft, shard, result.Revision) : shard;
     }
 
+    // Records that no replica returned a vector. The shard counts as scrubbed, but no copy is proven and no comparison
+    // is recorded, because replicas that have lost their search indexes also return nothing.
     private static Shard ApplyEmptyResult(PlacementDraft draft, Shard shard, ScrubRecord record, ScrubResult result)
     {
         var isClean = record.Differences is null
@@ -183,7 +191,9 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         };
     }
 
-    // A sample can miss a difference. So one ends only with a scrub that knew of it, and therefore read its vector again.
+    // Adds the scrub's differences to the stored ones. A stored difference is dropped only by a scrub that began after
+    // it was recorded, and read both replicas. Such a scrub reads the vector in question again, whereas a random sample
+    // could miss it.
     private static ScrubRecord WithDifferences(PlacementDraft draft, ScrubRecord record, Shard shard, ScrubbedShard scrubbed, ScrubResult result)
     {
         var wereKnown = result.Revision >= record.DifferencesRevision;

@@ -30,15 +30,21 @@ public sealed record ScrubRecord
     /// <summary>When the last clean scrub was recorded, by the cluster clock; 0 for never.</summary>
     public long CleanUnixMs { get; init; }
 
-    /// <summary>The differences that no later scrub has found gone, at most one for each ordered pair of replicas; null for none.</summary>
+    /// <summary>
+    /// The unresolved differences between replicas, at most one for each ordered pair of replicas; null for none.
+    /// </summary>
     public ImmutableArray<CopyDifference>? Differences { get; init; }
 
-    /// <summary>The revision from which scrubs know of all <see cref="Differences"/>; null if there are none.</summary>
+    /// <summary>
+    /// The revision at which the newest of the <see cref="Differences"/> was recorded; null if there are none. Only a
+    /// scrub that began at or after this revision can resolve them.
+    /// </summary>
     public long? DifferencesRevision { get; init; }
 
     /// <summary>
-    /// True if the last visit found every replica empty; otherwise null. Lost indexes look the same, so such a visit is
-    /// no comparison. It sets <see cref="ComparedIds"/> and <see cref="AppliedIndex"/> only for the schedule.
+    /// True if the last visit found every replica empty; otherwise null. Such a visit does not count as a comparison,
+    /// because replicas that have lost their search indexes also look empty. The visit still sets
+    /// <see cref="ComparedIds"/> and <see cref="AppliedIndex"/>, which are needed to schedule the next scrub.
     /// </summary>
     [SinceLevel(FeatureLevels.EmptiedShards)]
     public bool? WasEmpty { get; init; }

@@ -6,7 +6,10 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// <param name="Revision">The revision that the scrub read before its first call to a worker.</param>
 /// <param name="AppliedIndex">The shard's highest applied index at that revision.</param>
 /// <param name="Findings">The copies to mark, and the marked copies that were measured again.</param>
-/// <param name="Differences">Which replica lacks something that another one holds, whether or not it is to blame.</param>
+/// <param name="Differences">
+/// The pairs of replicas in which one lacks a vector or value that the other holds. A pair is listed even if the scrub
+/// cannot tell which replica is wrong.
+/// </param>
 public sealed record ScrubResult(long Revision, ulong AppliedIndex, ImmutableArray<CopyFinding> Findings, ImmutableArray<CopyDifference> Differences)
 {
     /// <summary>True if every replica answered, and none returned a vector; otherwise null.</summary>

@@ -6,7 +6,9 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// <param name="ShardId">The shard.</param>
 /// <param name="Epoch">The shard's epoch during the scrub.</param>
 /// <param name="CheckedWorkerIds">The workers whose copies were checked to the end, whatever the result.</param>
-/// <param name="PoorIndexWorkerIds">Those of them whose searches miss too many of the vectors that they hold.</param>
+/// <param name="PoorIndexWorkerIds">
+/// The checked workers whose searches miss too many of the vectors that they hold.
+/// </param>
 /// <param name="Result">What the scrub found; null from command lines before version 1.1, and below feature level 5.</param>
 public sealed record ScrubbedShard(
     ulong ShardId, ulong Epoch, ImmutableArray<ulong> CheckedWorkerIds, ImmutableArray<ulong> PoorIndexWorkerIds, ScrubResult? Result = null)

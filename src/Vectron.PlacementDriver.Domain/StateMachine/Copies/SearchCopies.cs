@@ -61,7 +61,10 @@ internal static class SearchCopies
     public static Shard WithCopy(PlacementDraft draft, Shard shard, Worker worker) =>
         CanBeComplete(draft, shard, worker) ? shard : shard with { SearchCopies = GetWorkerIds(draft, shard).Add(worker.Id).Sort() };
 
-    /// <summary>If a replica's heartbeat shows that a shard is still unwritten, the search-only workers have missed nothing.</summary>
+    /// <summary>
+    /// Counts all search-only copies of a shard as complete if a replica's heartbeat shows that the shard was never
+    /// written to. These copies cannot have missed a write.
+    /// </summary>
     public static void ApplyHeartbeat(PlacementDraft draft, Worker sender)
     {
         if (draft.FeatureLevel < FeatureLevels.SearchCopies || draft.SearchOnlyWorkerIds.IsEmpty || sender.IsBasic)
@@ -71,7 +74,8 @@ internal static class SearchCopies
 
         foreach (var shardId in sender.Shards)
         {
-            // After a restart, a replica reports no writes either. So the sender must have run the shard all along.
+            // The sender must have run the shard since its creation, because a restarted replica also reports no
+            // writes.
             if (draft.FindShard(shardId) is not { Retiring: false } shard
                 || draft.GetReplica(shard, sender) is not { IsInitialMember: true, AppliedIndex: 0, HasRunSinceCreation: true }
                 || !CopyProof.WasNeverWrittenTo(draft, shard))
@@ -87,7 +91,10 @@ internal static class SearchCopies
         }
     }
 
-    /// <summary>Forgets the copies that are lost when a worker restarts: its own, or all copies of its shards.</summary>
+    /// <summary>
+    /// Stops counting search-only copies as complete after a worker restarts. A search-only worker's restart affects
+    /// its own copies. Any other worker's restart affects all search-only copies of that worker's shards.
+    /// </summary>
     public static void HandleRestart(PlacementDraft draft, Worker before)
     {
         // Do this even if no search-only worker is listed, because a removed one can return with its old id.
@@ -114,7 +121,10 @@ internal static class SearchCopies
         }
     }
 
-    /// <summary>Accounts for the restarts of replicas before the cluster reached the feature level that tracks them.</summary>
+    /// <summary>
+    /// Runs when the cluster reaches the feature level that tracks search-only copies. If a replica has restarted since
+    /// its shard was created, no search-only copy of that shard counts as complete.
+    /// </summary>
     public static void HandleUpgrade(PlacementDraft draft)
     {
         foreach (var shardId in draft.SearchOnlyWorkerIds.IsEmpty ? [] : draft.ShardIds)

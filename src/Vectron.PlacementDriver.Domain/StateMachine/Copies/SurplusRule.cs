@@ -7,15 +7,17 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// A copy can lose vectors without any heartbeat showing it. So a shard gives up a surplus replica only after a fresh
-/// scrub of all copies, in which those that remain lacked nothing that a leaving one holds.
+/// Decides when a shard may remove its surplus replicas, which are those beyond the replication factor. A fresh scrub
+/// of all copies must show that the remaining replicas hold everything that the leaving replicas hold. The scrub is
+/// needed because a copy can lose vectors without any heartbeat showing it.
 /// </summary>
 internal static class SurplusRule
 {
-    // Enough for one removal, which needs a plan, a heartbeat from each member, and another from the leader.
+    // How long a scrub of a busy shard stays fresh. This is enough for one removal, which needs a plan, a heartbeat
+    // from each member, and another heartbeat from the leader.
     private const long ScrubLifetimeMs = 20_000;
 
-    /// <summary>Whether a shard has surplus replicas that only a scrub can release.</summary>
+    /// <summary>Whether a shard has surplus replicas that may be removed only after a scrub.</summary>
     public static bool NeedsScrub(IPlacementState state, Shard shard) =>
         HasSurplus(shard)
         && state.FeatureLevel >= FeatureLevels.CopyReasons
@@ -24,13 +26,17 @@ internal static class SurplusRule
         && !CopyProof.HaveAllFullSnapshots(state, shard)
         && !CopyProof.WasNeverWrittenTo(state, shard);
 
-    /// <summary>Whether a scrub has compared all replicas that have their disks, and began after the last request, restart or lag.</summary>
+    /// <summary>
+    /// Whether a scrub has compared all replicas that have their disks, and began at or after
+    /// <see cref="Surplus.Revision"/>.
+    /// </summary>
     public static bool WasCompared(IPlacementState state, Shard shard) =>
         shard.Scrub?.Covers(shard.Surplus?.Revision ?? 0, shard.Replicas.Where(id => !state.GetReplica(shard, id).IsDiskLost)) == true;
 
     /// <summary>
-    /// Whether such a scrub still counts. It does as long as a member could catch up on all later writes from the log. A busy
-    /// shard passes that point at once, so there the scrub counts for just long enough to remove one replica.
+    /// Whether a scrub has compared the replicas and is still fresh. A scrub is fresh while so few writes have followed
+    /// it that no member can have needed a snapshot, which might be empty. A busy shard exceeds that number at once, so
+    /// a scrub also stays fresh for the time that one removal takes.
     /// </summary>
     public static bool HasFreshScrub(IPlacementState state, Shard shard)
     {
@@ -48,7 +54,10 @@ internal static class SurplusRule
         return state.ClockUnixMs - scrub.ComparedUnixMs <= ScrubLifetimeMs + RouteGrace.GetDurationMs(state);
     }
 
-    /// <summary>Explains why a replica must wait for a scrub, or stays because of one; null if neither.</summary>
+    /// <summary>
+    /// Explains why a surplus replica may not leave: there is no fresh scrub, or a scrub found that vectors would be
+    /// lost. Returns null if neither applies.
+    /// </summary>
     public static CodedMessage? FindObstacle(in Replica leaving)
     {
         var (state, shard, leavingId) = (leaving.State, leaving.Shard, leaving.WorkerId);
@@ -57,7 +66,7 @@ internal static class SurplusRule
             return null;
         }
 
-        // A finding is the better explanation, even if its scrub has expired.
+        // Report a possible loss even if the scrub is no longer fresh. That says more than a request for a new scrub.
         if (WasCompared(state, shard) && FindLoss(state, shard, leavingId) is { } loss)
         {
             return loss;
@@ -66,7 +75,10 @@ internal static class SurplusRule
         return HasFreshScrub(state, shard) ? null : MessageCode.RemovalAwaitsScrub.With(shard.Id, shard.Collection);
     }
 
-    /// <summary>Whether an operator's <c>--accept-loss</c> releases a replica. Even then, copies with evidence go first.</summary>
+    /// <summary>
+    /// Whether an operator's <c>--accept-loss</c> allows a replica's removal. Copies that are likely to lack vectors
+    /// (<see cref="Replica.HasEvidence"/>) must leave before any other copy may.
+    /// </summary>
     public static bool IsLossAccepted(in Replica replica)
     {
         if (replica.Shard.Surplus is not { AcceptsLoss: true } || !HasSurplus(replica.Shard))
@@ -77,7 +89,7 @@ internal static class SurplusRule
         return replica.HasEvidence || !replica.State.GetReplicas(replica.Shard).Any(other => other.HasEvidence);
     }
 
-    /// <summary>Counts the replicas that hold something that this one lacks, as far as scrubs have found.</summary>
+    /// <summary>Counts the replicas in which scrubs found a vector or value that the given replica lacks.</summary>
     public static int CountBetterCopies(Replica replica) => replica.Shard.Replicas.Count(id => replica.Shard.Scrub?.Lacks(replica.WorkerId, id) == true);
 
     /// <summary>Returns the shard with its earlier scrubs no longer counting for removals.</summary>
@@ -94,7 +106,8 @@ internal static class SurplusRule
 
     private static CodedMessage? FindLoss(IPlacementState state, Shard shard, ulong leavingId)
     {
-        // Replicas leave one at a time. Judge by those that remain in the end, so that the shard does not stop halfway.
+        // Check the replicas that will remain after all surplus replicas have left, so that the removals do not stop
+        // halfway. Proven, live replicas are kept first, and among equals those that lack the least.
         ulong[] remainingIds =
         [
             .. state.GetReplicas(shard)
@@ -117,7 +130,7 @@ internal static class SurplusRule
         return null;
     }
 
-    // The replica that a move has added is no surplus: either it or the move's source is about to leave.
+    // A replica that the current move has added is not counted, because the move is about to remove a replica too.
     private static bool HasSurplus(Shard shard)
     {
         var count = shard.Replicas.Length;

@@ -20,8 +20,8 @@ public static class WorkerCopies
             .Where(shard => shard is { Retiring: false, IsForming: false } && (worker.IsSearchOnly || shard.Replicas.Contains(worker.Id)));
 
     /// <summary>
-    /// The shards of the given workers, in order of id. If these are many, it returns all shards, because a scan is
-    /// faster than merging the workers' lists.
+    /// The shards of the given workers, in order of id. Returns all shards of the cluster if the workers hold many
+    /// copies, because a full scan is then faster than merging the workers' shard lists.
     /// </summary>
     internal static IEnumerable<Shard> GetShardsToScan(PlacementSnapshot snapshot, IReadOnlyCollection<Worker> workers)
     {
@@ -41,8 +41,9 @@ public static class WorkerCopies
         : snapshot.SearchOnlyWorkerIds.Select(id => snapshot.Workers[id]).Where(worker => worker.Copies.Contains(shardId));
 
     /// <summary>
-    /// Whether there is no evidence against a replica, whatever <c>trust_replicas</c> says. Below
-    /// feature level 5 it takes a proof, and the result is false for a few seconds after the worker restarts.
+    /// Whether a replica has its disk and no <see cref="CopyReason"/> stronger than a doubt. Ignores
+    /// <c>trust_replicas</c>. Below feature level 5, the result is also false for a doubt, and for a few seconds after
+    /// the worker restarts.
     /// </summary>
     public static bool IsProvenComplete(IPlacementState state, Shard shard, Worker worker)
     {

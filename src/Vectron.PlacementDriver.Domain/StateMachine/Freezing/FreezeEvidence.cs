@@ -44,6 +44,7 @@ internal static class FreezeEvidence
             // A restore is in progress, so continue: the sender may be one of the workers in the backup.
         }
 
+        // Find the highest worker id, shard id and epoch in the heartbeat that this state has not issued; 0 for none.
         var workerId = GetIdIfNeverIssued(heartbeat.WorkerId, draft.NextWorkerId);
         ulong shardId = 0;
         ulong epoch = 0;

@@ -67,8 +67,9 @@ internal static class MembershipAdoption
             shardId: shard.Id,
             collection: shard.Collection);
 
-        // An adopted member is not proven. With full snapshots its copy can be made again, so it is as expendable as a
-        // newcomer. Any other may have been proven in the lost state, and stays until the shard's copies are confirmed.
+        // An adopted member's copy is not proven to hold all vectors. If its worker has full snapshots, the copy can be
+        // made again, so it is recorded as a newcomer, which may be removed. Any other adopted member stays until the
+        // shard's copies are confirmed, because the lost state may have relied on its copy.
         var adopted = shard;
         foreach (var member in members.Where(member => !shard.Replicas.Contains(member)))
         {

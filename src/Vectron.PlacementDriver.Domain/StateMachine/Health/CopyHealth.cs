@@ -5,11 +5,14 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// </summary>
 public enum CopyHealth
 {
-    /// <summary>There is no evidence against the copy, or the cluster trusts its replicas.</summary>
+    /// <summary>
+    /// Nothing stronger than a doubt is recorded against the copy. With <c>trust_replicas</c>, copies that would be
+    /// <see cref="Unverified"/> count as complete too.
+    /// </summary>
     Complete,
 
     /// <summary>
-    /// The copy is late or has a gap, so it may have got a Raft snapshot that contained no vectors.
+    /// The replica joined late or missed many writes, so it may have got a Raft snapshot that contained no vectors.
     /// </summary>
     Unverified,
 

@@ -28,6 +28,9 @@ internal static class GracePeriod
         // A replica that was already dead when an outage began gets no grace period. Otherwise a flapping member could
         // delay the repair forever.
         var diedUnixMs = state.GetReplica(shard, deadWorker).DeathDeadlineUnixMs;
+
+        // Each replica has its own end time. By the middle one of the sorted times, a majority has been back long
+        // enough.
         var endUnixMs = shard.Replicas.Select(GetGraceEndUnixMs).Order().ElementAt(shard.Replicas.Length / 2);
         return endUnixMs > state.ClockUnixMs ? endUnixMs : 0;
 

@@ -148,6 +148,7 @@ public readonly struct Replica
                 return record.Reason;
             }
 
+            // A worker that is not a member yet would join late.
             var isMember = Shard.IndexOfMember(WorkerId) >= 0;
             return isMember ? CopyReason.None : CopyReason.Late;
         }
@@ -168,10 +169,15 @@ public readonly struct Replica
         }
     }
 
-    /// <summary>Whether there is evidence against the copy: a reason other than a doubt, or a lost disk.</summary>
+    /// <summary>
+    /// Whether there is evidence that the copy is incomplete: a <see cref="Reason"/> stronger than a doubt, or a lost
+    /// disk.
+    /// </summary>
     public bool HasEvidence => Copy != CopyHealth.Complete;
 
-    /// <summary>Whether routes may use the copy. From feature level 5 on, that is every copy without evidence.</summary>
+    /// <summary>
+    /// Whether routes may use the copy. From feature level 5 on, this is the opposite of <see cref="HasEvidence"/>.
+    /// </summary>
     public bool IsComplete => !HasEvidence && !(this.HasJustRestarted && CopyProof.IsRequired(State));
 
     /// <summary>Whether there is not even a doubt about the copy. Removals rely only on such replicas.</summary>
@@ -199,7 +205,10 @@ public readonly struct Replica
     internal bool IsStarting =>
         this is { Health: ReplicaHealth.Stopped, IsInitialMember: true, HighestAppliedIndex: 0 } && State.IsNew(Shard) && !RunsNeighbour(-1) && !RunsNeighbour(1);
 
-    /// <summary>Whether the worker has not restarted since the shard was created. Unknown, so false, after a restore or import.</summary>
+    /// <summary>
+    /// Whether the worker has run without a restart since the shard was created. After a restore or import, which the
+    /// raised epoch reveals, this is unknown and the result is false.
+    /// </summary>
     internal bool HasRunSinceCreation => Shard.Epoch < EpochBump.Increment && Worker?.RegisteredUnixMs <= State.FindCollection(Shard.Collection)?.CreatedUnixMs;
 
     /// <summary>Whether the replica is the target of the current move, and every snapshot sent to it had all vectors.</summary>
@@ -219,7 +228,8 @@ public readonly struct Replica
         _ => ReplicaHealth.Live,
     };
 
-    // A worker gets all shards of a new collection together. If it runs the one before or after, it has tried this one too.
+    // Whether the worker runs the previous (-1) or next (1) shard of the same collection. A worker gets all shards of a
+    // new collection together. So if it runs a neighbour, it has already tried to start this shard too.
     private bool RunsNeighbour(int offset)
     {
         var position = Worker!.Shards.IndexOf(Shard.Id) + offset;

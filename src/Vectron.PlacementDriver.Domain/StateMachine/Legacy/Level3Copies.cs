@@ -6,8 +6,9 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Legacy;
 
 /// <summary>
-/// Below feature level 4, the state did not record what had proven a copy. So after the upgrade, only initial members
-/// are proven, unless a shard's snapshots are known to have always carried vectors.
+/// Decides which copies still count as proven to hold all vectors after the upgrade to feature level 4. Earlier levels
+/// also accepted a guess as proof, and did not record which proofs were guesses. So only initial members stay proven,
+/// unless a shard's Raft snapshots are known to have always carried vectors.
 /// </summary>
 internal static class Level3Copies
 {
@@ -40,6 +41,8 @@ internal static class Level3Copies
     {
         var firstRegistrations = new SortedSet<(ulong WorkerId, long UnixMs)>(
             draft.History.Entries.Where(entry => entry.Text.HasCode(MessageCode.WorkerRegistered)).Select(entry => (entry.WorkerId, entry.UnixMs)));
+
+        // These epochs mean that the shard's members have changed, and that it was never restored or imported.
         foreach (var shard in draft.AllShards.Where(shard => shard.Epoch is > 1 and < EpochBump.Increment).ToArray())
         {
             var formerIds = shard.FormerHosts.Where(former => former.WasMember).Select(former => former.WorkerId);
@@ -51,7 +54,8 @@ internal static class Level3Copies
             }
         }
 
-        // A capability is announced at registration, so that must be the worker's first one or older than the shard.
+        // A worker announces its capabilities when it registers, and only its latest registration is stored. So that
+        // registration must be the worker's first, or be older than the shard.
         bool AlwaysHadFullSnapshots(Shard shard, ulong workerId) =>
             (draft.FindWorker(workerId) ?? draft.FindAbsentWorker(workerId)?.Worker) is { HasFullSnapshots: true } worker
             && (firstRegistrations.Contains((workerId, worker.RegisteredUnixMs)) || worker.RegisteredUnixMs < draft.FindCollection(shard.Collection)?.CreatedUnixMs);

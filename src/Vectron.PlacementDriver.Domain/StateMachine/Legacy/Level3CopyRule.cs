@@ -8,8 +8,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Legacy;
 
 /// <summary>
-/// Decides which replicas may be removed below feature level 4. These rules take a short log for proof, which can lose
-/// data. They exist only so that log entries of these levels have the same effect on every node. Never change them.
+/// Decides which replicas may be removed below feature level 4. These rules assume that a new replica gets all vectors
+/// if the shard's log seems too short to have been compacted. That assumption can lose data. The rules exist only so
+/// that log entries of these levels have the same effect on every node. Never change them.
 /// </summary>
 internal static class Level3CopyRule
 {

@@ -5,7 +5,10 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// <summary>The rules about a move's new replica that differ below feature level 5. Never change them.</summary>
 internal static class Level4CopyRule
 {
-    /// <summary>Whether the replica that a rollback removes is expendable: it is unproven, and not the only complete one.</summary>
+    /// <summary>
+    /// Whether a rollback may remove the replica that its move added. The replica must stay if it is proven to hold all
+    /// vectors, or if it is the only replica that is recorded as complete.
+    /// </summary>
     public static bool MayRollBack(in Replica replica)
     {
         if (replica.HasProof)
@@ -17,7 +20,9 @@ internal static class Level4CopyRule
             || replica.State.GetReplicas(replica.Shard).Any(other => other.WasComplete, exceptId: replica.WorkerId);
     }
 
-    /// <summary>Whether a move's new replica has no proof. A mark does not take a proof away.</summary>
+    /// <summary>
+    /// Whether a move's new replica is not recorded as proven. A scrub's mark does not change that record.
+    /// </summary>
     public static bool IsUnproven(in Replica target) => !target.HasProof;
 
     /// <summary>Whether a move should keep waiting for its new replica.</summary>
@@ -36,7 +41,10 @@ internal static class Level4CopyRule
         return target.VectorCount is not null && target.Shard.Move!.Attempts < maxAttempts;
     }
 
-    /// <summary>Whether the reports of a shard's members must reach the log at once, because they may prove or disprove a replica.</summary>
+    /// <summary>
+    /// Whether the heartbeats of a shard's members must be written to the driver's log at once, because they may show
+    /// whether this replica holds all vectors.
+    /// </summary>
     public static bool NeedsFreshReports(in Replica replica)
     {
         var awaitsProof = !replica.HasProof && (!replica.IsRecordedAsComplete || replica.VectorCount is not null);

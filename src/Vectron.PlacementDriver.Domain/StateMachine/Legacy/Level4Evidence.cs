@@ -10,7 +10,8 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 namespace Vectron.PlacementDriver.Domain.Legacy;
 
 /// <summary>
-/// Applies <see cref="Level4Proof"/> and <see cref="Level4Guess"/> to a worker's replicas below feature level 5.
+/// Below feature level 5, updates which of a worker's replicas are known to hold all vectors
+/// (<see cref="Level4Proof"/>), and which probably do (<see cref="Level4Guess"/>). Both kinds count as complete.
 /// </summary>
 internal static class Level4Evidence
 {

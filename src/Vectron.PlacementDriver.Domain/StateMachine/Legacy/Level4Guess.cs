@@ -6,9 +6,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Legacy;
 
 /// <summary>
-/// Guesses, below feature level 5, which replicas hold all vectors. An applied index counts only writes, but
-/// elections fill the log too, so a guess can be wrong. It may steer routes, but never allows a removal: see
-/// <see cref="Level4Proof"/>.
+/// Guesses, below feature level 5, which replicas hold all vectors. The guess uses applied indexes to tell whether the
+/// log was compacted. It can be wrong, because these indexes show only writes, while elections fill the log too. So
+/// routes may rely on a guess, but removals need a <see cref="Level4Proof"/>.
 /// </summary>
 internal static class Level4Guess
 {
@@ -38,7 +38,8 @@ internal static class Level4Guess
         return highest >= CopyEvidence.CompactionStartIndex && highest > appliedIndex + CopyEvidence.MaxMissedEntries;
     }
 
-    // The id of a configuration change is its true log index, so it can show that a log is longer than it seems.
+    // Whether the log is too short to have been compacted. The applied index shows only the last write, so the id of
+    // the last configuration change, which is also a log index, is checked too.
     private static bool HasShortLog(in Replica replica) =>
         replica.AppliedIndex is > 0 and < CopyEvidence.CompactionStartIndex
         && (replica.State.FeatureLevel < FeatureLevels.ProvenRemovals || replica.Shard.ConfigChangeId <= CopyEvidence.CompactionStartIndex);

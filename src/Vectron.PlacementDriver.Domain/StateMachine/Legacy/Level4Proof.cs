@@ -47,8 +47,8 @@ internal static class Level4Proof
     }
 
     /// <summary>
-    /// Proves the replicas that have joined a shard, if the witness has just reported that it is still unwritten.
-    /// Returns the updated shard.
+    /// Proves all replicas that have joined a shard, if the shard was never written to. The witness is the replica that
+    /// has just reported, and it must be in a position to know of any write. Returns the updated shard.
     /// </summary>
     public static Shard ProveIfUnwritten(in Replica witness)
     {
@@ -80,8 +80,9 @@ internal static class Level4Proof
     }
 
     /// <summary>
-    /// Revokes a replica's proof if its shard was written while it was away. Elections compact the log too, and no
-    /// heartbeat shows them, so even one missed write may have been replaced by a snapshot. Returns the updated shard.
+    /// Revokes a replica's proof if the replica was away and missed a write. Even one missed write may mean that the
+    /// replica gets a snapshot without vectors, because elections compact the log too and no heartbeat shows them.
+    /// Returns the updated shard.
     /// </summary>
     /// <param name="before">The replica as its worker was before the heartbeat. The state already contains the heartbeat.</param>
     public static Shard RevokeIfWritesWereMissed(in Replica before)
@@ -141,11 +142,13 @@ internal static class Level4Proof
 
     private static bool IsProvenSender(Replica replica) => replica.HasProof || WasSentAllVectors(replica);
 
-    // The senders were proven when they sent. If the shard has lost all its proofs since, the move proves nothing.
+    // Full snapshots prove a move's target only while the shard still has a proven replica. The senders counted as
+    // proven when they sent, but may have lost their proofs since.
     private static bool WasSentAllVectors(in Replica replica) =>
         replica.WasSentFullSnapshots && replica.State.GetReplicas(replica.Shard).Any(other => other.HasProof);
 
-    // If no replica is proven, all must have the same count. Then none of them is better than the others.
+    // The replica must report as many vectors as a proven replica. If no replica is proven, it is enough that all
+    // replicas report the same count, because no better copy exists.
     private static bool HasEqualVectorCount(Replica replica)
     {
         if (replica is not { VectorCount: not null, HasJustRestarted: false })

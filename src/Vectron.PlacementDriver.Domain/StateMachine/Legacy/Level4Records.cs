@@ -7,7 +7,10 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Legacy;
 
-/// <summary>The lists in which a shard records its complete, proven and marked copies below feature level 5.</summary>
+/// <summary>
+/// Reads and updates the three lists in which a shard records its copies below feature level 5. A <em>complete</em>
+/// copy probably holds all vectors, a <em>proven</em> copy is known to, and a <em>marked</em> copy failed a scrub.
+/// </summary>
 internal static class Level4Records
 {
     extension(Replica replica)
@@ -24,7 +27,10 @@ internal static class Level4Records
         /// <summary>Whether the worker has restarted, and the driver does not know yet which writes it missed.</summary>
         public bool HasJustRestarted => replica.Worker is { HasJustRestarted: true } && replica.State.FeatureLevel < FeatureLevels.CopyReasons;
 
-        /// <summary>The reason that comes closest to what the lists say. They do not tell why a copy is unverified.</summary>
+        /// <summary>
+        /// The <see cref="CopyReason"/> that best matches the lists. It is approximate, because the lists do not record
+        /// why a copy is not complete.
+        /// </summary>
         public CopyReason DerivedReason
         {
             get
@@ -51,8 +57,9 @@ internal static class Level4Records
         { CompleteCopies: null } => shard.BootstrapMembers,
         { CompleteCopies: { } completeIds } when state.FeatureLevel < FeatureLevels.ProvenRemovals => completeIds,
 
-        // The list is from before the upgrade, so a short log may have proven any replica that joined later. After an
-        // import, even the initial members may have joined later. An import looks like a restore here.
+        // In the remaining cases, CompleteCopies dates from before level 4 and may contain guesses, so only initial
+        // members count as proven. After an import no member does, because the recorded initial members may have joined
+        // late. A restore is treated like an import, because both raise the epoch in the same way.
         { Epoch: >= EpochBump.Increment } => [],
         { CompleteCopies: { } completeIds } => completeIds.RemoveAll(id => !shard.BootstrapMembers.Contains(id)),
     };
@@ -61,7 +68,9 @@ internal static class Level4Records
     public static Shard WithListedProof(this Shard shard, IPlacementState state, ulong workerId) =>
         shard.WithStatus(state, workerId, isComplete: true, isProven: true).WithoutNewcomer(workerId);
 
-    /// <summary>Returns the shard with a replica recorded as not proven, and as probably complete or not.</summary>
+    /// <summary>
+    /// Returns the shard without a replica's proof, and with a guess of whether the replica is complete.
+    /// </summary>
     public static Shard WithGuess(this Shard shard, IPlacementState state, ulong workerId, bool isComplete) =>
         shard.WithStatus(state, workerId, isComplete, isProven: false);
 
@@ -73,7 +82,7 @@ internal static class Level4Records
         return shard with { MarkedCopies = markedIds.IsEmpty ? null : markedIds };
     }
 
-    /// <summary>Returns the shard with a replica that is being removed in none of the lists.</summary>
+    /// <summary>Returns the shard with a leaving replica removed from all three lists.</summary>
     public static Shard WithoutListing(this Shard shard, ulong workerId) => shard.WithListedMark(workerId, isMarked: false) with
     {
         CompleteCopies = shard.CompleteCopies?.Remove(workerId),

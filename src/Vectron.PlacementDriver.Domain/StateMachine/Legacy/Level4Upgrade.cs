@@ -5,12 +5,15 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Legacy;
 
-/// <summary>Converts between the lists of feature level 4 and the one reason per copy that replaces them.</summary>
+/// <summary>
+/// Converts between two ways of recording which copies hold all vectors. Feature level 4 keeps lists of complete,
+/// proven and marked copies. Later levels keep at most one reason to distrust each copy (<see cref="CopyReason"/>).
+/// </summary>
 internal static class Level4Upgrade
 {
     /// <summary>
-    /// Replaces the lists of all shards with reasons. Marks stay, and so does everything that keeps a copy out of the
-    /// routes. A copy that was routed without a proof gets a doubt.
+    /// Replaces the lists of all shards with reasons. A marked copy stays marked, and a copy that was not complete
+    /// stays out of the routes. A copy that was complete but not proven gets <see cref="CopyReason.Doubt"/>.
     /// </summary>
     public static void ConvertToReasons(PlacementDraft draft)
     {

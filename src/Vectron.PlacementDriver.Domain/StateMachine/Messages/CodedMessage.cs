@@ -56,8 +56,8 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     public static implicit operator string?(CodedMessage? message) => message?.ToString();
 
     /// <summary>
-    /// Converts the message to text for display. Every cluster starts at feature level 1, so empty nodes may store
-    /// that level's reason for a freeze. It is reworded here.
+    /// Converts the message to text for display, and rewords one unclear sentence of feature level 1. Even a new
+    /// cluster can store that sentence as the reason for a freeze, because every cluster starts at level 1.
     /// </summary>
     public override string ToString() => EnglishMessages.Table.Render(this).Replace(
         "which this state has not come to yet: it is older than the world",
@@ -101,6 +101,8 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
             return FromText(Level1Messages.Table.Render(this));
         }
 
+        // Codes are declared in the order of their feature levels. Each pair is a level and the first code that it
+        // added.
         var usesLaterCode = Needs(FeatureLevels.MarkedCopies, MessageCode.CopiesMarked)
             || Needs(FeatureLevels.ProvenRemovals, MessageCode.MembersNotHeardSinceMove)
             || Needs(FeatureLevels.FirstPlacement, MessageCode.SecondVoterAlone);

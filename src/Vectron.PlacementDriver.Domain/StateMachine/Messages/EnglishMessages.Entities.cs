@@ -3,7 +3,8 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 /// <summary>Messages about collections, workers, rerankers and shards.</summary>
 internal static partial class EnglishMessages
 {
-    // Ends every refusal that assumes a running worker, because a dead one gets the same refusal. {0} is the worker.
+    // Appended to every refusal whose advice assumes that the worker runs, because the worker may in fact be dead. {0}
+    // is the worker's id.
     private const string DeadWorkerAdvice =
         "If worker {0} is dead and will not return, run 'vectron-pd worker disk-lost {0}' instead: "
         + "it leaves the list once its replicas are replaced";

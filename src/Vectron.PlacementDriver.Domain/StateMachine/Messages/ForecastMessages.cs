@@ -2,7 +2,10 @@ using Vectron.PlacementDriver.Domain.Validation;
 
 namespace Vectron.PlacementDriver.Domain.Messages;
 
-/// <summary>The wording for what has not happened: a dry run's history entries, and the reasons in a what-if plan. These texts are never stored.</summary>
+/// <summary>
+/// Message texts that say what would happen. They are used for the history entries of a dry run and for the reasons in
+/// a what-if plan, and are never stored.
+/// </summary>
 internal static class ForecastMessages
 {
     private const string FreezeOutcome =

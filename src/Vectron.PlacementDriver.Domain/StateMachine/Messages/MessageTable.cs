@@ -61,6 +61,7 @@ internal sealed class MessageTable
                 continue;
             }
 
+            // A placeholder is "{", a one-digit argument index, an optional ":format", and "}".
             var (argument, end) = (message.Arguments[template[i + 1] - '0'], template.IndexOf('}', i));
             text.Append(template[(i + 2)..end].TrimStart(':') switch
             {

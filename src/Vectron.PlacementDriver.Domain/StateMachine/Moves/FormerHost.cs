@@ -9,6 +9,9 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// Whether the shard's leader was ever told to add the worker as a member. If so, the worker may have joined, and the
 /// workers' Raft library (dragonboat 3.3) never lets a former member's id rejoin a group.
 /// </param>
-/// <param name="UnixMs">When the shard left the worker's list, by the cluster clock; 0 if its move was not needed.</param>
+/// <param name="UnixMs">
+/// When the shard left the worker's assignment list, by the cluster clock. It is 0 if the move to this worker was
+/// cancelled as no longer needed, so that the worker can get the shard again without a cooldown.
+/// </param>
 [method: JsonConstructor]
 public readonly record struct FormerHost(ulong WorkerId, string RaftAddress, bool WasMember, long UnixMs);

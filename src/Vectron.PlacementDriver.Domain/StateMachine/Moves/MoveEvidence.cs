@@ -152,6 +152,7 @@ internal static class MoveEvidence
         return shard with { Published = reportedEpoch >= shard.Epoch ? null : FindMembership(move, reportedEpoch) };
     }
 
+    // Finds the newest earlier membership at or below the epoch. If all are above it, returns the oldest.
     private static Membership? FindMembership(ShardMove move, ulong epoch)
     {
         Membership? found = null;
@@ -170,6 +171,9 @@ internal static class MoveEvidence
         var quietSinceUnixMs = highestMemberIndex > move.CatchUpGoal ? draft.ClockUnixMs : move.QuietSinceUnixMs;
         var waitedMs = draft.ClockUnixMs - Math.Max(move.PhaseSinceUnixMs, targetEvidence.RunningSinceUnixMs);
         var quietMs = Math.Min(waitedMs, draft.ClockUnixMs - quietSinceUnixMs);
+
+        // An index of 0 means that none was reported. If no other member reports an index, the target gets a fixed
+        // time. If only the target reports none, the shard must have had no writes for a while.
         var hasCaughtUp = (highestMemberIndex, targetIndex: targetEvidence.AppliedIndex) switch
         {
             { highestMemberIndex: 0 } => waitedMs >= draft.Settings.CatchUpWaitMs,

@@ -86,6 +86,7 @@ public static class MoveObstacle
             otherLiveCount += id != move.SourceId && HasRecentHeartbeat(state, shard, id) ? 1 : 0;
         }
 
+        // A majority of the group must be live both before and after the removal.
         var liveCount = otherLiveCount + (isSourceLive ? 1 : 0);
         if (liveCount <= replicas.Length / 2 || otherLiveCount <= (replicas.Length - 1) / 2)
         {
@@ -148,8 +149,9 @@ public static class MoveObstacle
         return FindLeaderObstacle(state, shard);
     }
 
-    // A member counts as live for half a minute after its death, and a silent source may still vote. So a replica is
-    // removed only after a majority of the remaining members takes part, and has said so since the removal became due.
+    // A replica is removed only if a majority of the remaining members take part in the group, and have reported since
+    // the removal became due. Being live is not enough: a member counts as live for half a minute after its death, and
+    // meanwhile the group may depend on the vote of the source, even if the source is silent.
     private static CodedMessage? FindMajorityObstacle(IPlacementState state, Shard shard, ShardMove move)
     {
         var remainingCount = shard.Replicas.Length - 1;

@@ -119,6 +119,8 @@ internal static class MoveSteps
     {
         var move = shard.Move!;
         var updated = shard.JoiningWorkerId == 0 ? shard : RecordFormerHost(draft, shard, move.TargetId, wasMember: false);
+
+        // Remember where an operator has put a replica, so that balancing does not move it away again.
         var pinsTarget = isCompleted && move.IsByHand && draft.FeatureLevel >= FeatureLevels.PatientPlanning;
         var placedByHand = pinsTarget
             ? [.. shard.Replicas.Where(id => id == move.TargetId || shard.PlacedByHand?.Contains(id) == true)]
@@ -130,22 +132,29 @@ internal static class MoveSteps
         AddHistoryEntry(draft, shard, code.With(MoveName.Of(shard.Id, move), seconds, reason));
     }
 
-    /// <summary>Ends a move whose target has not joined. That is not the target's fault, so it is no failed start.</summary>
+    /// <summary>
+    /// Ends a move whose target has not joined the group. The target is not at fault, so no failed start is recorded
+    /// against it.
+    /// </summary>
     /// <param name="draft">The state.</param>
     /// <param name="shard">The shard.</param>
     /// <param name="reason">Why the move ends.</param>
-    /// <param name="barsTarget">Whether the target does not get this shard for a while, so that the move is not planned again at once.</param>
+    /// <param name="barsTarget">
+    /// Whether to bar the target from this shard for a while, so that the same move is not planned again at once.
+    /// </param>
     public static void Cancel(PlacementDraft draft, Shard shard, CodedMessage reason, bool barsTarget)
     {
         var target = draft.FindWorker(shard.Move!.TargetId);
         End(draft, shard, isCompleted: false, reason);
         if (target is not null)
         {
+            // End may have recorded a failed start. Restore the earlier value.
             draft.Put(draft.FindWorker(target.Id)! with { StartFailedUnixMs = target.StartFailedUnixMs });
         }
 
         if (!barsTarget && draft.FindShard(shard.Id) is { FormerHosts: [.. var earlierHosts, var formerTarget] } ended)
         {
+            // End has recorded the target as the last former host. A time of 0 ends the target's cooldown.
             draft.Put(ended with { FormerHosts = earlierHosts.Add(formerTarget with { UnixMs = 0 }) });
         }
     }

@@ -126,6 +126,7 @@ public static class MoveTimeouts
 
         foreach (var replicaId in shard.Replicas)
         {
+            // If another replica has died during the move, try to remove that replica and keep the source.
             var hasDiedInsteadOfSource =
                 replicaId != move.SourceId && state.IsDead(shard, replicaId) && !state.IsDead(shard, move.SourceId);
             if (!hasDiedInsteadOfSource || GracePeriod.FindEndUnixMs(state, shard, replicaId) != 0)
@@ -146,6 +147,9 @@ public static class MoveTimeouts
         }
 
         var isOverdue = nowUnixMs >= move.DeadlineUnixMs;
+
+        // An overdue move is abandoned if the source's copy is still needed, and the target can no longer be proven to
+        // hold all vectors.
         var isWaitInVain = isOverdue && !CopyRule.MayYetBeProven(state.GetReplica(shard, move.TargetId));
         if (isWaitInVain && CopyRule.FindObstacleToLeaving(state, shard, move) is { } copyObstacle)
         {

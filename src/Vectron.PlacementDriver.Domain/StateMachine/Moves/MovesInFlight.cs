@@ -6,7 +6,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
-/// <summary>Counts the moves in progress by worker, leader and zone. Not thread-safe.</summary>
+/// <summary>
+/// Counts the moves in progress by worker, leader and zone, and checks the limits on concurrent moves. Each move takes
+/// one <em>slot</em> of each limit. Moves for balance or placement rules are <em>optional</em>. Not thread-safe.
+/// </summary>
 public sealed class MovesInFlight
 {
     private readonly IPlacementState state;
@@ -16,6 +19,8 @@ public sealed class MovesInFlight
     private readonly SortedDictionary<WorkerLocation, int> movesByTargetZone;
     private readonly SortedSet<ulong> slowTargetIds = [];
     private readonly bool reservesRepairSlots;
+
+    // The same counts for the stalled moves alone; null if no move is stalled.
     private MovesInFlight? stalled;
 
     private MovesInFlight(IPlacementState state, bool reservesRepairSlots)
@@ -80,6 +85,7 @@ public sealed class MovesInFlight
     /// <returns>The limit that is reached; null if there is none.</returns>
     internal CodedMessage? FindReachedLimit(MoveKind? kind, ulong leaderId = 0, ulong sourceId = 0, Worker? target = null)
     {
+        // A repair may bypass stalled moves, unless a stalled move is already waiting for the repair's target.
         var isRepair = kind is MoveKind.Repair or MoveKind.FillUp;
         var bypassed = isRepair && !IsSlowTarget(target?.Id ?? 0) ? stalled : null;
         var totalLimit = GetLimit(kind, state.Settings.MaxMoves, bypassed?.Total);
@@ -112,14 +118,16 @@ public sealed class MovesInFlight
 
     private static bool IsOptional(MoveKind? kind) => kind is MoveKind.Rebalance or MoveKind.Rule;
 
-    // Optional moves leave a quarter of the slots free. If stalled moves hold all slots, a repair gets an extra one.
+    // If slots are reserved for repairs, optional moves may use only three quarters of the setting. If stalled moves
+    // hold all slots, a repair gets one slot more than they hold, up to twice the setting.
     private int GetLimit(MoveKind? kind, int setting, int? stalledCount) => IsOptional(kind) && reservesRepairSlots
         ? Math.Max(setting * 3 / 4, 1)
         : Math.Clamp((stalledCount ?? 0) + 1, setting, 2 * setting);
 
-    // One worker often leads all shards of a collection, and a move spends most of its time waiting for reports. So
-    // optional moves overlap: those that have added their target leave their slots to others. Repairs and drains get
-    // a quarter of the slots on top.
+    // The limit per leader has extra slots, because one worker often leads all shards of a collection, and a move
+    // spends most of its time waiting for reports. An optional move that has added its target makes room for another
+    // optional move, up to twice the setting. Repairs and drains always have a quarter of the setting, rounded up,
+    // beyond the slots that optional moves hold.
     private CodedMessage? CheckLeaderLimit(MoveKind? kind, ulong leaderId, MovesInFlight? bypassed)
     {
         var setting = state.Settings.MaxMovesPerLeader;

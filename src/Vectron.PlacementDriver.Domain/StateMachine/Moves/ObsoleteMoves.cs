@@ -4,11 +4,14 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
-/// <summary>Finds moves whose reason is gone. Finishing such a move would bar its source from the shard for nothing.</summary>
+/// <summary>
+/// Finds moves that are no longer needed. Such a move should be cancelled, because its source could never rejoin the
+/// shard once it is removed.
+/// </summary>
 internal static class ObsoleteMoves
 {
     /// <summary>Explains why a shard's move is no longer needed.</summary>
-    /// <returns>Null if it is still needed, or if the shard's leader has already been sent other replicas.</returns>
+    /// <returns>Null if the move is still needed, or has already changed the shard's replicas.</returns>
     public static CodedMessage? FindReason(IPlacementState state, Shard shard)
     {
         if (state.FeatureLevel < FeatureLevels.PatientPlanning
@@ -24,10 +27,12 @@ internal static class ObsoleteMoves
             return MessageCode.RulesChanged.With(shard.Collection);
         }
 
-        // A planner's reason has the cause of the move as its first argument, and then says why it chose the target.
+        // A planner stores a PlanTarget message as the move's reason. Its first argument is a nested message, whose
+        // code says what caused the move.
         var cause = move.Reason is { Code: MessageCode.PlanTarget, Arguments: [var first, ..] } ? first.Message?.Code : null;
         if (state.FindWorker(move.SourceId) is not { } source)
         {
+            // A move without a source only adds a replica.
             var hasEnoughReplicas = shard.Replicas.Length >= shard.ReplicationFactor;
             return cause == MessageCode.PlanReplicasWanted && hasEnoughReplicas
                 ? MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor)
@@ -50,7 +55,8 @@ internal static class ObsoleteMoves
         };
     }
 
-    // The spread of a shard depends on all its replicas, not only on the one that moves.
+    // A balancing move is obsolete if the target or any replica's worker has changed its location or size since the
+    // move began. All replicas count, because they all determine the shard's spread over zones and racks.
     private static CodedMessage? FindChange(IPlacementState state, Shard shard, ShardMove move)
     {
         var changedId = shard.Replicas

@@ -6,8 +6,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// Decides whether a shard can give up a replica's copy. Repairs, drains, balancing, trims, manual moves and rollbacks
-/// all ask this table. DESIGN.md explains its rows.
+/// Decides whether a replica can be removed without losing vectors. Repairs, drains, balancing, trims, manual moves and
+/// rollbacks all ask this table. A <em>proven</em> replica is known to hold all vectors. <see cref="RemovalVerdict"/>
+/// describes each row, and DESIGN.md gives the reasons.
 /// </summary>
 internal static class RemovalTable
 {
@@ -30,15 +31,19 @@ internal static class RemovalTable
     /// <summary>Whether the replica may be removed.</summary>
     public static bool AllowsRemoval(this RemovalVerdict verdict) => verdict is not (RemovalVerdict.KeptForMark or RemovalVerdict.KeptForScrub or RemovalVerdict.KeptAsUnproven);
 
-    /// <summary>Counts the other proven replicas. One that is not live may be missing writes, so it does not count.</summary>
+    /// <summary>
+    /// Counts the other replicas that are proven and live. A replica that is not live may be missing writes.
+    /// </summary>
     public static int CountProvenOthers(in Replica replica) =>
         replica.State.GetReplicas(replica.Shard).Count(other => other is { IsProven: true, IsLive: true }, exceptId: replica.WorkerId);
 
-    // Reports ask this about every shard, and most shards do not even have that many other replicas.
+    // The first comparison is only a shortcut. Health reports call this method for every shard, and most shards have
+    // fewer other replicas than the requested count.
     private static bool HasProvenOthers(in Replica replica, int count) =>
         replica.Shard.Replicas.Length - replica.Shard.Replicas.AsSpan().Count(replica.WorkerId) >= count && CountProvenOthers(replica) >= count;
 
-    // A rollback restores the members from before the move, unless the new replica seems to be the only complete one.
+    // Whether a rollback is removing this replica, and the replica is not proven. A replica that is merely in doubt may
+    // go only if another copy is complete, because it could otherwise be the shard's only complete copy.
     private static bool IsUnprovenRollBack(in Replica replica)
     {
         if (replica.Shard.Move is not { IsRollBack: true } move || move.SourceId != replica.WorkerId)

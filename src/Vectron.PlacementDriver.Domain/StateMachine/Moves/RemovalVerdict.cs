@@ -1,38 +1,47 @@
 namespace Vectron.PlacementDriver.Domain.Moves;
 
-/// <summary>The row of <see cref="RemovalTable"/> that applies to a replica.</summary>
+/// <summary>
+/// Whether a replica may be removed, and why. Each value is a row of <see cref="RemovalTable"/>. A <em>proven</em>
+/// replica is known to hold all vectors, and a <em>surplus</em> replica exceeds the replication factor.
+/// </summary>
 internal enum RemovalVerdict
 {
-    /// <summary>It may go: its disk is lost.</summary>
+    /// <summary>The replica may go: its disk is lost.</summary>
     DiskLost,
 
-    /// <summary>It may go: it was never proven, and the move that added it is being rolled back.</summary>
+    /// <summary>The replica may go: it was never proven, and the move that added it is being rolled back.</summary>
     RolledBack,
 
-    /// <summary>It may go: it is surplus, and an operator has accepted that vectors may be lost.</summary>
+    /// <summary>The replica may go: it is surplus, and an operator has accepted that vectors may be lost.</summary>
     LossAccepted,
 
-    /// <summary>It stays: a scrub has marked a replica of the shard, so any replica may hold vectors that others lack.</summary>
+    /// <summary>
+    /// The replica stays: a scrub found a faulty copy of the shard, so any replica may hold vectors that others lack.
+    /// </summary>
     KeptForMark,
 
-    /// <summary>It may go: an operator has set <c>trust_replicas</c>.</summary>
+    /// <summary>The replica may go: an operator has set <c>trust_replicas</c>.</summary>
     Trusted,
 
-    /// <summary>It stays: it is surplus, but no fresh scrub shows that the remaining replicas hold all its vectors.</summary>
+    /// <summary>
+    /// The replica stays: it is surplus, but no fresh scrub shows that the remaining replicas hold all its vectors.
+    /// </summary>
     KeptForScrub,
 
-    /// <summary>It may go: it was never proven, and a proven replica remains.</summary>
+    /// <summary>The replica may go: it was never proven, and a proven replica remains.</summary>
     NeverProven,
 
-    /// <summary>It may go: as many proven replicas remain as the replication factor asks for.</summary>
+    /// <summary>The replica may go: as many proven replicas remain as the replication factor asks for.</summary>
     EnoughProven,
 
-    /// <summary>It may go: its replacement is proven.</summary>
+    /// <summary>The replica may go: its replacement is proven.</summary>
     Replaced,
 
-    /// <summary>It may go: it is not live, a proven replica remains, and its replacement is certain to get all vectors.</summary>
+    /// <summary>
+    /// The replica may go: it is not live, a proven replica remains, and the replacement is certain to get all vectors.
+    /// </summary>
     Replaceable,
 
-    /// <summary>It stays: it may be complete, and no fact shows that the shard can do without it.</summary>
+    /// <summary>The replica stays: it may be complete, and no fact shows that the shard can do without it.</summary>
     KeptAsUnproven,
 }

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// </summary>
 /// <param name="WorkerId">The worker.</param>
 /// <param name="ShownEpoch">The highest shard epoch that the worker reported; 0 for none.</param>
-/// <param name="AppliedIndex">The highest applied log index that the worker reported; 0 for none.</param>
+/// <param name="AppliedIndex">The latest applied log index that the worker reported; 0 for none.</param>
 /// <param name="RunningSinceUnixMs">
 /// A time on the cluster clock. Since then, every heartbeat from the worker has reported the shard as running. The
 /// value is 0 if the last heartbeat did not report the shard.

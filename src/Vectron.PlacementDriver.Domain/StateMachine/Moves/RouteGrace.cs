@@ -6,15 +6,19 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// Takes a move's source out of the routes some time before it leaves its group. A fan-out search carries no epoch, so a
-/// gateway whose cached route names a removed replica would miss the shard without an error.
+/// Takes a move's source out of the routes some time before the source leaves its group, so that the gateways' cached
+/// routes can expire. A search across all shards carries no epoch, so a worker cannot reject it as outdated. If a
+/// gateway sent such a search to a removed replica, the results would silently lack that shard.
 /// </summary>
 internal static class RouteGrace
 {
     /// <summary>The default of <c>route_grace_ms</c>: twice the cache time that the manual recommends for gateways.</summary>
     public const long DefaultMs = 2_000;
 
-    /// <summary>Starts the grace period once the removal is safe, and returns the source to the routes if it no longer is.</summary>
+    /// <summary>
+    /// Takes the source out of the routes once its removal is safe, which starts the grace period. Puts the source back
+    /// if the removal becomes unsafe again.
+    /// </summary>
     /// <returns>The shard as it is in the draft afterwards.</returns>
     public static Shard Update(PlacementDraft draft, Shard shard)
     {
@@ -42,7 +46,7 @@ internal static class RouteGrace
         return unroutedMs < GetDurationMs(state) ? MessageCode.SourceInCachedRoutes.With(move.SourceId) : null;
     }
 
-    // A source that is not live is in the routes only if no other replica can be.
+    // Only a live source needs a grace period. Routes already avoid any other source where they can.
     private static bool IsNeeded(IPlacementState state, Shard shard, ShardMove move) =>
         state.FeatureLevel >= FeatureLevels.Participation && GetDurationMs(state) > 0 && state.IsLive(shard, move.SourceId);
 

@@ -76,8 +76,9 @@ public sealed record ShardMove
     public bool? SentVectors { get; init; }
 
     /// <summary>
-    /// When the source left the routes, by the cluster clock; null while it may be in them. It is set only while nothing but
-    /// cached routes and the shard's leader delay the removal.
+    /// When the source was taken out of the routes, by the cluster clock; otherwise null. It is set only while the
+    /// removal is safe, and waits just for cached routes to expire or for the shard's leader. See
+    /// <see cref="RouteGrace"/>.
     /// </summary>
     [SinceLevel(FeatureLevels.Participation)]
     public long? UnroutedSinceUnixMs { get; init; }

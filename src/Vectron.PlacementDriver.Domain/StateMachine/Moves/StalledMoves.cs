@@ -11,7 +11,7 @@ internal static class StalledMoves
     /// <summary>Whether a move is stalled.</summary>
     public static bool IsStalled(IPlacementState state, ShardMove move)
     {
-        // A target that reports no progress has to wait for a fixed time, which is not a delay.
+        // A target that reports no progress is given a fixed time to catch up. That time does not count as stalling.
         var settings = state.Settings;
         var fixedWaitMs = move.Phase == MovePhase.CatchingUp && move.GetEvidence(move.TargetId).AppliedIndex == 0
             ? Math.Max(settings.CatchUpWaitMs, settings.CatchUpIdleMs)

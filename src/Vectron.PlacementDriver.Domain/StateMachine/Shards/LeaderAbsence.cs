@@ -4,16 +4,22 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Shards;
 
-/// <summary>Records for how long a shard's members have named no leader. That tells an outage from an election.</summary>
+/// <summary>
+/// Records for how long a shard's members have reported no leader. A short time is just an election, but a long time is
+/// an outage.
+/// </summary>
 internal static class LeaderAbsence
 {
-    /// <summary>After this time without a leader, a member <see cref="Replica.StaysOutside">stays outside</see>: three reports in a row.</summary>
+    /// <summary>
+    /// A member that has reported no leader for this long counts as outside its group
+    /// (<see cref="Replica.StaysOutside"/>). The time spans three heartbeats in a row.
+    /// </summary>
     public const long OutsideAfterMs = 10_000;
 
     /// <summary>A shard is <see cref="Shard.Leaderless"/> once none of its members has named a leader for this time.</summary>
     public const long LeaderlessAfterMs = 30_000;
 
-    /// <summary>Updates the shard after the view of one of its members was recorded.</summary>
+    /// <summary>Updates the shard after a member's report of its leader, or of no leader, was recorded.</summary>
     public static void ApplyReport(PlacementDraft draft, Shard shard, ulong reporterId)
     {
         if (draft.FeatureLevel < FeatureLevels.Participation || !shard.Bootstrapped)
@@ -24,7 +30,8 @@ internal static class LeaderAbsence
         var reporter = draft.GetReplica(shard, reporterId);
         var updated = shard with { Outsiders = FindOutsiders(reporter) };
 
-        // Routes are cached until the shard changes, so the end of the wait is stored and not derived from the clock.
+        // Leaderless is stored in the shard instead of being computed from the clock, because cached routes are rebuilt
+        // only when the shard changes.
         var namesNoLeader = reporter.LeaderView == 0;
         var isLeaderless = namesNoLeader && (shard.Leaderless == true || IsOverdue(draft, updated));
         updated = updated with { Leaderless = isLeaderless ? true : null };
@@ -34,6 +41,7 @@ internal static class LeaderAbsence
         }
     }
 
+    // An outsider is a member whose last report named no leader.
     private static ImmutableArray<Outsider>? FindOutsiders(Replica reporter)
     {
         var shard = reporter.Shard;
@@ -47,7 +55,8 @@ internal static class LeaderAbsence
         return outsiders.IsEmpty ? null : outsiders;
     }
 
-    // A member that has crashed may have named a leader up to its last heartbeat.
+    // Whether no replica has named a leader for LeaderlessAfterMs. For a replica that is not an outsider, the time
+    // counts from its last heartbeat, because it may have named a leader until it crashed.
     private static bool IsOverdue(PlacementDraft draft, Shard shard) => !draft.GetReplicas(shard).Any(replica =>
         replica.TakesPart || draft.ClockUnixMs - (replica.OutsideSinceUnixMs ?? replica.Worker?.LastHeartbeatUnixMs) < LeaderlessAfterMs);
 }

@@ -128,11 +128,16 @@ public sealed record Shard
     /// </summary>
     public ulong ConfigChangeId { get; init; }
 
-    /// <summary>The copies that have a reason against them, ascending by worker; null for none.</summary>
+    /// <summary>
+    /// The copies that may not hold all vectors, each with the reason why, in order of worker id; null for none.
+    /// </summary>
     [SinceLevel(FeatureLevels.CopyReasons)]
     public ImmutableArray<Copies.CopyRecord>? CopyRecords { get; init; }
 
-    /// <summary>The terms for removing replicas beyond the replication factor; null if any scrub of all copies will do.</summary>
+    /// <summary>
+    /// The conditions for removing replicas beyond the replication factor. If null, the scrub that a removal needs may
+    /// have begun at any revision.
+    /// </summary>
     [SinceLevel(FeatureLevels.CopyReasons)]
     public Copies.Surplus? Surplus { get; init; }
 
@@ -177,7 +182,8 @@ public sealed record Shard
     public ImmutableArray<ulong>? SearchCopies { get; init; }
 
     /// <summary>
-    /// The last time a new replica was found to hold fewer vectors than the others (cluster clock); null for never.
+    /// When a move was last rolled back after its new replica had caught up but was not proven to hold all vectors, by
+    /// the cluster clock; null for none. While this is set, plans do not expect vector counts to prove a new replica.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public long? CopyFailedUnixMs { get; init; }
@@ -225,7 +231,10 @@ public sealed record Shard
     [JsonIgnore]
     public bool IsForming => !Origins.IsEmpty;
 
-    /// <summary>Whether no scrub has run since a restore or import. Nothing else raises the epoch this far.</summary>
+    /// <summary>
+    /// Whether no scrub has run since a restore, an import or the end of a freeze. The epoch shows this, because each
+    /// of these events raises it by a large increment.
+    /// </summary>
     [JsonIgnore]
     public bool NeedsScrub => Epoch >= (ScrubbedEpoch ?? 0) + Restoring.EpochBump.Increment;
 
@@ -247,6 +256,7 @@ public sealed record Shard
     {
         get
         {
+            // A move is in one phase at a time, so at least one of the two ids is 0.
             var extraHostId = LeavingWorkerId + JoiningWorkerId;
             return extraHostId == 0 ? Replicas : Replicas.Add(extraHostId);
         }

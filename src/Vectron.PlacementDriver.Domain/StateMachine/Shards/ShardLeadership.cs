@@ -89,6 +89,9 @@ internal static class ShardLeadership
                     ? move with { SentVectors = CopyProof.CanSendAllVectors(draft, shard, view) }
                     : shard.Move,
             });
+
+            // The shard variable still has the old values: workers must act if a bootstrap or a transfer request has
+            // ended.
             draft.MarkListsChanged(shard, requiresAction: !shard.Bootstrapped || shard.PreferredLeaderId != 0);
         }
     }

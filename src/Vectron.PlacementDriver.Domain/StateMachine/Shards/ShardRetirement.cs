@@ -35,13 +35,16 @@ internal static class ShardRetirement
     }
 
     /// <summary>
-    /// Whether a shard is in the list of one of its hosts. The origin of a split or merge is sealed, and stays in all
-    /// lists to the end, because its group still serves reads.
+    /// Whether a shard appears in the assignment list of one of its hosts. A retiring shard leaves the list once that
+    /// host has released it. But a sealed shard, which a split or merge has replaced, stays in all lists until it
+    /// leaves the state, because its group still serves reads.
     /// </summary>
     public static bool IsListed(IPlacementState state, Shard shard, ulong workerId) =>
         !shard.Retiring || shard.Sealed || state.FeatureLevel < FeatureLevels.PromptDeletion || !shard.ReleasedBy.Contains(workerId);
 
-    /// <summary>Whether a worker's list has any of its <see cref="Worker.Shards"/>, apart from the given one.</summary>
+    /// <summary>
+    /// Whether a worker's assignment list includes any of its <see cref="Worker.Shards"/> other than the given shard.
+    /// </summary>
     public static bool HasListedShard(IPlacementState state, Worker worker, ulong exceptShardId = 0) =>
         worker.Shards.Reverse().Any(id => id != exceptShardId && (state.FindShard(id) is not { } shard || IsListed(state, shard, worker.Id)));
 
@@ -50,7 +53,10 @@ internal static class ShardRetirement
         shard.Retiring && state.FindCollection(shard.Collection) is { } collection
         && shard.RetiringSinceUnixMs <= collection.CreatedUnixMs && shard.Id < collection.Routes.LowestShardId;
 
-    /// <summary>Takes the shards that were released before the upgrade out of the lists.</summary>
+    /// <summary>
+    /// Runs when the cluster reaches <see cref="FeatureLevels.PromptDeletion"/>. Takes the shards that workers have
+    /// already released out of their assignment lists.
+    /// </summary>
     public static void HandleUpgrade(PlacementDraft draft)
     {
         foreach (var worker in draft.AllWorkers.Where(worker => worker.IsSearchOnly || !worker.RetiringShards.IsEmpty).ToArray())
@@ -109,7 +115,8 @@ internal static class ShardRetirement
         }
     }
 
-    // The answer to this heartbeat lacks the last shard, so the worker drops it.
+    // LastShard only keeps the worker's assignment list from being empty. It is cleared once the answer to a heartbeat
+    // lists another shard, because the worker then drops the deleted shard.
     private static void ForgetLastShardIfReplaced(PlacementDraft draft, Worker worker)
     {
         if (draft.FeatureLevel >= FeatureLevels.PromptDeletion && draft.Freeze is null && !worker.AreAssignmentsWithheld && HasListedShard(draft, worker))
@@ -157,6 +164,7 @@ internal static class ShardRetirement
 
         if (draft.ShardCount == 1 && draft.FeatureLevel >= FeatureLevels.NonEmptyAssignmentLists)
         {
+            // This is the cluster's last shard. Search-only workers keep it, so that their lists are not empty.
             foreach (var id in draft.SearchOnlyWorkerIds)
             {
                 draft.Put(draft.FindWorker(id)! with { LastShard = shard });
