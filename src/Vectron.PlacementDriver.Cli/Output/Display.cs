@@ -1,6 +1,5 @@
 using System.Globalization;
 using Spectre.Console;
-using Spectre.Console.Rendering;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Output;
@@ -9,44 +8,10 @@ namespace Vectron.PlacementDriver.Cli.Output;
 internal static class Display
 {
     /// <summary>Creates a table with these columns. A name that ends in <c>#</c> marks a right-aligned column of numbers.</summary>
-    public static Table CreateTable(params string[] columns)
-    {
-        var table = new Table().Border(TableBorder.Simple);
-        foreach (var column in columns)
-        {
-            var isNumeric = column.EndsWith('#');
-            table.AddColumn(new TableColumn(Markup.Escape(isNumeric ? column[..^1] : column))
-            {
-                Alignment = isNumeric ? Justify.Right : Justify.Left,
-                NoWrap = true,
-            });
-        }
-
-        return table;
-    }
-
-    /// <summary>
-    /// Adds a row of plain text. The text is escaped here, before the columns are measured, because escaping can make
-    /// it longer.
-    /// </summary>
-    public static void AddTextRow(this Table table, params string[] cells) =>
-        table.AddRow(cells.Select(cell => Markup.Escape(VisibleText.EscapeMultiline(cell))).ToArray());
+    public static TextTable CreateTable(params string[] columns) => new(columns);
 
     /// <summary>Writes a table at its full width. On a narrower terminal, rows wrap instead of losing columns.</summary>
-    public static void WriteTable(IAnsiConsole console, Table table)
-    {
-        var width = console.Profile.Width;
-        var fullWidth = ((IRenderable)table).Measure(RenderOptions.Create(console), 10_000).Max;
-        try
-        {
-            console.Profile.Width = Math.Max(width, fullWidth);
-            console.Write(table);
-        }
-        finally
-        {
-            console.Profile.Width = width;
-        }
-    }
+    public static void WriteTable(IAnsiConsole console, TextTable table) => table.WriteTo(console.Profile.Out.Writer);
 
     /// <summary>Formats an integer.</summary>
     public static string Format(long value) => value.ToString(CultureInfo.InvariantCulture);
