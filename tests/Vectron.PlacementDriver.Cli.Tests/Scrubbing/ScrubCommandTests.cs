@@ -25,15 +25,12 @@ public sealed class ScrubCommandTests
 
         // While it is stopped, the stale worker misses both writes and deletes. The deleted vectors that it still holds
         // must not count as missing from the other replicas.
-        await using (fixture.Docs.StartLoad())
+        await fixture.RunWhileStoppedAsync(staleWorker, () =>
         {
-            await fixture.RunWhileStoppedAsync(staleWorker, () =>
-            {
-                fixture.Docs.Write(LiveWorkersFixture.WritesToForceCompaction);
-                fixture.Docs.Delete(earlyIds.Take(25));
-            });
-            (await fixture.ScrubAsync()).Should().Be((7, "3:lacking"));
-        }
+            fixture.Docs.Delete(earlyIds.Take(25));
+            fixture.Docs.Write(LiveWorkersFixture.WritesToForceCompaction);
+        });
+        (await ScrubWhileNewVectorsChangeAsync(fixture)).Should().Be((7, "3:lacking"));
 
         (await fixture.GetRoutedWorkerIdsAsync()).Should().Equal(1, 2);
         (await fixture.RunAsync("doctor")).Output.Should().Contain("2 shards (1, 2) lack vectors on worker 3");
@@ -230,5 +227,21 @@ public sealed class ScrubCommandTests
         (await fixture.RunAsync("worker", "confirm", "9", "--yes")).ExitCode.Should().Be(4);
         (await fixture.RunAsync("worker", "confirm", "x", "--yes")).ExitCode.Should().Be(2);
         (await fixture.RunAsync("scrub", "docs", "--rate", "0")).Errors.Should().Contain("--rate is 0, must be from 1 to 100000");
+    }
+
+    // The usual load changes random vectors. During a slow scrub, it would replace all that a worker has missed.
+    private static async Task<(int, string)> ScrubWhileNewVectorsChangeAsync(LiveWorkersFixture fixture)
+    {
+        var scrub = fixture.ScrubAsync();
+        while (!scrub.IsCompleted)
+        {
+            var ids = fixture.Docs.Write(2);
+            await fixture.Workers.SendHeartbeatsAsync();
+            fixture.Docs.Update(ids);
+            await fixture.Workers.SendHeartbeatsAsync();
+            fixture.Docs.Delete(ids);
+        }
+
+        return await scrub;
     }
 }
