@@ -19,6 +19,9 @@ internal sealed record Dispute(
     ImmutableArray<ulong> TiedIds,
     bool MayBeDeleted)
 {
+    /// <summary>Whether the workers that lack the vector are blamed only because their copies are empty.</summary>
+    public bool MayBeEmptied => !MayBeDeleted && LackingIds.Length >= HolderIds.Length;
+
     /// <summary>Describes a reading that is not unanimous. The workers are in the order of the voters.</summary>
     public static Dispute Of(
         ulong shardId, IReadOnlyList<ulong> workerIds, IReadOnlyList<Voter> voters, VectorReading reading)

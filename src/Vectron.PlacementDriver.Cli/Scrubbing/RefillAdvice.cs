@@ -49,6 +49,7 @@ internal static class RefillAdvice
         [
             .. DescribeOutvotedValues(report),
             .. DescribeRepairs(report),
+            .. DescribeEmptyCopies(report),
             .. DescribeTies(report),
             .. DescribeLosses(report),
             "docs/scrub.md has the steps and their risks. After a refill, run 'vectron-pd worker confirm ID'.",
@@ -95,6 +96,22 @@ internal static class RefillAdvice
         RefillOutlook.Tied => $"refill {targets} only from a donor whose values match your source.",
         _ => $"load a new collection from your source: no donor is right in every shard of {targets}.",
     };
+
+    // An empty copy is never named as a donor, because a lost store looks the same as an emptied shard.
+    private static List<string> DescribeEmptyCopies(ScrubReport report)
+    {
+        var lines = DescribeEachKind(
+            report.Disputes.Where(dispute => dispute.MayBeEmptied),
+            dispute => $"Before a refill from {FormatWorkers(dispute.HolderIds)}, "
+                + "check the ids that the empty copies lack");
+        if (lines.Count > 0)
+        {
+            lines.Add("If all vectors of such a shard were deleted, that refill would bring them back. Then refill "
+                + "the holder from a worker that matches your source in every shard, or load a new collection.");
+        }
+
+        return lines;
+    }
 
     private static List<string> DescribeTies(ScrubReport report)
     {

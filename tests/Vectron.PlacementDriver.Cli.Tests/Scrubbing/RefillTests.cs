@@ -49,6 +49,18 @@ public sealed class RefillTests
     }
 
     [Fact]
+    public async Task MissedDeletes_ThatEmptiedTheShard_AreNotSpreadWithoutAWarning()
+    {
+        await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
+        var ids = fixture.Docs.Write(4);
+        await LetWorker1MissAsync(fixture, () => fixture.Docs.Delete(ids));
+
+        (await ReadAdviceAsync(fixture, "docs")).Should()
+            .ContainAll("Before a refill from worker 1, check the ids", "that refill would bring them back")
+            .And.NotContain("efill worker 1 from");
+    }
+
+    [Fact]
     public async Task Scrub_OfOneOfTwoCollections_LeavesTheChoiceOfTheDonorToAScrubOfAll()
     {
         await using var fixture = await LiveWorkersFixture.StartInProcessAsync();
@@ -58,7 +70,8 @@ public sealed class RefillTests
 
         (await ReadAdviceAsync(fixture, "docs")).Should().Contain("Find a donor for worker 3 first")
             .And.NotContain("Refill worker");
-        (await ReadAdviceAsync(fixture, "--all")).Should().Contain("Refill workers 1 and 3 from worker 2.");
+        (await ReadAdviceAsync(fixture, "--all")).Should().Contain("Refill workers 1 and 3 from worker 2.")
+            .And.NotContain("empty copies");
     }
 
     [Fact]
