@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Tests.Health;
 
 namespace Vectron.PlacementDriver.Domain.Tests.Copies;
@@ -45,6 +46,17 @@ public sealed class ScrubDifferencesTests
 
         fixture.RouteTargets.Should().Equal(1);
         fixture.State.GetFindingsText("copies-differ").Should().ContainAll("refill nothing yet", "scrub --all");
+    }
+
+    // A late copy gets a gap as soon as it seems to lag.
+    [Fact]
+    public void ImportedCopiesThatMayHaveBeenLate_RankBelowANearlyCompleteMarkedCopy()
+    {
+        fixture.Cluster.SetShard(fixture.Shard with { Epoch = fixture.Shard.Epoch + EpochBump.Increment });
+
+        fixture.Scrub(Mark, [.. MissedWrite, .. MissedDelete]);
+
+        fixture.RouteTargets.Should().Equal(1);
     }
 
     [Theory]
