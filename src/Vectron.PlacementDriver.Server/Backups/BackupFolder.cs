@@ -152,7 +152,17 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     }
 
     private List<string> ListDeletableFiles(PlacementSnapshot state, DateTimeOffset now) =>
-        [.. ListBackups(state, now).Select(backup => backup.Path).Where(file => BelongsTo(file, state.Identity!))];
+    [
+        .. ListBackups(state, now)
+            .Select(backup => backup.Path)
+            .Where(file => BelongsTo(file, state.Identity!) && !HasNewerIds(file, state)),
+    ];
+
+    // Id counters never go back, so such a file shows that the cluster was reset to older data. The log index can catch
+    // up with the file's before any worker returns and freezes the cluster.
+    private static bool HasNewerIds(string file, PlacementSnapshot state) => MatchTotals(file, totals =>
+        totals.GetProperty("nextWorkerId").GetUInt64() > state.NextWorkerId
+        || totals.GetProperty("nextShardId").GetUInt64() > state.NextShardId);
 
     // Whether the last line has the SHA-256 of all lines before it.
     private static bool IsIntact(string file)

@@ -104,6 +104,25 @@ public sealed partial class BackupScheduleTests
         ExtraFiles.Should().BeEmpty();
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task ResetWithoutAFreeze_KeepsTheBackupOfALostWorkerOrCollection(bool losesWorker)
+    {
+        using var schedule = await StartScheduleAsync();
+        var olderState = replication.Current;
+        Action change = losesWorker ? () => AddWorker(replication) : CreateDocs;
+        change();
+        await RunForAsync(schedule, seconds: 30);
+        var onlyRecord = ExtraFiles.Single();
+
+        replication.Restore(olderState with { AppliedIndex = replication.Current.AppliedIndex + 1 });
+        time.Advance(Hour);
+        using var restarted = await StartScheduleAsync();
+
+        BackupFiles.Should().HaveCount(3).And.Contain(onlyRecord);
+    }
+
     [Fact]
     public async Task Extra_IsNeitherCancelledNorCausedByARestart()
     {
