@@ -16,7 +16,7 @@ public static class NeededWorkers
         var unsettledWorkers = snapshot.Workers.Values
             .Where(worker => worker is { IsDown: false, IsSearchOnly: false })
             .Where(worker => IsAway(worker) || HasStartedRecently(snapshot, worker));
-        var ids = new HashSet<ulong>();
+        var ids = new SortedSet<ulong>();
         foreach (var shard in WorkerCopies.GetShardsToScan(snapshot, [.. unsettledWorkers]))
         {
             if (!AwaitsReplica(snapshot, shard))
@@ -33,7 +33,7 @@ public static class NeededWorkers
             }
         }
 
-        return ids.Order();
+        return ids;
     }
 
     private static bool AwaitsReplica(PlacementSnapshot snapshot, Shard shard) =>
