@@ -6,7 +6,10 @@ namespace Vectron.PlacementDriver.Shared;
 internal static class AddressParser
 {
     /// <summary>Splits an address at its last colon. Each kind of address has its own rule for the host.</summary>
-    /// <returns>The host as written, with any brackets, and the port; 0 unless that is a number from 1 to 65535.</returns>
+    /// <returns>
+    /// The host as written, with any brackets, and the port. The port is 0 if it is missing or not a number from 1 to
+    /// 65535.
+    /// </returns>
     public static (string Host, int Port) Split(string address)
     {
         var colon = address.LastIndexOf(':');

@@ -8,7 +8,8 @@ internal readonly record struct MeasuredLoad(
     private const int Placeholder = 50_000;
 
     /// <summary>
-    /// Sorts out placeholders, and fields that were not sent, which arrive as 0. Usage is in thousandths of a percent.
+    /// Converts reported figures, in which usage is in thousandths of a percent. Placeholders become null, and so do
+    /// fields that were not sent, which arrive as 0.
     /// </summary>
     public static MeasuredLoad Of(int cpu, int memory, int disk, long vectors) => new(
         (cpu, disk) is (Placeholder, Placeholder) or (0, 0) ? null : cpu / 1000.0,

@@ -4,8 +4,10 @@ using System.Security.Cryptography.X509Certificates;
 namespace Vectron.PlacementDriver.Shared;
 
 /// <summary>
-/// Recognizes an operator's certificate. Nodes prefer a token to a certificate, so a command that is given such a
-/// certificate as an option must not send a token from the environment. Other certificates need that token's rights.
+/// Recognizes an operator's certificate, so that a command can decide whether to send a token from the environment. A
+/// node that gets both a token and a certificate grants only the token's rights. So if a user passes an operator's
+/// certificate as an option, the command leaves the token out, or the user would lose the operator's rights. With any
+/// other certificate, the command needs the token's rights and sends the token.
 /// </summary>
 internal static class OperatorCertificate
 {

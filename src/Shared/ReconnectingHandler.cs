@@ -162,7 +162,8 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
         }
     }
 
-    // A connection stays if its server has begun to serve meanwhile. The driver would take its end for a worker's crash.
+    // Adopts the replacement only if its probe succeeded and the current connection's latest answer is still suspect. A
+    // connection that works again is kept, because the driver suspects a crash when a worker's connection closes.
     private void AdoptOrDropReplacement()
     {
         var unused = replacement!;

@@ -5,8 +5,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Vectron.PlacementDriver.Shared;
 
 /// <summary>
-/// Runs the TLS handshake of each HTTP/2 connection with options of its own. A handler's <c>SslOptions</c> can either
-/// send intermediate certificates or pick up a renewed certificate, but not both.
+/// Runs the TLS handshake with new options for each HTTP/2 connection. A handler's shared <c>SslOptions</c> are not
+/// enough: they can either send intermediate certificates or pick up a renewed certificate, but not both.
 /// </summary>
 internal static class TlsConnector
 {

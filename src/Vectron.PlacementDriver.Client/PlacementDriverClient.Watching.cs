@@ -64,7 +64,10 @@ public sealed partial class PlacementDriverClient
         throw new InvalidOperationException("the watch ended unexpectedly");
     }
 
-    /// <summary>Watches the cluster, and outlasts refusals as <see cref="WatchStream.OnRefused"/> describes.</summary>
+    /// <summary>
+    /// Watches the cluster, and keeps trying if a node later refuses the watch. See
+    /// <see cref="WatchStream.OnRefused"/>.
+    /// </summary>
     internal IAsyncEnumerable<WatchResponse> KeepWatchingAsync(
         WatchRequest request,
         Action<PlacementDriverException> onRefused,

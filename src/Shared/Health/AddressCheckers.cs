@@ -46,7 +46,8 @@ internal static class AddressCheckers
             "configure the worker to announce a name that gateways and other workers can resolve"));
     }
 
-    // A worker with a new disk registers at its old address under a new id, so it shares that address with its retired entry.
+    // Retired workers are ignored. A worker with a new disk registers at its old address under a new id, so it shares
+    // that address with its own retired entry.
     private static IEnumerable<HealthFinding> FindDuplicateWorkers(IEnumerable<WorkerAddresses> workers)
     {
         var activeWorkers = workers.Where(worker => !worker.IsRetired).ToArray();

@@ -43,7 +43,10 @@ internal static class ClusterVerdict
         }
     }
 
-    /// <summary>Marks the cluster as unavailable. Outlooks are withdrawn, because no move starts without a leader.</summary>
+    /// <summary>
+    /// Marks the cluster as unavailable. Also replaces each finding's outlook (what the driver will do about the
+    /// problem), because no move starts without a leader.
+    /// </summary>
     public static void MarkUnavailable(ClusterHealth health)
     {
         health.Status = Unavailable;

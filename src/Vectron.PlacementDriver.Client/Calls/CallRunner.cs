@@ -114,7 +114,8 @@ internal sealed class CallRunner : IDisposable
                 using var call = rpc(node, request, new CallOptions(headers, deadline, context.CancellationToken));
                 var response = await call.ResponseAsync.ConfigureAwait(false);
 
-                // The first routes of a collection can take longer than one attempt. The node is well, so it is asked again.
+                // If the answer says that workers are still starting a new collection, ask again while there is time.
+                // The node has not failed, so the same node is asked.
                 var isOutOfTime = attemptDeadline + options.InitialBackoff >= callDeadline;
                 if (!CallMetadata.IsStarting(call.GetTrailers()) || isOutOfTime)
                 {

@@ -13,6 +13,8 @@ namespace Vectron.PlacementDriver.Client.Calls;
 /// </summary>
 internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider time)
 {
+    private const string ServerAuthenticationOid = "1.3.6.1.5.5.7.3.1";
+
     private static readonly TimeSpan TokenCacheDuration = TimeSpan.FromSeconds(5);
 
     private readonly Lock sync = new();
@@ -160,7 +162,7 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
     {
         var chain = new X509Chain { ChainPolicy = TlsConnector.CreateOfflinePolicy() };
         chain.ChainPolicy.CustomTrustStore.ImportFromPem(PemFile.Read(security.CaFile));
-        chain.ChainPolicy.ApplicationPolicy.Add(new Oid("1.3.6.1.5.5.7.3.1"));
+        chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ServerAuthenticationOid));
         return chain;
     }
 }

@@ -18,14 +18,15 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
     private string lastNodeAddress = "";
     private int attempts;
     private TimeSpan maxSilence;
-    private bool hasWorked;
+    private bool hasDeliveredUpdate;
 
     /// <summary>Called with the reason each time a node fails, before the next node is tried; may be null.</summary>
     public Action<PlacementDriverException>? OnNodeFailed { get; init; }
 
     /// <summary>
-    /// If set, a watch that has worked reports a refusal here and tries the next node, instead of throwing. Such
-    /// refusals usually pass, because nodes and clients do not get new credentials at the same moment.
+    /// Called when a node refuses a watch that has already delivered an update. The watch then tries the next node. If
+    /// this callback is null, the watch throws instead. Such refusals are usually temporary: nodes and clients do not
+    /// get new credentials at the same moment.
     /// </summary>
     public Action<PlacementDriverException>? OnRefused { get; init; }
 
@@ -51,7 +52,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
                 }
 
                 (backoff, lastFailure) = (options.InitialBackoff, null);
-                hasWorked |= response.Step != WatchStep.Picture || response.Last;
+                hasDeliveredUpdate |= response.Step != WatchStep.Picture || response.Last;
                 yield return response;
             }
 
@@ -111,7 +112,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         {
             (lastFailure, lastDetail) = (refusal, refusal.Status.Detail);
             var exception = CreateException($"Watch was refused by {lastNodeAddress}");
-            if (OnRefused is null || !hasWorked)
+            if (OnRefused is null || !hasDeliveredUpdate)
             {
                 throw exception;
             }

@@ -35,8 +35,8 @@ internal static class MoveFindings
     private static string Describe(Finding finding) =>
         $"{Wording.ToSentence(finding.Problem)} {finding.Outlook}".TrimEnd();
 
-    // Says only what the plan's moves do not: the problems that would remain, and why. That a worker is draining is an
-    // assumption here, not a finding.
+    // Describes only a problem that would remain after the planned moves, and why it would remain. A drain is worded
+    // differently, because in a hypothetical state the worker is only assumed to be draining.
     private static string? DescribeHypothetical(Finding finding)
     {
         var isFixedByMoves = finding is { Outlook.Length: > 0, Obstacles.Length: 0 };

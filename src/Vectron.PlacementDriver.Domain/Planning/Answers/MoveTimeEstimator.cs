@@ -3,9 +3,9 @@ using Vectron.PlacementDriver.Domain.History;
 namespace Vectron.PlacementDriver.Domain.Answers;
 
 /// <summary>
-/// Estimates how long the remaining moves take, from the pace of the current series (a run of moves without a long gap).
-/// Moves run in waves, so those in progress count as partly done. Moves that were held up say nothing about the others,
-/// so they do not count.
+/// Estimates how long the remaining moves take, from the pace of the current series (a run of moves without a long
+/// gap). Moves in progress count as partly done. A move that takes far longer than a typical move is "held up", and is
+/// left out of the pace.
 /// </summary>
 internal static class MoveTimeEstimator
 {
@@ -45,7 +45,8 @@ internal static class MoveTimeEstimator
             seriesStart = Math.Min(seriesStart, move.Start);
         }
 
-        // The first wave may have been held up as a whole, so most of the sample must come from a later one.
+        // Moves run in parallel, in waves. The whole first wave may have been unusually slow, so most of the sample
+        // must have started after the oldest move of the series ended.
         var movesAfterFirstWave = series.Count(move => move.Start >= series[^1].End);
         var areAllHeldUp = agesMs.Length == 0 && !snapshot.MovingShards.IsEmpty;
         if (movesAfterFirstWave <= SampleSize / 2 || areAllHeldUp)
@@ -59,7 +60,8 @@ internal static class MoveTimeEstimator
         var remaining = ((plannedCount + snapshot.MovingShards.Count) * typicalMs) - partlyDone;
         var atCurrentPaceMs = (long)((Int128)remaining * (now - seriesStart) / done);
 
-        // The last move takes its time, however few run beside it.
+        // The estimate is at least the time that the last move still needs, because a single move does not get faster
+        // when fewer moves run beside it.
         var lastMoveAgeMs = plannedCount > 0 ? 0 : agesMs.DefaultIfEmpty().Min();
         var estimateMs = Math.Max(atCurrentPaceMs, typicalMs - lastMoveAgeMs);
         return Math.Max(estimateMs, 1_000);

@@ -195,6 +195,7 @@ public static class ShardExplainer
             : "has the shard in its assignment list";
     }
 
+    // Some workers report a fixed placeholder as their disk usage. An explanation must not quote it as a measurement.
     private static Decision HidePlaceholder(Decision decision, WorkerLoad load) =>
         decision is { Decider: "disk" or "disk-space", Verdict: Verdict.Yes }
         && !MeasuredLoad.HasDisk(load.CpuMilliPercent, load.DiskMilliPercent)

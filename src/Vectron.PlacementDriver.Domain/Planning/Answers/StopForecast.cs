@@ -17,7 +17,10 @@ public sealed record StopForecast
     /// <summary>Shards that would keep their quorum but have fewer live replicas, sorted by id.</summary>
     public required ImmutableArray<ulong> ShardsLosingRedundancy { get; init; }
 
-    /// <summary>Shards with a live and complete copy on these workers, and no other one that takes part, sorted by id.</summary>
+    /// <summary>
+    /// Shards that have a live and complete copy on these workers, and no complete copy that takes part on any other
+    /// worker, sorted by id.
+    /// </summary>
     public required ImmutableArray<ulong> ShardsLosingLastCopy { get; init; }
 
     /// <summary>Shards that would keep their quorum, but be left with one live and complete copy, sorted by id.</summary>
@@ -46,7 +49,7 @@ public sealed record StopForecast
     /// </summary>
     public required int LosingQuorumWithMaintenanceCount { get; init; }
 
-    /// <summary>The other workers still in maintenance, together with which a shard would lose its quorum.</summary>
+    /// <summary>Other workers that are in maintenance. If they stopped too, a shard would lose its quorum.</summary>
     public required ImmutableArray<ulong> ConflictingWorkerIds { get; init; }
 
     /// <summary>Sentences that explain the forecast to an operator.</summary>

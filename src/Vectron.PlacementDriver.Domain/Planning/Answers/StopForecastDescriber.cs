@@ -60,7 +60,8 @@ internal static class StopForecastDescriber
         return sentences.ToImmutable();
     }
 
-    // These workers are listed as up, so the refusal must name them.
+    // Finds the other workers whose replicas are live, but do not count towards a majority. The worker list shows them
+    // as up, so an operator would not understand the forecast unless it names them.
     private static ulong[] FindWorkersTakingNoPart(PlacementSnapshot snapshot, StopForecast forecast) =>
     [
         .. forecast.ShardsLosingQuorum.Concat(forecast.ShardsLosingLastCopy)

@@ -27,7 +27,7 @@ public static class StopForecaster
         var stopping = new IdDictionary<Worker>().SetItems(workerIds.Select(id => KeyValuePair.Create(id, snapshot.Workers[id])));
         var tally = new Tally(snapshot, context, stopping);
 
-        // A zone may hold a replica of every shard, so one pass answers all questions.
+        // The shards are scanned only once, because stopping a whole zone may affect every shard of the cluster.
         foreach (var shard in WorkerCopies.GetShardsToScan(snapshot, [.. stopping.Values]))
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -38,7 +38,8 @@ public static class StopForecaster
         return forecast with { Sentences = StopForecastDescriber.Describe(snapshot, forecast, context.Eligible) };
     }
 
-    // A worker whose maintenance was ended is no conflict: its next heartbeat may be seconds away.
+    // Finds the other workers in maintenance that would cost a shard its majority if they stopped too. A worker whose
+    // maintenance has ended is left out even before its next heartbeat, which may be only seconds away.
     private static ImmutableArray<ulong> FindConflictingWorkers(
         PlacementSnapshot snapshot, IEnumerable<ulong> shardIds, Func<ulong, bool> isStopping)
     {
@@ -146,7 +147,8 @@ public static class StopForecaster
 
         private void CheckQuorum(Shard shard)
         {
-            // A member that takes no part counts here. Otherwise its shard would seem to have no majority to lose.
+            // The present majority includes live members that take no part. Otherwise their shard would seem to have no
+            // majority to lose, and the stop would be allowed.
             if (!MayHaveMajority(snapshot, shard, replica => replica.IsLive))
             {
                 withoutQuorum.Add(shard.Id);

@@ -5,20 +5,24 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Collections;
 
 /// <summary>
-/// Tells how far the workers have got with a new collection. Each learns of it in the answer to its next heartbeat.
-/// Suspect workers may never send one, and basic workers do not report what they run, so neither kind is waited for.
+/// Finds out whether the workers have started a new collection. A worker learns of the collection in the answer to its
+/// next heartbeat. Suspect workers are not waited for, because they may never send that heartbeat. Neither are basic
+/// workers, because they do not report which shards they run.
 /// </summary>
 public static class CollectionStart
 {
-    // A steady heartbeat can be newer than the creation, and yet be answered before the creation is committed.
+    // A heartbeat is assumed to have delivered the new shards only if it came at least this long after the creation. An
+    // earlier heartbeat that needed no log entry may have been answered before the creation was committed.
     private const long MaxCommitTimeMs = 1_000;
 
-    /// <summary>Finds when the last member was answered with a list that has the collection's shards.</summary>
+    /// <summary>
+    /// Finds the time by which all members of the collection's shards had got those shards in their assignment lists.
+    /// </summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="collection">A collection of that state.</param>
     /// <returns>
-    /// The time by the cluster clock, or a later one if it is not known exactly. Null if a member still lacks the list.
-    /// 0 if nothing is left to wait for, because all members run the shards and each shard has a leader.
+    /// The time by the cluster clock, or an upper bound if the exact time is unknown. Null if a member has not got its
+    /// shards yet. 0 if nothing is left to wait for, because all members run the shards and each shard has a leader.
     /// </returns>
     public static long? FindLastAnswerUnixMs(PlacementSnapshot snapshot, Collection collection)
     {
@@ -50,12 +54,18 @@ public static class CollectionStart
         return lastAnswerUnixMs;
     }
 
-    /// <summary>Whether a routed worker has yet to drop deleted shards of the same name, and will do so within seconds.</summary>
+    /// <summary>
+    /// Whether a worker in the collection's routes still runs shards of a deleted collection of the same name, and will
+    /// drop those shards within seconds.
+    /// </summary>
     /// <inheritdoc cref="FindLastAnswerUnixMs" path="/param"/>
     public static bool AwaitsDeletion(PlacementSnapshot snapshot, Collection collection) =>
         CollectionStatus.FindWorkersWithDeletedShards(snapshot, collection).Any(BasicWorkers.IsExtended);
 
-    /// <summary>Finds the collections whose deleted namesakes have lost a shard on some worker in a log entry.</summary>
+    /// <summary>
+    /// Finds the collection names that were deleted and created again, and for which a log entry records that a worker
+    /// has dropped a shard of the deleted collection.
+    /// </summary>
     /// <param name="snapshot">The state after the entry.</param>
     /// <param name="changes">The changes that the entry made.</param>
     public static IEnumerable<string> FindNamesWithDroppedShards(PlacementSnapshot snapshot, StateChanges changes)

@@ -8,7 +8,8 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 public static class CollectionStatus
 {
     /// <summary>
-    /// Returns the status of each shard, in order of key range. None is ready while searches may find deleted vectors.
+    /// Returns the status of each shard, in order of key range. No shard is ready while searches may still find the
+    /// vectors of a deleted collection of the same name.
     /// </summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="collection">A collection of that state.</param>

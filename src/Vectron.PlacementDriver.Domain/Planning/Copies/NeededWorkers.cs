@@ -5,12 +5,15 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// Finds the workers that a running scrub must not search, because a search may crash them, and a shard's majority
-/// needs them until another worker is back.
+/// Finds the workers that a running scrub must not search, because a search may crash a worker. A worker is needed if
+/// one of its shards is waiting for another replica to return, and would have no majority without this worker.
 /// </summary>
 public static class NeededWorkers
 {
-    /// <summary>Returns their ids, ascending. No shard is read unless a worker is away or has just started.</summary>
+    /// <summary>
+    /// Returns the ids of the needed workers in ascending order. Reads no shard unless some worker is away or has just
+    /// started.
+    /// </summary>
     public static IEnumerable<ulong> Find(PlacementSnapshot snapshot)
     {
         var unsettledWorkers = snapshot.Workers.Values
@@ -39,7 +42,8 @@ public static class NeededWorkers
     private static bool AwaitsReplica(PlacementSnapshot snapshot, Shard shard) =>
         HealthContext.ShouldCheck(shard) && shard.Bootstrapped && snapshot.GetReplicas(shard).Any(IsExpectedBack);
 
-    // The replica itself need not take part, because it names no leader while its group replaces a stopped one.
+    // A live replica can be needed even if it does not take part, because it names no leader while its group elects a
+    // successor to a stopped leader.
     private static bool IsNeeded(Replica replica)
     {
         if (replica is not { IsLive: true, Worker.HasFullSnapshots: false })
@@ -53,16 +57,18 @@ public static class NeededWorkers
         return !othersAreMajority && replicas.Any(IsExpectedBack, exceptId: replica.WorkerId);
     }
 
-    // Only a stop or a restart counts. A replica that is dead or cut off could pause the scrub for good.
+    // A replica is expected back only if its worker has stopped or has just restarted. Waiting for a replica that is
+    // dead or cut off from its group could pause the scrub for good.
     private static bool IsExpectedBack(Replica replica) =>
         replica is { TakesPart: false, IsDead: false, Worker: { } worker }
         && (IsAway(worker) || MayBeOpening(replica, worker));
 
-    // A replica that opens its data names no leader, like one that is cut off. But it does so from the start.
+    // Whether a replica may still be opening its data after a restart. Such a replica has named no leader since its
+    // worker started. A replica that stopped naming a leader only later is cut off from its group instead.
     private static bool MayBeOpening(Replica replica, Worker worker)
     {
-        var uptimeWhenLeavingMs = replica.OutsideSinceUnixMs - worker.RegisteredUnixMs;
-        var wasCutOffLater = replica.AppliedIndex > 0 && uptimeWhenLeavingMs > replica.State.Settings.UnhealthyAfterMs;
+        var lostLeaderAfterMs = replica.OutsideSinceUnixMs - worker.RegisteredUnixMs;
+        var wasCutOffLater = replica.AppliedIndex > 0 && lostLeaderAfterMs > replica.State.Settings.UnhealthyAfterMs;
         return HasStartedRecently(replica.State, worker) && !replica.HasRunSinceCreation && !wasCutOffLater;
     }
 

@@ -6,12 +6,15 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
-/// <summary>Says what waits for a scrub of a shard.</summary>
+/// <summary>
+/// Finds out whether a shard is waiting for a scrub that compares all its copies. Such a scrub is needed to prove that
+/// a distrusted copy holds all vectors, and before a surplus replica (one beyond the replication factor) is removed.
+/// </summary>
 public static class ScrubNeeds
 {
     /// <summary>
-    /// The revision since which a doubt or a removal waits for a comparison of all copies. Null if nothing waits, or if
-    /// such a comparison has been recorded and still counts.
+    /// Returns the revision at or after which a scrub must begin to meet the shard's needs. Null if neither a
+    /// distrusted copy nor a removal is waiting for a scrub.
     /// </summary>
     public static long? FindWantedRevision(IPlacementState state, Shard shard)
     {
@@ -28,7 +31,7 @@ public static class ScrubNeeds
         return revision;
     }
 
-    /// <summary>Says where the removal of a shard's surplus replicas stands with its scrub.</summary>
+    /// <summary>Says whether the removal of a shard's surplus replicas still needs a scrub.</summary>
     public static SurplusCheck GetSurplusCheck(IPlacementState state, Shard shard)
     {
         if (shard.Surplus is { AcceptsLoss: true })
@@ -46,7 +49,10 @@ public static class ScrubNeeds
         return awaitsScrub ? SurplusCheck.Due : SurplusCheck.Done;
     }
 
-    /// <summary>Explains why a shard keeps its surplus replicas to protect vectors; null if it has none, or one may go.</summary>
+    /// <summary>
+    /// Explains why removing the next surplus replica might lose vectors. Null if that replica may go, if the shard has
+    /// no surplus replica, or if another kind of move is in progress.
+    /// </summary>
     public static CodedMessage? ExplainWaitingRemoval(IPlacementState state, Shard shard)
     {
         var hasSurplus = shard.Replicas.Length > shard.ReplicationFactor;
@@ -62,10 +68,17 @@ public static class ScrubNeeds
     }
 
     /// <summary>
-    /// Ranks a surplus replica by its copy; the highest goes first. Copies with evidence come before the others, and
-    /// among them the nearly complete ones last.
+    /// Returns a sort key that is highest for the worst copy, which is removed first. The elements are compared in
+    /// order, and true is higher than false.
     /// </summary>
-    internal static (bool, bool, bool, bool, bool, int, bool) RankForRemoval(Replica replica) => (
+    internal static (
+        bool IsNotComplete,
+        bool IsNotNearlyComplete,
+        bool IsNewcomer,
+        bool IsMarked,
+        bool IsUnproven,
+        int BetterCopyCount,
+        bool HasPoorIndex) RankForRemoval(Replica replica) => (
         !replica.IsComplete,
         !replica.IsNearlyComplete,
         replica.IsNewcomer,
@@ -85,7 +98,9 @@ public static class ScrubNeeds
         return replica is { IsCatchingUp: false, IsDiskLost: false } && CopyProof.CanScrubProve(replica);
     }
 
-    // After a removal, the next one wants a new scrub. Expiry alone does not, or a paused removal would always go first.
+    // If a replica was removed since the last scrub, the next removal asks for a revision after that scrub. If the
+    // scrub has only become too old, the revision stays the same. ScrubSchedule puts a shard ahead of the others once
+    // for each new revision, so a shard whose removal is paused would otherwise go ahead again and again.
     private static long? FindRevisionForRemoval(IPlacementState state, Shard shard)
     {
         if (GetSurplusCheck(state, shard) != SurplusCheck.Due || shard.Move is { Phase: MovePhase.Removing })

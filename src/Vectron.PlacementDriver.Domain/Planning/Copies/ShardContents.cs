@@ -10,13 +10,15 @@ public static class ShardContents
     public static bool WasNeverWritten(IPlacementState state, Shard shard) => CopyProof.WasNeverWrittenTo(state, shard);
 
     /// <summary>
-    /// Whether a replica is a newcomer or late. An import lists late copies among the initial members, so these count.
+    /// Whether a replica may lack the writes from before it joined: a move added it and it was never proven, or it
+    /// started late. The second test is needed because an import lists late copies among the initial members.
     /// </summary>
     public static bool HasJoinedUnproven(in Replica replica) => replica.IsNewcomer || replica.Reason == CopyReason.Late;
 
     /// <summary>
-    /// Whether every replica that has its disk is known to be complete. Without full snapshots even a proven replica is
-    /// not: it can miss writes in ways that no heartbeat shows.
+    /// Whether all replicas are known to hold every vector, apart from replicas whose disk is lost. If the shard was
+    /// ever written, that requires workers whose Raft snapshots carry the vectors. On other workers, even a proven
+    /// replica can miss writes without any heartbeat showing it.
     /// </summary>
     public static bool AreKnownComplete(IPlacementState state, Shard shard)
     {

@@ -1,6 +1,9 @@
 namespace Vectron.PlacementDriver.Domain.Copies;
 
-/// <summary>Where the removal of a shard's surplus replicas stands with its scrub. The protocol uses the same numbers.</summary>
+/// <summary>
+/// Whether a shard still needs a scrub before it may remove the replicas beyond its replication factor. The matching
+/// enum of the gRPC protocol has the same numeric values.
+/// </summary>
 public enum SurplusCheck
 {
     /// <summary>The shard has no surplus replica, or needs no scrub to give one up.</summary>

@@ -21,7 +21,7 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
 
     public PlacementSnapshot Snapshot => snapshot;
 
-    /// <summary>Fits advice to the workers' kind.</summary>
+    /// <summary>Adapts advice for operators to the capabilities of the cluster's workers.</summary>
     public ReplicaAdvice Advice => field ??= new ReplicaAdvice(snapshot);
 
     /// <summary>The shards to check, in ascending order of id.</summary>
@@ -45,7 +45,9 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     /// <inheritdoc cref="MatchingWorkers.HasSpareWorker"/>
     public bool HasSpareWorker(Shard shard) => GetMatchingWorkers(shard).HasSpareWorker(shard);
 
-    /// <summary>A context for the same state whose spreads count no planned moves.</summary>
+    /// <summary>
+    /// Returns a context for the same state in which <see cref="GetSpread"/> includes no planned moves.
+    /// </summary>
     public HealthContext WithoutPlannedMoves() => new(snapshot, placement);
 
     /// <summary>The shards that serve a collection.</summary>
@@ -66,8 +68,8 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     }
 
     /// <summary>
-    /// Finds a shard without any proven replica of which the worker is or was a member; 0 for none. The worker's disk
-    /// may then hold the last copy, even if the shard has left it or the disk was declared lost.
+    /// Finds a shard that has no proven replica, and that has or had the worker as a member; 0 for none. The worker's
+    /// disk may hold that shard's last copy, even if the replica was removed or the disk was declared lost.
     /// </summary>
     public ulong FindShardThatMayNeedDisk(ulong workerId)
     {

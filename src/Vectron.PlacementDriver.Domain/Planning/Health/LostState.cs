@@ -1,6 +1,9 @@
 namespace Vectron.PlacementDriver.Domain.Health;
 
-/// <summary>Recognizes empty nodes that get heartbeats from the workers of an earlier cluster.</summary>
+/// <summary>
+/// Recognizes that the driver has lost its state: no worker has ever registered with these nodes, yet workers send them
+/// heartbeats.
+/// </summary>
 public static class LostState
 {
     internal const string Problem = "the running workers belong to a state that these nodes lack";
@@ -12,8 +15,8 @@ public static class LostState
 
     internal static bool IsEvident(PlacementSnapshot state)
     {
-        // A heartbeat of an unknown worker freezes a new cluster. Once the feature level has been raised, it reserves
-        // the worker's id instead.
+        // A heartbeat of an unknown worker leaves one of two traces. It freezes a new cluster. If the cluster has
+        // already raised its feature level, the driver reserves the worker's id instead.
         var hasSeenUnknownWorker = state.Freeze?.SeenWorkerId > 0 || state.ReservedWorkerIds is not null;
         var hasNeverRegisteredWorker = state.NextWorkerId == 1;
         return hasNeverRegisteredWorker && hasSeenUnknownWorker;

@@ -55,7 +55,8 @@ internal static class PlacementForecast
         }
     }
 
-    // A lower factor is followed by a scrub, so the forecast shows where the replicas end up if it finds nothing new.
+    // After a replication factor is lowered, the surplus replicas are removed only after a scrub. The forecast assumes
+    // that this scrub has run and has found no new difference.
     private static PlacementSnapshot AssumeCleanScrubs(PlacementSnapshot snapshot) => snapshot with
     {
         Shards = snapshot.Shards.SetItems(snapshot.MisreplicatedShards.Select(id => snapshot.Shards[id])

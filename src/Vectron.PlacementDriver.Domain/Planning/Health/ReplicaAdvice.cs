@@ -8,8 +8,9 @@ using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>
-/// Fits all advice that leads to a new replica to the workers' kind. Basic workers get no new replicas, and those
-/// without <see cref="WorkerCapability.FullSnapshots"/> get empty ones.
+/// Adds caveats to advice for operators, such as "add a worker", if the advice relies on new replicas. Two limits can
+/// defeat such advice: basic workers get no new replicas, and on workers without
+/// <see cref="WorkerCapability.FullSnapshots"/> new replicas start empty.
 /// </summary>
 public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
 {
@@ -27,11 +28,14 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
 
     private readonly bool hasBasicWorkers = snapshot.Workers.Values.Any(worker => worker.IsBasic);
 
-    // One such worker is enough, because a new replica may be placed on it.
+    // A single worker without full snapshots is enough, because any new replica may be placed on that worker.
     private readonly bool mayStartEmpty = !snapshot.Settings.TrustsReplicas && snapshot.Workers.Values.Any(
         worker => worker is { HasFullSnapshots: false, IsSearchOnly: false, IsRetired: false });
 
-    /// <summary>Words a refusal for its caller. The outcome that the state machine stores stays as it is.</summary>
+    /// <summary>
+    /// Adapts the advice in a refused command's message before the caller gets it. The outcome that the state machine
+    /// stores does not change.
+    /// </summary>
     public static CommandOutcome FitRefusal(Command command, CommandOutcome refusal, PlacementSnapshot state)
     {
         if (refusal.Reason != RejectionReason.FailedPrecondition || state.Freeze is not null)
@@ -56,7 +60,8 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
             return refusal;
         }
 
-        // These two messages advise another worker and a drain, which would lead only to the next refusal.
+        // CannotDrain advises adding a worker, and HoldsReplicas advises a drain. Neither helps if the replicas cannot
+        // move at all, so in that case the message explains why they cannot move.
         var (advice, message) = (new ReplicaAdvice(state), refusal.Message);
         if (message.Code is MessageCode.CannotDrain or MessageCode.HoldsReplicas)
         {
@@ -89,17 +94,22 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
             ? "a shard's only replica cannot be replaced: without it, load the vectors into a new collection"
             : FindLimit(worker.Shards);
 
-    /// <summary>Completes advice that adds replicas to the shards.</summary>
+    /// <summary>Appends the limit, if any, to advice that adds replicas to the shards.</summary>
     internal string ForNewReplicas(IEnumerable<ulong> shardIds, string advice) => Qualify(advice, FindLimit(shardIds));
 
-    /// <summary>Completes advice that gives up a worker's disk.</summary>
+    /// <summary>Appends the limit, if any, to advice that gives up a worker's disk.</summary>
     internal string ForLostDisk(Worker worker, string advice) => Qualify(advice, FindLimit(worker));
 
-    /// <summary>Completes advice that helps only if replicas of the shards can move now.</summary>
+    /// <summary>
+    /// Like <see cref="ForRepairs"/>, but changes the advice only if one of the shards cannot move now.
+    /// </summary>
     internal string ForMoves(IEnumerable<ulong> shardIds, string advice) =>
         FindUnmovable(shardIds).Any() ? ForRepairs(shardIds, advice) : advice;
 
-    /// <summary>Completes advice that provides for later repairs. It assumes that the shards get writes.</summary>
+    /// <summary>
+    /// Adapts advice that prepares for later repairs: if a limit applies, the operator must first switch to more
+    /// capable workers. Shards that are still empty count too, because they are expected to get writes.
+    /// </summary>
     internal string ForRepairs(IEnumerable<ulong> shardIds, string advice) => FindLimit(shardIds) switch
     {
         null => advice,

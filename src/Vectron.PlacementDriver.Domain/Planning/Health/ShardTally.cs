@@ -10,11 +10,15 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <param name="Shard">The shard.</param>
 /// <param name="LiveCount">Replicas that count towards the majority.</param>
 /// <param name="UsableCount">Replicas that count towards the replication factor.</param>
-/// <param name="CompleteCount">Live replicas that are not suspected of lacking vectors.</param>
-/// <param name="UnverifiedCount">
-/// Replicas that may have received an empty snapshot.
+/// <param name="CompleteCount">
+/// Live replicas that have caught up, and whose copy is <see cref="CopyHealth.Complete"/>.
 /// </param>
-/// <param name="UnprovenCount">Replicas with a doubt.</param>
+/// <param name="UnverifiedCount">
+/// Replicas that may lack vectors, because they may have caught up from a Raft snapshot without vectors.
+/// </param>
+/// <param name="UnprovenCount">
+/// Replicas that are good enough for routes, but not proven, because they once seemed far behind.
+/// </param>
 /// <param name="HasLeader">Whether the shard's leader is serving, and the shard is not <see cref="Shard.Leaderless"/>.</param>
 public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableCount, int CompleteCount, int UnverifiedCount, int UnprovenCount, bool HasLeader)
 {
@@ -45,7 +49,7 @@ public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableC
     /// <summary>Counts the replicas of a shard.</summary>
     public static ShardTally Of(IPlacementState state, Shard shard)
     {
-        var (live, usable, complete, unverified, unproven) = (0, 0, 0, 0, 0);
+        var (live, usable, liveAndComplete, unverified, unproven) = (0, 0, 0, 0, 0);
         var pendingMemberId = FindPendingMember(shard);
         foreach (var replica in state.GetReplicas(shard))
         {
@@ -62,16 +66,18 @@ public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableC
 
             live += isLive ? 1 : 0;
             usable += isUsable ? 1 : 0;
-            complete += hasCaughtUp && hasCompleteCopy ? 1 : 0;
+            liveAndComplete += hasCaughtUp && hasCompleteCopy ? 1 : 0;
             unverified += copyHealth == CopyHealth.Unverified ? 1 : 0;
-            unproven += replica is { IsProven: false, IsComplete: true } ? 1 : 0;
+            unproven += IsRoutableButUnproven(replica) ? 1 : 0;
         }
 
-        return new ShardTally(shard, live, usable, complete, unverified, unproven, state.HasLeader(shard));
+        return new ShardTally(shard, live, usable, liveAndComplete, unverified, unproven, state.HasLeader(shard));
     }
 
     /// <summary>Describes the redundancy, such as "2 of 3 replicas".</summary>
     public string Describe() => InvariantText.Of($"{UsableCount} of {Shard.ReplicationFactor} replicas");
+
+    private static bool IsRoutableButUnproven(in Replica replica) => replica is { IsProven: false, IsComplete: true };
 
     // A replica that is about to run does not count as stopped.
     private static ReplicaHealth GetCountedHealth(in Replica replica)

@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <param name="planning">The plan.</param>
 /// <param name="donor">The worker that gives up a replica.</param>
 /// <param name="evensTotals">
-/// True to even out the workers' totals without spreading any collection worse. False to spread a collection better.
+/// The goal of the move. True: even out the workers' total replica counts, without making any collection less even.
+/// False: bring the workers closer to their shares of one collection.
 /// </param>
 internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bool evensTotals)
 {
@@ -18,6 +19,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
     // The shards of a collection have consecutive ids and similar targets, so a few of them are enough.
     private const int MaxOptionsPerCollection = 8;
 
+    // Whether the search skipped a busy shard that would still have a spare worker after a move.
     private bool isShardWithSparesBusy;
 
     /// <summary>Whether a move may be possible, or a better one, once other moves have finished.</summary>
@@ -37,10 +39,11 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
             return null;
         }
 
-        // Waiting costs less than a move that has to be corrected later.
-        var mayFindSureTarget = IsThrottled && !best.IsSure;
+        // Wait if a shard that is busy now may allow a better move. Waiting costs less than a move that has to be
+        // corrected later.
+        var mayFindTargetInNeed = IsThrottled && !best.NeedsReplica;
         var mayKeepSpare = isShardWithSparesBusy && best.UsesLastSpare;
-        var mayImprove = mayFindSureTarget || mayKeepSpare;
+        var mayImprove = mayFindTargetInNeed || mayKeepSpare;
         return planning.Context.EnforcesMoveLimits && mayImprove ? null : (best.Shard, best.Target);
     }
 
@@ -67,7 +70,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
             optionCount++;
             lastCollection = shard.Collection;
             optionsInCollection = evensTotals && isSameCollection ? optionsInCollection + 1 : 1;
-            var isIdeal = option is { IsSure: true, UsesLastSpare: false, IsBusy: false, MovesLeader: false };
+            var isIdeal = option is { NeedsReplica: true, UsesLastSpare: false, IsBusy: false, MovesLeader: false };
             if (optionCount == MaxOptions || isIdeal)
             {
                 break;
@@ -102,6 +105,10 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
     private Option? ChooseTarget(Shard shard, bool keepsSpare)
     {
         var spread = planning.Health.GetSpread(shard.Collection);
+
+        // A worker's excess is what it holds beyond its share of the collection. If the target's excess is lower than
+        // the donor's by 1, the move leaves the collection as even as before. If it is lower by 2, the move improves
+        // it.
         var maxExcess = spread.GetExcess(donor.Id) - (evensTotals ? 1 : 2);
         if (!planning.CanPlanMove(shard))
         {
@@ -122,7 +129,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
             shard,
             target,
             GetRank(target),
-            IsSure(target),
+            NeedsReplica(target),
             UsesLastSpare: !keepsSpare,
             IsBusy: planning.Evaluate(target.Worker, shard, MoveKind.Rebalance, donor.Id) == Verdict.Throttle,
             MovesLeader: shard.LeaderId == donor.Id);
@@ -134,16 +141,16 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
 
         bool IsLightEnough(Candidate candidate) => !evensTotals || donor.CanOffloadTo(candidate);
 
-        bool HasItsShare(Candidate candidate) => !evensTotals && !IsSure(candidate);
+        bool HasItsShare(Candidate candidate) => !evensTotals && !NeedsReplica(candidate);
 
         bool IsBusy(Candidate candidate) =>
             planning.IsMoveThrottled(shard, MoveKind.Rebalance, donor.Id, candidate.Worker);
 
-        bool IsSure(Candidate candidate) => evensTotals
+        bool NeedsReplica(Candidate candidate) => evensTotals
             ? candidate.RelativeLoad == candidate.Rack.Zone.LeastLoaded.RelativeLoad
             : spread.GetExcess(candidate.Id) < 0;
 
-        (int, UInt128, bool) GetRank(Candidate candidate)
+        (int Excess, UInt128 Load, bool IsBusy) GetRank(Candidate candidate)
         {
             var isBusy = IsBusy(candidate);
             var excessRank = evensTotals ? 0 : RankExcess(spread.GetExcess(candidate.Id), isBusy);
@@ -158,14 +165,23 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
             return excess;
         }
 
-        // Every worker below its share must get a replica anyway, so among these a free one comes first.
+        // Every worker below its share must get a replica anyway. So these workers rank equally, except that an idle
+        // worker comes before a busy worker.
         return isBusy ? -1 : -2;
     }
 
-    // IsSure means that the target needs a replica whatever else moves.
-    private sealed record Option(Shard Shard, Candidate Target, (int Excess, UInt128 Load, bool IsBusy) TargetRank, bool IsSure, bool UsesLastSpare, bool IsBusy, bool MovesLeader)
+    // A possible move. NeedsReplica means that the target must get a replica whatever other moves are made.
+    private sealed record Option(
+        Shard Shard,
+        Candidate Target,
+        (int Excess, UInt128 Load, bool IsBusy) TargetRank,
+        bool NeedsReplica,
+        bool UsesLastSpare,
+        bool IsBusy,
+        bool MovesLeader)
     {
-        // Moving a follower avoids an election.
-        public (bool, (int, UInt128, bool), bool) Rank => (UsesLastSpare, TargetRank, MovesLeader);
+        // The option with the lowest rank wins. On a tie, a follower moves, because that avoids an election.
+        public (bool UsesLastSpare, (int Excess, UInt128 Load, bool IsBusy) TargetRank, bool MovesLeader) Rank =>
+            (UsesLastSpare, TargetRank, MovesLeader);
     }
 }

@@ -7,13 +7,18 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Spreads each collection over its workers, because load comes by collection. A replica moves only to a worker whose
-/// excess is lower by at least two (see <see cref="CollectionSpread"/>), so these moves come to an end.
+/// Spreads each collection evenly over its workers, because some collections are much busier than others. Replicas move
+/// from donors with a high excess to workers with a low excess. A worker's excess is the number of replicas that it
+/// holds beyond its share (see <see cref="CollectionSpread"/>).
 /// </summary>
 internal static class CollectionBalancer
 {
-    // In a large cluster, the remaining donors would most likely fail for the same reason.
+    // Planning for a collection stops once this many donors must wait for other moves. The remaining donors would most
+    // likely have to wait too.
     private const int MaxThrottledDonors = 16;
+
+    // The target's excess must be this much lower than the donor's. Otherwise replicas would move back and forth.
+    private const int MinExcessGap = 2;
 
     /// <summary>Plans the moves for all collections.</summary>
     /// <returns>Whether some moves must wait for others.</returns>
@@ -39,7 +44,8 @@ internal static class CollectionBalancer
         var targets = planning.Health.GetMatchingWorkers(collection.Placement).GetMoveTargets(MoveKind.Rebalance);
         var lowestExcess = spread.FindLowestExcess(targets);
         var donors = new SortedSet<(int Excess, UInt128 Load, ulong Id)>(
-            spread.FindHoldersWithExcess(lowestExcess + 2L).Select(holder => planning.Pool.Find(holder.WorkerId)).OfType<Candidate>().Select(GetRank));
+            spread.FindHoldersWithExcess((long)lowestExcess + MinExcessGap)
+                .Select(holder => planning.Pool.Find(holder.WorkerId)).OfType<Candidate>().Select(GetRank));
         if (donors.Count == 0)
         {
             return false;
@@ -52,7 +58,7 @@ internal static class CollectionBalancer
         {
             // A worker with an excess of 1 gives up a replica only if no better donor is waiting.
             var next = donors.Max;
-            var isBalanced = next.Excess - 2 < lowestExcess;
+            var isBalanced = next.Excess - MinExcessGap < lowestExcess;
             var isBetterDonorWaiting = throttled.Count > 0
                 && (throttled[0].Excess, throttled[0].Load) != (next.Excess, next.Load);
             var mustWait = next.Excess < 2 && isBetterDonorWaiting;

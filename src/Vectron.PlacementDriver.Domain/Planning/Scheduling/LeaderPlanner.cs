@@ -40,6 +40,8 @@ public static class LeaderPlanner
 
         var shardLoads = loads ?? LoadMap.Of(snapshot);
         var leaderLoads = SumLeaderLoads(snapshot, shardLoads);
+
+        // The margin is half of the tolerance, as a percentage of the mean leader load.
         var margin = shardLoads.HasAnyReports && leaderLoads.Count > 0
             ? leaderLoads.Values.Sum() / leaderLoads.Count * snapshot.Settings.LoadTolerancePercent / 200
             : 0;

@@ -78,7 +78,9 @@ internal sealed class LoadDistribution
         return targetLoad * capacities[from] <= (UInt128)loads[from] * capacities[to];
     }
 
-    /// <summary>Whether a candidate can give load away without dropping far below its share.</summary>
+    /// <summary>
+    /// Whether a candidate can give load away without dropping below its share by more than half the tolerance.
+    /// </summary>
     public bool CanSpare(int position, long removedLoad) =>
         (UInt128)Math.Max(loads[position] - removedLoad, 0) * totalCapacity * 200
         >= totalLoad * capacities[position] * (uint)Math.Max(200 - allowedExcessPercent, 0);

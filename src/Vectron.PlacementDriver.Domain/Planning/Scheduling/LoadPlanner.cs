@@ -10,9 +10,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Plans moves that balance the workers' loads, which can differ even when their replica counts are balanced. An
-/// overloaded worker swaps a heavy replica for a light one, or moves a heavy replica away. Vector bytes are balanced
-/// first, then queries.
+/// Plans moves that balance the workers' loads: first vector bytes, then queries. Loads can differ even when replica
+/// counts are balanced. An overloaded worker, the donor, swaps a heavy replica for a light one, or moves a heavy
+/// replica away. Donors and targets are identified by their positions in <see cref="MovePlanning.Pool"/>.
 /// </summary>
 /// <remarks>
 /// <para>A worker gives load away only while it exceeds its fair share by more than
@@ -88,10 +88,12 @@ internal sealed partial class LoadPlanner
     private bool TryMoveBytesAway(int donor)
     {
         var minWeight = Math.Max(byteLoads.GetFairShare(donor) / MinMoveDivisor, 1);
-        var heavyShards = FindMovableShards(donor, shard => shard.LeaderId != GetWorkerId(donor) || !loadMap.IsHot(shard.Id))
+        var heavyShards = FindMovableShards(donor, shard => !LeadsHotShard(donor, shard))
             .Select(shard => (Shard: shard, Weight: loadMap.GetBytes(shard.Id)))
             .Where(entry => entry.Weight >= minWeight)
-            .OrderByDescending(entry => entry.Weight).ThenBy(entry => entry.Shard.LeaderId == GetWorkerId(donor)).ThenBy(entry => entry.Shard.Id)
+            .OrderByDescending(entry => entry.Weight)
+            .ThenBy(entry => entry.Shard.LeaderId == GetWorkerId(donor)) // Moving a follower avoids an election.
+            .ThenBy(entry => entry.Shard.Id)
             .Take(MaxShardsToTry).ToArray();
         foreach (var target in byteLoads.Ascending.Take(MaxTargetsToTry))
         {
@@ -129,6 +131,10 @@ internal sealed partial class LoadPlanner
 
         return false;
     }
+
+    // The leader of a hot shard is not moved to balance bytes, because its many queries would shift to another worker.
+    private bool LeadsHotShard(int position, Shard shard) =>
+        shard.LeaderId == GetWorkerId(position) && loadMap.IsHot(shard.Id);
 
     private Shard? FindSwapPartner(
         (Shard Shard, long Weight)[] swapCandidates, Shard heavyShard, long heavyWeight, long minWeight, int donor, int target)
@@ -190,7 +196,8 @@ internal sealed partial class LoadPlanner
     private bool DonorHasOneMoreReplica(int donor, int target)
     {
         var (donorCandidate, targetCandidate) = (planning.Pool.All[donor], planning.Pool.All[target]);
-        return donorCandidate.Capacity == targetCandidate.Capacity && donorCandidate.Load == targetCandidate.Load + 1;
+        var (donorReplicaCount, targetReplicaCount) = (donorCandidate.Load, targetCandidate.Load);
+        return donorCandidate.Capacity == targetCandidate.Capacity && donorReplicaCount == targetReplicaCount + 1;
     }
 
     private IEnumerable<Shard> FindMovableShards(int position, Func<Shard, bool> predicate)
@@ -251,6 +258,7 @@ internal sealed partial class LoadPlanner
         byteLoads.MoveLoad(from, to, loadMap.GetBytes(shard.Id));
         if (shard.LeaderId == GetWorkerId(from))
         {
+            // The next leader is unknown, so assume the worst: the queries go to the busiest possible leader.
             var possibleLeaders = shard.Replicas.Select(workerIndex.IndexOf).Where(nextLeader => nextLeader >= 0 && nextLeader != from).Append(to);
             var busiest = possibleLeaders.MaxBy(nextLeader => (queryLoads[nextLeader], nextLeader));
             queryLoads.MoveLoad(from, busiest, loadMap.GetMilliQueryRate(shard.Id));
@@ -263,7 +271,7 @@ internal sealed partial class LoadPlanner
     private ulong GetWorkerId(int position) => planning.Pool.All[position].Id;
 
     // Sums the loads as if all moves in progress and all moves of this plan had finished.
-    private (long[] Held, long[] Led) SumLoads()
+    private (long[] HeldBytes, long[] LeaderQueries) SumLoads()
     {
         var heldBytes = new long[planning.Pool.Count];
         var leaderQueries = new long[planning.Pool.Count];

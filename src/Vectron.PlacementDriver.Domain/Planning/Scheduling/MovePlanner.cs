@@ -31,8 +31,8 @@ public static class MovePlanner
     public static ImmutableArray<MoveStart> PlanAll(PlacementSnapshot snapshot) => Plan(new MovePlanning(snapshot, enforcesMoveLimits: false));
 
     /// <summary>
-    /// Plans the <see cref="SchedulingKind.Rebalance"/> moves that may start now at an operator's request, even if a more
-    /// urgent move is waiting. Does not wait for newcomers.
+    /// Plans the <see cref="SchedulingKind.Rebalance"/> moves that may start now at an operator's request, even if a
+    /// more urgent move is waiting. Also uses the new workers that <see cref="NewcomerWait"/> keeps as spare workers.
     /// </summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="cancellationToken">Stops the planning.</param>
@@ -61,7 +61,10 @@ public static class MovePlanner
         return moves.IsEmpty ? null : new StartMoves(moves);
     }
 
-    /// <summary>The newcomers that balancing would use now if it did not wait for them, in order of their ids.</summary>
+    /// <summary>
+    /// The new workers that balancing would use now if <see cref="NewcomerWait"/> did not keep them as spare workers,
+    /// in order of their ids.
+    /// </summary>
     internal static ulong[] FindAwaitedNewcomers(HealthContext context)
     {
         var snapshot = context.Snapshot;
@@ -114,7 +117,8 @@ public static class MovePlanner
     {
         var (snapshot, moveCountBefore) = (planning.Snapshot, planning.Moves.Count);
 
-        // A changed location or size changes the shares of all workers.
+        // Balancing waits after a worker has changed its location or size. The change may be a mistake, and it affects
+        // the shares of all workers.
         if (planning.IsPartial || snapshot.Workers.Values.Any(worker => WorkerChange.HoldsMoves(snapshot, worker)))
         {
             return;

@@ -11,7 +11,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
-/// <summary>Collects the moves of one plan, and tracks their effect on the loads and the move limits.</summary>
+/// <summary>
+/// Collects the moves of one plan, and tracks their effect on the workers' replica counts and on the limits on
+/// concurrent moves. A plan that does not enforce those limits is called a forecast.
+/// </summary>
 internal sealed class MovePlanning
 {
     // Once this many moves have found their targets busy, planning leaves the remaining shards to a later plan.
@@ -91,8 +94,8 @@ internal sealed class MovePlanning
     public CandidatePool GetPool(Shard shard) => Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread ? GetPool(Context.GetMatchingWorkers(shard)) : Pool;
 
     /// <summary>
-    /// Whether to look for an optional move of this shard, or from this worker. After much fruitless work only a sample
-    /// of them is tried. The sample changes with the clock, so a later plan finds what this one misses.
+    /// Whether to look for an optional move for the given shard id or worker id. Once the <see cref="Budget"/> is used
+    /// up, only a sample of the ids is tried. The sample changes with the clock, so later plans try the other ids.
     /// </summary>
     public bool ShouldTry(ulong id)
     {
@@ -100,7 +103,10 @@ internal sealed class MovePlanning
         return triesAll || (id + (ulong)(Snapshot.ClockUnixMs / 1000)) % SamplingRatio == 0;
     }
 
-    /// <summary>Whether balancing may choose a move by itself. An operator may choose any move that the deciders allow.</summary>
+    /// <summary>
+    /// Whether automatic balancing may make a move. It must not move a replica that an operator placed, nor use a new
+    /// worker that is the shard's last spare worker.
+    /// </summary>
     public bool MayBalance(Shard shard, ulong sourceId, Worker target) =>
         shard.PlacedByHand?.Contains(sourceId) != true && !NewcomerWait.Holds(Snapshot, Context.GetMatchingWorkers(shard), shard, target);
 
@@ -289,7 +295,9 @@ internal sealed class MovePlanning
         return IsMoveThrottled(shard, kind, sourceId) ? RecordThrottledMove(shard) : null;
     }
 
-    // A rule is broken by the source alone, but the spread of a shard depends on all its replicas.
+    // Returns a worker whose recent change of location or size may be the cause of the move; 0 for none. The move then
+    // waits, because the change may be a mistake. Only the source matters for a placement rule, but the spread over
+    // zones and racks depends on all replicas.
     private ulong FindChangedReplica(Shard shard, MoveKind kind, ulong sourceId) => kind switch
     {
         MoveKind.Rule => shard.Replicas.FirstOrDefault(id => id == sourceId && HasJustChanged(id)),

@@ -8,8 +8,8 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Plans moves from the most loaded workers to the least loaded ones, relative to their capacity, until no move
-/// improves the balance. A worker that gives up a replica is called a donor.
+/// Plans moves from the most loaded workers to the least loaded ones, until no move improves the balance. Here, a
+/// worker's load is its replica count relative to its capacity. A worker that gives up a replica is called a donor.
 /// </summary>
 /// <remarks>
 /// After each move, the source is still at least as loaded as the target. So every move lowers the sum of the squared

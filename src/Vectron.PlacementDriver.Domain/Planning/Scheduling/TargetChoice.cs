@@ -7,7 +7,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
-/// <summary>Chooses the target of one move that fixes a violation.</summary>
+/// <summary>
+/// Chooses the target of one move that fixes a violation. A target's neighbours are the shard's other replicas in the
+/// same zone or rack, so fewer neighbours mean a better spread.
+/// </summary>
 /// <param name="planning">The plan.</param>
 /// <param name="shard">The shard.</param>
 /// <param name="kind">The kind of move.</param>
@@ -16,19 +19,26 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind kind, ulong sourceId, (int InZone, int InRack)? neighbourLimit)
 {
     private readonly PlacementSnapshot snapshot = planning.Snapshot;
+
+    // Whether the worker of a remaining replica has just changed its location or size.
     private readonly bool hasChangedReplica =
         shard.Replicas.Any(id => id != sourceId && planning.Snapshot.FindWorker(id) is { } worker && WorkerChange.HoldsMoves(planning.Snapshot, worker));
 
     /// <summary>Whether a limit on concurrent moves is the reason why no target was chosen.</summary>
     public bool IsThrottled { get; private set; }
 
-    /// <summary>A worker that could be the target if it had not just changed; 0 for none. See <see cref="WorkerChange"/>.</summary>
+    /// <summary>
+    /// A worker that could be the target if it had not just changed its location or size; 0 for none. See
+    /// <see cref="WorkerChange"/>.
+    /// </summary>
     public ulong HeldWorkerId { get; private set; }
 
     /// <summary>Returns the target; null if the move must wait.</summary>
     public Candidate? Choose() => snapshot.FeatureLevel >= FeatureLevels.RepairsFirst ? ChooseBySpread() : ChooseFirstFree();
 
-    // The criteria, in order: spread over zones and racks, not being avoided, not being busy, share of the collection, load.
+    // Chooses the target with the fewest neighbours. Ties go to a reliable worker (see ShouldAvoid), then to a worker
+    // that is free to start a move, then to the worker furthest below its share of the collection, and then to the
+    // worker with the fewest replicas for its capacity.
     private Candidate? ChooseBySpread()
     {
         if (FindBestSpread() is not { } target)
@@ -46,7 +56,8 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
         var free = Evaluate(target) == Verdict.Yes ? target : Find(IsFreeAndAsGood, neighbours);
         if (free is null)
         {
-            // A slow worker may stay busy for a long time. A missing replica is worse than a crowded zone.
+            // All targets with the best spread are busy, so the move normally waits. But a shard that lacks a replica
+            // does not wait for a slow worker, because a missing replica is worse than a crowded zone.
             IsThrottled = true;
             var isReplicaMissing = kind is MoveKind.Repair or MoveKind.FillUp;
             var cannotWait = isReplicaMissing && planning.Context.InFlight.IsSlowTarget(target.Id);
@@ -89,7 +100,8 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
         return target;
     }
 
-    // The pool is sorted by reported locations, so a held change of location can hide a better target.
+    // The pool is sorted by the locations that workers report, but a worker that has just changed its location still
+    // counts at its former location. In that case, the pool's first choice may not have the fewest neighbours.
     private Candidate? FindHiddenBetterTarget(Candidate target)
     {
         var isChangeHeld = hasChangedReplica || WorkerChange.HoldsMoves(snapshot, target.Worker);
@@ -162,6 +174,8 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
 
     private Candidate? Find(Func<Candidate, bool> canReceive, (int InZone, int InRack)? maxNeighbours = null)
     {
+        // Search only zones without another replica if the limit demands such a zone, or if the target to be matched is
+        // already in such a zone.
         var needsOwnZone = neighbourLimit is (InZone: 1, InRack: 0);
         var competesWithOwnZone = maxNeighbours is (InZone: 0, InRack: 0) && !hasChangedReplica;
         var minSeparation = needsOwnZone || competesWithOwnZone ? Separation.Zone : Separation.Worker;

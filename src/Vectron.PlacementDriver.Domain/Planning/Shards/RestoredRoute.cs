@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>
-/// Builds routes during the freeze after a restore. Workers learn the raised epochs only when it ends, so until then a
-/// route carries the epoch that its workers report.
+/// Builds routes during the freeze after a restore. A restore raises every shard's epoch, but workers learn the new
+/// epochs only when the freeze ends. Until then, a route carries the epoch that its workers report.
 /// </summary>
 internal static class RestoredRoute
 {
@@ -41,8 +41,10 @@ internal static class RestoredRoute
             shard.Replicas.All(id => shard.GetReportedEpoch(id) == savedEpoch) ? shard.Replicas : [];
     }
 
-    // Each member that came or went raised the epoch by one. Any further step may be the fence of a deletion or a
-    // split. A group can lag behind a move in the backup, so the closest of that move's memberships counts.
+    // Whether membership changes alone explain a reported epoch. Each member that joined or left since the backup
+    // raised the epoch by one. A higher epoch is unsafe, because a deletion or a split may have raised it to stop
+    // requests. If the backup caught a move in progress, the group may have had any of that move's memberships, so the
+    // changes are counted from the most similar membership.
     private static bool IsEpochOfMembership(Shard shard, ulong savedEpoch, ImmutableArray<ulong> members, ulong epoch)
     {
         var earlier = shard.Move?.Earlier ?? [];

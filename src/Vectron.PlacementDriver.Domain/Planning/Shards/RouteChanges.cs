@@ -77,8 +77,9 @@ public static class RouteChanges
         return affectedIds;
     }
 
-    // Names the properties that routes do not depend on, so that a new property counts as an input of routes. The sets
-    // of shards change only together with the shards themselves.
+    // Compares all properties except heartbeat data and those listed here, so a property that is added to Worker is
+    // assumed to affect routes. The sets of shard ids can be ignored, because they change only together with the
+    // shards, which the caller checks anyway.
     private static bool HasSameRoutingFields(Worker? previous, Worker? current) =>
         previous is not null
         && current is not null

@@ -23,7 +23,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 /// <item>The worker is starting, silent or in maintenance.</item>
 /// <item>The worker reports state that the driver does not know about.</item>
 /// <item>One of the worker's shards is moving, splitting, retiring or leaderless.</item>
-/// <item>Vector counts may prove a late replica of one of those shards.</item>
+/// <item>One of those shards has a replica that started late, and whose vector count may prove it complete.</item>
 /// <item>The heartbeat is the first to show that a member that takes no part is far behind.</item>
 /// </list>
 /// </remarks>
@@ -119,12 +119,14 @@ public static class SteadyHeartbeat
         return true;
     }
 
-    // Vector counts can prove a replica, but only if the stored counts of the others are current.
+    // A replica that started late is proven once it reports as many vectors as a proven replica at the same index. That
+    // comparison needs current counts in the state, so the heartbeats of all members must go through the log.
     private static bool NeedsFreshReports(in Replica replica) => replica.State.FeatureLevel < FeatureLevels.CopyReasons
         ? Level4CopyRule.NeedsFreshReports(replica)
         : replica is { Reason: CopyReason.Late, VectorCount: not null };
 
-    // When that member returns, the state must already show how far the others have got.
+    // Whether the heartbeat is the first to show that a member that takes no part is too far behind to catch up from
+    // its shard's log. The state must record this before the member returns, so that the driver distrusts its copy.
     private static bool LeavesMemberBehind(PlacementSnapshot before, PlacementDraft after, Worker sender)
     {
         if (before.FeatureLevel < FeatureLevels.CopyReasons)

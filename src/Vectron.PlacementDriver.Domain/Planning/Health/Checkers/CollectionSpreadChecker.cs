@@ -10,7 +10,13 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// <summary>Reports collections of which one worker holds much more than its share, while another could take a replica.</summary>
 internal sealed class CollectionSpreadChecker : ClusterChecker
 {
+    // A worker's excess is the number of replicas that it holds beyond its share. A collection is lopsided only if an
+    // excess is at least MinExcess, and also more than TolerancePercent of the share.
+    private const int MinExcess = 2;
     private const int TolerancePercent = 10;
+
+    // A move between two workers whose excesses differ by only one would just swap the excesses.
+    private const int MinExcessGap = 2;
     private const int MaxPairsToTry = 1_000;
 
     public override string Name => "collection-spread";
@@ -22,7 +28,7 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
         {
             var spread = context.GetSpread(collection.Name);
             var workers = context.GetMatchingWorkers(collection.Placement).Eligible;
-            var (workerId, _) = spread.FindHoldersWithExcess(2)
+            var (workerId, _) = spread.FindHoldersWithExcess(MinExcess)
                 .Where(holder => holder.Excess * 100 > spread.GetShare(holder.WorkerId) * TolerancePercent)
                 .Where(holder => workers.Contains(holder.WorkerId))
                 .DefaultIfEmpty().MaxBy(holder => holder.Excess);
@@ -38,7 +44,8 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
         }
     }
 
-    // The shared context also counts the moves that other findings have planned for their outlook, but they may never start.
+    // Other checkers add trial moves to the shared context to predict what the driver will do. Those moves may never
+    // start, so this check ignores them.
     public override IEnumerable<Violation> Check(HealthContext context) => Describe(context.WithoutPlannedMoves());
 
     private static IEnumerable<Violation> Describe(HealthContext context)
@@ -56,13 +63,14 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
         }
     }
 
-    // Zones and racks come before shares, so a worker counts only if a move to it would keep the shard's spread.
-    // An awaited newcomer does not count, because the advice to rebalance would use it up.
+    // Finds a worker that could take a replica without worsening the shard's spread over zones and racks. Skips a new
+    // worker that balancing keeps as a shard's last spare worker (see NewcomerWait), because the advised rebalance
+    // would leave that shard without a spare worker.
     private static Worker? FindEmptierWorker(HealthContext context, Collection collection, Worker fullest)
     {
         var (snapshot, spread) = (context.Snapshot, context.GetSpread(collection.Name));
         var shards = context.GetShards(collection).Where(shard => shard.Replicas.Contains(fullest.Id)).ToArray();
-        var maxExcess = spread.GetExcess(fullest.Id) - 2;
+        var maxExcess = spread.GetExcess(fullest.Id) - MinExcessGap;
         return context.GetMatchingWorkers(collection.Placement).Eligible.Workers
             .Where(worker => spread.GetExcess(worker.Id) <= maxExcess)
             .SelectMany(_ => shards, (worker, shard) => (Worker: worker, Shard: shard))

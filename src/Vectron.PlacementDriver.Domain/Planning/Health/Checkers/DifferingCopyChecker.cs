@@ -31,7 +31,7 @@ internal sealed class DifferingCopyChecker : ShardChecker
                 + ScrubDifferences.DescribeRefillLosses(context.Snapshot, workerIds));
     }
 
-    // What a marked replica lacks is reported with its mark.
+    // Leaves out what a marked replica lacks, because MarkedCopyChecker reports that.
     private static IEnumerable<ulong> FindWorkerIds(PlacementSnapshot snapshot, Shard shard) =>
         ScrubDifferences.FindLacks(snapshot, shard)
             .Where(difference => !snapshot.GetReplica(shard, difference.WorkerId).IsMarked)

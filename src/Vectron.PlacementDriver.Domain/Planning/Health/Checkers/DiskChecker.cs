@@ -52,7 +52,7 @@ internal sealed class DiskChecker : WorkerChecker
         }
 
         return WorkerCopies.GetShards(planning.Snapshot, worker)
-            .OrderBy(shard => SpareWorkerDecider.CountSpareWorkers(planning.Context, shard) < 2)
+            .OrderBy(shard => WouldLeaveNoSpareWorker(planning, shard))
             .ThenByDescending(shard => ReplicaSize.GetReportedBytes(planning.Snapshot, shard))
             .ThenBy(shard => shard.LeaderId == worker.Id)
             .TakeWhile(_ => WillStayAboveHighWaterMark(planning, worker));
@@ -61,6 +61,9 @@ internal sealed class DiskChecker : WorkerChecker
     public override Wait? PlanFix(MovePlanning planning, Worker worker, Shard shard) =>
         planning.FindWaitForOptionalMove(shard)
         ?? planning.TryAdd(shard, MoveKind.Rebalance, worker.Id, MessageCode.PlanFullDisk.With(worker.Id, worker.Load.DiskMilliPercent / 1000));
+
+    private static bool WouldLeaveNoSpareWorker(MovePlanning planning, Shard shard) =>
+        SpareWorkerDecider.CountSpareWorkers(planning.Context, shard) < 2;
 
     private static bool IsAboveHighWaterMark(PlacementSnapshot snapshot, Worker worker) =>
         !worker.IsDown && worker.Load.DiskMilliPercent >= snapshot.Settings.DiskHighWaterMilliPercent;

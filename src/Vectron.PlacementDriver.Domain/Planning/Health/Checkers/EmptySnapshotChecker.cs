@@ -34,7 +34,8 @@ internal sealed class EmptySnapshotChecker : ShardChecker
         $"new replicas of {Wording.FormatShards(shardIds)} might be empty, so the current replicas stay where they are, even if their worker is down; see docs/vectron-workers.md",
         "use workers that announce full_snapshots; once all do, run 'vectron-pd scrub --all'");
 
-    // The leader is gone, but any successor could send all vectors. Other checks report the missing leader.
+    // Whether the leader is gone, but every other replica could send all vectors once it is elected. Such a shard is
+    // not reported here, because other checks report the missing leader.
     private static bool NeedsOnlyAnElection(PlacementSnapshot snapshot, Shard shard) =>
         !snapshot.IsLive(shard, shard.LeaderId)
         && !snapshot.GetReplicas(shard).Any(MaySendTooLittle, exceptId: shard.LeaderId)

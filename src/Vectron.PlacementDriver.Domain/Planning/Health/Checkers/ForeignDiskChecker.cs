@@ -28,7 +28,8 @@ internal sealed class ForeignDiskChecker : WorkerChecker
             return "if it got the shard after the backup, end the freeze; if not, ";
         }
 
-        // The way out is a restart, which would close a shard that only the old driver knew.
+        // Point to the migration guide only if this driver knows the shard. The guide has the worker restarted, and a
+        // restart would close a shard that only the old driver knew.
         return WorkerChange.IsAsImported(worker) && snapshot.FindShard(worker.StrangeShardId) is not null
             ? "if the old driver added that replica after the import, see docs/migration.md; if not, "
             : "";

@@ -44,7 +44,8 @@ internal sealed class MarkedCopyChecker : ShardChecker
         var problem = $"a scrub found that {Wording.FormatShards(shardIds, "lacks", "lack")} "
             + $"{(hasStaleCopy ? "vectors or later changes" : "vectors")} on {Wording.FormatWorkers(workers)}";
 
-        // The records do not show whether the vectors that only a marked worker holds were deleted.
+        // Advise against a refill if a marked worker may hold vectors that the others lack. The scrub records do not
+        // show whether the others deleted those vectors or lost them.
         var losses = ScrubDifferences.DescribeRefillLosses(context.Snapshot, workers);
         var advice = hasStaleCopy || losses.Length > 0 ? UndecidedAdvice : RefillAdvice;
         if (fullyMarkedShardIds.Length > 0)

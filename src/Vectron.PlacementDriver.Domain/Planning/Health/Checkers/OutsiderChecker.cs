@@ -2,14 +2,15 @@ using Vectron.PlacementDriver.Domain.Answers;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Reports replicas that run, but stay outside a group that has a leader.</summary>
+/// <summary>Reports replicas that run but keep naming no leader, although their Raft group has a leader.</summary>
 internal sealed class OutsiderChecker : ShardChecker
 {
     public override string Name => "replicas-outside-group";
 
     public override bool DegradesCluster => true;
 
-    // Without a leader, every member names none, and the reports do not show which one is at fault.
+    // A shard is reported only if some other replica names a leader. If no replica does, the heartbeats do not show
+    // which replica is at fault.
     public override bool IsViolated(HealthContext context, in ShardTally tally)
     {
         if (tally.Shard.Outsiders is null)

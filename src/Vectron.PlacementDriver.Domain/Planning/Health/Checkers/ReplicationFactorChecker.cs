@@ -28,7 +28,8 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
         }
     }
 
-    // The setting applies only to new collections. A lower factor is no cure for an outage, because it deletes copies for good.
+    // A lower replication factor is not advised during an outage, because lowering it deletes copies for good. The
+    // setting replication_factor applies only to new collections, so existing collections need their own command.
     private static string GetAdvice(PlacementSnapshot snapshot, ReplicaAdvice advice, int workerCount)
     {
         if (snapshot.Workers.Count == 0)

@@ -6,14 +6,17 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>
-/// Asks for a scrub after a restore or import. A backup lacks the marks that were set after it was taken, and an
-/// imported cluster never had any.
+/// Asks for a scrub after a restore or import, because the driver may not know which copies lack vectors. A backup
+/// misses what later scrubs found, and an import brings no scrub results at all.
 /// </summary>
 internal sealed class ScrubDueChecker : ShardChecker
 {
     public override string Name => "scrub-due";
 
-    /// <summary>The end of any advice to scrub: says so if the cluster cannot record a scrub yet.</summary>
+    /// <summary>
+    /// Returns a sentence to append to the advice to scrub if the feature level is too low to record scrubs; otherwise
+    /// an empty string.
+    /// </summary>
     public static string DescribeLevelLimit(PlacementSnapshot snapshot) => snapshot.FeatureLevel >= FeatureLevels.ScrubRecords
         ? ""
         : InvariantText.Of($". Below feature level {FeatureLevels.ScrubRecords} scrubs are not recorded, so this warning stays");

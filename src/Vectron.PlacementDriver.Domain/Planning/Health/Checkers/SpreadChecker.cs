@@ -33,6 +33,9 @@ internal abstract class SpreadChecker : ShardChecker
         }
 
         var snapshot = planning.Snapshot;
+
+        // Move the replica with the most neighbours in its zone and rack. On a tie, prefer the worker with the most
+        // replicas, and then a follower.
         var source = FindCrowdedWorkers(planning.Health, shard)
             .MaxBy(worker => (
                 Topology.CountNeighbours(snapshot, shard, worker.Location, worker.Id),

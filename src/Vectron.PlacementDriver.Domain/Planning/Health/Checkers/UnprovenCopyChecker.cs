@@ -6,7 +6,8 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>
-/// Reports copies with a doubt. They serve requests, but no other copy is given up for them.
+/// Reports copies in doubt: the replica once seemed so far behind that it may have missed vectors. Such a copy serves
+/// requests, but the driver does not rely on it when it removes another replica.
 /// </summary>
 internal sealed class UnprovenCopyChecker : ShardChecker
 {

@@ -5,8 +5,9 @@ using Vectron.PlacementDriver.Domain.Validation;
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>
-/// Reports replicas that are late or have a gap. Skips shards with a move in progress, because it is normal
-/// for a move's new replica to be unverified for a while.
+/// Reports unverified replicas. They may lack vectors, because they started after the first writes or were far behind
+/// when their worker restarted. Skips shards with a move in progress, because it is normal for a move's new replica to
+/// be unverified for a while.
 /// </summary>
 internal sealed class UnverifiedCopyChecker : ShardChecker
 {
