@@ -12,7 +12,8 @@ internal static class BuiltPrograms
 
     private static readonly string ServerPath = Path.Combine(AppContext.BaseDirectory, "vectron-placementdriver.dll");
 
-    // The copy beside the demo may lack libraries that the demo gets from ASP.NET Core, so this names the original.
+    // Use vectron-pd.dll from the Cli project's output folder. The demo's output folder may lack libraries that
+    // vectron-pd needs, because the demo gets them from ASP.NET Core.
     private static readonly string CliPath = Path.Combine(AppContext.BaseDirectory, "vectron-pd.dll")
         .Replace("Vectron.PlacementDriver.Demo", "Vectron.PlacementDriver.Cli", StringComparison.Ordinal);
 
@@ -26,7 +27,8 @@ internal static class BuiltPrograms
             RedirectStandardError = true,
         };
 
-        // This prefix includes the Go driver's variables, which a node reads too.
+        // Hide the user's settings from the node. The prefix also covers the Go driver's variables, which a node reads
+        // too.
         foreach (var name in FindVariables("VECTRON_"))
         {
             start.Environment.Remove(name);
@@ -46,7 +48,7 @@ internal static class BuiltPrograms
     /// <summary>Returns a shell command that runs <c>vectron-pd</c> from any folder.</summary>
     public static string FormatCliCommand()
     {
-        // The user's credentials would turn TLS on. An empty variable counts as unset.
+        // Clear the user's credentials, because they would turn TLS on. vectron-pd treats an empty variable as unset.
         var credentials = FindVariables("VECTRON_PD_TLS_").Concat(FindVariables("VECTRON_PD_TOKEN_"));
         var overrides = string.Concat(credentials.Select(name => $"{name}= "));
         return $"{overrides}dotnet {QuoteForShell(CliPath)}";

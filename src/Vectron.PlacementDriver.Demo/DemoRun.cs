@@ -3,7 +3,8 @@ namespace Vectron.PlacementDriver.Demo;
 /// <summary>Runs the tour on a temporary cluster, and cleans up however it ends.</summary>
 internal static class DemoRun
 {
-    // Ctrl-C also reaches the nodes, and one of them can exit before the demo has handled its own signal.
+    // After a failure, the demo waits this long for a stop signal before it reports the failure. Ctrl-C also reaches
+    // the nodes, and a node can exit before the demo has handled its own signal.
     private static readonly TimeSpan SignalDelay = TimeSpan.FromSeconds(2);
 
     /// <summary>Returns after the tour, or when the user stops the demo.</summary>

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Demo;
 
 /// <summary>
 /// The loopback ports of all nodes. Node 1 usually has 6001, 7001 and 8001. If any port of the block is taken, the
-/// whole block moves up by ten, so that the demo never fills a gap in someone's cluster.
+/// whole block moves up by ten, because the free ports may belong to a stopped node of another cluster.
 /// </summary>
 internal sealed class PortBlock : IDisposable
 {
@@ -17,7 +17,7 @@ internal sealed class PortBlock : IDisposable
 
     private readonly int offset;
 
-    // Demos claim a block by binding one UDP port. That keeps them apart even while their nodes do not listen.
+    // A demo claims its block by binding one UDP port. Other demos then skip the block even while no node listens.
     private readonly Socket claim = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
 
     private PortBlock(int offset) => this.offset = offset;

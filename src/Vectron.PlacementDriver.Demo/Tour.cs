@@ -97,8 +97,8 @@ internal sealed class Tour(DemoCluster cluster, CancellationToken cancellationTo
 
     private async Task<LiveWorker> StopWorkerAsync()
     {
-        // Workers may have new connections since the failover. A node takes a closed connection for a crash only if it
-        // has carried two heartbeats.
+        // Send two heartbeats, so that the driver notices the stop at once. A node treats a closed connection as a
+        // crash only if the connection has carried two heartbeats, and workers may have reconnected since the failover.
         await cluster.Workers.SendHeartbeatsAsync(cancellationToken);
         await cluster.Workers.SendHeartbeatsAsync(cancellationToken);
         var (_, worker) = await GetRouteAsync(VectorIds[0]);

@@ -12,7 +12,8 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary>Assembles the command line from all commands.</summary>
 internal static class CommandTree
 {
-    // Commands share static options, which remember every tree that they were added to. So a process builds only one.
+    // The tree is built once per process, because the commands share static options, and an option remembers every tree
+    // that it was added to.
     private static readonly RootCommand Root = Build();
 
     /// <summary>Runs a command line.</summary>
@@ -21,8 +22,8 @@ internal static class CommandTree
         var parsed = Parse(Root, args);
         var isValid = parsed.Errors.Count == 0;
 
-        // Synonyms apply only to a line that means nothing as it is typed, so they never change what a command means.
-        // --help hides errors, so unknown words are checked too.
+        // Try synonyms only if the line cannot be parsed as typed, so that they never change a valid command. With
+        // --help, the parser reports no errors, so check for unmatched words too.
         var isUnderstood = isValid && parsed.UnmatchedTokens.Count == 0;
         if (!isUnderstood && Synonyms.Translate(args) is { } translated)
         {

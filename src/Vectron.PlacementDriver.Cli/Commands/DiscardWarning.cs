@@ -8,7 +8,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary>Words the warnings of commands that give up copies. They ask for a scrub if the remaining copies may be incomplete.</summary>
+/// <summary>
+/// Builds the warnings of commands that delete copies of shards. A warning recommends a scrub if the remaining copies
+/// may lack vectors.
+/// </summary>
 internal static class DiscardWarning
 {
     private const string Consequence = "the copy that is given up may be the only one with all vectors";
@@ -112,7 +115,8 @@ internal static class DiscardWarning
         }
     }
 
-    // Repeating a drain gives up nothing more. The replicas that it is still filling would count as incomplete.
+    // A repeated drain gets no warning, because it deletes no further copies. Without this check, the new replicas that
+    // the first drain is still filling would cause a warning.
     private static async Task<bool> IsDrainingAsync(Session session, string workerId, CancellationToken cancellationToken)
     {
         var id = ulong.Parse(workerId, CultureInfo.InvariantCulture);
@@ -120,7 +124,7 @@ internal static class DiscardWarning
         return picture.Workers.TryGetValue(id, out var worker) && worker.Draining;
     }
 
-    // Nobody should be asked to agree to a change that then fails.
+    // A change that the driver will refuse gets no warning, so that the operator is not asked to confirm it in vain.
     private static async Task<bool> IsRefusedAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
         try

@@ -77,6 +77,9 @@ internal static class GlobalOptions
     public static ClientSecurity? GetSecurity(ParseResult parsed)
     {
         var (certificate, key) = (GetFilePath(parsed, Cert, CertVariable), GetFilePath(parsed, Key, KeyVariable));
+
+        // Ignore a token from the environment if --cert names an operator's certificate. A node that gets both grants
+        // only the token's rights.
         var certificateWins = parsed.GetValue(TokenFile) is null && OperatorCertificate.IsIn(parsed.GetValue(Cert));
         var token = certificateWins ? null : GetFilePath(parsed, TokenFile, TokenFileVariable);
         if (GetFilePath(parsed, Ca, CaVariable) is { } ca)

@@ -71,7 +71,7 @@ internal static class NumberParsers
 
         if (result.Parent is OptionResult { Option.HelpName: WorkerReference.HelpName } && WorkerReference.IsAddress(text))
         {
-            // The line is parsed again once the address has been replaced with an id.
+            // Zero is a placeholder. WorkerReference replaces the address with an id, and parses the line again.
             return T.Zero;
         }
 

@@ -9,7 +9,7 @@ internal static class Synonyms
     private const string Show = "(?:get|list|ls|show|describe)";
     private const string Subjects = "(?:member|node|worker|collection|shard|move|setting|backup)s?|leader|placement|scheduling|history|status|plan";
 
-    // Each pattern matches the first words of a command line. The rules apply in order, each to the result of the last.
+    // Each pattern matches the first words of a command line. Each rule applies to the result of the previous rule.
     private static readonly (string Pattern, string Replacement)[] Rules =
     [
         ("help( .+)?", "$1 --help"),
@@ -49,7 +49,7 @@ internal static class Synonyms
     /// <summary>Returns the translated command line; null if it has no synonym.</summary>
     public static string[]? Translate(string[] args)
     {
-        // Global options may stand before and between the words, so they are moved behind them.
+        // The rules match only command words. So collect the global options separately, and append them afterwards.
         var (words, options, next) = (new List<string>(), new List<string>(), 0);
         for (; next < args.Length; next++)
         {
@@ -59,6 +59,7 @@ internal static class Synonyms
             }
             else if (args[next..] is ["-o", "wide", ..])
             {
+                // kubectl's "-o wide" becomes "--wide".
                 options.Add($"--{args[++next]}");
             }
             else if (GlobalOptions.All.Any(option => IsNameOf(option, args[next])) && next + 1 < args.Length)

@@ -6,8 +6,9 @@ using Vectron.PlacementDriver.Shared.Health;
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
 /// <summary>
-/// Checks the workers and shards of the first two releases, whose nodes have no checkers. It finds what the command line
-/// of those releases found, under the same names and severities. New checks belong in the server.
+/// Checks workers and shards if the driver runs one of its first two releases, whose nodes have no health checkers. The
+/// findings have the same names and severities as in the command line of those releases. New checks belong in the
+/// server.
 /// </summary>
 internal static class BasicChecks
 {

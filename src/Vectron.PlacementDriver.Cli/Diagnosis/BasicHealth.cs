@@ -4,8 +4,9 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
 /// <summary>
-/// Derives the health of workers and shards for the first two releases, whose nodes do not report it. Their state shows
-/// which workers serve, but not whether a replica runs or is complete. So a shard is never called full.
+/// Derives the health of workers and shards if the driver runs one of its first two releases, which report no health.
+/// Those releases show which workers serve, but not whether a replica runs or holds all vectors. So a shard without a
+/// visible problem gets the status "unknown" instead of "full".
 /// </summary>
 internal static class BasicHealth
 {
@@ -67,6 +68,8 @@ internal static class BasicHealth
         }
 
         health.Status = GetStatus(shard, liveCount, factor);
+
+        // The status is "unknown" only if the shard has enough live replicas.
         health.UnderReplicated = health.Status != ReportedHealth.UnknownStatus;
         if (!health.HasLeader)
         {

@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Shared.Health;
 namespace Vectron.PlacementDriver.Cli.Diagnosis;
 
 /// <summary>
-/// Completes the health that a node reported. A current node sends everything, except that the cluster did not answer
-/// this client. For nodes of earlier releases, the missing checks run here.
+/// Adds missing findings to the health that a node reported. Nodes of earlier releases lack some checks, so this class
+/// runs those checks. It also adds a finding if this client's linearizable read failed, which no node can report.
 /// </summary>
 internal static class ReportedHealth
 {
@@ -31,12 +31,14 @@ internal static class ReportedHealth
     /// <param name="session">The session.</param>
     /// <param name="status">The response.</param>
     /// <param name="isThorough">
-    /// Whether to fetch the whole state even if only the workers' addresses are left to check. That is slow in a large cluster.
+    /// Whether to check the workers' addresses if the node has checked everything else about workers and shards. That
+    /// check fetches the whole state, which is slow in a large cluster.
     /// </param>
     /// <param name="cancellationToken">Cancels the calls.</param>
     public static async Task<GetClusterStatusResponse> CompleteAsync(
         Session session, GetClusterStatusResponse status, bool isThorough, CancellationToken cancellationToken)
     {
+        // The first two releases send no health. Some later releases send findings, but no overall status.
         var needsState = status.Health is null || (isThorough && status.Health.Status.Length == 0);
         var picture = needsState ? await ClusterStateReader.FetchAsync(session, cancellationToken) : null;
         var scheduling = status.Health is null ? (await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken)).Value : null;

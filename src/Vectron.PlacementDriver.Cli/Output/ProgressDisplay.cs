@@ -19,7 +19,10 @@ internal static class ProgressDisplay
             .StartAsync(context => work(CreateBar(context, label)))
         : work(CreateLines(label, CommandOutput.WriteNote, TimeProvider.System));
 
-    /// <summary>Writes the first number, and later ones only if they differ and the last line is not recent.</summary>
+    /// <summary>
+    /// Creates a callback that writes the remaining count as a line. After the first line, the callback writes only if
+    /// the count has changed and <see cref="LineInterval"/> has passed.
+    /// </summary>
     internal static Action<int> CreateLines(string label, Action<string> writeLine, TimeProvider time)
     {
         (int Remaining, long Timestamp)? lastLine = null;

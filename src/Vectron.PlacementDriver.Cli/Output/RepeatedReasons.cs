@@ -26,7 +26,8 @@ internal static partial class RepeatedReasons
     [GeneratedRegex(@"(?<=Shard \d+ is waiting\. ).+")]
     private static partial Regex ReasonRegex();
 
-    // A countdown may advance between two lines, and the shard is only an example.
+    // Durations and shard ids are ignored when reasons are compared. A countdown may advance between two lines, and a
+    // reason names a shard only as an example.
     [GeneratedRegex(@"\d+ (s|min|h)\b|shard \d+")]
     private static partial Regex VaryingPartRegex();
 }

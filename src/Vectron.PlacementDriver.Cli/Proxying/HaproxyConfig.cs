@@ -28,11 +28,14 @@ internal static class HaproxyConfig
     public static string Write(
         IReadOnlyList<ProxyTarget> targets, string listenAddress, bool usesTls, string? user = null)
     {
+        // If DNS does not know a node's name, the node gets a second, "-fixed" entry. That entry keeps the IP address
+        // that HAProxy resolved at its start.
         var servers = targets.Select(target => new Server($"pd{target.NodeId}", target, target.HasDnsName))
             .Concat(targets.Where(target => target.IsUnknownToDns).Select(target => new Server($"pd{target.NodeId}-fixed", target, FollowsDns: false)))
             .ToArray();
 
-        // Clients verify the nodes themselves. If the checks did too, replacing the authority would close every connection.
+        // Health checks do not verify the nodes' certificates; clients do that themselves. Otherwise a new certificate
+        // authority would make the checks fail, and HAProxy would close every connection.
         var tls = usesTls ? " check-ssl verify none" : "";
         var account = user is null ? "" : $"\n    user {user}\n    group {user}";
         return $"""

@@ -8,7 +8,9 @@ internal static class ProxyTargetCheck
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromSeconds(2);
 
-    /// <summary>Returns the target with what was found out, and a warning for each problem.</summary>
+    /// <summary>
+    /// Returns the target with <see cref="ProxyTarget.IsUnknownToDns"/> filled in, and a warning for each problem.
+    /// </summary>
     public static async Task<(ProxyTarget Target, List<string> Warnings)> RunAsync(ProxyTarget target, CancellationToken cancellationToken)
     {
         var warnings = new List<string>();

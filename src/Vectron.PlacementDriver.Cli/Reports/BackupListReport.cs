@@ -14,6 +14,8 @@ internal sealed record BackupListReport(
     /// <summary>Creates the report.</summary>
     public static BackupListReport Of(IEnumerable<BackupSummary> backups, IEnumerable<UnusableFile> unusableFiles, TimeProvider time)
     {
+        // Among backups with the same log index, those dated in the future count as oldest, because their time is
+        // wrong.
         var rows = backups
             .Select(backup => new BackupRow(backup, backup.GetTakenUnixMs(), BackupWarnings.IsFromTheFuture(backup, time), Newest: false))
             .OrderBy(row => row.Backup.ClusterNumber)

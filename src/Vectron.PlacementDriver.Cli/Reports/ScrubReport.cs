@@ -27,7 +27,7 @@ internal sealed record ScrubReport(
     /// <summary>The size of the sample: the number of vectors that were compared, in all shards.</summary>
     public long Sampled => Copies.GroupBy(copy => copy.ShardId).Sum(copies => copies.Max(copy => (long)copy.Sampled));
 
-    /// <summary>What a reader of the lists of ids must know.</summary>
+    /// <summary>A caveat for the JSON output: the lists of ids in <see cref="Copies"/> cover only the sample.</summary>
     public string Note => $"The lists of ids cover only {DescribeSample()}; more may be missing.";
 
     /// <summary>Why the scrub stopped early; null if it did not.</summary>
@@ -38,19 +38,22 @@ internal sealed record ScrubReport(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int SkippedShards { get; init; }
 
-    /// <summary>The searches during which a connection broke.</summary>
+    /// <summary>The searches during which a connection broke. Each may have crashed its worker.</summary>
     internal ImmutableArray<CopySearch> Breaks { get; init; } = [];
 
-    /// <summary>The break that stopped the scrub; null for none.</summary>
+    /// <summary>The search whose broken connection stopped the scrub; null for none.</summary>
     internal CopySearch? Break => Breaks.FirstOrDefault();
 
-    /// <summary>Which replica lacks something that another one holds.</summary>
+    /// <summary>The pairs of replicas in which one lacks a vector or value that the other holds.</summary>
     internal ImmutableArray<(ulong ShardId, CopyDifference Pair)> Differences { get; init; } = [];
 
     /// <summary>The ways in which the replicas of each shard disagree.</summary>
     internal ImmutableArray<Dispute> Disputes { get; init; } = [];
 
-    /// <summary>All shards of the workers that may need a refill, whether they were scrubbed or not.</summary>
+    /// <summary>
+    /// All shards, scrubbed or not, of each worker that may need a refill from another worker's store (see
+    /// <see cref="RefillPlan"/>).
+    /// </summary>
     internal IReadOnlyDictionary<ulong, ImmutableArray<ShardCopies>> ShardsByWorker { get; init; } =
         new Dictionary<ulong, ImmutableArray<ShardCopies>>();
 
@@ -149,7 +152,8 @@ internal sealed record ScrubReport(
         {
             yield return $"Every copy is empty in {DescribeEmptyShards()}. That is normal after deletes. "
                 + "If there should be vectors, every replica has lost them or its index.";
-            if (Copies.Count(copy => copy.Status != CopyStatus.Ok) > GetProblems().Count())
+            var hasUncheckedEmptyShard = Copies.Count(copy => copy.Status != CopyStatus.Ok) > GetProblems().Count();
+            if (hasUncheckedEmptyShard)
             {
                 yield return "Where a copy may have missed writes, an empty shard counts as unchecked. "
                     + "If it should be empty, run 'vectron-pd worker confirm ID --allow-empty'.";

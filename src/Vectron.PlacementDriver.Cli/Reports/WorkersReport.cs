@@ -45,7 +45,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         var leaderCounts = picture.Shards.Values.Where(shard => !shard.Retiring)
             .GroupBy(shard => shard.LeaderId).ToDictionary(group => group.Key, group => group.Count());
 
-        // Earlier versions report only the marks.
+        // Older nodes do not send IncompleteWorkerIds, so fall back to the copies that a scrub has marked.
         var incompleteCounts = picture.Shards.Values.Where(shard => !shard.Retiring)
             .SelectMany(shard => shard.Health?.IncompleteWorkerIds is [_, ..] ids ? ids : shard.MarkedWorkerIds).CountBy(id => id).ToDictionary();
         return new WorkersReport(picture.Revision, [.. picture.Workers.Values.Select(worker => new WorkerRow(

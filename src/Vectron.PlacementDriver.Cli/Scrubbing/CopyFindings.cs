@@ -1,15 +1,17 @@
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
-/// <summary>How one copy compares with the sample.</summary>
+/// <summary>How one copy of a shard compares with the other copies, on the vectors that a scrub sampled.</summary>
 internal sealed class CopyFindings
 {
     /// <summary>The number of sampled vectors that were checked in the copy. Deleted vectors do not count.</summary>
     public int Sampled { get; set; }
 
-    /// <summary>How many of them it holds, with a value that is not known to be old.</summary>
+    /// <summary>The number of sampled vectors that the copy holds with a value that is not known to be old.</summary>
     public int Held { get; set; }
 
-    /// <summary>The number of deleted vectors among the <see cref="Stale"/> ones.</summary>
+    /// <summary>
+    /// The number of deleted vectors that the copy still holds. They are also listed in <see cref="Stale"/>.
+    /// </summary>
     public int Undeleted { get; set; }
 
     /// <summary>The vectors that the copy lacks.</summary>
@@ -18,7 +20,10 @@ internal sealed class CopyFindings
     /// <summary>The vectors that have an old value in the copy, or should have been deleted from it.</summary>
     public List<string> Stale { get; } = [];
 
-    /// <summary>The vectors in which it differs from another copy, while the votes do not show which one is wrong.</summary>
+    /// <summary>
+    /// The vectors in which the copy differs from another copy, if <see cref="ShardVote"/> cannot tell which copy is
+    /// wrong.
+    /// </summary>
     public List<string> Differing { get; } = [];
 
     /// <summary>The share of the sample that the copy had right, rounded down; null if the sample is empty.</summary>

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// </summary>
 internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerConnection worker)
 {
-    // Any id will do, because NOT_FOUND is an answer too.
+    // A ping reads this vector. The vector need not exist, because NOT_FOUND also shows that the worker answers.
     private const string PingId = "0";
 
     private bool wasPinged;
@@ -30,10 +30,10 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
     /// <summary>How well the replica's searches find the vectors that it stores.</summary>
     public SearchRecall Recall { get; set; }
 
-    // An unfinished check leaves the driver's record as it is.
+    // If the check did not finish, keep what the driver has recorded about the copy's search index.
     private bool HasPoorIndex => Failure is null ? Recall.IsPoor(copy.PoorIndex) : copy.PoorIndex;
 
-    /// <summary>Checks with a get that the copy answers, and otherwise sets <see cref="Failure"/>.</summary>
+    /// <summary>Calls <c>GetVector</c> to check that the copy answers. If not, sets <see cref="Failure"/>.</summary>
     public async Task PingAsync(CancellationToken cancellationToken)
     {
         await GetAsync(PingId, cancellationToken);
@@ -44,7 +44,8 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
     /// <returns>The ids, nearest first; empty after a <see cref="Failure"/>.</returns>
     public async Task<IReadOnlyList<string>> SearchAsync(IEnumerable<float> query, int k, CancellationToken cancellationToken)
     {
-        // A port forwarder closes each connection to a stopped worker. During a search, that would look like a crash.
+        // Ping before the first search, to find a worker that is already stopped. A port forwarder in front of such a
+        // worker accepts the connection and then closes it, which would look as if the search had crashed the worker.
         if (!wasPinged)
         {
             await PingAsync(cancellationToken);
@@ -107,10 +108,11 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
         {
             cancellationToken.ThrowIfCancellationRequested();
 
-            // A search-only worker refuses every get, which still shows that it runs.
-            var absence = copy.SearchOnly ? StatusCode.FailedPrecondition : StatusCode.NotFound;
-            var isVectorAbsent = failure.StatusCode == absence && typeof(T) == typeof(GetVectorResponse);
-            if (!isVectorAbsent)
+            // Two errors of GetVector are normal answers: a replica lacks the vector, or a search-only worker refuses
+            // the call, as it always does.
+            var normalCode = copy.SearchOnly ? StatusCode.FailedPrecondition : StatusCode.NotFound;
+            var isNormalAnswer = failure.StatusCode == normalCode && typeof(T) == typeof(GetVectorResponse);
+            if (!isNormalAnswer)
             {
                 RecordFailure($"{method} failed with {failure.StatusCode}{(failure.Status.Detail.Length > 0 ? $": {failure.Status.Detail}" : "")}");
             }

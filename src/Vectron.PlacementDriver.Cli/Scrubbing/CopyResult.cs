@@ -11,12 +11,18 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <param name="Status">The most severe finding for the copy.</param>
 /// <param name="Sampled">The number of sampled vectors that were checked.</param>
 /// <param name="HeldPercent">The share of the sample that the copy had right, rounded down; null if the sample is empty.</param>
-/// <param name="MissingIds">The sampled vectors that the copy lacks. Each was read again. More may be missing.</param>
+/// <param name="MissingIds">The sampled vectors that the copy lacked in repeated reads. More may be missing.</param>
 /// <param name="StaleIds">The sampled vectors that have an old value in this copy, or should have been deleted from it.</param>
-/// <param name="DifferingIds">The sampled vectors in which it differs from another copy, without a verdict.</param>
+/// <param name="DifferingIds">
+/// The sampled vectors in which the copy differs from another copy, if the scrub cannot tell which copy is wrong.
+/// </param>
 /// <param name="Failure">Why the check could not be completed; null if the check completed.</param>
-/// <param name="Marked">Whether the driver has marked the copy, after this or an earlier scrub.</param>
-/// <param name="Reason">What the driver held against the copy before this scrub, such as "gap"; null for nothing.</param>
+/// <param name="Marked">
+/// Whether the driver has marked the copy as lacking or stale, after this or an earlier scrub.
+/// </param>
+/// <param name="Reason">
+/// Why the driver suspected before this scrub that the copy lacks vectors, such as "gap"; null if it did not.
+/// </param>
 /// <param name="Sought">The number of stored vectors that the replica was searched for.</param>
 /// <param name="Found">The number of those vectors that its searches found.</param>
 /// <param name="PoorIndex">Whether the replica's searches miss too many vectors.</param>
@@ -46,7 +52,7 @@ internal sealed record CopyResult(
     /// <summary>The number of <see cref="StaleIds"/>.</summary>
     public int Stale => StaleIds.Length;
 
-    /// <summary>A few of the vectors that the status rests on.</summary>
+    /// <summary>A few ids of the missing, stale or differing vectors.</summary>
     public ImmutableArray<string> Examples => [.. BlamedIds.Take(MaxExamples)];
 
     private ImmutableArray<string> BlamedIds => this switch
@@ -56,7 +62,10 @@ internal sealed record CopyResult(
         _ => DifferingIds,
     };
 
-    /// <summary>Picks the vector to store with a mark. The driver does not store long ids.</summary>
+    /// <summary>
+    /// Picks the example id that the driver stores when it marks the copy. This is the shortest id, because the driver
+    /// does not store long ids.
+    /// </summary>
     public string GetShortestId() => BlamedIds.MinBy(id => id.Length) ?? "";
 
     /// <summary>Returns the result of a check that could not be made.</summary>

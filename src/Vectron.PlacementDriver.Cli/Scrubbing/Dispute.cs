@@ -2,14 +2,19 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
-/// <summary>How the replicas of a shard disagree about a vector, and what the vote leaves to the operator.</summary>
+/// <summary>
+/// Describes how the replicas of a shard disagree about one vector, and what <see cref="ShardVote"/> could not decide.
+/// </summary>
 /// <param name="ShardId">The shard.</param>
 /// <param name="VectorId">The vector.</param>
 /// <param name="HolderIds">The workers that hold it, with any value.</param>
 /// <param name="LackingIds">The workers that answered that they do not hold it.</param>
 /// <param name="OutvotedIds">The holders whose value lost the vote.</param>
-/// <param name="TiedIds">The other holders, if their values still differ.</param>
-/// <param name="MayBeDeleted">Whether a missed delete explains the answers as well as a lost insert does.</param>
+/// <param name="TiedIds">The holders that were not outvoted, if their values differ; otherwise empty.</param>
+/// <param name="MayBeDeleted">
+/// Whether the vector may have been deleted, so that the holders missed the delete. This is true if some replica lacks
+/// the vector and the vote does not blame that replica.
+/// </param>
 internal sealed record Dispute(
     ulong ShardId,
     string VectorId,
@@ -19,7 +24,10 @@ internal sealed record Dispute(
     ImmutableArray<ulong> TiedIds,
     bool MayBeDeleted)
 {
-    /// <summary>Describes a reading that is not unanimous. The workers are in the order of the voters.</summary>
+    /// <summary>
+    /// Creates the dispute for a vector on which the replicas disagree. The worker ids must be in the order of the
+    /// voters.
+    /// </summary>
     public static Dispute Of(
         ulong shardId, IReadOnlyList<ulong> workerIds, IReadOnlyList<Voter> voters, VectorReading reading)
     {
@@ -28,7 +36,8 @@ internal sealed record Dispute(
         var lacking = voters.Where(voter => reading[voter] == VectorReading.Absent).ToList();
         var mayBeDeleted = !lacking.TrueForAll(vote.Blames);
 
-        // A holder that lost to absences may still have the right value.
+        // If the vector may have been deleted, no holder counts as outvoted. The votes of replicas that lack the vector
+        // do not show that a holder's value is wrong.
         var outvoted = mayBeDeleted ? [] : holders.FindAll(vote.Blames);
         var remaining = holders.Except(outvoted).ToList();
         var tied = remaining.DistinctBy(voter => reading[voter]).Count() > 1 ? remaining : [];

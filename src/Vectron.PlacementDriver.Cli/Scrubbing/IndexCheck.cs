@@ -27,7 +27,8 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
     /// <summary>Searches the replica for sampled vectors until the result is clear or the sample is used up.</summary>
     public async Task RunAsync(IReadOnlyList<Vector> sample, CancellationToken cancellationToken)
     {
-        // A vector that only this replica's own searches have turned up would flatter its index.
+        // Prefer vectors that other replicas' searches found. A vector that only this replica found is known to be in
+        // its index, so searching for that vector would make the index look better than it is.
         Vector[] independent = [.. sample.Where(vector => others.Any(other => other.FoundIds.Contains(vector.Id)))];
         var queries = independent.Length > 0 ? independent : sample;
         var maxQueries = distance == "dot" ? MaxDotQueries : queries.Count;
@@ -71,7 +72,8 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
         return otherResults.SelectMany(ids => ids).Append(query.Id);
     }
 
-    // The index is not to blame if the replica does not store the vector, or if all results are at least as near.
+    // Decides whether a vector's absence from the results is the index's fault. It is not if the replica does not store
+    // the vector, or if the result list is full of vectors that are at least as near to the query.
     private async Task<bool> WasMissedAsync(string id, Vector query, IReadOnlyList<string> results, CancellationToken cancellationToken)
     {
         if (await replica.GetAsync(id, cancellationToken) is not { } expected)
@@ -98,7 +100,8 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
         return metrics.All(metric => IsNearer(metric, query, expected, furthest));
     }
 
-    // Keeps one metric if only that one explains the order of some results.
+    // Finds out by which metric the replica ranks. Reads a few evenly spaced results, and if they are sorted by exactly
+    // one of the possible metrics, drops the other metric.
     private async Task LearnMetricAsync(
         Vector query, IReadOnlyList<string> results, CancellationToken cancellationToken)
     {

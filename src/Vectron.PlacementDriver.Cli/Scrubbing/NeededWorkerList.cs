@@ -3,10 +3,13 @@ using Vectron.PlacementDriver.Client;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
-/// <summary>Caches the driver's list of the workers that a majority needs while another worker is away.</summary>
+/// <summary>
+/// Caches the driver's list of the workers that a scrub must not search. A search can crash a worker. While another
+/// worker is away, the crash of a listed worker would cost a shard its majority.
+/// </summary>
 internal sealed class NeededWorkerList(PlacementDriverClient client, TimeProvider time)
 {
-    // A round can take minutes, and a worker may stop in the middle of it.
+    // The list expires quickly, because a worker may stop at any time during a round of scrubs, which can take minutes.
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(1);
 
     private long readTimestamp;
@@ -21,7 +24,10 @@ internal sealed class NeededWorkerList(PlacementDriverClient client, TimeProvide
         readTimestamp = time.GetTimestamp();
     }
 
-    /// <summary>Whether a search may be sent now. It may not if the list is outdated and cannot be read.</summary>
+    /// <summary>
+    /// Whether a search may be sent now. Returns false if the search's worker is on the list, or if the list has
+    /// expired and cannot be read again.
+    /// </summary>
     public async Task<bool> AllowsAsync(CopySearch search, CancellationToken cancellationToken)
     {
         try

@@ -7,14 +7,19 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>
-/// Tells the operator how to repair replicas that disagree. A scrub cannot tell a lost insert from a missed delete, so
-/// the advice covers both. It never suggests writing or deleting the ids again, which damages unchanged workers.
+/// Tells the operator how to repair replicas that disagree. The repair is a refill: the operator replaces the store of
+/// one worker, the target, with the store of another, the donor. A scrub cannot tell a lost insert from a missed
+/// delete, so the advice covers both. It never suggests writing or deleting the ids again, because that damages workers
+/// that lack the changes in docs/vectron-workers.md.
 /// </summary>
 internal static class RefillAdvice
 {
     private const int MaxLinesOfAKind = 10;
 
-    /// <summary>Adds the shards of each worker that may need a refill. Without them, no donor is named.</summary>
+    /// <summary>
+    /// Adds the shards of each possible target to the report. <see cref="Describe"/> needs these shards to name a
+    /// donor.
+    /// </summary>
     public static async Task<ScrubReport> PrepareAsync(
         ScrubReport report, PlacementDriverAdmin admin, CancellationToken cancellationToken)
     {
@@ -110,7 +115,8 @@ internal static class RefillAdvice
         return lines;
     }
 
-    // A refill replaces the target's copies of all shards, also the good ones.
+    // Warns about donors that lack vectors which the target holds. A refill would lose those vectors, because it
+    // replaces all of the target's copies, including the good ones.
     private static IEnumerable<string> DescribeLosses(ScrubReport report)
     {
         var targetIds = report.Copies.Where(copy => copy.Marked || !copy.Examples.IsEmpty)

@@ -1,17 +1,22 @@
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
-/// <summary>Whether a refill can repair a worker.</summary>
+/// <summary>
+/// Whether a worker can be repaired by a refill, which replaces its store with the store of another worker, the donor.
+/// </summary>
 internal enum RefillOutlook
 {
-    /// <summary>A donor is right in every shard of the worker.</summary>
+    /// <summary>A donor has a correct copy of every shard of the worker.</summary>
     Possible,
 
     /// <summary>There may be a donor, but the scrub has not read every replica of the worker's shards.</summary>
     NotCompared,
 
-    /// <summary>There may be a donor, but only the user's source shows whether its values are right.</summary>
+    /// <summary>
+    /// Each possible donor has values on which the replicas' vote was tied. Only the user's original data shows which
+    /// values are correct.
+    /// </summary>
     Tied,
 
-    /// <summary>No other worker has a right copy of every shard of the worker.</summary>
+    /// <summary>No other worker has a correct copy of every shard of the worker.</summary>
     NoDonor,
 }

@@ -4,8 +4,9 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>
-/// Finds the workers that need a refill after a scrub, and their donors. A refill replaces the target's whole store.
-/// So the donor must be right in all shards of the target, also in those that the scrub left out.
+/// Plans the refills after a scrub. A refill replaces the whole store of one worker, the target, with the store of
+/// another, the donor. So the donor needs a correct copy of every shard of the target, including shards that the scrub
+/// left out.
 /// </summary>
 internal sealed class RefillPlan
 {
@@ -15,9 +16,15 @@ internal sealed class RefillPlan
     private readonly HashSet<(ulong ShardId, ulong WorkerId)> wrongCopies = [];
     private readonly HashSet<(ulong ShardId, ulong WorkerId)> tiedCopies = [];
 
-    /// <summary>Plans for one answer to the question that a scrub cannot decide.</summary>
+    /// <summary>
+    /// Creates the plan. A scrub cannot always tell a lost insert from a missed delete, so the caller chooses which to
+    /// assume.
+    /// </summary>
     /// <param name="report">The scrub.</param>
-    /// <param name="assumesDeletes">Whether the vectors that may have been deleted really were.</param>
+    /// <param name="assumesDeletes">
+    /// If true, a copy is wrong if it holds a vector that may have been deleted. If false, a copy is wrong if it lacks
+    /// that vector.
+    /// </param>
     public RefillPlan(ScrubReport report, bool assumesDeletes)
     {
         this.report = report;
@@ -39,7 +46,7 @@ internal sealed class RefillPlan
     /// <summary>The workers that have a wrong copy, in order of id.</summary>
     public IEnumerable<ulong> TargetIds => wrongCopies.Select(copy => copy.WorkerId).Distinct().Order();
 
-    /// <summary>Chooses the donor for a target. Its id is 0 unless the refill is possible.</summary>
+    /// <summary>Chooses the donor for a target. The donor's id is 0 unless the refill is possible.</summary>
     public (RefillOutlook Outlook, ulong DonorId) FindDonor(ulong targetId)
     {
         if (!report.ShardsByWorker.TryGetValue(targetId, out var shards) || shards.IsEmpty)
@@ -63,7 +70,8 @@ internal sealed class RefillPlan
             return (RefillOutlook.NotCompared, 0);
         }
 
-        // A sample can miss a loss, so the worker with the least evidence against it is the safest donor.
+        // Skip candidates with a value on which the vote was tied. Then choose the worker with the fewest unproven
+        // copies, which the driver suspects of lacking vectors, because the sample may have missed such a loss.
         var donor = candidates
             .Where(copies => !shards.Any(shard => tiedCopies.Contains((shard.ShardId, copies.Key))))
             .MinBy(copies => (copies.Count(copy => !copy.Proven), copies.Key));
@@ -78,18 +86,22 @@ internal sealed class RefillPlan
             return false;
         }
 
-        // An earlier scrub may have found a loss that this sample missed. A poor index is copied with the store.
+        // A copy that an earlier scrub marked as lacking must not donate, because this sample may have missed the loss.
+        // A copy with a poor search index must not donate, because a refill copies the index too.
         if (copy.Reason == "lacking" || results.GetValueOrDefault(key) is { PoorIndex: true })
         {
             return false;
         }
 
-        // A lost index makes a full store look empty, so an empty sample does not outweigh evidence.
-        var isTargetBetter = !copy.Proven && shard.Copies.Any(other => other.WorkerId == targetId && other.Proven);
-        return !(isTargetBetter && emptyShardIds.Contains(shard.ShardId));
+        // If the scrub found no vector in a shard, an unproven copy must not replace the target's proven copy. The
+        // shard may not really be empty: a full store also looks empty once its search index is lost.
+        var isOnlyTargetProven =
+            !copy.Proven && shard.Copies.Any(other => other.WorkerId == targetId && other.Proven);
+        return !(isOnlyTargetProven && emptyShardIds.Contains(shard.ShardId));
     }
 
-    // All replicas of an empty shard have answered, even if the report calls them unchecked.
+    // A shard was compared if all its replicas answered. That is always true of a shard that was found empty, even if
+    // the report calls its copies unchecked.
     private bool WasCompared(ShardCopies shard) => emptyShardIds.Contains(shard.ShardId) || shard.Copies.All(
         copy => copy.SearchOnly || results.GetValueOrDefault((shard.ShardId, copy.WorkerId)) is { Failure: null });
 }

@@ -5,8 +5,9 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>
-/// The output of <c>scrub --follow</c>. People get each finding when it is new, and a summary now and then, after which findings
-/// that persist appear again. Scripts get every report, as one line of JSON, and pauses on standard error.
+/// Writes the output of <c>scrub --follow</c>. Text output shows each finding once, and a periodic summary. A finding
+/// that persists is shown again after the summary. JSON output has one line per report, and messages about
+/// <see cref="ScrubPauses"/> go to standard error.
 /// </summary>
 internal sealed class ScrubLog(bool asJson, TimeProvider time)
 {
@@ -58,7 +59,7 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
         }
     }
 
-    /// <summary>Writes the first of a series of failures.</summary>
+    /// <summary>Writes a failure, unless one was already written since the last successful round.</summary>
     public void WriteFailure(string problem)
     {
         if (!isFailing)
@@ -73,7 +74,8 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
         var findings = report.Copies.RemoveAll(copy => copy.Status == CopyStatus.Ok);
         if (report.Break is not null)
         {
-            // After a break, the pause explains the unchecked copies.
+            // A broken connection stopped the scrub. Omit the unchecked copies, because the message about the resulting
+            // pause explains them.
             findings = findings.RemoveAll(copy => copy.Status == CopyStatus.Unchecked);
         }
 

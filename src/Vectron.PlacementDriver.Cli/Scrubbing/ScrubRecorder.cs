@@ -7,14 +7,15 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>
-/// Tells the driver the outcomes of a scrub: findings within seconds, and clean results in batches. A failure is kept for the
-/// report, because the findings took long to collect, and the operator needs them to decide what to refill.
+/// Tells the driver the outcomes of a scrub: findings within seconds, and clean results in batches. If a call fails,
+/// this class keeps the error for the report instead of throwing. The findings took long to collect, and the operator
+/// still needs them for the repair.
 /// </summary>
 internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
 {
     private const int MaxShardsPerCall = 200;
 
-    // A shard may have a difference with a long id for every pair of replicas. This keeps the log entry small even then.
+    // Limits the size of the driver's log entry. A shard may report a long vector id for every pair of its replicas.
     private const int MaxDifferencesPerCall = 200;
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
@@ -32,7 +33,9 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
     /// <summary>Queues an outcome. Safe for concurrent callers.</summary>
     public void Add(ShardOutcome outcome) => pending.Enqueue(outcome);
 
-    /// <summary>Returns a result that says whether the copy is marked now.</summary>
+    /// <summary>
+    /// Updates <see cref="CopyResult.Marked"/> with the marks that the driver has set or cleared during this scrub.
+    /// </summary>
     public CopyResult UpdateMark(CopyResult copy)
     {
         if (confirmedWorkerIds.Contains(copy.WorkerId))
@@ -80,6 +83,7 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
         return batch;
     }
 
+    // Below feature level 5, marking a copy as lacking needs a separate call. From level 5 on, RecordScrub sets marks.
     private async Task MarkAsync(ShardOutcome[] batch, CancellationToken cancellationToken)
     {
         foreach (var copies in GetCopiesToMark(batch).GroupBy(copy => copy.WorkerId))
@@ -114,7 +118,8 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
         }
         catch (PlacementDriverException failure)
         {
-            // Older drivers and feature levels keep no record. That matters only if routes should avoid a replica.
+            // Older drivers and feature levels do not support RecordScrub. Ignore their refusal, unless the driver
+            // expected the result, or routes should avoid a replica with a poor search index.
             var isUnsupported = failure.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition;
             if (!isUnsupported || batch.Any(NeedsRecord))
             {

@@ -19,20 +19,30 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     private const int MinConcurrentShards = 2;
     private const int MaxConcurrentShards = 8;
 
-    // Shards share their workers' rate. More of them at once than it can feed would only delay every verdict.
+    // The sum of the workers' rate limits, divided by this number, is how many shards are scrubbed at once. More shards
+    // would only compete for the same calls, which would delay every result.
     private const int CallsPerSecondForOneShard = 200;
 
-    /// <summary>After a result that matches, no further shard is begun. The report leaves those shards out.</summary>
+    /// <summary>
+    /// Once this returns true for a copy's result, no further shard is started. The report omits the shards that were
+    /// not started.
+    /// </summary>
     public Func<CopyResult, bool> EndsAfter { get; init; } = _ => false;
 
-    /// <summary>If set, the scrub ends rather than search one of them. The report lacks unfinished shards.</summary>
+    /// <summary>
+    /// The workers that must not be searched; null for none. The scrub ends when it would have to search such a worker,
+    /// and the report omits the unfinished shards.
+    /// </summary>
     public NeededWorkerList? NeededWorkers { get; init; }
 
     /// <summary>Scrubs shards and shows the progress.</summary>
     public Task<ScrubReport> RunWithProgressAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken) =>
         ProgressDisplay.RunAsync("shards to scrub", reportRemaining => RunAsync(shards, reportRemaining, cancellationToken));
 
-    /// <summary>Scrubs shards, in the given order, which the report keeps. Stops if a search breaks.</summary>
+    /// <summary>
+    /// Scrubs and reports shards in the given order. Stops if a connection breaks during a search, because the search
+    /// may have crashed the worker.
+    /// </summary>
     public async Task<ScrubReport> RunAsync(ImmutableArray<ShardCopies> shards, Action<int> reportRemaining, CancellationToken cancellationToken)
     {
         await FillInDistancesAsync(shards, cancellationToken);
@@ -57,7 +67,8 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         };
     }
 
-    // Workers refuse the shards of a collection that was deleted meanwhile. That is no finding.
+    // Drops the outcomes of shards that were deleted during the scrub. Workers refuse calls for such shards, which
+    // would look like a problem of their copies.
     private async Task<ShardOutcome[]> RemoveDeletedAsync(ShardOutcome[] outcomes, CancellationToken cancellationToken)
     {
         var deletedIds = new HashSet<ulong>();
@@ -73,7 +84,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         }
         catch (PlacementDriverException)
         {
-            // Without the driver's word, the findings stand.
+            // The driver cannot say which shards were deleted, so keep the remaining outcomes.
         }
 
         return Array.FindAll(outcomes, outcome => !deletedIds.Contains(outcome.Shard.ShardId));

@@ -4,13 +4,14 @@ using Grpc.Core;
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>
-/// Lets one search run at a time, and none after a connection has broken during one. A search can crash a worker, and
-/// would then crash the shard's other workers too. This class is thread-safe.
+/// Sends a scrub's searches one at a time, and stops all searches after a "break": a connection that ends during a
+/// search. That search may have crashed the worker, and would crash the shard's other workers too. This class is
+/// thread-safe.
 /// </summary>
 internal sealed class SearchGate(TimeProvider time, CancellationToken cancellationToken) : IDisposable
 {
-    // A worker that hangs must not hold up the others for a whole timeout.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    // After this time without an answer, the next search may start, so that a hung worker does not hold up the others.
+    private static readonly TimeSpan MaxTurn = TimeSpan.FromSeconds(1);
 
     private readonly SemaphoreSlim turn = new(1);
     private readonly CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -19,10 +20,14 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
     /// <summary>The searches during which a connection broke.</summary>
     public IReadOnlyCollection<CopySearch> Breaks => breaks;
 
-    /// <summary>If set, each search needs its permission. It is asked for one search at a time.</summary>
+    /// <summary>
+    /// The workers that must not be searched; null for none. The gate never calls the list concurrently.
+    /// </summary>
     public NeededWorkerList? NeededWorkers { get; init; }
 
-    /// <summary>Whether a search was not allowed. That stops the others too.</summary>
+    /// <summary>
+    /// Whether <see cref="NeededWorkers"/> has forbidden a search, which stops all other searches too.
+    /// </summary>
     public bool HasWithheldSearch { get; private set; }
 
     /// <summary>Cancelled by a break, by a withheld search, or by the caller's token.</summary>
@@ -34,9 +39,11 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
     {
         await TakeTurnOrStopAsync(search);
         var answer = SendAsync(search, send);
-        await ((Task)answer).WaitAsync(Patience, time, Stopped).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)answer).WaitAsync(MaxTurn, time, Stopped).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         turn.Release();
         await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // After a break, the call below stops the gate and throws, so the caller cannot retry the search.
         if (!breaks.IsEmpty)
         {
             await TakeTurnOrStopAsync(search);
@@ -52,7 +59,8 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         stop.Dispose();
     }
 
-    // The worker's own errors have no local cause, and a refused connection has no I/O error.
+    // Only an I/O error on an open connection is a break. An error status that the worker sent has no underlying
+    // exception, and a ConnectionError means that no connection was opened.
     private static bool IsBreak(Exception? cause) => cause switch
     {
         null => false,
@@ -61,7 +69,8 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         _ => IsBreak(cause.InnerException),
     };
 
-    // Stopping needs the turn too. Otherwise it could cancel a search that is crashing another worker, unnoticed.
+    // Waits for the turn, then stops the gate and throws if a search broke or is forbidden. Stopping without the turn
+    // could cancel a running search, and a crash caused by that search would go unnoticed.
     private async Task TakeTurnOrStopAsync(CopySearch search)
     {
         await turn.WaitAsync(Stopped);

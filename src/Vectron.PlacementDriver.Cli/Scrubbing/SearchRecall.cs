@@ -2,8 +2,8 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>How many of its stored vectors a replica's searches have found.</summary>
 /// <remarks>
-/// Sound indexes of real workers find 86 % or more, and damaged ones at most 71 %. The line between them is 80 %. A
-/// result counts as clear if it is further from that line than chance explains in 19 of 20 samples.
+/// Sound search indexes of real workers find 86 % or more, and damaged indexes at most 71 %. So the threshold is 80 %.
+/// A sample is clearly above or below the threshold if it passes a one-sided test at 95 % confidence.
 /// </remarks>
 /// <param name="Sought">The number of vectors that searches should have found.</param>
 /// <param name="Found">The number that they did find.</param>
@@ -17,13 +17,16 @@ internal readonly record struct SearchRecall(int Sought, int Found)
     /// <summary>Whether further searches would add little.</summary>
     public bool IsSettled => Sought >= MaxSought || IsClearlySound;
 
-    private bool IsClearlySound => Sought >= MinSought && Excess > Margin;
+    private bool IsClearlySound => Sought >= MinSought && FoundAboveThreshold > MarginOfError;
 
-    private double Excess => Found - (Threshold * Sought);
+    private double FoundAboveThreshold => Found - (Threshold * Sought);
 
-    private double Margin => StandardErrors * Math.Sqrt(Threshold * (1 - Threshold) * Sought);
+    private double MarginOfError => StandardErrors * Math.Sqrt(Threshold * (1 - Threshold) * Sought);
 
-    /// <summary>Whether the index is poor. An index that was poor before stays so until it reaches the threshold.</summary>
+    /// <summary>
+    /// Whether the index is poor. An index becomes poor when it is clearly below the threshold, and stays poor until it
+    /// reaches the threshold.
+    /// </summary>
     public bool IsPoor(bool wasPoor)
     {
         if (Sought == 0)
@@ -31,8 +34,8 @@ internal readonly record struct SearchRecall(int Sought, int Found)
             return wasPoor;
         }
 
-        var tolerance = wasPoor ? 0 : Margin;
-        return Excess < -tolerance;
+        var tolerance = wasPoor ? 0 : MarginOfError;
+        return FoundAboveThreshold < -tolerance;
     }
 
     /// <summary>Counts one more vector.</summary>

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <summary>The result of scrubbing one shard.</summary>
 /// <param name="Shard">The shard as the driver described it before the scrub.</param>
 /// <param name="Copies">The result for each copy.</param>
-/// <param name="Differences">Which replica lacks something that another one holds.</param>
+/// <param name="Differences">The pairs of replicas in which one lacks a vector or value that the other holds.</param>
 internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult> Copies, ImmutableArray<CopyDifference> Differences)
 {
     /// <summary>The ways in which the replicas disagree.</summary>
@@ -15,7 +15,11 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     /// <summary>Whether the driver stores the whole result. Below feature level 5, it takes only marks for lacking copies.</summary>
     public bool IsStoredInFull => Shard.ScrubStart is not null;
 
-    /// <summary>Whether the outcome must be recorded without delay, because it changes routes or a removal relies on its age.</summary>
+    /// <summary>
+    /// Whether the outcome must be recorded without delay. That applies to findings that can change routes. It also
+    /// applies if the removal of a surplus replica needs a recent scrub, because the driver dates a scrub by the time
+    /// of recording.
+    /// </summary>
     public bool IsUrgent => Shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done
         || Copies.Any(ShouldMark)
         || Copies.Any(copy => !copy.DifferingIds.IsEmpty)
@@ -24,14 +28,22 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     /// <summary>Whether no replica returned a vector, although the shard may have been written to.</summary>
     public bool IsEmpty => !Shard.NeverWritten && Copies.All(copy => copy is { Sampled: 0, Status: CopyStatus.Ok });
 
+    // Whether the driver has evidence that a copy lacks vectors. The reason "doubt" is too weak to count: the replica
+    // only seemed to be behind, and its report may have been old.
     private bool HasEvidence =>
         Shard.Copies.Any(copy => copy is { Marked: true } or { SearchOnly: false, Proven: false, Reason: not "doubt" });
 
-    /// <summary>The results to report. An empty shard is normal, unless there is evidence against a copy.</summary>
+    /// <summary>
+    /// Returns the results to report. If the shard seems empty and a copy may have lost vectors, all copies are
+    /// reported as unchecked.
+    /// </summary>
     public IEnumerable<CopyResult> GetReportedCopies() =>
         IsEmpty && HasEvidence ? Copies.Select(copy => copy.AsUnchecked("no replica returned a vector")) : Copies;
 
-    /// <summary>Whether the driver is asked to mark a copy. Marking one again could undo its confirmation.</summary>
+    /// <summary>
+    /// Whether to ask the driver to mark a copy as lacking or stale. A copy that was marked before the scrub is not
+    /// marked again, because an operator may have cleared the mark meanwhile with <c>worker confirm</c>.
+    /// </summary>
     public bool ShouldMark(CopyResult copy) => copy switch
     {
         { Marked: true } => false,
@@ -43,8 +55,7 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     /// <summary>Creates the record for the driver.</summary>
     public ScrubbedShard ToRecord()
     {
-        // An empty sample says nothing about a written shard, whose indexes may be lost. Nor does it about a search-only
-        // worker, which may be receiving no writes at all.
+        // A scrub is "blind" if it found no vector in a shard that has been written to. The search indexes may be lost.
         var isBlind = Shard.ScrubStart?.AppliedIndex > 0 && Copies.All(copy => copy.Sampled == 0);
         var checkedCopies = Copies.Where(copy => WasChecked(copy, isBlind)).ToArray();
         var findings = Copies
@@ -74,6 +85,8 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
             return false;
         }
 
+        // An empty sample does not count as a check if the scrub was blind. It never counts for a search-only worker,
+        // which may be receiving no writes at all.
         var needsSample = copy.SearchOnly || isBlind;
         return !needsSample || copy.Sampled > 0;
     }

@@ -4,9 +4,10 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>Reads vectors from all replicas of a shard, and reads every difference again to rule out concurrent writes.</summary>
 /// <remarks>
-/// Reads are linearizable, so a difference that a write causes is gone at the next read, unless the same value is written and
-/// deleted again and again. That is very unlikely to fool many reads in a row. Once the same replicas have differed like that in
-/// a few vectors, a second read is enough.
+/// Reads are linearizable, so a difference that a concurrent write causes is gone at the next read. Only a client that
+/// keeps writing and deleting the same value could repeat the difference, and hardly <see cref="ThoroughReads"/> times
+/// in a row. A "pattern" says which replicas agree and which lack the vector. Once a few vectors have confirmed a
+/// pattern, further vectors with that pattern are read only twice.
 /// </remarks>
 internal sealed class VectorReader(IReadOnlyList<CopyProbe> replicas)
 {

@@ -63,7 +63,10 @@ internal sealed class WorkerConnection : IDisposable
     public Task<GetVectorResponse> GetAsync(GetVectorRequest request, CancellationToken cancellationToken) => ReadAsync(
         () => client!.GetVectorAsync(request, CreateOptions(cancellationToken)).ResponseAsync, cancellationToken);
 
-    /// <summary>Searches through the gate. A break cancels the search, so it is not retried.</summary>
+    /// <summary>
+    /// Sends a search through the <see cref="SearchGate"/>. If the connection breaks, the search may have crashed the
+    /// worker, so the gate cancels the search and it is not retried.
+    /// </summary>
     /// <exception cref="RpcException">The last attempt failed.</exception>
     public Task<SearchResponse> SearchAsync(CopySearch search, CancellationToken cancellationToken)
     {

@@ -5,8 +5,9 @@ using Vectron.PlacementDriver.Shared.Health;
 namespace Vectron.PlacementDriver.Cli.Takeover;
 
 /// <summary>
-/// Waits until a new cluster has left the first feature level, at which an import records no late copies. A node raises
-/// the level for an import itself, but not while another is still starting, and not in earlier releases.
+/// Waits before an import until the new cluster has raised its feature level. At level 1, an import cannot record which
+/// replicas joined late and may be empty. A node normally raises the level when it receives an import. The wait is
+/// needed if another node is still starting, or if the nodes run an earlier release.
 /// </summary>
 internal static class FeatureLevelWaiter
 {
@@ -46,7 +47,7 @@ internal static class FeatureLevelWaiter
 
     private static bool MaySupportHigherLevel(NodeStatus member, uint level)
     {
-        // A member that does not answer has level 0.
+        // A member that does not answer has MaxFeatureLevel 0. In a cluster at level 1, it may still be starting.
         var mayBeStarting = member.MaxFeatureLevel == 0 && level == 1;
         return member.MaxFeatureLevel > level || mayBeStarting;
     }

@@ -8,7 +8,10 @@ namespace Vectron.PlacementDriver.Cli.Takeover;
 /// <summary>Splits the old driver's cluster state into a series of import requests, called parts.</summary>
 internal static class ImportRequestBuilder
 {
-    /// <summary>The highest id that can be imported.</summary>
+    /// <summary>
+    /// The highest id that can be imported. Ids are sent as 32 bits, and some ids must remain free for new workers and
+    /// shards.
+    /// </summary>
     public const ulong MaxId = uint.MaxValue - (2UL << 20);
 
     // The maximum number of items per part. Each worker, reranker or shard is one item. This is half of the driver's

@@ -146,7 +146,8 @@ internal sealed class TakeoverChecks
         }
 
         collectionsByWorker.TryAdd(workerId, new SortedSet<string>(StringComparer.Ordinal));
-        if (collectionsByWorker[workerId].Count == 0)
+        var isWorkersFirstReplica = collectionsByWorker[workerId].Count == 0;
+        if (isWorkersFirstReplica)
         {
             CheckReplicaHolder(worker);
         }

@@ -55,7 +55,8 @@ internal static class BackupListCommand
         List<BackupSummary> backups = [];
         List<BackupListReport.UnusableFile> unusableFiles = [];
 
-        // Open the newest files first, because a running node may soon replace its extra backup.
+        // Open the newest files first. A running node takes an extra backup after important changes, and may soon
+        // replace that file with the next extra backup.
         var files = Directory.GetFiles(directory).OrderDescending(StringComparer.Ordinal);
         foreach (var file in files.Where(file => !file.EndsWith(".unfinished", StringComparison.Ordinal)))
         {
@@ -111,8 +112,8 @@ internal static class BackupListCommand
         }
     }
 
-    // The log indexes of different clusters cannot be compared, so the operator must choose. A cluster without
-    // collections in any of its backups has nothing to restore, and counts only if there is no other.
+    // If the backups come from several clusters, the operator must choose a cluster, because their log indexes cannot
+    // be compared. A cluster whose backups have no collections is ignored if another cluster has collections.
     private static BackupSummary? FindNewest(BackupListReport list)
     {
         var clusters = list.Backups.Select(row => row.Backup).GroupBy(backup => backup.ClusterUid, StringComparer.Ordinal).ToArray();

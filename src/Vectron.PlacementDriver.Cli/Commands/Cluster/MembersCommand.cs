@@ -78,8 +78,7 @@ internal static class MembersCommand
         (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value.LeaderNodeId == nodeId;
 
     // Validates both node ids before changing anything. Otherwise a typo in the old id would be found only after the
-    // new node had been added. An interrupted replacement can leave both nodes as members, which makes the number of
-    // members even. In that case, the command resumes the replacement.
+    // new node had been added.
     private static void ValidateReplacement(GetClusterStatusResponse status, ulong oldId, ulong newId, string address)
     {
         var members = status.Nodes.Where(node => node.Member).ToArray();
@@ -90,6 +89,9 @@ internal static class MembersCommand
         }
 
         var existingMember = members.FirstOrDefault(member => member.NodeId == newId);
+
+        // An interrupted replacement leaves both nodes as members, which makes the number of members even. In that
+        // case, the command resumes the replacement.
         var isInterruptedReplacement = oldId != newId && members.Length % 2 == 0
             && existingMember?.RaftAddress.Equals(address, StringComparison.OrdinalIgnoreCase) == true;
         if (existingMember is not null && !isInterruptedReplacement)

@@ -24,7 +24,8 @@ internal static class StatusCommand
 
     private static async Task<Report> BuildReportAsync(Session session, CancellationToken cancellationToken)
     {
-        // The fallback runs during the last part of the timeout, so that the command ends within that timeout.
+        // If the linearizable read fails, the command shows a node's local status. The local read starts during the
+        // last part of the timeout, so that both reads end within the timeout.
         var timeout = session.GetTimeoutOrDefault(DefaultTimeout);
         var localTimeout = timeout < TimeoutPerNode ? timeout : TimeoutPerNode;
         var read = session.Admin.GetClusterStatusAsync(

@@ -2,14 +2,16 @@ using Vectron.PlacementDriver.Client;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 
-/// <summary>Tracks whether a watch still hears from a node. A node that serves reports progress every second.</summary>
-/// <param name="timeout">How long the nodes may be silent after one has failed.</param>
+/// <summary>Tracks whether a watch still hears from a node. A serving node sends a message every second.</summary>
+/// <param name="timeout">After a failure, the connection counts as lost once the last message is this old.</param>
 /// <param name="time">The clock.</param>
 /// <param name="writeNote">Tells the operator that the connection is lost or back.</param>
 internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Action<string> writeNote)
 {
     private readonly Lock sync = new();
     private long lastUpdateTimestamp = time.GetTimestamp();
+
+    // Null while the watch is connected. Before the first message, the watch counts as failed with an empty reason.
     private string? failure = "";
     private bool hasStarted;
     private bool hasGivenUp;
@@ -66,8 +68,8 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
     }
 
     /// <summary>
-    /// Checks the timeout. Returns true if no node ever answered. A watch that has started outlasts an outage, and only
-    /// reports it.
+    /// Returns true if the timeout has passed and no node has ever answered. A watch that has received a message never
+    /// gives up: this method then only tells the operator about the outage, once.
     /// </summary>
     public bool ShouldGiveUp()
     {

@@ -20,7 +20,8 @@ internal static class CreateCollectionCommand
 
     private static readonly Option[] CustomOptions = [Shards, PlacementRuleOptions.ReplicationFactor, PlacementRuleOptions.RequiredCapabilities, PlacementRuleOptions.AllowedZones, PlacementRuleOptions.ForbiddenZones, Protect];
 
-    // Longer than a node can hold routes back. Near its timeout, a lookup would get them early.
+    // A node may delay its answer about a new collection until the routes are ready, but answers anyway shortly before
+    // the call times out. This timeout exceeds the longest delay, so it never causes an early answer.
     private static readonly PlacementCallOptions PatientLookup = new() { Timeout = TimeSpan.FromMinutes(2) };
 
     /// <summary>Builds the command.</summary>

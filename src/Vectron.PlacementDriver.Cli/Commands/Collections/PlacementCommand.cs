@@ -108,10 +108,11 @@ internal static class PlacementCommand
         Task<(ExitCode, string)> WaitAsync() =>
             ChangeWaiter.WaitForCompletionAsync(session, removals, cancellationToken);
 
-        // Naming the present factor again repeats a scrub that has failed.
-        var mayShrink = session.Get(PlacementRuleOptions.ReplicationFactor) <= oldRules.ReplicationFactor;
+        // An unchanged factor also starts the scrub, so that an operator can retry a failed scrub with the same
+        // command.
+        var mayHaveSurplus = session.Get(PlacementRuleOptions.ReplicationFactor) <= oldRules.ReplicationFactor;
         var code = ExitCode.Done;
-        if (mayShrink || session.Get(Wait))
+        if (mayHaveSurplus || session.Get(Wait))
         {
             code = await removalScrub.RunAsync(session.Get(Wait) ? WaitAsync : null, cancellationToken);
         }

@@ -8,16 +8,19 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 
 /// <summary>
-/// Runs the scrubs that the driver needs before it removes replicas for a lower replication factor. One is enough for a quiet
-/// shard. Writes make a scrub expire, so a busy shard needs a new one for each removal.
+/// Runs the scrubs that the driver needs before it removes surplus replicas, which are those beyond the replication
+/// factor. A shard without writes needs only one scrub. Writes make a scrub's result expire, so a busy shard needs a
+/// new scrub for each removal.
 /// </summary>
 internal sealed class RemovalScrub(
     PlacementDriverClient client, string collection, ScrubOptions options, TimeProvider time)
 {
-    // A change of members makes copies unreadable for a moment. An obstacle that lasts this long needs an operator.
+    // The wait fails once all removals have been blocked for more than this many rounds in a row. A shorter block is
+    // normal, because a change of members makes copies unreadable for a moment.
     private const int MaxBlockedRounds = 10;
 
-    // Within this time, heartbeats show a write, and bring workers a new epoch.
+    // The pause between rounds. It is long enough for heartbeats to report a recent write to the driver, and to deliver
+    // a new shard epoch to the workers.
     private static readonly TimeSpan HeartbeatTime = TimeSpan.FromSeconds(6);
 
     private readonly Scrubber scrubber = new(client, options, time);
@@ -27,14 +30,14 @@ internal sealed class RemovalScrub(
     /// <summary>A sentence about the first scrub; null if none was needed.</summary>
     public string? Summary { get; private set; }
 
-    /// <summary>What the scrubs found, and what still waits.</summary>
+    /// <summary>The problems that the scrubs found, and the removals that are still waiting.</summary>
     public IEnumerable<string> Warnings =>
         problems.DistinctBy(copy => copy.WorkerId).Select(copy => copy.Describe()).Concat(warnings);
 
     /// <summary>Why the scrubs stopped early; null if they did not.</summary>
     public string? StopReason { get; private set; }
 
-    /// <summary>Whether an earlier <c>--accept-loss</c> is still in force.</summary>
+    /// <summary>Whether an earlier <c>--accept-loss</c> still allows removals without a scrub.</summary>
     public async Task<bool> IsWaivedAsync(CancellationToken cancellationToken)
     {
         try
@@ -47,7 +50,7 @@ internal sealed class RemovalScrub(
         }
     }
 
-    /// <summary>Scrubs the shards that have surplus replicas once, and notes what still waits.</summary>
+    /// <summary>Scrubs the shards with surplus replicas once, and warns about removals that still wait.</summary>
     /// <param name="wait">Waits for the removals after the scrub; null to return at once.</param>
     /// <param name="cancellationToken">Stops the scrub.</param>
     public async Task<ExitCode> RunAsync(Func<Task<(ExitCode, string)>>? wait, CancellationToken cancellationToken)
@@ -65,11 +68,11 @@ internal sealed class RemovalScrub(
                 }
             }
 
-            await NoteWhatWaitsAsync(cancellationToken);
+            await WarnAboutWaitingRemovalsAsync(cancellationToken);
         }
         catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented && wait is null)
         {
-            // A driver that cannot list copies waits for no scrub.
+            // A driver that is too old to list copies removes replicas without a scrub.
         }
         catch (PlacementDriverException failure)
         {
@@ -134,6 +137,7 @@ internal sealed class RemovalScrub(
 
     private static bool NeedsScrub(ShardCopies shard)
     {
+        // ScrubStart is null below feature level 5, where removals do not wait for a scrub.
         if (shard.ScrubStart is null || shard.SurplusCheck == SurplusCheck.Waived)
         {
             return false;
@@ -142,7 +146,7 @@ internal sealed class RemovalScrub(
         return !shard.KnownComplete || shard.RemovalObstacle != "";
     }
 
-    private async Task NoteWhatWaitsAsync(CancellationToken cancellationToken)
+    private async Task WarnAboutWaitingRemovalsAsync(CancellationToken cancellationToken)
     {
         if (StopReason is not null)
         {
@@ -162,7 +166,7 @@ internal sealed class RemovalScrub(
         {
             var id = pending[0].ShardId;
 
-            // An explanation ends with the shard's move, and what that waits for.
+            // The last two sentences of an explanation describe the shard's move and what the move waits for.
             var explanation = await client.Admin.ExplainShardAsync(new() { ShardId = id }, null, cancellationToken);
             warnings.Add($"surplus replicas remain in {Plural.Of(pending.Length, "shard")}, such as shard {id}. "
                 + string.Join(' ', explanation.Value.Sentences.TakeLast(2)));

@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 /// <summary><c>route COLLECTION VECTOR</c>: shows which worker serves a vector.</summary>
 internal static class RouteCommand
 {
-    // This answer is UNAVAILABLE so that gateways retry. Only its text tells it from a node that does not serve.
+    // If a shard has no healthy replica, the driver answers UNAVAILABLE, so that gateways retry. A node that is not
+    // serving returns the same status code, so only this text tells the two cases apart.
     private const string NoReplicaText = "has no healthy replica";
 
     /// <summary>Builds the command.</summary>

@@ -62,6 +62,9 @@ internal static class MovesCommand
             {
                 var id = session.GetRequired(shard);
                 var warning = (await session.Admin.CancelMoveAsync(change.CancelMove, null, cancellationToken)).Value.Warning;
+
+                // The driver warns only if the target has already joined the shard. It then rolls the move back: a move
+                // without a target removes the new replica.
                 if (warning.Length == 0)
                 {
                     return new ChangeCommand.Result($"the move of shard {id} is cancelled");

@@ -55,8 +55,8 @@ internal static class RebalanceCommand
         $"nothing was moved: {(response.Message.Length > 0 ? response.Message : "this version of the driver does not say why; see 'vectron-pd plan'")}";
 
     /// <summary>
-    /// Whether a plan still has balancing moves. Only a few moves run at once, so more may start after the current
-    /// moves finish.
+    /// Whether a plan may still have balancing moves. Only a few moves run at once, so more may start after the current
+    /// moves finish. If the list of moves is truncated, this assumes that a balancing move was left out.
     /// </summary>
     internal static bool HasPlannedBalancingMoves(PlanMovesResponse plan) =>
         plan.Total > plan.Moves.Count || plan.Moves.Any(move => move.Kind == MoveKind);

@@ -80,6 +80,8 @@ internal static class ConfirmCommand
             return stopReason;
         }
 
+        // Any problem of this worker's copies prevents the confirmation. Another worker's copy prevents it only if that
+        // copy could not be read, because the comparison is then incomplete.
         var problem = report.GetProblems()
             .FirstOrDefault(copy => copy.Failure is not null || copy.WorkerId == workerId);
         if (problem is not null)

@@ -118,6 +118,7 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
         return null;
     }
 
+    // If no shard would lose its quorum, LosingQuorum lists the shards that would lose their last complete copy.
     private static string? FindLoss(CanStopResponse stopImpact) => stopImpact switch
     {
         { ShardsLosingQuorum: > 0 and var count } =>

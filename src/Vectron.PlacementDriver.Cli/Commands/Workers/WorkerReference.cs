@@ -27,8 +27,8 @@ internal static class WorkerReference
     public static bool IsAddress(string text) => !text.StartsWith('-') && text.Any(letter => char.IsLetter(letter) || letter is ':' or '.');
 
     /// <summary>Returns the session with ids in place of addresses. Calls the driver only if there is an address.</summary>
-    /// <exception cref="NotFoundException">No worker has an address.</exception>
-    /// <exception cref="UsageException">No worker has a host, or several workers match.</exception>
+    /// <exception cref="NotFoundException">A given host:port matches no worker.</exception>
+    /// <exception cref="UsageException">A given host matches no worker, or several workers match.</exception>
     public static async Task<Session> ResolveAsync(Session session, CancellationToken cancellationToken)
     {
         var parsed = session.ParseResult;
