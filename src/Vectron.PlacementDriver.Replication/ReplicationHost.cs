@@ -150,7 +150,10 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
             node.Files.RunAsync(() => statusReporter.BlockedReason.Length == 0, addOperatorNotice, stoppingToken));
     }
 
-    /// <summary>Prepares a stop. From now on, a data directory that is deleted stays deleted.</summary>
+    /// <summary>
+    /// Tells the node that it is about to stop. From now on, the node does not restore a deleted data directory,
+    /// because the operator may have deleted it on purpose.
+    /// </summary>
     /// <param name="leaderWait">After this time, reads and writes that still wait for a leader fail.</param>
     public void BeginStop(TimeSpan leaderWait)
     {

@@ -29,7 +29,10 @@ public sealed record ReplicationOptions
     /// <summary>The host:port at which clients reach this node, sent to its peers; may be empty.</summary>
     public string GrpcAddress { get; init; } = string.Empty;
 
-    /// <summary>Why other machines cannot reach the listener for peers, beginning with its flag; or null.</summary>
+    /// <summary>
+    /// Why other machines cannot reach this node's Raft listener; null if no problem is known. The text begins with the
+    /// name of the command-line flag that causes the problem.
+    /// </summary>
     public string? ListenerProblem { get; init; }
 
     /// <summary>The version of the program, sent to this node's peers.</summary>

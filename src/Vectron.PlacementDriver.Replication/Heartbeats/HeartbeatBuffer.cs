@@ -38,8 +38,9 @@ public sealed class HeartbeatBuffer
     private readonly ConcurrentDictionary<ulong, long> lastLoadWriteUnixMs = new();
 
     /// <summary>
-    /// Raised for every heartbeat that this node receives as the leader, steady or not. It may be raised twice, or for a
-    /// heartbeat that is never committed. Handlers run on several threads: they must be quick and must not throw.
+    /// Raised for every heartbeat that this node receives as the leader, even if the heartbeat is not buffered or is
+    /// never committed. It may be raised twice for one heartbeat. Handlers run on several threads: they must be quick
+    /// and must not throw.
     /// </summary>
     public event Action<RecordHeartbeat>? Received;
 
@@ -93,9 +94,10 @@ public sealed class HeartbeatBuffer
             : silent;
 
     /// <summary>
-    /// Adds what only this buffer knows to proposals that are about to be appended. A report of suspects loses the workers
-    /// that have sent a later heartbeat. If a worker registers again, a proposal with its buffered heartbeat is put first,
-    /// because the state machine needs the progress that the worker last reported for its replicas.
+    /// Updates proposals with the buffered heartbeats just before they are appended, because the state machine cannot
+    /// see this buffer. A worker that has sent a later heartbeat is removed from a <see cref="MarkWorkersSuspect"/>
+    /// command. If a worker registers again, a proposal with its buffered heartbeat is put first, because the state
+    /// machine needs the progress that the worker last reported for its replicas.
     /// </summary>
     public ImmutableArray<Proposal> PrepareForLog(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
     {

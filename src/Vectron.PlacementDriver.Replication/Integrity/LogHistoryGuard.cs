@@ -42,7 +42,7 @@ internal sealed class LogHistoryGuard
     /// <summary>Why this node must not serve; empty if there is no conflict.</summary>
     public string ConflictReason => gate.Conflict?.Describe() ?? "";
 
-    /// <summary>Reads the conflict that an earlier run has recorded; null when there is none.</summary>
+    /// <summary>Reads the conflict that this node recorded before it restarted; null when there is none.</summary>
     /// <exception cref="DataDirectoryException">The record is damaged.</exception>
     public static HistoryConflict? ReadRecordedConflict(DataDirectory directory)
     {

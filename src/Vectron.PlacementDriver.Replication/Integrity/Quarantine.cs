@@ -40,12 +40,13 @@ internal sealed class Quarantine(
     }
 
     /// <summary>
-    /// Hashes the current state if this node has applied a log entry. The hash is stored under that entry's index, or
-    /// under the index of the last write if that is later. Index 0 requests no hash.
+    /// Hashes the current state if this node has applied the log up to the given index. The hash is stored under that
+    /// index, or under the index of the last applied write if that is higher. Index 0 requests no hash.
     /// </summary>
     public Task HashIfAppliedAsync(long index)
     {
-        // Read the log's position first. The state is published before that position advances.
+        // Read the applied index before the state. A new state is published before the applied index advances, so the
+        // state that is read afterwards contains every write up to that index.
         var isApplied = index > 0 && index <= node.AppliedIndex;
         var current = placement.Current;
         return isApplied ? digests.HashAsync(current, Math.Max(index, current.AppliedIndex)) : Task.CompletedTask;

@@ -53,8 +53,9 @@ internal sealed class StateComparison(
             return;
         }
 
-        // Another node has applied a write that this node lacks, so it may have a second history. If this log ends before
-        // that write, extend it with an empty entry. The other node then finds that its log conflicts with this one.
+        // Another node has applied a write that this leader lacks, so their logs may have diverged. If this leader's
+        // log ends before that write's index, append an empty entry. When the other node receives the entry, it detects
+        // the conflict with its own log.
         if (highestIndex > node.LastIndex)
         {
             _ = await node.ReplicateAsync(ReadOnlyMemory<byte>.Empty, node.LeadershipTerm, context: null, cancellationToken);

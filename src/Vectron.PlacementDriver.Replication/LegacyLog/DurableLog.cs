@@ -32,6 +32,8 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     private readonly Func<CancellationToken, Task> flush;
     private readonly SemaphoreSlim appendLock = new(1);
     private readonly SemaphoreSlim diskWaitLock = new(1);
+
+    // Counts the running calls of TryCopyEntriesAsync, so that disposing can wait for them.
     private readonly EntryGate copyGate = new();
     private readonly FreeSpaceGuard freeSpace;
     private readonly LogSeal seal;

@@ -39,8 +39,9 @@ internal static class LogCheck
             throw DataDirectoryException.CreateForDamage($"{path} is damaged: it has version {version}, not {LogFiles.CheckpointVersion}");
         }
 
-        // While IsReplacing is set, no entry after seal.LastIndex can be committed. If one is committed anyway, the
-        // node must have been rolled back to the first release in the meantime. That release ignores the flag.
+        // If the node stopped while it was replacing entries, drop the entries after seal.LastIndex, unless one of them
+        // is committed. Such a commit means that IsReplacing is out of date: the node has since run the first release,
+        // which never clears that flag.
         if (seal.IsReplacing && commit <= seal.LastIndex)
         {
             StorageLog.ReplacementInterrupted(logger, path, seal.LastIndex);

@@ -15,6 +15,9 @@ namespace Vectron.PlacementDriver.Replication.Members;
 /// </summary>
 public sealed class MemberAdministration
 {
+    // The limit below FeatureLevels.FiveNodes: three members, plus one while a node is being replaced.
+    private const int MaxMembersAtFirstLevel = 4;
+
     private readonly RaftNode node;
     private readonly MemberSurvey survey;
     private readonly ImmutableArray<InitialMember> initialMembers;
@@ -103,6 +106,8 @@ public sealed class MemberAdministration
         }
 
         var remaining = (await survey.QueryAllAsync(cancellationToken)).Where(report => report.NodeId != nodeId).ToArray();
+
+        // A member serves if it has answered and reports nothing that it is waiting for.
         var servingCount = remaining.Count(report => report.Status is { WaitingFor: "" });
         if (servingCount < (remaining.Length / 2) + 1)
         {
@@ -185,7 +190,8 @@ public sealed class MemberAdministration
 
         if (dryRun || nodeId != 0)
         {
-            // This check has a time limit. The transfer itself would wait for a dead node until it is cancelled.
+            // Look for the successor before the transfer, because this search has a time limit. The transfer itself
+            // would wait for a dead node until the caller cancels.
             var successorId = await node.LeadershipTransfer.FindSuccessorIdAsync(nodeId, cancellationToken);
             if (successorId == 0)
             {
@@ -216,12 +222,12 @@ public sealed class MemberAdministration
         return Refuse($"{subject} both reachable and up to date, so node {node.Local.Identity.NodeId} keeps leading");
     }
 
-    // Growing to five members needs a higher feature level, because level-1 nodes refuse to start with five initial
-    // members.
+    // Returns why one more member cannot be added, or null. memberCount is the count before the addition. A fifth
+    // member needs FeatureLevels.FiveNodes, because level-1 nodes refuse to start with five initial members.
     private string? FindSizeProblem(int memberCount) => memberCount switch
     {
         >= MembershipChanges.MaxClusterSize => $"there are {memberCount} members: a cluster may have at most five, plus one while a node is being replaced",
-        > 3 when getFeatureLevel() < FeatureLevels.FiveNodes =>
+        >= MaxMembersAtFirstLevel when getFeatureLevel() < FeatureLevels.FiveNodes =>
             $"there are {memberCount} members, and feature level {getFeatureLevel()} does not allow more: upgrade every node first",
         _ => null,
     };

@@ -16,6 +16,7 @@ internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration adm
     /// <summary>Carries out a request here or on the leader.</summary>
     public async Task<MemberChangeResult> ChangeAsync(ChangeMembersRequest request, CancellationToken cancellationToken)
     {
+        // There is no channel if no leader is known or this node is the leader.
         if (node.Leader is not { Channel: { } channel, Identity.NodeId: var leaderId })
         {
             return await ChangeLocallyAsync(request, cancellationToken);
@@ -31,7 +32,8 @@ internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration adm
         {
             cancellationToken.ThrowIfCancellationRequested();
 
-            // A leader of an earlier release lacks the call, and any leader refuses a node that is no longer a member.
+            // Two status codes show that the leader changed nothing. A leader of an earlier release answers
+            // Unimplemented, and any leader answers FailedPrecondition if this node is no longer a member.
             var wasRefused = failure.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition;
             return wasRefused || PeerCallFailure.IsUnsent(failure)
                 ? new(MemberChangeOutcome.NotForwarded, $"node {leaderId} is the leader") { LeaderNodeId = leaderId }

@@ -69,7 +69,8 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Unreach
             var response = await channel.DescribeAsync(ResponseTimeout, cancellationToken);
             var roundTrip = time.GetElapsedTime(startTimestamp);
 
-            // The survey is the only regular contact between two followers.
+            // Open the connection for votes now, so that an election need not wait for it. This is done here because
+            // the survey is the only regular contact between two followers.
             _ = channel.PrepareForElectionAsync();
             return WithResponse(report, response, time.GetUtcNow() - (roundTrip / 2), roundTrip);
         }

@@ -23,7 +23,10 @@ internal sealed class MembershipChanges(
 
     private readonly SemaphoreSlim changeLock = new(1);
 
-    /// <summary>Whether <see cref="PublishListAsync"/> has anything to write.</summary>
+    /// <summary>
+    /// Whether <see cref="PublishListAsync"/> has anything to write: the list is still the initial list (version 0), or
+    /// a member runs at an address that differs from its listed address.
+    /// </summary>
     public bool NeedsPublishing => members.Current.Version == 0 || members.Current.SortedMembers.Any(member => local.Locate(member) != member);
 
     /// <summary>

@@ -5,19 +5,23 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
-/// Looks for members at the addresses in <c>-initial-members</c> if they have left those in the member list. Only a
-/// leader can change that list, so nodes that all got new addresses could otherwise never elect one. Also looks
-/// for this node at its own former address, because a copy of a running node looks like a node that has moved.
+/// Finds members whose addresses have changed. If a member does not answer at its address in the member list, this
+/// class tries its address in <c>-initial-members</c>. Only a leader can change the member list, so nodes that all got
+/// new addresses could otherwise never elect a leader. If this node seems to have moved, this class also calls the
+/// node's former address, because this process may be a copy of a node that still runs there.
 /// </summary>
 /// <remarks>
 /// Raft is not affected: a member is its node id and incarnation, and every call checks both. Only the route to it changes.
 /// </remarks>
 internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions options, TimeProvider time, ILogger logger)
 {
-    // A former address that leads to this very process, and so need not be asked again.
+    // This node's former address, if this process itself has answered there. That address is not called again.
     private PeerAddress? ownAlias;
 
-    /// <summary>Whether another process answers as this node at its former address. If so, reports that.</summary>
+    /// <summary>
+    /// Returns whether another process answers as this node at this node's former address. If so, this process runs on
+    /// a copy of the data directory, and the method sets and logs <c>LocalPeer.CopyReason</c>.
+    /// </summary>
     public async Task<bool> IsCopyAsync(CancellationToken cancellationToken)
     {
         var local = node.Local;
@@ -52,9 +56,9 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
         using var timer = new PeriodicTimer(options.Timings.ElectionTimeoutMin, time);
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
-            var isCopy = IsCopyAsync(cancellationToken);
+            var isCopyTask = IsCopyAsync(cancellationToken);
             var changes = await Task.WhenAll(node.Local.Members.SortedMembers.Select(member => CheckAsync(member, cancellationToken)));
-            if (await isCopy)
+            if (await isCopyTask)
             {
                 await node.Engine.StopAsync(CancellationToken.None);
                 return;
@@ -72,7 +76,7 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
     private async Task<bool> CheckAsync(PeerIdentity member, CancellationToken cancellationToken)
     {
         var address = options.InitialMembers.FirstOrDefault(initial => initial.NodeId == member.NodeId)?.Address ?? member.Address;
-        if (address.Equals(member.Address) || !IsMissed(member))
+        if (address.Equals(member.Address) || !ShouldSearchFor(member))
         {
             return false;
         }
@@ -98,7 +102,7 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
         return true;
     }
 
-    private bool IsMissed(PeerIdentity member)
+    private bool ShouldSearchFor(PeerIdentity member)
     {
         var peer = node.Engine.Members.FirstOrDefault(known => known.Identity.MemberId == member.MemberId);
         if (peer is not { IsRemote: true })
@@ -111,7 +115,7 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
             return true;
         }
 
-        // A follower need not look, because its leader publishes the addresses that it finds.
+        // While there is a leader, only the leader searches. The followers get the new addresses through the log.
         return node.IsLeader && !peer.IsResponding;
     }
 }

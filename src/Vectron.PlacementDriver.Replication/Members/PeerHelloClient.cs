@@ -78,8 +78,8 @@ internal sealed class PeerHelloClient(LocalPeer local, RaftTimings timings, Time
     }
 
     /// <summary>
-    /// Returns the delay before the next call to a node that is not ready. Nodes often start together, so it is short
-    /// at first, and grows with the time since the first call.
+    /// Returns the delay before the next call to a node that is not ready. The delay is short at first, because nodes
+    /// often start together. It grows with the time since the first call.
     /// </summary>
     public TimeSpan GetRetryDelay(long firstCallTimestamp)
     {

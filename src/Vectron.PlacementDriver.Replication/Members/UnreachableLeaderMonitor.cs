@@ -7,9 +7,10 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
-/// Detects a leader that accepts no connections while its own still work. Raft keeps such a leader, because its
-/// heartbeats arrive, but no follower can pass it a read or a write. So each follower calls the leader periodically and
-/// reports failures in its status. The leader reads these reports, and transfers leadership if a majority could do without it.
+/// Detects a leader that accepts no incoming connections while its outgoing connections still work. Raft keeps such a
+/// leader, because its heartbeats arrive, but no follower can pass it a read or a write. So each follower calls the
+/// leader periodically and reports failures in its status. The leader reads these reports, and transfers leadership if
+/// a majority of the members want a new leader.
 /// </summary>
 internal sealed class UnreachableLeaderMonitor(RaftNode node, RaftTimings timings, TimeProvider time, ILogger logger)
 {
@@ -76,6 +77,8 @@ internal sealed class UnreachableLeaderMonitor(RaftNode node, RaftTimings timing
         }
 
         var failures = outage is { } earlier && earlier.Term == term ? earlier.Failures + 1 : 1;
+
+        // Once the outage is to be reported, find out whether this node and the followers it can call form a majority.
         var answers = failures < FailuresToReport ? [] : await CallAllAsync(Peers.Where(peer => peer != leader), cancellationToken);
         var problem = $"this node hears from the leader, node {leader.Identity.NodeId}, but cannot connect to it at {leader.Identity.Address}: {MemberSurvey.Describe(failure)}";
         outage = new Outage(term, failures, problem, ReachesMajority: answers.Length + 1 >= Majority);
@@ -85,7 +88,8 @@ internal sealed class UnreachableLeaderMonitor(RaftNode node, RaftTimings timing
         }
     }
 
-    // Fewer followers than a majority could not elect another leader, so a transfer would only interrupt this one.
+    // Transfers leadership only if a majority of the members want a new leader. Fewer members could not elect a
+    // successor, so a transfer would only interrupt the service.
     private async Task CheckFollowersAsync(CancellationToken cancellationToken)
     {
         var answers = await CallAllAsync(Peers, cancellationToken);
@@ -99,7 +103,8 @@ internal sealed class UnreachableLeaderMonitor(RaftNode node, RaftTimings timing
     private async Task<DescribeResponse[]> CallAllAsync(IEnumerable<PeerMember> peers, CancellationToken cancellationToken) =>
         [.. (await Task.WhenAll(peers.Select(peer => CallAsync(peer, cancellationToken)))).Select(result => result.Answer).OfType<DescribeResponse>()];
 
-    // Describe uses the same connection as reads and writes, and every release answers it.
+    // Tests the connection with a Describe call, because that call uses the same connection as reads and writes, and
+    // nodes of every release answer it.
     private async Task<(DescribeResponse? Answer, RpcException? Failure)> CallAsync(PeerMember peer, CancellationToken cancellationToken)
     {
         try

@@ -15,7 +15,7 @@ internal sealed class WipedMemberMonitor(
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ReadmissionDelay = TimeSpan.FromSeconds(20);
 
-    private (PeerIdentity Member, long FirstSeenTimestamp, long Term)? candidate;
+    private (PeerIdentity Member, long FirstSeenTimestamp, long Term)? pendingReadmission;
 
     /// <summary>Checks periodically for a member with an empty data directory, until this node stops.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -46,18 +46,20 @@ internal sealed class WipedMemberMonitor(
         var wiped = node.IsLeader ? await FindWipedMemberAsync(cancellationToken) : null;
         if (wiped is null)
         {
-            candidate = null;
+            pendingReadmission = null;
             return;
         }
 
-        if (candidate is not { } previous || previous.Member != wiped || previous.Term != node.LeadershipTerm)
+        if (pendingReadmission is not { } previous
+            || previous.Member != wiped
+            || previous.Term != node.LeadershipTerm)
         {
-            candidate = (wiped, time.GetTimestamp(), node.LeadershipTerm);
+            pendingReadmission = (wiped, time.GetTimestamp(), node.LeadershipTerm);
             ConsensusLog.MemberWiped(logger, wiped, (long)ReadmissionDelay.TotalSeconds);
         }
         else if (time.GetElapsedTime(previous.FirstSeenTimestamp) >= ReadmissionDelay)
         {
-            candidate = null;
+            pendingReadmission = null;
             var result = await administration.ReadmitAsync(wiped.NodeId, wiped.Incarnation, dryRun: false, cancellationToken);
             ConsensusLog.WipedMemberReadmitted(logger, result.Outcome, result.Message);
         }
@@ -69,6 +71,8 @@ internal sealed class WipedMemberMonitor(
     {
         var members = node.Local.Members;
         var reports = await survey.QueryAllAsync(cancellationToken);
+
+        // With fewer than three members, the members that still have their data are not a majority.
         if (members.Count < 3)
         {
             return null;

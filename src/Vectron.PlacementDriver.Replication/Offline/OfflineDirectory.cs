@@ -38,7 +38,8 @@ public static class OfflineDirectory
                 await Task.Run(() => CopyDirectory(directory, copyPath, cancellationToken), cancellationToken);
             }
 
-            // A quarantine keeps the node from serving this state, not the operator from reading it.
+            // Delete the quarantine file from the copy, because a directory with that file cannot be opened. The file
+            // marks a state that differed from the majority's, and the operator may still read such a state.
             var quarantinePath = Path.Combine(copyPath, DataDirectory.QuarantineFileName);
             var isQuarantined = File.Exists(quarantinePath);
             File.Delete(quarantinePath);

@@ -34,6 +34,8 @@ internal sealed class BatchCommitter(IConsensus node, ClusterClock clock, Func<P
         if (pending.Applied is { } applied)
         {
             span?.SetTag("vectron.index", applied.Index);
+
+            // PrepareForLog may have put an extra proposal first. Return only the outcomes of the caller's proposals.
             return (SendResult.Applied, applied with { Outcomes = applied.Outcomes[^proposals.Length..] });
         }
 

@@ -15,7 +15,9 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// </summary>
 internal sealed class ForwardedProposalHandler(BatchCommitter committer, SteadyHeartbeatHandler heartbeats)
 {
-    /// <summary>Answers a follower's steady heartbeats, and commits its other proposals.</summary>
+    /// <summary>
+    /// Answers the worker heartbeats in the batch that need no log entry, and commits the other proposals.
+    /// </summary>
     /// <exception cref="RpcException">
     /// FAILED_PRECONDITION: this node is not the leader and appended nothing. UNKNOWN: this node lost leadership during
     /// the call. INVALID_ARGUMENT: the request does not contain proposals.
@@ -24,6 +26,8 @@ internal sealed class ForwardedProposalHandler(BatchCommitter committer, SteadyH
     {
         var proposals = DecodeProposals(request.Proposals.Memory);
         var (outcomes, index) = await heartbeats.AnswerBatchAsync(proposals, cancellationToken) ?? throw CreateError(SendResult.NotAppended);
+
+        // The proposals that have no outcome yet must go through the log.
         var writes = proposals.Where((_, i) => outcomes[i] is null).ToImmutableArray();
         if (!writes.IsEmpty)
         {

@@ -113,6 +113,8 @@ internal sealed partial class ProposalBatcher(
         }
 
         Refuse(queue.Dequeue(int.MaxValue), "this node is stopping; try another node");
+
+        // Take every slot, in order to wait for the batches that are still in flight.
         for (var i = 0; i < MaxBatchesInFlight; i++)
         {
             await slots.WaitAsync(CancellationToken.None);
@@ -153,7 +155,8 @@ internal sealed partial class ProposalBatcher(
         }
         catch (ReplicationException stopped)
         {
-            // The wait for a leader was given up. The last attempt had appended nothing.
+            // This node is stopping and no longer waits for a leader. The last attempt appended nothing, so the callers
+            // can safely be told that their writes were refused.
             Refuse(batch, stopped.Message);
         }
 #pragma warning disable CA1031 // This task is not awaited, so the failure must reach the callers that wait for the batch.

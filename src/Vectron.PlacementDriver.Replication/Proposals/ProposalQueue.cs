@@ -51,7 +51,8 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
 
         var pending = new PendingProposal(proposal, time.GetTimestamp(), cancellationToken) { TraceSpan = traceSpan, Deadline = deadline };
         var totalBytes = Interlocked.Add(ref queuedBytes, pending.EstimatedBytes);
-        var isWithinByteCapacity = totalBytes <= ByteCapacity || totalBytes == pending.EstimatedBytes;
+        var isOnlyProposal = totalBytes == pending.EstimatedBytes;
+        var isWithinByteCapacity = totalBytes <= ByteCapacity || isOnlyProposal;
         Interlocked.Add(ref urgentCount, pending.IsUrgent ? 1 : 0);
         if (isWithinByteCapacity && channel.Writer.TryWrite(pending))
         {

@@ -63,6 +63,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
         var batch = CommandBatchCodec.Read(entry.Payload);
         if (entry.Term != lastTerm)
         {
+            // This is a new leader's first batch, so record its time. Restore only swaps in the changed state.
             lastTerm = entry.Term;
             stateMachine.Restore(stateMachine.Current with { LeaderSinceUnixMs = batch.UnixMs });
         }

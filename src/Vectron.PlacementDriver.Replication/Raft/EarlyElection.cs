@@ -6,15 +6,17 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Spares a follower the election timeout if its leader's process is gone: the leader's append stream has ended, and
-/// its port refuses connections. That is only a hint, so only timers change. DESIGN.md says why this is safe.
+/// Lets a follower stand for election before its election timeout if the leader's process seems to have ended: the
+/// leader's append stream has ended, and its port refuses connections. The leader may still be alive, so this class
+/// only shortens timers, and the voting rules stay the same. DESIGN.md says why this is safe.
 /// </summary>
 internal sealed class EarlyElection(
     RaftEngine engine, ElectionControl elections, AppendGate gate, ReplicationOptions options, TimeProvider time,
     ILogger logger)
 {
-    // Even the first follower waits for this part of a heartbeat interval, so that its voters see the refusal too.
-    private const double FirstTurn = 0.2;
+    // The first follower to stand waits for this fraction of a heartbeat interval. The other followers need that time,
+    // because they vote only after the leader's port has refused their connections too.
+    private const double FirstTurnInIntervals = 0.2;
 
     private readonly PortProbe probe = new(options, time);
     private readonly Channel<LastAppend> endedStreams = Channel.CreateBounded<LastAppend>(
@@ -70,9 +72,10 @@ internal sealed class EarlyElection(
         var followersAhead = engine.Members
             .Select(member => member.Identity.NodeId)
             .Count(id => id != leader.NodeId && id < options.NodeId);
-        return options.Timings.HeartbeatInterval * (FirstTurn + followersAhead);
+        return options.Timings.HeartbeatInterval * (FirstTurnInIntervals + followersAhead);
     }
 
+    // Whether this node has seen no newer term and no further request from a leader since this append.
     private bool IsLatest(LastAppend append) =>
         engine.AuditTrail.Term == append.Term && !gate.HasRequestAfter(append.Term, append.Sequence);
 

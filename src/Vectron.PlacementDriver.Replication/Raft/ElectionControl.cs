@@ -75,13 +75,15 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
                 return false;
             }
 
-            // This fails for a node that is already in standby mode, because it is suspended or was removed.
+            // Enter standby mode, because leaving it restarts the election timer. Entering fails if the node is in
+            // standby mode already, which means that it is suspended from elections or was removed.
             if (!await engine.EnableStandbyModeAsync(cancellationToken))
             {
                 return false;
             }
 
-            // That call may have waited behind an append or a vote, and neither would undo a shortened timer.
+            // Check again, because an append or a vote request may have been handled while the call above waited. A
+            // shortened timer would start an election even though this node has heard from a leader or a candidate.
             if (!isStillLeaderless())
             {
                 _ = await engine.RevertToNormalModeAsync(engine.Lifetime);

@@ -5,14 +5,17 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Spares a new cluster the election timeout: the member with the lowest id stands once all members can vote. The
-/// others keep their ordinary timers.
+/// Lets a new cluster elect its first leader without waiting for the election timeout. The member with the lowest id
+/// starts an election as soon as all members can vote. The other members keep their ordinary timers.
 /// </summary>
 internal sealed class FirstElection(RaftNode node, ElectionControl elections, TimeProvider time, ILogger logger)
 {
     private bool IsNewCluster => node.Term == 0;
 
-    /// <summary>Starts the election if it is this node's task. Call it once this node has a member list.</summary>
+    /// <summary>
+    /// Starts the election if the cluster is new and this node has the lowest id. Call this method after this node has
+    /// got a member list.
+    /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var nodeId = node.Local.Identity.NodeId;
@@ -38,11 +41,11 @@ internal sealed class FirstElection(RaftNode node, ElectionControl elections, Ti
             await Task.Delay(node.HelloClient.GetRetryDelay(startTimestamp), time, cancellationToken);
         }
 
-        // A pre-vote has too little time to open a connection.
+        // Open the connection now, because the timeout of a pre-vote is too short for connecting.
         await voter.Channel!.PrepareForElectionAsync().WaitAsync(cancellationToken);
     }
 
-    // A node refuses to vote until its own first start has built the list.
+    // A new node refuses to vote until it has built its member list (see FirstStart).
     private async Task<bool> HasMemberListAsync(PeerMember voter, CancellationToken cancellationToken)
     {
         try

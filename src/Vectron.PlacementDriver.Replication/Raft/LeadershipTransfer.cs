@@ -184,7 +184,8 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
 
     private async Task<PeerMember?> FindSuccessorAsync(ulong targetId, CancellationToken cancellationToken)
     {
-        // A follower may have died or lost its disk since its last answer, so it must answer now.
+        // A successor must answer a request that was sent after this time, because a follower may have died or lost its
+        // disk since its last answer.
         var startTimestamp = Stopwatch.GetTimestamp();
         while (engine.Members.Any(member => member.IsRemote))
         {

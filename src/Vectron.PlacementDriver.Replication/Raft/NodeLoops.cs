@@ -3,15 +3,21 @@ using Microsoft.Extensions.Logging;
 
 namespace Vectron.PlacementDriver.Replication.Raft;
 
-/// <summary>Runs a node's background loops. Once they are told to stop, nothing they throw fails the stop.</summary>
+/// <summary>
+/// Runs a node's background loops. If a loop fails while the node is running, <see cref="JoinAsync"/> throws later. If
+/// a loop fails after the stopping token was cancelled, the failure is only logged.
+/// </summary>
 internal sealed class NodeLoops(ILogger logger, CancellationToken stoppingToken)
 {
     private ConcurrentQueue<Task> running = new();
 
-    /// <summary>Starts a loop. The name is for the log.</summary>
+    /// <summary>Starts a loop. The name identifies the loop in error messages.</summary>
     public void Start(string name, Func<CancellationToken, Task> loop) => running.Enqueue(RunAsync(name, loop));
 
-    /// <summary>Waits for all loops. The first call throws if one had failed before the stop.</summary>
+    /// <summary>
+    /// Waits until all loops have ended. Throws if a loop failed before the stopping token was cancelled. A second call
+    /// does not throw that failure again.
+    /// </summary>
     public Task JoinAsync() => Task.WhenAll(Interlocked.Exchange(ref running, new()));
 
     private async Task RunAsync(string name, Func<CancellationToken, Task> loop)

@@ -90,7 +90,8 @@ internal sealed partial class RaftEngine
         await SyncMembersAsync();
     }
 
-    // Called while the log applies entries. Waiting for Raft's lock here would deadlock with an append that waits for the log.
+    // Requests the sync without waiting for it, because this handler runs while the log applies entries. The sync needs
+    // Raft's lock, and an append may hold that lock while it waits for the log, so waiting could deadlock.
     private ValueTask OnMembersChangedAsync(IClusterConfiguration<PeerIdentity> configuration, CancellationToken cancellationToken)
     {
         _ = SyncMembersAsync();

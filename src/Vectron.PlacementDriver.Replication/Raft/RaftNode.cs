@@ -173,6 +173,8 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// <exception cref="DataDirectoryException">The log is damaged.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        // A process that runs on a copy of a running node's data stays out of Raft, because both would vote as the same
+        // member.
         if (await movedMembers.IsCopyAsync(cancellationToken))
         {
             return;
@@ -190,7 +192,8 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         StateMachine.SnapshotFailed += () => _ = Task.Run(() => LeadershipTransfer.TransferAsync(Lifetime));
         await Engine.StartAsync(cancellationToken);
 
-        // Subscribe only now: while a sole member starts, DotNext announces it as the leader before it accepts writes.
+        // Subscribe only after the engine has started. During the start of a single-node cluster, DotNext announces the
+        // node as the leader before the node accepts writes.
         Engine.LeadershipChanged += PublishMembersIfNeeded;
         PublishMembersIfNeeded();
         await History.StepDownOnConflictAsync();

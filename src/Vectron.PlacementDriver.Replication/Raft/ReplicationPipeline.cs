@@ -63,6 +63,8 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
     public void AdvanceCommitIndex()
     {
         var term = engine.LeadershipTerm;
+
+        // The last index must be read before the log's term is checked; see the remarks on this class.
         var localIndex = engine.LastIndex;
         Interlocked.MemoryBarrier();
         var members = engine.VotingMembers;
@@ -80,6 +82,8 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
 
         matchIndexes = matchIndexes[..count];
         matchIndexes.Sort();
+
+        // The lower median is the highest index that a majority of the members have stored.
         var majorityIndex = count == 0 ? 0 : matchIndexes[(count - 1) / 2];
         if (majorityIndex > engine.CommitIndex)
         {

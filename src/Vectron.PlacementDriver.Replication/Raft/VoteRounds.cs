@@ -33,6 +33,8 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
     {
         var round = GetOrStartRound(member, term, isPreVote);
         var request = sendRequest(round.Timeout);
+
+        // Observe the request's exception, because nothing awaits the request if a majority is reached first.
         _ = request.ContinueWith(static failed => failed.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
         if (await Task.WhenAny(request, round.MajorityReached.Task).WaitAsync(cancellationToken) != request)
         {
@@ -55,6 +57,7 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
         }
         catch (MemberUnavailableException e) when (e.InnerException is RpcException { StatusCode: StatusCode.DeadlineExceeded })
         {
+            // Double the next round's timeout only once, however many requests of this round time out.
             _ = Interlocked.CompareExchange(ref backoffExponent, Math.Min(round.BackoffExponent + 1, MaxBackoffExponent), round.BackoffExponent);
             throw;
         }

@@ -20,7 +20,10 @@ internal sealed class Watchdog(RaftEngine engine, INodeLog log, TimeProvider tim
     public Task RunAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(MonitorLogAsync(cancellationToken), MonitorRoleAndFreeSpaceAsync(cancellationToken));
 
-    /// <summary>Reports a disk error during the stop. Other errors may only mean that the log is closed.</summary>
+    /// <summary>
+    /// Reports a disk error that occurred while the node was stopping. Call this after the log is closed. Other errors
+    /// are ignored, because closing the log may itself have caused them.
+    /// </summary>
     public async Task CheckClosedLogAsync()
     {
         if (log.Failed.IsCompletedSuccessfully && await log.Failed is IOException or UnauthorizedAccessException)

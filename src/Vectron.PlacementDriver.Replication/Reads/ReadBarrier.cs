@@ -58,7 +58,8 @@ internal sealed class ReadBarrier
         using var span = ReplicationTracing.Source.StartActivity("read barrier");
         var startTimestamp = time.GetTimestamp();
 
-        // A single node has no messages to share. Suspending the call for a round would cost more than answering it.
+        // In a single-node cluster, a read joins no round. The node proves its leadership without a message, so waiting
+        // for a shared round would cost more than the proof.
         if (node.HasOneMember && await node.ProveLeadershipAsync(witness: default, node.Lifetime) is { } index)
         {
             RecordUnsharedRead(startTimestamp);
@@ -85,7 +86,8 @@ internal sealed class ReadBarrier
         }
     }
 
-    // Timing such a read costs more than the proof, so only a sample is timed. The count need not be exact for that.
+    // Records the metrics of a read that joined no round. Only a sample of these reads is timed, because timing costs
+    // more than the proof of leadership. The counter only picks the sample, so it need not be thread-safe.
     private void RecordUnsharedRead(long startTimestamp)
     {
         var tag = ReplicationMetrics.Tag("asked_by", RequesterTag);

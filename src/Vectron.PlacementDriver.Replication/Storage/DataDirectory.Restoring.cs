@@ -11,7 +11,10 @@ internal sealed partial class DataDirectory
     /// <summary>Notes that the node was told to stop, so that its directory may be deleted at any moment.</summary>
     public void BeginStop() => isStopping = true;
 
-    /// <summary>Creates a folder and its parents if they are missing.</summary>
+    /// <summary>
+    /// Creates a folder and its parents if they are missing. A stopping node creates no folder, because the operator
+    /// may have deleted the directory on purpose.
+    /// </summary>
     /// <exception cref="IOException">The folder is missing, and the node is stopping.</exception>
     public void EnsureFolder(string path)
     {
@@ -83,6 +86,8 @@ internal sealed partial class DataDirectory
         }
     }
 
-    /// <summary>Whether a file that is never empty is missing or empty.</summary>
+    /// <summary>
+    /// Whether a file is missing or empty. Use this only for files that are always written with content.
+    /// </summary>
     public static bool IsLost(string path) => new FileInfo(path) is not { Exists: true, Length: > 0 };
 }

@@ -167,7 +167,7 @@ internal sealed partial class DataDirectory : IDisposable
     {
         _ = Directory.CreateDirectory(SnapshotPath);
         DurableFile.DeleteDirectory(UnfinishedLogPath); // An interrupted conversion may have filled the disk.
-        RequireMarkedFiles();
+        RequireFilesListedInMarker();
         ThrowIfQuarantined();
         if (File.Exists(IdentityPath))
         {
@@ -214,7 +214,7 @@ internal sealed partial class DataDirectory : IDisposable
     private DirectoryMarker? ReadMarker() =>
         HasMarker ? ChecksummedFile.Read(MarkerPath, MarkerKind, SegmentLogMarkerVersion, StorageJson.Default.DirectoryMarker) : null;
 
-    private void RequireMarkedFiles()
+    private void RequireFilesListedInMarker()
     {
         var marker = ReadMarker();
         if (marker is null)

@@ -48,8 +48,9 @@ internal static class DataDirectoryBackups
     }
 
     /// <summary>
-    /// Returns the backups to delete. Most backups come from routine catch-ups, and the node cannot tell them from one
-    /// that has lost writes. So if there are too many recent backups, later ones never push out earlier ones.
+    /// Returns the backups to delete: those that have expired, and those that exceed the allowed number. If there are
+    /// too many, the oldest backups are kept. An old backup may hold the only copy of writes that the cluster has lost,
+    /// and the backups of later, routine snapshot installations must not displace it.
     /// </summary>
     /// <param name="newestPath">The backup that was just created. It is always kept.</param>
     /// <param name="now">The current time.</param>

@@ -16,6 +16,6 @@ internal sealed class LogRetention
     /// <summary>Removes a follower.</summary>
     public void Remove(Func<long?> getMatchIndex) => ImmutableInterlocked.Update(ref followers, list => list.Remove(getMatchIndex));
 
-    /// <summary>Whether a follower is still on its way to this index.</summary>
+    /// <summary>Whether any follower for which the log is kept does not have the entry at this index yet.</summary>
     public bool IsAwaited(long index) => followers.Any(getMatchIndex => getMatchIndex() < index);
 }

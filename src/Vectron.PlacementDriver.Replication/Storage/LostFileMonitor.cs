@@ -15,10 +15,12 @@ internal sealed class LostFileMonitor(DataDirectory directory, INodeLog log, Mem
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    // An attempt writes a whole snapshot, and no entry is applied meanwhile.
+    // A failed restore is retried rarely, because each attempt writes a whole snapshot and no entry is applied
+    // meanwhile.
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(15);
 
-    // Lets a deletion finish. It may not have reached the identity file yet, and new files would make it fail.
+    // The wait between noticing a loss and restoring the files, in case someone is deleting the whole directory. New
+    // files would make that deletion fail. Also, IsDiscarded is true only after the identity file is deleted.
     private static readonly TimeSpan SettleTime = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Checks periodically, and once more when the node stops.</summary>
@@ -55,19 +57,19 @@ internal sealed class LostFileMonitor(DataDirectory directory, INodeLog log, Mem
         }
 
         var loss = $"a file in data directory {directory.Path} was deleted or emptied while node {directory.Identity.NodeId} was running";
-        var obstacle = isTrusted ? await RestoreAsync() : "this node no longer takes part in the cluster";
-        if (obstacle is null)
+        var restoreError = isTrusted ? await RestoreAsync() : "this node no longer takes part in the cluster";
+        if (restoreError is null)
         {
             StorageLog.FilesRestored(logger, path);
             addNotice?.Invoke($"{loss}; the node wrote it again from memory, but a crash at that moment would have lost it: stop the job that changes this directory");
         }
         else
         {
-            StorageLog.FilesNotRestored(logger, path, obstacle);
+            StorageLog.FilesNotRestored(logger, path, restoreError);
             addNotice?.Invoke($"{loss}, so the node cannot start again: run 'vectron-pd backup FILE' now, before any node stops");
         }
 
-        return obstacle is null;
+        return restoreError is null;
     }
 
     private string? FindLostFile()
@@ -83,8 +85,8 @@ internal sealed class LostFileMonitor(DataDirectory directory, INodeLog log, Mem
         }
     }
 
-    // Returns why the files cannot be written, or null. The identity comes last: a crash before that must not leave a
-    // directory that passes for this member's, but lacks its log.
+    // Restores the files. Returns null on success, or else the error message. The identity file is written last.
+    // Otherwise a crash could leave a directory that has this member's identity but not its log.
     private async Task<string?> RestoreAsync()
     {
         try

@@ -31,7 +31,7 @@ internal static class NodeFiles
         return stateFiles.Concat(pages);
     }
 
-    /// <summary>All files of a node that is not running.</summary>
+    /// <summary>All files that a stopped node needs to start again. Only the newest snapshot is included.</summary>
     public static IEnumerable<string> GetAll(string directory) => GetMetadataFiles(directory)
         .Concat(LogSegments.GetSegmentFiles(Path.Combine(directory, "log")))
         .Concat(GetLegacyLogFiles(directory))

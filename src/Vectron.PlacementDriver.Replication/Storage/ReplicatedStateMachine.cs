@@ -220,8 +220,9 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
         return isSnapshotSmall || bytesSinceCapture >= snapshotBytes / SnapshotGrowthDivisor;
     }
 
-    // A follower that has not reached the current snapshot is receiving that snapshot, or the log before it. A new
-    // snapshot would force the follower to start over, possibly forever if its link is slow.
+    // Postpones the next snapshot while a follower is still receiving the current snapshot or the log before it. A new
+    // snapshot would force the follower to start over, possibly forever if its link is slow. A snapshot is not
+    // postponed if the last attempt failed or the log has grown too large.
     private bool IsSnapshotPostponed() => snapshotProblem.Length == 0
         && bytesSinceCapture < LogSizeThresholdBytes + snapshots.CurrentSizeBytes
         && snapshots.Retention.IsAwaited(snapshots.Current?.Index ?? 0);

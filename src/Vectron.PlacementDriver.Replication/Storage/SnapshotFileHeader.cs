@@ -13,7 +13,10 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// </param>
 internal sealed record SnapshotFileHeader(long Index, long Term, long Length, string Checksum)
 {
-    /// <summary>The size of the header in bytes.</summary>
+    /// <summary>
+    /// The size of the header in bytes: the prefix, the two-digit version, three numbers and the checksum. Each part
+    /// includes the space or newline that follows it.
+    /// </summary>
     public const int Size = 17 + 3 + (3 * (NumberWidth + 1)) + HashWidth;
 
     private const string Prefix = "vectron-snapshot ";

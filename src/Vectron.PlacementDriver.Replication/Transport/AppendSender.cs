@@ -78,6 +78,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             await sendLock.WaitAsync(cancellationToken);
             try
             {
+                // Skip the entries that the FollowerReplicator has already sent.
                 var sentIndex = GetSentIndex(term) ?? 0;
                 nextOffset = (int)Math.Clamp(sentIndex - prevIndex, nextOffset, entries.Count);
                 var request = new AppendEntriesRequest

@@ -20,8 +20,9 @@ internal sealed class FollowerLink
     private long lastAnswerTimestamp;
 
     /// <summary>
-    /// Whether the member has answered recently, and requests have failed only by timing out since. On a slow link
-    /// other failures do not count either, because a large request can delay a ping and so break the connection.
+    /// Whether the member seems to be running: it has answered recently, and the connection has not failed since. A
+    /// timeout does not count as a failed connection. On a slow link, a failed connection is ignored too, because a
+    /// large request can delay a keep-alive ping and so break the connection to a running member.
     /// </summary>
     public bool IsAlive => (isConnected || isSlow) && Stopwatch.GetElapsedTime(Volatile.Read(ref lastAnswerTimestamp)) < MaxSilence;
 

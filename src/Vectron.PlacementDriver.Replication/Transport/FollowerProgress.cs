@@ -51,7 +51,10 @@ internal sealed class FollowerProgress
         }
     }
 
-    /// <summary>Records that entries up to this position were sent.</summary>
+    /// <summary>
+    /// Records that entries up to this position were sent. In a new leader term or after a failure, this method does
+    /// nothing until <see cref="RecordMatched"/> has shown where the member's log matches the leader's.
+    /// </summary>
     public void RecordSent(LogPosition position)
     {
         lock (sync)

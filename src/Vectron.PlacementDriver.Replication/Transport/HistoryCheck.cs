@@ -46,8 +46,10 @@ internal static class HistoryCheck
     public static async ValueTask<bool> IsContinuationAsync(IRaftEngine engine, SnapshotHeader header, CancellationToken cancellationToken) =>
         engine.LastIndex == 0 || await ReadTermAsync(engine, Math.Min(engine.LastIndex, header.SnapshotIndex), cancellationToken) == header.SnapshotTerm;
 
-    // Terms never decrease within a log. For an entry that a snapshot has replaced, the log returns the snapshot's term, which is
-    // only an upper bound.
+    // Checks whether the leader's entry can have this term, given that terms never decrease within a log. At the commit
+    // index, the term must equal the local term. After the commit index, it must be at least the term of the last
+    // committed entry. Before the commit index, only a higher term is a conflict: a snapshot may have replaced the
+    // local entry, and the log then returns the snapshot's term, which is only an upper bound.
     private static async ValueTask<HistoryConflict?> FindConflictAsync(IRaftEngine engine, long index, long term, ulong leaderNodeId, CancellationToken cancellationToken)
     {
         var commitIndex = engine.CommitIndex;
@@ -64,8 +66,8 @@ internal static class HistoryCheck
         return new HistoryConflict(commitIndex, commitTerm, leaderNodeId, index, term);
     }
 
-    // A node that lost its vote record can help elect a second leader in the same term. The two leaders' entries then
-    // differ only in content.
+    // Compares the entries' bytes, because equal terms are not enough. A node that lost its vote record can help elect
+    // a second leader in the same term. The two leaders' entries then differ only in content.
     private static async ValueTask<HistoryConflict?> FindContentConflictAsync(
         IRaftEngine engine, AppendEntriesRequest request, int count, ulong leaderNodeId, CancellationToken cancellationToken)
     {

@@ -18,10 +18,15 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     /// <summary>This node's id, incarnation and address.</summary>
     public PeerIdentity Identity { get; } = new(options.NodeId, directory.Identity.Incarnation, options.Address);
 
-    /// <summary>Tells this process from one that runs on a copy of its data directory.</summary>
+    /// <summary>
+    /// A random id of this process. It distinguishes two processes that run on copies of the same data directory.
+    /// </summary>
     public string RunId { get; } = Guid.NewGuid().ToString("N");
 
-    /// <summary>Why this node stays out of Raft as a copy of a running node; null if it does not.</summary>
+    /// <summary>
+    /// The message for the operator if this process runs on a copy of a running node's data directory, and therefore
+    /// stays out of Raft. Otherwise null.
+    /// </summary>
     public string? CopyReason { get; set; }
 
     /// <summary>The cluster's number.</summary>
@@ -60,7 +65,10 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
         }
     }
 
-    /// <summary>Why peers cannot reach this node, to append to a message about them; usually empty.</summary>
+    /// <summary>
+    /// A sentence that says why peers cannot reach this node's listener; usually empty. It is appended to messages
+    /// about peers that do not answer.
+    /// </summary>
     public string ListenerHint => options.ListenerProblem is { } problem ? $". This node's {problem}" : "";
 
     /// <summary>The initial members in a canonical form, for comparison.</summary>
@@ -84,7 +92,10 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     /// <summary>Records that a member answers at another address than the listed one.</summary>
     public void RecordMove(PeerIdentity member, PeerAddress address) => movedMembers[member.NodeId] = (member, address);
 
-    /// <summary>Forgets the moves of members whose entries in the list have changed since.</summary>
+    /// <summary>
+    /// Forgets each address from <see cref="RecordMove"/> whose member has since been changed in the member list or
+    /// removed from it.
+    /// </summary>
     public void ForgetPublishedMoves(MemberConfiguration list)
     {
         foreach (var move in movedMembers.Where(move => list.Find(move.Key) != move.Value.Listed))

@@ -171,7 +171,8 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
             part = new InstallSnapshotRequest { Chunk = Google.Protobuf.ByteString.CopyFrom(buffer, 0, bytesRead) };
         }
 
-        // If the peer ends the call during a write, that write may never finish, even when it is cancelled.
+        // Waits for the write or the end of the call, whichever comes first. If the peer ends the call during a write,
+        // that write may never finish, even when it is cancelled.
         async Task<bool> TryWriteAsync(InstallSnapshotRequest request)
         {
             var write = call.RequestStream.WriteAsync(request, cancellationToken);

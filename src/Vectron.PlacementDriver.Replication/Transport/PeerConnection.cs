@@ -25,7 +25,8 @@ internal static class PeerConnection
             MaxRetryAttempts = 1,
             DisposeHttpClient = true,
 
-            // Another node refuses the call with FAILED_PRECONDITION, and an unrelated server may use any status.
+            // After any error status, connect anew, because stale DNS may have led to the wrong server. A wrong node
+            // answers FAILED_PRECONDITION, but an unrelated server may answer with any status.
             HttpHandler = new ReconnectingHandler(
                 () => CreateHandler(nodeId, timings, configureTls, dial),
                 status => status != StatusCode.OK,
@@ -35,7 +36,8 @@ internal static class PeerConnection
         });
     }
 
-    // Every release answers Hello, even before it serves.
+    // Checks whether a connection leads to the expected node. It uses Hello, because nodes of every release answer that
+    // call, even while they are starting.
     private static async Task<bool> ReachesNodeAsync(HttpClient client, string url, ulong nodeId, CancellationToken cancellationToken)
     {
         using var channel = GrpcChannel.ForAddress(url, new GrpcChannelOptions { HttpClient = client });

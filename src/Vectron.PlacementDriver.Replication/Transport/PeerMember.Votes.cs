@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
 /// Sends a candidate's pre-vote and vote requests to this member. If the candidate stops waiting for the response, the
-/// request counts as rejected.
+/// request counts as rejected. A member without a channel is the candidate itself, and always grants the request.
 /// </summary>
 internal sealed partial class PeerMember
 {
@@ -21,8 +21,8 @@ internal sealed partial class PeerMember
             vote => vote.Outcome is PreVoteOutcome.Accepted,
             cancellationToken);
 
-        // If the member has a newer term, it refuses every pre-vote until this node adopts that term. DotNext ignores
-        // the term in the response, so adopt it here.
+        // A pre-vote asks about an election in term + 1. A member whose term is even higher refuses every pre-vote
+        // until this node adopts that term. DotNext ignores the term in the response, so adopt it here.
         if (response?.Term > term + 1)
         {
             await engine.EnterTermAsync(Id, response.Term, cancellationToken);

@@ -141,6 +141,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
                 replicationState.NextIndex = Math.Max(replicationState.NextIndex, Math.Min(sentIndex, appendSender.GetMatchIndex(term)) + 1);
             }
 
+            // If the member has just installed a snapshot that is no longer the newest, continue after that snapshot.
             if (snapshotSender?.OutdatedIndex is { } installedIndex && installedIndex > 0)
             {
                 replicationState.NextIndex = Math.Max(replicationState.NextIndex, installedIndex + 1);
@@ -166,7 +167,8 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         {
             var result = await CallMemberAsync(
                 linkedToken => appendSender.SendAsync<TEntry, TList>(term, entries, prevLogIndex, prevLogTerm, commitIndex, linkedToken), cancellationToken);
-            return entries.Count >= INodeLog.MaxEntriesPerRead
+            var mayBePartialResponse = entries.Count >= INodeLog.MaxEntriesPerRead;
+            return mayBePartialResponse
                 ? result with { Value = result.Value with { Result = ExcludeFromCommit(result.Value.Result) } }
                 : result;
         }
@@ -242,6 +244,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         base.Dispose(disposing);
     }
 
+    // Returns the index after which the leader should keep its log for this member; null to keep nothing for it.
     private long? GetRetainedIndex()
     {
         var isThisNodeLeader = engine.Leader is { IsRemote: false };

@@ -12,10 +12,14 @@ internal sealed class PortProbe(ReplicationOptions options, TimeProvider time)
 {
     private const int MaxConnections = 3;
 
-    /// <summary>Returns true only for a refusal. Silence and all other errors say nothing about the process.</summary>
+    /// <summary>
+    /// Returns true only if the connection is refused. A timeout or any other error gives false, because the peer's
+    /// process may still be running.
+    /// </summary>
     public async Task<bool> IsRefusedAsync(PeerAddress address, CancellationToken cancellationToken)
     {
-        // A later answer would be useless, because the ordinary election timers begin to expire.
+        // Give up after the shortest election timeout. The probe serves to start an election early, and by then the
+        // ordinary election timers begin to expire.
         using var timeout = new CancellationTokenSource(options.Timings.ElectionTimeoutMin, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try

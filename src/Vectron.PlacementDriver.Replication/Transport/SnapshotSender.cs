@@ -28,8 +28,9 @@ internal sealed class SnapshotSender(
     public bool IsSending => transfer is { IsCompleted: false };
 
     /// <summary>
-    /// The index of a snapshot that reached the member after a newer one had replaced it; 0 for none. The next round
-    /// should continue from this index, because the log after it is usually still there.
+    /// The index of the snapshot that the member has just installed, if the leader wrote a newer snapshot during the
+    /// transfer; otherwise 0. The next round should continue from this index, because the leader usually still has the
+    /// entries that follow it.
     /// </summary>
     public long OutdatedIndex => Volatile.Read(ref outdatedIndex);
 
@@ -148,6 +149,7 @@ internal sealed class SnapshotSender(
 
         if (transferIndex != index)
         {
+            // The member has installed an older snapshot than this round's, so the round must not count as a success.
             Volatile.Write(ref outdatedIndex, transferIndex);
             return new Result<HeartbeatResult> { Term = response.Term, Value = HeartbeatResult.Rejected };
         }

@@ -100,7 +100,10 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
     public void Fail(Exception error)
     {
         Stop(error);
-        _ = failed.TrySetResult(stopError!); // The first cause: a write to a closed log is not a disk error.
+
+        // Report the error that stopped the applier first. If the log was closed, a later write fails with an
+        // IOException, which must not be reported as a disk error.
+        _ = failed.TrySetResult(stopError!);
     }
 
     /// <summary>Stops applying, and waits for the entry in progress.</summary>

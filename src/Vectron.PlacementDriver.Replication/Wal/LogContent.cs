@@ -14,6 +14,8 @@ internal sealed class LogContent
 
     private readonly List<LogEntry> entries = [];
     private long cachedBytes;
+
+    // The number of entries at the start of the list whose payloads were dropped from memory.
     private int onDiskOnlyCount;
 
     /// <summary>The index before the first entry. This is the snapshot's index, or 0.</summary>

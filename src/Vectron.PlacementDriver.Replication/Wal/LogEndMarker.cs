@@ -15,6 +15,7 @@ internal sealed class LogEndMarker : IDisposable
     /// <summary>The name of the file in the log's folder.</summary>
     public const string FileName = "end";
 
+    // The file holds three 64-bit numbers: Position, CommitIndex and a hash of both.
     private const int Size = 3 * sizeof(long);
 
     private readonly Lock sync = new();
@@ -87,7 +88,8 @@ internal sealed class LogEndMarker : IDisposable
     /// <inheritdoc/>
     public void Dispose() => file.Dispose();
 
-    // Recreate opens the file while it is still open, which Windows allows only if both handles share writes.
+    // The handle shares write access, because Recreate opens a second handle before it closes the first. Windows would
+    // otherwise refuse the second handle.
     private static SafeFileHandle Open(string path) =>
         File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
 

@@ -15,10 +15,17 @@ internal static class LogRecords
     private const byte HasCommandIdFlag = 2;
 
     private const int MemberIdSize = 28;
+
+    // A vote record holds: record type, term, whether the node has voted, and the candidate's id.
     private const int VoteRecordSize = 1 + sizeof(long) + 1 + MemberIdSize;
+
+    // An entry's header holds: record type, flags, index, term, command id and payload length.
     private const int EntryHeaderSize = 1 + 1 + (2 * sizeof(long)) + (2 * sizeof(int));
 
-    /// <summary>The size of the record that begins a segment.</summary>
+    /// <summary>
+    /// The size of the record that begins a segment: record type, format version, base index, base term, and a vote
+    /// record.
+    /// </summary>
     public const int StartRecordSize = 2 + (2 * sizeof(long)) + VoteRecordSize;
 
     /// <summary>Writes the record that begins a segment.</summary>
@@ -92,6 +99,8 @@ internal static class LogRecords
         }
 
         var (index, term) = (BinaryPrimitives.ReadInt64LittleEndian(bytes[2..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[10..]));
+
+        // If the segment does not continue the entries read so far, a snapshot has replaced everything before it.
         if (index != log.LastIndex || term != log.LastTerm)
         {
             log.Reset(index, term);

@@ -75,7 +75,8 @@ internal sealed partial class LogSegments
         DurableFile.SynchronizeDirectory(folder);
     }
 
-    // A write to a file that was emptied restores its length, but leaves zeros where its first frame was.
+    // A segment is intact if its file is long enough and its first header is not all zeros. The length alone is not
+    // enough: the next write to an emptied file restores the length, and leaves zeros before the written bytes.
     private bool IsIntact(long position, long endPosition)
     {
         try
@@ -96,7 +97,7 @@ internal sealed partial class LogSegments
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The process may be out of file descriptors, which says nothing about the file.
+            // Assume that the file is intact, because the error may have another cause, such as too many open files.
             return true;
         }
     }

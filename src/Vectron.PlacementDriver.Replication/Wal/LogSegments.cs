@@ -105,7 +105,9 @@ internal sealed partial class LogSegments : IDisposable
         var frame = LogFrame.Create();
         LogRecords.Write(frame, start);
         file?.Dispose();
-        EnsureFolder?.Invoke(folder); // If the folder was just deleted, the node must survive until it has noticed.
+
+        // Recreate the folder if it was deleted, so that the node keeps running until LostFileMonitor restores the log.
+        EnsureFolder?.Invoke(folder);
         file = OpenForAppending(path, FileMode.Create);
         lock (sync)
         {

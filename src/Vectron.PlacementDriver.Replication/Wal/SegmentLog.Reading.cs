@@ -66,7 +66,8 @@ internal sealed partial class SegmentLog
             return true;
         }
 
-        // The log knows only the term of the entry at its base index.
+        // The base index is the last index that a snapshot has replaced. The log keeps only that entry's term, so a
+        // reader that also wants the payload gets the snapshot.
         return startIndex == content.BaseIndex && startIndex > 0 && !reader.LogEntryMetadataOnly;
     }
 }

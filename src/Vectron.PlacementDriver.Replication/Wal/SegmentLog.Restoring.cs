@@ -54,11 +54,13 @@ internal sealed partial class SegmentLog
             endMarker.Recreate(segments.EndPosition);
         }
 
-        // Wakes the callers that wait for the records which were pending.
+        // RewriteSegments has written the pending records without waking the callers that wait for them. This call
+        // wakes those callers.
         WriteToDiskIgnoringErrors();
     }
 
-    // The new segment must hold exactly what the old ones held, so pending records are written to the old ones first.
+    // Replaces all segments with a new segment, which must hold exactly what the old segments held. So the loop first
+    // writes pending records to the old segments, and repeats if more records have arrived meanwhile.
     private void RewriteSegments(long index, long term)
     {
         while (true)
@@ -68,7 +70,7 @@ internal sealed partial class SegmentLog
             isWriting = false;
             lock (sync)
             {
-                if (pendingFrame.WrittenCount == LogFrame.HeaderSize)
+                if (!HasPendingRecords)
                 {
                     content.RemoveUpTo(index);
                     segments.ReplaceAll(new SegmentStart(index, term, content.Vote), content.GetRange(index + 1, content.LastIndex));

@@ -8,6 +8,8 @@ internal sealed partial class SegmentLog
     private const int MaxBufferBytes = 4 << 20;
     private const long MinRolloverBytes = 1 << 20;
 
+    private bool HasPendingRecords => pendingFrame.WrittenCount != LogFrame.HeaderSize;
+
     private void AddPendingEntry(long index, LogEntry entry)
     {
         entry.Sequence = ++lastSequence;
@@ -122,7 +124,7 @@ internal sealed partial class SegmentLog
         SegmentStart start;
         lock (sync)
         {
-            if (pendingFrame.WrittenCount == LogFrame.HeaderSize)
+            if (!HasPendingRecords)
             {
                 return;
             }
@@ -186,7 +188,7 @@ internal sealed partial class SegmentLog
             return;
         }
 
-        // The base index changes only under the write lock, which the caller holds.
+        // BaseIndex may be read without the sync lock: it changes only under the write lock, which the caller holds.
         var index = snapshotIndex > content.BaseIndex ? stateMachine.GetCompactionIndex(snapshotIndex) : snapshotIndex;
         bool isCompacted;
         lock (sync)
@@ -199,6 +201,7 @@ internal sealed partial class SegmentLog
             }
         }
 
+        // Start a new segment, because the last segment is never deleted, even when snapshots replace its entries.
         if (isCompacted && segments.LastSegmentBytes > MinRolloverBytes)
         {
             segments.StartSegment(nextSegmentStart);
@@ -231,7 +234,7 @@ internal sealed partial class SegmentLog
                     }
 
                     // Pending records must be written before the log is reset.
-                    if (pendingFrame.WrittenCount == LogFrame.HeaderSize)
+                    if (!HasPendingRecords)
                     {
                         content.Reset(index, term);
                         nextSegmentStart = CreateSegmentStart();

@@ -35,12 +35,16 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     private readonly ReplicatedStateMachine stateMachine;
     private readonly Func<CancellationToken, Task>? beforeFlush;
     private readonly FreeSpaceGuard freeSpace;
+
+    // New records collect in the pending frame while the active frame is written to disk. Each write swaps the two.
     private ArrayBufferWriter<byte> pendingFrame = LogFrame.Create();
     private ArrayBufferWriter<byte> activeFrame = LogFrame.Create();
     private List<(LogEntry Entry, int Offset)> pendingEntries = [];
     private List<(LogEntry Entry, int Offset)> activeEntries = [];
     private SegmentStart nextSegmentStart;
     private long commitIndex;
+
+    // Entries are numbered as they are added, because an index can be reused. Those up to durableSequence are on disk.
     private long lastSequence;
     private long durableSequence;
     private TaskCompletionSource nextWrite = new();
