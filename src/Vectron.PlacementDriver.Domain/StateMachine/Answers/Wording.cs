@@ -45,7 +45,8 @@ internal static class Wording
             >= 1L << 20 => (MessageCode.SizeInMib, 1L << 20),
             _ => (MessageCode.SizeInKib, 1L << 10),
         };
-        return unit.With(bytes / unitBytes, bytes % unitBytes * 10 / unitBytes);
+        var tenths = bytes % unitBytes * 10 / unitBytes;
+        return unit.With(bytes / unitBytes, tenths);
     }
 
     /// <summary>Formats a query rate with one decimal.</summary>

@@ -38,6 +38,7 @@ public static class AssignmentList
         }
         else if (worker.IsSearchOnly)
         {
+            // A worker ignores an empty list, so the last deleted shard stays listed while the cluster has no shards.
             if (snapshot.Shards.Count == 0 && worker.LastShard is { } last)
             {
                 WriteSearchOnlyCopy(json, snapshot, last);

@@ -21,6 +21,7 @@ public sealed record CollectionOptions(int Shards, int ReplicationFactor, Collec
     /// <summary>Returns an error message for the first invalid value; null when all are valid.</summary>
     internal string? Validate()
     {
+        // The shard count has the same limits as the cluster's setting, but the error must name this option.
         if (Shards != 0 && SettingsRule.Validate([new SettingValue(ShardsSetting, Shards)]) is { } shardsError)
         {
             return shardsError.Replace(ShardsSetting, "shards", StringComparison.Ordinal);

@@ -35,6 +35,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
     public override int GetRequiredFeatureLevel() => Options is null ? FeatureLevels.First : FeatureLevels.CollectionOptions;
 
     /// <inheritdoc/>
+    /// <remarks>Allows three bytes for each character of the names in the placement rules.</remarks>
     public override int EstimateBytes() => base.EstimateBytes() + (Options is { Placement: var rules }
         ? 3 * rules.RequiredCapabilities.Concat(rules.UseZones).Concat(rules.AvoidZones).Sum(name => name.Length + 1)
         : 0);

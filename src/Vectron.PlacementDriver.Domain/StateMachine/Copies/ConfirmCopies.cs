@@ -115,7 +115,8 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         }
 
         // If the history does not reach back to the start of the scrub, a change cannot be ruled out.
-        return history.Entries.FirstOrDefault()?.Revision <= Revision ? null : MessageCode.ConfirmedWorkerUnknown.With(WorkerId);
+        var reachesBackToScrub = history.Entries.FirstOrDefault()?.Revision <= Revision;
+        return reachesBackToScrub ? null : MessageCode.ConfirmedWorkerUnknown.With(WorkerId);
     }
 
     private CodedMessage? FindShardChange(PlacementDraft draft, Worker worker, ImmutableArray<Shard> heldShards)

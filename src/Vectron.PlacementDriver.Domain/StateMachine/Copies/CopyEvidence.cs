@@ -42,7 +42,8 @@ internal static class CopyEvidence
         {
             // A replica that has reported neither a write nor a leader counts as starting for the first time.
             var reason = replica is { AppliedIndex: 0, LeaderView: 0 } ? CopyReason.Late : CopyReason.Gap;
-            Update(draft, replica.Shard, SurplusRule.RequireNewScrub(draft, WithLag(draft, replica, replica.AppliedIndex, reason)));
+            var shard = WithLag(draft, replica, replica.AppliedIndex, reason);
+            Update(draft, replica.Shard, SurplusRule.RequireNewScrub(draft, shard));
         }
     }
 
@@ -105,7 +106,10 @@ internal static class CopyEvidence
 
             // The target of a move gets a doubt after any absence, because the source will be removed without a scrub.
             // Elections compact the log too, so the target may have got a snapshot even if it missed few writes.
-            if (wasAway && shard.Move?.TargetId == worker.Id && replica.Reason == CopyReason.None && !CopyProof.ReceivesFullSnapshots(replica, CopyProof.IsProvenSender))
+            var isReturningTarget = wasAway && shard.Move?.TargetId == worker.Id;
+            if (isReturningTarget
+                && replica.Reason == CopyReason.None
+                && !CopyProof.ReceivesFullSnapshots(replica, CopyProof.IsProvenSender))
             {
                 shard = shard.WithReason(draft, worker.Id, CopyReason.Doubt);
             }
@@ -145,8 +149,11 @@ internal static class CopyEvidence
             return shard;
         }
 
-        // After a restore or import, a missing index is unknown rather than 0.
+        // After a restore or import, which raises the epoch by EpochBump.Increment, an index of 0 means "unknown".
         var isIndexKnown = index > 0 || shard.Epoch < EpochBump.Increment;
+
+        // The check above required proven senders. If the senders have full snapshots and are merely in doubt, the lag
+        // is only a doubt too.
         var isEvidence = reason > CopyReason.Doubt
             && CopyProof.GetHighestAppliedIndex(draft, shard) >= CompactionStartIndex
             && isIndexKnown
@@ -189,6 +196,8 @@ internal static class CopyEvidence
             return true;
         }
 
+        // The previous heartbeat lacked the shard. The start is still in time if that was the first such heartbeat, and
+        // no other replica was already far ahead by then.
         var hasJustGotShard = earlier.StoppedSinceUnixMs == heardUnixMs;
         return hasJustGotShard && !earlier.State.GetReplicas(earlier.Shard).Any(WasAlreadyFarAhead);
 

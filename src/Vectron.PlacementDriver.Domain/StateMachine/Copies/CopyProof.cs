@@ -79,13 +79,21 @@ internal static class CopyProof
     /// </summary>
     public static Shard ApplyScrub(IPlacementState state, Shard shard, long revision)
     {
-        // A difference normally counts against both replicas, because the holder may have missed a delete. The holder
-        // is not blamed if the replica that lacks the vector already has a reason stronger than a doubt.
-        bool SpeaksAgainstHolder(CopyDifference found) =>
-            state.GetReplica(shard, found.WorkerId).Reason <= CopyReason.Doubt;
+        // In a difference, the replica on WorkerId lacks a vector that the replica on HolderId has. This counts against
+        // the holder too, which may have missed a delete, unless the lacking replica is already distrusted for more
+        // than a doubt.
+        bool CountsAgainst(CopyDifference difference, ulong workerId)
+        {
+            var lackingId = difference.WorkerId;
+            if (workerId == lackingId)
+            {
+                return true;
+            }
 
-        bool Differs(ulong id) => (shard.Scrub!.Differences ?? []).Any(
-            found => found.WorkerId == id || (found.HolderId == id && SpeaksAgainstHolder(found)));
+            return workerId == difference.HolderId && state.GetReplica(shard, lackingId).Reason <= CopyReason.Doubt;
+        }
+
+        bool Differs(ulong id) => (shard.Scrub!.Differences ?? []).Any(difference => CountsAgainst(difference, id));
         return state.GetReplicas(shard)
             .Where(replica => CanScrubProve(replica) && !replica.IsCatchingUp && !replica.IsDiskLost)
             .Where(replica => shard.FindRecord(replica.WorkerId)!.Value.Revision <= revision && !Differs(replica.WorkerId))
@@ -110,6 +118,7 @@ internal static class CopyProof
     public static bool ReceivesFullSnapshots(in Replica receiver, Func<Replica, bool> hasAllVectors)
     {
         var leaderId = receiver.Shard.LeaderId;
+        var isSenderUnknown = receiver.WorkerId == leaderId;
         foreach (var replica in receiver.State.GetReplicas(receiver.Shard))
         {
             if (replica.Worker is not { HasFullSnapshots: true })
@@ -117,8 +126,9 @@ internal static class CopyProof
                 return false;
             }
 
-            var isEitherLeader = replica.WorkerId == leaderId || receiver.WorkerId == leaderId;
-            var mayBeSender = replica.WorkerId != receiver.WorkerId && isEitherLeader;
+            var isOtherReplica = replica.WorkerId != receiver.WorkerId;
+            var isLeader = replica.WorkerId == leaderId;
+            var mayBeSender = isOtherReplica && (isLeader || isSenderUnknown);
             if (!mayBeSender)
             {
                 continue;
@@ -176,8 +186,11 @@ internal static class CopyProof
             return false;
         }
 
+        // A worker with the extended protocol reports its writes. A worker whose protocol is not known yet is assumed
+        // to report them, unless the shard also runs on a basic worker.
+        const ulong NoWorker = 0;
         return worker.Protocol == WorkerProtocol.Extended
-            || BasicWorkers.FindBasicHost(replica.State, replica.Shard) == 0;
+            || BasicWorkers.FindBasicHost(replica.State, replica.Shard) == NoWorker;
     }
 
     /// <summary>
@@ -217,7 +230,9 @@ internal static class CopyProof
             return true;
         }
 
-        // The copy is also proven if all copies are late and have equal counts, because no better copy exists.
-        return !replicas.Any(other => other.Reason != CopyReason.Late || !HaveEqualCounts(replica, other));
+        // Without such a match, the copy stays unproven if another copy may be better: a copy that is not late, or that
+        // does not report an equal count. If no copy may be better, this copy is proven.
+        bool MayBeBetter(Replica other) => other.Reason != CopyReason.Late || !HaveEqualCounts(replica, other);
+        return !replicas.Any(MayBeBetter);
     }
 }

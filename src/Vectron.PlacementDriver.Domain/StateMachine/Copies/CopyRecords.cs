@@ -15,7 +15,9 @@ public static class CopyRecords
 
     /// <summary>The workers whose copies a scrub has marked, ascending. Includes search-only workers.</summary>
     public static ImmutableArray<ulong> GetMarkedWorkerIds(this Shard shard) =>
-        shard.CopyRecords is { } records ? [.. records.Where(record => record.Reason >= CopyReason.Stale).Select(record => record.WorkerId)] : shard.MarkedCopies ?? [];
+        shard.CopyRecords is { } records
+            ? [.. records.Where(record => record.Reason >= CopyReason.Stale).Select(record => record.WorkerId)]
+            : shard.MarkedCopies ?? []; // Below feature level 5, marks are kept in this list.
 
     /// <summary>The worker of the first marked replica; 0 for none.</summary>
     internal static ulong FindMarkedReplica(this Shard shard)
@@ -75,7 +77,9 @@ public static class CopyRecords
         var (workerId, heldMost) = (finding.WorkerId, finding.HeldPercent >= MostOfSamplePercent);
         if (finding.Verdict == CopyVerdict.None)
         {
-            return shard.FindRecord(workerId) is { Reason: >= CopyReason.Stale } mark ? shard.WithRecord(workerId, mark with { HeldMost = heldMost }) : shard;
+            return shard.FindRecord(workerId) is { Reason: >= CopyReason.Stale } mark
+                ? shard.WithRecord(workerId, mark with { HeldMost = heldMost })
+                : shard;
         }
 
         var reason = finding.Verdict == CopyVerdict.Stale ? CopyReason.Stale : CopyReason.Lacking;
@@ -85,7 +89,8 @@ public static class CopyRecords
 
         // A mark on any replica means that a move's target may not have got all vectors. The marked replica may have
         // sent the snapshot, even if another replica leads now.
-        return (shard.Replicas.Contains(workerId) ? marked.WithoutSentVectors() : marked).WithMissingVector(workerId, finding.VectorId);
+        var updated = shard.Replicas.Contains(workerId) ? marked.WithoutSentVectors() : marked;
+        return updated.WithMissingVector(workerId, finding.VectorId);
     }
 
     /// <summary>
@@ -160,6 +165,7 @@ public static class CopyRecords
         return shard with { MissingVectors = others.IsEmpty ? null : others };
     }
 
+    // Records that the target of the shard's move is no longer certain to have been sent all vectors.
     private static Shard WithoutSentVectors(this Shard shard) =>
         shard.Move is { SentVectors: true } move ? shard with { Move = move with { SentVectors = false } } : shard;
 }

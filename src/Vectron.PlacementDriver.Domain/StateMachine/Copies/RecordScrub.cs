@@ -75,6 +75,8 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
             // A scrub is a comparison if it read every replica that has its disk, and the members have not changed.
             var isComparison = scrubbed.Epoch == shard.Epoch
                 && shard.Replicas.All(id => scrubbed.CheckedWorkerIds.Contains(id) || draft.GetReplica(shard, id).IsDiskLost);
+
+            // After a restore, an import or a freeze, a shard needs one comparison. ScrubbedEpoch records it.
             var updated = isComparison && shard.NeedsScrub ? shard with { ScrubbedEpoch = shard.Epoch } : shard;
             updated = ApplyIndexes(draft, updated, scrubbed, events);
 
@@ -133,7 +135,8 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         {
             if (finding.Verdict != CopyVerdict.None && !draft.GetReplica(shard, finding.WorkerId).IsMarked)
             {
-                events.Add(new CopyEvent(finding.WorkerId, finding.Verdict == CopyVerdict.Stale ? MessageCode.CopiesStale : MessageCode.CopiesMarked, shard.Id));
+                var code = finding.Verdict == CopyVerdict.Stale ? MessageCode.CopiesStale : MessageCode.CopiesMarked;
+                events.Add(new CopyEvent(finding.WorkerId, code, shard.Id));
             }
 
             shard = shard.WithFinding(draft, finding);
@@ -153,7 +156,8 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         };
         if (result.IsEmpty == true && scrubbed.Epoch == shard.Epoch && result.Revision >= record.ComparedRevision)
         {
-            // An empty result lists no checked workers, but it means that every replica answered.
+            // An empty result lists no checked workers, but it means that every replica answered. So update the
+            // differences again, this time with every replica counted as checked.
             record = WithDifferences(draft, record, shard, scrubbed with { CheckedWorkerIds = shard.Replicas }, result);
             return ApplyEmptyResult(draft, shard, record, result);
         }
@@ -196,7 +200,7 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
     // could miss it.
     private static ScrubRecord WithDifferences(PlacementDraft draft, ScrubRecord record, Shard shard, ScrubbedShard scrubbed, ScrubResult result)
     {
-        var wereKnown = result.Revision >= record.DifferencesRevision;
+        var beganAfterStoredDifferences = result.Revision >= record.DifferencesRevision;
         var kept = (record.Differences ?? []).Where(old => !WasReadAgain(old));
         ImmutableArray<CopyDifference> differences =
         [
@@ -215,7 +219,7 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
             DifferencesRevision = result.Differences.IsEmpty ? record.DifferencesRevision : draft.CurrentRevision + 1,
         };
 
-        bool WasReadAgain(CopyDifference old) => wereKnown
+        bool WasReadAgain(CopyDifference old) => beganAfterStoredDifferences
             && scrubbed.CheckedWorkerIds.Contains(old.WorkerId)
             && scrubbed.CheckedWorkerIds.Contains(old.HolderId);
 

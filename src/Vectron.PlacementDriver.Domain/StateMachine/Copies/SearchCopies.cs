@@ -83,7 +83,12 @@ internal static class SearchCopies
                 continue;
             }
 
-            var updated = draft.SearchOnlyWorkerIds.Aggregate(shard, (result, id) => WithCopy(draft, result, draft.FindWorker(id)!));
+            var updated = shard;
+            foreach (var workerId in draft.SearchOnlyWorkerIds)
+            {
+                updated = WithCopy(draft, updated, draft.FindWorker(workerId)!);
+            }
+
             if (!ReferenceEquals(updated, shard))
             {
                 draft.Put(updated);
@@ -137,6 +142,8 @@ internal static class SearchCopies
         }
     }
 
+    // Returns the search-only workers whose copies count as complete. If the shard stores no such list, these are the
+    // workers that have run since the shard was created.
     private static ImmutableArray<ulong> GetWorkerIds(PlacementDraft draft, Shard shard) =>
         shard.SearchCopies ?? (draft.SearchOnlyWorkerIds.IsEmpty ? [] : FindWorkersSinceCreation(draft, shard));
 

@@ -92,7 +92,10 @@ internal static class SurplusRule
     /// <summary>Counts the replicas in which scrubs found a vector or value that the given replica lacks.</summary>
     public static int CountBetterCopies(Replica replica) => replica.Shard.Replicas.Count(id => replica.Shard.Scrub?.Lacks(replica.WorkerId, id) == true);
 
-    /// <summary>Returns the shard with its earlier scrubs no longer counting for removals.</summary>
+    /// <summary>
+    /// Returns the shard with its earlier scrubs no longer counting for removals. If <paramref name="acceptsLoss"/> is
+    /// null, the operator's earlier choice stays. A shard without surplus replicas loses its <see cref="Surplus"/>.
+    /// </summary>
     public static Shard RequireNewScrub(PlacementDraft draft, Shard shard, bool? acceptsLoss = null)
     {
         if (draft.FeatureLevel >= FeatureLevels.CopyReasons && shard.Replicas.Length > shard.ReplicationFactor)
@@ -112,7 +115,7 @@ internal static class SurplusRule
         [
             .. state.GetReplicas(shard)
                 .Where(other => other.WorkerId != leavingId && !other.IsDiskLost)
-                .OrderBy(other => (other is not { IsProven: true, IsLive: true }, CountBetterCopies(other)))
+                .OrderBy(other => (Rank: other is { IsProven: true, IsLive: true } ? 0 : 1, CountBetterCopies(other)))
                 .Take(shard.ReplicationFactor)
                 .Select(other => other.WorkerId),
         ];
@@ -136,6 +139,7 @@ internal static class SurplusRule
         var count = shard.Replicas.Length;
         if (shard.Move is { } move)
         {
+            // In a rollback, the added replica has become the move's source.
             var addedId = move.IsRollBack ? move.SourceId : move.TargetId;
             count -= shard.Replicas.Contains(addedId) ? 1 : 0;
         }

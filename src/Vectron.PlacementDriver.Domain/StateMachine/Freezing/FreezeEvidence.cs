@@ -76,7 +76,7 @@ internal static class FreezeEvidence
             }
         }
 
-        var showsNewerState = (workerId | shardId | epoch) != 0;
+        var showsNewerState = workerId != 0 || shardId != 0 || epoch != 0;
         if (showsNewerState && (!needsConfirmation || IsEvidenceConfirmed(draft, heartbeat.WorkerId)))
         {
             Freeze(draft, heartbeat.WorkerId, workerId, shardId, epoch);

@@ -51,8 +51,9 @@ public sealed record FreezeReview
     internal static FreezeReview Of(IPlacementState state, IEnumerable<Shard> shards, ClusterFreeze freeze, bool isRestoring)
     {
         var unconfirmed = ImmutableArray.CreateBuilder<ulong>();
-        var (differing, unadoptable, unreported) = (
-            ImmutableArray.CreateBuilder<ulong>(), ImmutableArray.CreateBuilder<ulong>(), ImmutableArray.CreateBuilder<ulong>());
+        var differing = ImmutableArray.CreateBuilder<ulong>();
+        var unadoptable = ImmutableArray.CreateBuilder<ulong>();
+        var unreported = ImmutableArray.CreateBuilder<ulong>();
         var replacedShardIds = CompletedReshapes.Find(state, freeze).SelectMany(reshape => reshape.Origins).ToImmutableSortedSet();
         foreach (var shard in shards)
         {
@@ -68,6 +69,8 @@ public sealed record FreezeReview
 
             if (shard.Reported is not { } group)
             {
+                // A shard whose members may have changed needs its leader's report. For any other shard, it is enough
+                // that all replicas have had time to report.
                 var mayHaveMoved = shard.Bootstrapped && !HasFixedMembers(state, shard);
                 var awaitsReport = mayHaveMoved || !HaveAllReplicasHadTimeToReport(state, shard, freeze);
                 if (awaitsReport && !CompletedReshapes.IsRedundantSuccessor(state, shard))
@@ -141,7 +144,9 @@ public sealed record FreezeReview
         if (!ShardsWithUnconfirmedLeader.IsEmpty)
         {
             // Some workers claim to be shard leaders, but no replica has confirmed their claims.
-            yield return MessageCode.ShardsClaimed.With(ShardsWithUnconfirmedLeader.Length, ShardsWithUnconfirmedLeader[0], state.FindShard(ShardsWithUnconfirmedLeader[0])!.ClaimedById!.Value);
+            var firstId = ShardsWithUnconfirmedLeader[0];
+            var claimantId = state.FindShard(firstId)!.ClaimedById!.Value;
+            yield return MessageCode.ShardsClaimed.With(ShardsWithUnconfirmedLeader.Length, firstId, claimantId);
         }
 
         // SeenShardId is set when a worker runs a shard that this state does not know.

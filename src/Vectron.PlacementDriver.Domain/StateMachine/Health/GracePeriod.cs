@@ -25,12 +25,9 @@ internal static class GracePeriod
             return 0;
         }
 
-        // A replica that was already dead when an outage began gets no grace period. Otherwise a flapping member could
-        // delay the repair forever.
         var diedUnixMs = state.GetReplica(shard, deadWorker).DeathDeadlineUnixMs;
 
-        // Each replica has its own end time. By the middle one of the sorted times, a majority has been back long
-        // enough.
+        // Sort the times at which each replica will have been back long enough. At the middle time, a majority has.
         var endUnixMs = shard.Replicas.Select(GetGraceEndUnixMs).Order().ElementAt(shard.Replicas.Length / 2);
         return endUnixMs > state.ClockUnixMs ? endUnixMs : 0;
 
@@ -46,7 +43,10 @@ internal static class GracePeriod
                 return 0;
             }
 
-            return lastReturn.SilentFromUnixMs < diedUnixMs ? lastReturn.GraceUntilUnixMs : 0;
+            // This worker's outage delays the repair only if it began before the dead replica died. Otherwise a
+            // flapping member could delay the repair forever.
+            var beganBeforeDeath = lastReturn.SilentFromUnixMs < diedUnixMs;
+            return beganBeforeDeath ? lastReturn.GraceUntilUnixMs : 0;
         }
     }
 }

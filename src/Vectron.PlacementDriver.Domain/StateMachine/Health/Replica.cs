@@ -177,6 +177,7 @@ public readonly struct Replica
 
     /// <summary>
     /// Whether routes may use the copy. From feature level 5 on, this is the opposite of <see cref="HasEvidence"/>.
+    /// Below that level, a copy that needs proof is also avoided just after its worker has restarted.
     /// </summary>
     public bool IsComplete => !HasEvidence && !(this.HasJustRestarted && CopyProof.IsRequired(State));
 
@@ -243,9 +244,11 @@ public readonly struct Replica
             && !State.GetReplica(neighbour, Worker).IsStopped;
     }
 
-    private bool HasStoppedTooLong(Worker worker) =>
-        !(worker.IsInMaintenance && State.FeatureLevel >= FeatureLevels.RetainReplicasInMaintenance)
-        && worker.LastHeartbeatUnixMs >= GetStoppedDeadlineUnixMs(worker);
+    private bool HasStoppedTooLong(Worker worker)
+    {
+        var isRetained = worker.IsInMaintenance && State.FeatureLevel >= FeatureLevels.RetainReplicasInMaintenance;
+        return !isRetained && worker.LastHeartbeatUnixMs >= GetStoppedDeadlineUnixMs(worker);
+    }
 
     // A stopped replica counts as dead after the down timeout. A restart of the worker resets the timer, but the total
     // wait is at most twice the timeout.

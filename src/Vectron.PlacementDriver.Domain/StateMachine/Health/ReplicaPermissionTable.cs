@@ -9,20 +9,28 @@ namespace Vectron.PlacementDriver.Domain.Health;
 public static class ReplicaPermissionTable
 {
     /// <summary>Whether a replica with this health has the given permission.</summary>
-    public static bool Allows(this ReplicaHealth health, Permission permission) => (permission & health switch
+    public static bool Allows(this ReplicaHealth health, Permission permission)
     {
-        ReplicaHealth.Live => Vote | Redundancy | Lead | Route,
-        ReplicaHealth.CatchingUp => Vote,
-        ReplicaHealth.Hung => Vote,
-        ReplicaHealth.Stopped => None,
-        ReplicaHealth.Silent => None,
-        _ => Remove,
-    }) == permission;
+        var granted = health switch
+        {
+            ReplicaHealth.Live => Vote | Redundancy | Lead | Route,
+            ReplicaHealth.CatchingUp => Vote,
+            ReplicaHealth.Hung => Vote,
+            ReplicaHealth.Stopped => None,
+            ReplicaHealth.Silent => None,
+            _ => Remove,
+        };
+        return (permission & granted) == permission;
+    }
 
     /// <summary>Whether a replica whose copy has this health has the given permission.</summary>
-    public static bool Allows(this CopyHealth health, Permission permission) => (permission & health switch
+    public static bool Allows(this CopyHealth health, Permission permission)
     {
-        CopyHealth.Complete => Vote | Redundancy | Lead | Route,
-        _ => Vote | Remove,
-    }) == permission;
+        var granted = health switch
+        {
+            CopyHealth.Complete => Vote | Redundancy | Lead | Route,
+            _ => Vote | Remove,
+        };
+        return (permission & granted) == permission;
+    }
 }

@@ -26,7 +26,10 @@ internal static class Level3Copies
     private static Shard ReviewMove(PlacementDraft draft, Shard shard)
     {
         var target = draft.GetReplica(shard, shard.Move!.TargetId);
-        var areSendersProven = !draft.GetReplicas(shard).Any(other => !other.HasProof, exceptId: target.WorkerId)
+        var hasUnprovenReplica = draft.GetReplicas(shard).Any(other => !other.HasProof, exceptId: target.WorkerId);
+
+        // A leaving member is no longer among the replicas. It counts as proven only if it is an initial member.
+        var areSendersProven = !hasUnprovenReplica
             && (shard.LeavingWorkerId == 0 || draft.GetReplica(shard, shard.LeavingWorkerId).IsInitialMember);
         if (!areSendersProven)
         {

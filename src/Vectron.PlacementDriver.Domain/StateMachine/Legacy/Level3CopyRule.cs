@@ -156,7 +156,8 @@ internal static class Level3CopyRule
     }
 
     // Whether this is the only replica that may hold all vectors. Such a replica is never removed, because any new
-    // replica must copy from it.
+    // replica must copy from it. The rule does not apply while the shard's log is too short to have been compacted, or
+    // if the shard was never written to.
     private static bool IsOnlyCompleteCopy(IPlacementState state, Shard shard, ulong workerId) => CopyProof.IsRequired(state)
         && state.GetReplica(shard, workerId).WasComplete
         && !state.GetReplicas(shard).Any(other => other.WasComplete, exceptId: workerId)

@@ -87,7 +87,8 @@ internal static class Level4Evidence
         {
             if (draft.FindShard(id) is { } shard && shard.BootstrapMembers.Contains(workerId))
             {
-                EvaluateCopy(draft, Update(draft, shard, Level4Proof.ProveIfUnwritten(draft.GetReplica(shard, worker))), workerId);
+                var updated = Update(draft, shard, Level4Proof.ProveIfUnwritten(draft.GetReplica(shard, worker)));
+                EvaluateCopy(draft, updated, workerId);
             }
         }
 
@@ -285,7 +286,8 @@ internal static class Level4Evidence
 
     private static bool ReceivesFullSnapshots(in Replica replica) => CopyProof.ReceivesFullSnapshots(replica, sender => sender.IsRecordedAsComplete);
 
-    // A member that missed more entries than the log retains gets a snapshot instead, which may contain no vectors.
+    // Records a replica as not complete if it missed more entries than the log retains. Such a replica gets a snapshot
+    // instead, which may contain no vectors.
     private static void CheckMissedEntries(PlacementDraft draft, ulong workerId, ulong shardId, ulong appliedIndex)
     {
         if (draft.FindShard(shardId) is { Retiring: false } shard

@@ -70,6 +70,7 @@ internal static class Level4Guess
             }
         }
 
-        return replicasWithCount > 0 && (replicasWithCount == comparedReplicas || !hasNoCompleteReplica);
+        var lacksRequiredCount = hasNoCompleteReplica && replicasWithCount != comparedReplicas;
+        return replicasWithCount > 0 && !lacksRequiredCount;
     }
 }

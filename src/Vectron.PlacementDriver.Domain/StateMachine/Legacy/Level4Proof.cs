@@ -157,8 +157,12 @@ internal static class Level4Proof
         }
 
         var replicas = replica.State.GetReplicas(replica.Shard);
-        return replicas.Any(other => other.HasProof)
-            ? replicas.Any(other => other.IsProven && CopyProof.HaveEqualCounts(replica, other))
-            : replica.Shard.Replicas.Length > 1 && !replicas.Any(other => !CopyProof.HaveEqualCounts(replica, other), exceptId: replica.WorkerId);
+        if (replicas.Any(other => other.HasProof))
+        {
+            return replicas.Any(other => other.IsProven && CopyProof.HaveEqualCounts(replica, other));
+        }
+
+        bool Disagrees(Replica other) => !CopyProof.HaveEqualCounts(replica, other);
+        return replica.Shard.Replicas.Length > 1 && !replicas.Any(Disagrees, exceptId: replica.WorkerId);
     }
 }

@@ -13,6 +13,7 @@ public readonly struct MessageArgument : IEquatable<MessageArgument>
 
     internal CodedMessage? Message => value as CodedMessage;
 
+    /// <summary>The items of a list. If the argument is not a list, the result's <c>IsDefault</c> is true.</summary>
     internal ImmutableArray<MessageArgument> List => value is ImmutableArray<MessageArgument> list ? list : default;
 
     internal string? Text => value as string;

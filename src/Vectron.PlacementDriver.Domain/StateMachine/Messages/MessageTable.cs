@@ -36,7 +36,9 @@ internal sealed class MessageTable
         var template = templates[(int)code] ?? "";
         for (var i = template.IndexOf('{', StringComparison.Ordinal); i >= 0; i = template.IndexOf('{', i + 1))
         {
-            count = Math.Max(count, template[i + 1] - '0' + 1);
+            // The digit after the opening brace is the argument's index.
+            var argumentIndex = template[i + 1] - '0';
+            count = Math.Max(count, argumentIndex + 1);
         }
 
         return count;
@@ -62,8 +64,10 @@ internal sealed class MessageTable
             }
 
             // A placeholder is "{", a one-digit argument index, an optional ":format", and "}".
-            var (argument, end) = (message.Arguments[template[i + 1] - '0'], template.IndexOf('}', i));
-            text.Append(template[(i + 2)..end].TrimStart(':') switch
+            var argument = message.Arguments[template[i + 1] - '0'];
+            var end = template.IndexOf('}', i);
+            var format = template[(i + 2)..end].TrimStart(':');
+            text.Append(format switch
             {
                 "" => Render(argument),
                 "q" => quote(Render(argument)),

@@ -62,6 +62,8 @@ public sealed record CancelMove(ulong ShardId) : Command
         _ => null,
     };
 
+    // A cancellation removes the target and keeps the source. This loses the better copy if the target's copy is
+    // complete (it counts for redundancy), while the source is not live or its copy is not complete.
     private static bool WouldLoseBetterCopy(PlacementDraft draft, Shard shard, ShardMove move)
     {
         if (!draft.GetReplica(shard, move.TargetId).Copy.Allows(Permission.Redundancy))

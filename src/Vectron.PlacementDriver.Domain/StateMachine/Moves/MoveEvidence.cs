@@ -64,7 +64,9 @@ internal static class MoveEvidence
         }
 
         RecordEvidence(draft, shard.Id, worker.Id, report, isLeader);
-        if (report.IsRunning && draft.FindShard(shard.Id) is { Move.Phase: MovePhase.CatchingUp } currentShard && currentShard.Move.TargetId == worker.Id)
+        if (report.IsRunning
+            && draft.FindShard(shard.Id) is { Move.Phase: MovePhase.CatchingUp } currentShard
+            && currentShard.Move.TargetId == worker.Id)
         {
             EvaluateCatchUp(draft, currentShard, currentShard.Move);
         }
@@ -158,7 +160,10 @@ internal static class MoveEvidence
         Membership? found = null;
         foreach (var earlier in move.Earlier)
         {
-            found = found is null || earlier.Epoch <= epoch ? earlier : found;
+            if (found is null || earlier.Epoch <= epoch)
+            {
+                found = earlier;
+            }
         }
 
         return found;
@@ -168,6 +173,9 @@ internal static class MoveEvidence
     {
         var targetEvidence = move.GetEvidence(move.TargetId);
         var highestMemberIndex = move.GetHighestMemberIndex();
+
+        // CatchUpGoal is the members' highest index at the target's previous heartbeat. A higher index now means that
+        // the shard was written to since then, so its quiet time starts again.
         var quietSinceUnixMs = highestMemberIndex > move.CatchUpGoal ? draft.ClockUnixMs : move.QuietSinceUnixMs;
         var waitedMs = draft.ClockUnixMs - Math.Max(move.PhaseSinceUnixMs, targetEvidence.RunningSinceUnixMs);
         var quietMs = Math.Min(waitedMs, draft.ClockUnixMs - quietSinceUnixMs);
@@ -202,6 +210,7 @@ internal static class MoveEvidence
             && move.SourceId == worker.Id
             && draft.IsLive(shard, worker.Id))
         {
+            // The move was about to remove a dead replica, but that replica is live again.
             MoveSteps.End(draft, shard, isCompleted: false, MessageCode.ReplacedWorkerBack.With());
         }
         else if (isLeader && move.Phase == MovePhase.Starting && MoveObstacle.Find(draft, shard) is null)

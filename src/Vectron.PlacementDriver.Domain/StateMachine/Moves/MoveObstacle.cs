@@ -47,7 +47,7 @@ public static class MoveObstacle
         {
             if (state.FindShard(id) is { } shard
                 && shard.LeaderId == workerId
-                && FindLivenessWitness(state, shard, workerId) is var witnessId and not 0)
+                && FindWitnessInShard(state, shard, workerId) is var witnessId and not 0)
             {
                 return witnessId;
             }
@@ -88,7 +88,9 @@ public static class MoveObstacle
 
         // A majority of the group must be live both before and after the removal.
         var liveCount = otherLiveCount + (isSourceLive ? 1 : 0);
-        if (liveCount <= replicas.Length / 2 || otherLiveCount <= (replicas.Length - 1) / 2)
+        var hasMajorityBefore = liveCount > replicas.Length / 2;
+        var hasMajorityAfter = otherLiveCount > (replicas.Length - 1) / 2;
+        if (!hasMajorityBefore || !hasMajorityAfter)
         {
             return MessageCode.NoLiveMajority.With(replicas.Length, liveCount);
         }
@@ -99,13 +101,15 @@ public static class MoveObstacle
             return obstacle;
         }
 
+        // The source is live. Without it, the shard must still have as many live replicas as when the move began, or as
+        // many as its replication factor.
         var requiredLiveCount = Math.Min(move.LiveAtStart, shard.ReplicationFactor);
         return otherLiveCount < requiredLiveCount
             ? MessageCode.TooFewWithoutSource.With(move.SourceId, otherLiveCount, requiredLiveCount)
             : FindRecentRestartObstacle(state, shard, move);
     }
 
-    private static ulong FindLivenessWitness(IPlacementState state, Shard shard, ulong workerId)
+    private static ulong FindWitnessInShard(IPlacementState state, Shard shard, ulong workerId)
     {
         foreach (var replica in state.GetReplicas(shard))
         {

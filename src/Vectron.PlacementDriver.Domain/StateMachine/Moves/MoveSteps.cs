@@ -66,7 +66,8 @@ internal static class MoveSteps
     public static void RemoveSource(PlacementDraft draft, Shard shard)
     {
         var sourceId = shard.Move!.SourceId;
-        ChangeMembership(draft, ShardLeadership.MoveViewToEnd(shard, sourceId).WithoutCopy(sourceId), shard.Replicas.Remove(sourceId), MovePhase.Removing);
+        var updated = ShardLeadership.MoveViewToEnd(shard, sourceId).WithoutCopy(sourceId);
+        ChangeMembership(draft, updated, shard.Replicas.Remove(sourceId), MovePhase.Removing);
     }
 
     /// <summary>
@@ -97,7 +98,7 @@ internal static class MoveSteps
         };
         if (!move.RemovesFirst || move.TargetId == 0)
         {
-            End(draft, withoutSource, !move.IsRollBack, MessageCode.ReplicaLeft.With());
+            End(draft, withoutSource, isCompleted: !move.IsRollBack, MessageCode.ReplicaLeft.With());
         }
         else if (MoveTimeouts.FindTargetRefusal(draft, move.TargetId) is { } refusal)
         {
@@ -191,8 +192,8 @@ internal static class MoveSteps
             {
                 Kind = MoveKind.Repair,
                 SourceId = deadWorkerId,
-                // The move no longer counts as a rollback, because a rollback skips the checks that protect complete
-                // copies, and the dead replica's copy may be complete.
+                // From the feature level CompleteCopies on, the move stops being a rollback. A rollback skips the
+                // checks that protect complete copies, and the dead replica's copy may be complete.
                 IsRollBack = shard.Move.IsRollBack && draft.FeatureLevel < FeatureLevels.CompleteCopies,
                 Reason = draft.ToStoredForm(MessageCode.ReasonChanged.With(shard.Move.Reason, cause)),
             },

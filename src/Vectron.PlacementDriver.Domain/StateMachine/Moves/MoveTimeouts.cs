@@ -126,7 +126,8 @@ public static class MoveTimeouts
 
         foreach (var replicaId in shard.Replicas)
         {
-            // If another replica has died during the move, try to remove that replica and keep the source.
+            // If another replica has died during the move, try to remove that replica and keep the source. Skip a dead
+            // replica while its grace period runs (the end time is not 0), because it may be about to return.
             var hasDiedInsteadOfSource =
                 replicaId != move.SourceId && state.IsDead(shard, replicaId) && !state.IsDead(shard, move.SourceId);
             if (!hasDiedInsteadOfSource || GracePeriod.FindEndUnixMs(state, shard, replicaId) != 0)

@@ -118,11 +118,19 @@ public sealed class MovesInFlight
 
     private static bool IsOptional(MoveKind? kind) => kind is MoveKind.Rebalance or MoveKind.Rule;
 
-    // If slots are reserved for repairs, optional moves may use only three quarters of the setting. If stalled moves
-    // hold all slots, a repair gets one slot more than they hold, up to twice the setting.
-    private int GetLimit(MoveKind? kind, int setting, int? stalledCount) => IsOptional(kind) && reservesRepairSlots
-        ? Math.Max(setting * 3 / 4, 1)
-        : Math.Clamp((stalledCount ?? 0) + 1, setting, 2 * setting);
+    private int GetLimit(MoveKind? kind, int setting, int? stalledCount)
+    {
+        if (IsOptional(kind) && reservesRepairSlots)
+        {
+            // Optional moves may use only three quarters of the slots.
+            return Math.Max(setting * 3 / 4, 1);
+        }
+
+        // The limit is normally the setting. If stalled moves hold all slots, a repair gets one slot more than they
+        // hold, up to twice the setting. stalledCount is null if there are no stalled moves that this move may bypass.
+        var slotsToBypassStalled = (stalledCount ?? 0) + 1;
+        return Math.Clamp(slotsToBypassStalled, setting, 2 * setting);
+    }
 
     // The limit per leader has extra slots, because one worker often leads all shards of a collection, and a move
     // spends most of its time waiting for reports. An optional move that has added its target makes room for another
@@ -134,10 +142,11 @@ public sealed class MovesInFlight
         var limit = GetLimit(kind, setting, bypassed?.CountForLeader(leaderId));
         if (state.FeatureLevel >= FeatureLevels.ExtraLeaderSlots)
         {
-            var (optional, pastAdding) = optionalMovesByLeader.GetValueOrDefault(leaderId);
+            var (optionalCount, pastAddingCount) = optionalMovesByLeader.GetValueOrDefault(leaderId);
+            var quarterOfSetting = (setting + 3) / 4;
             limit = IsOptional(kind)
-                ? setting + Math.Min(pastAdding, setting)
-                : Math.Max(limit, optional + ((setting + 3) / 4));
+                ? setting + Math.Min(pastAddingCount, setting)
+                : Math.Max(limit, optionalCount + quarterOfSetting);
         }
 
         return CountForLeader(leaderId) >= limit ? MessageCode.TooManyMovesOfLeader.With(leaderId, limit) : null;
@@ -157,10 +166,13 @@ public sealed class MovesInFlight
 
     private void AddRunning(Shard shard, ShardMove move)
     {
-        AddToCounts(shard, move.Kind, move.SourceId, move.TargetId, isLeaving: shard.IsHost(move.SourceId), isArriving: move.TargetId != 0 && !shard.IsHost(move.TargetId));
+        var isLeaving = shard.IsHost(move.SourceId);
+        var isArriving = move.TargetId != 0 && !shard.IsHost(move.TargetId);
+        AddToCounts(shard, move.Kind, move.SourceId, move.TargetId, isLeaving, isArriving);
         if (state.FeatureLevel >= FeatureLevels.RepairsFirst && StalledMoves.IsStalled(state, move))
         {
-            (stalled ??= new MovesInFlight(state, reservesRepairSlots: false)).Add(shard, move.Kind, move.SourceId, move.TargetId);
+            stalled ??= new MovesInFlight(state, reservesRepairSlots: false);
+            stalled.Add(shard, move.Kind, move.SourceId, move.TargetId);
             if (StalledMoves.WaitsForTarget(state, shard))
             {
                 slowTargetIds.Add(move.TargetId);

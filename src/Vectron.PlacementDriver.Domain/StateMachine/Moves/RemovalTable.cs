@@ -37,10 +37,14 @@ internal static class RemovalTable
     public static int CountProvenOthers(in Replica replica) =>
         replica.State.GetReplicas(replica.Shard).Count(other => other is { IsProven: true, IsLive: true }, exceptId: replica.WorkerId);
 
-    // The first comparison is only a shortcut. Health reports call this method for every shard, and most shards have
-    // fewer other replicas than the requested count.
-    private static bool HasProvenOthers(in Replica replica, int count) =>
-        replica.Shard.Replicas.Length - replica.Shard.Replicas.AsSpan().Count(replica.WorkerId) >= count && CountProvenOthers(replica) >= count;
+    private static bool HasProvenOthers(in Replica replica, int count)
+    {
+        // Checking otherCount first is only a shortcut. Health reports call this method for every shard, and most
+        // shards have fewer other replicas than the requested count.
+        var replicaIds = replica.Shard.Replicas;
+        var otherCount = replicaIds.Length - replicaIds.AsSpan().Count(replica.WorkerId);
+        return otherCount >= count && CountProvenOthers(replica) >= count;
+    }
 
     // Whether a rollback is removing this replica, and the replica is not proven. A replica that is merely in doubt may
     // go only if another copy is complete, because it could otherwise be the shard's only complete copy.
@@ -65,5 +69,6 @@ internal static class RemovalTable
             && replica.State.GetReplicas(replica.Shard).Any(other => !other.HasEvidence, exceptId: replica.WorkerId);
     }
 
+    // A copy is marked if a scrub found it faulty. Such a copy is not needed while another replica is proven and live.
     private static bool IsExpendableMarkedCopy(in Replica replica) => replica.IsMarked && HasProvenOthers(replica, 1);
 }

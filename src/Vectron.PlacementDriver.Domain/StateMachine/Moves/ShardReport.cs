@@ -39,7 +39,8 @@ internal readonly record struct ShardReport(
         ShardMembershipReport? membership = null;
         foreach (var report in heartbeat.Memberships)
         {
-            if (report.ShardId == shardId && IsPlausibleIndex(report.ConfigChangeId) && !(membership?.ConfigChangeId > report.ConfigChangeId))
+            var hasFoundNewerReport = membership?.ConfigChangeId > report.ConfigChangeId;
+            if (report.ShardId == shardId && IsPlausibleIndex(report.ConfigChangeId) && !hasFoundNewerReport)
             {
                 membership = report;
             }

@@ -16,7 +16,9 @@ internal static class StalledMoves
         var fixedWaitMs = move.Phase == MovePhase.CatchingUp && move.GetEvidence(move.TargetId).AppliedIndex == 0
             ? Math.Max(settings.CatchUpWaitMs, settings.CatchUpIdleMs)
             : 0;
-        return state.ClockUnixMs - move.PhaseSinceUnixMs >= fixedWaitMs + Math.Min(settings.MovePatienceMs, 2 * settings.UnhealthyAfterMs);
+        var patienceMs = Math.Min(settings.MovePatienceMs, 2 * settings.UnhealthyAfterMs);
+        var timeInPhaseMs = state.ClockUnixMs - move.PhaseSinceUnixMs;
+        return timeInPhaseMs >= fixedWaitMs + patienceMs;
     }
 
     /// <summary>Whether a shard's move is stalled because its target is slow to start the replica or to catch up.</summary>

@@ -41,7 +41,8 @@ internal static class LeaderAbsence
         }
     }
 
-    // An outsider is a member whose last report named no leader.
+    // Updates the list of outsiders, which are the members whose last report named no leader. Drops those that have
+    // left the group or name a leader again, and adds the reporter if it has just become an outsider.
     private static ImmutableArray<Outsider>? FindOutsiders(Replica reporter)
     {
         var shard = reporter.Shard;

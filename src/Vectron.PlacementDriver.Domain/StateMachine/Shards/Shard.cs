@@ -256,8 +256,8 @@ public sealed record Shard
     {
         get
         {
-            // A move is in one phase at a time, so at least one of the two ids is 0.
-            var extraHostId = LeavingWorkerId + JoiningWorkerId;
+            // A move is in one phase at a time, so a shard never has both a leaving and a joining worker.
+            var extraHostId = LeavingWorkerId != 0 ? LeavingWorkerId : JoiningWorkerId;
             return extraHostId == 0 ? Replicas : Replicas.Add(extraHostId);
         }
     }

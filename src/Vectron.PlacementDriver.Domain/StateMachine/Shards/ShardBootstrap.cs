@@ -56,7 +56,10 @@ public static class ShardBootstrap
         var aliveCount = 0;
         foreach (var member in shard.BootstrapMembers)
         {
-            aliveCount += state.FindWorker(member) is { IsDown: false } worker && !HasMissedStartDeadline(state, shard, worker) ? 1 : 0;
+            if (state.FindWorker(member) is { IsDown: false } worker && !HasMissedStartDeadline(state, shard, worker))
+            {
+                aliveCount++;
+            }
         }
 
         var memberCount = shard.BootstrapMembers.Length;

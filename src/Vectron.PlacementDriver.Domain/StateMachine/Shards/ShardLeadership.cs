@@ -39,7 +39,8 @@ internal static class ShardLeadership
 
         var view = shard.IndexOfMember(reportedLeaderId) >= 0 ? reportedLeaderId : 0;
         SetView(draft, shard, position, view);
-        if (view == 0 || shard.Outsiders is not null || shard.Leaderless is not null)
+        var hasRecordOfMissingLeader = shard.Outsiders is not null || shard.Leaderless is not null;
+        if (view == 0 || hasRecordOfMissingLeader)
         {
             LeaderAbsence.ApplyReport(draft, draft.FindShard(shard.Id)!, reporterId);
         }
@@ -63,19 +64,28 @@ internal static class ShardLeadership
     {
         var views = shard.LeaderViews;
         var previousView = views.IsEmpty ? 0 : views[position];
-        if (view == previousView && (view == 0 || view == shard.LeaderId))
+
+        // A view that names a new leader is evaluated even if it is unchanged: that leader may be acceptable by now.
+        var namesNewLeader = view != 0 && view != shard.LeaderId;
+        if (view == previousView && !namesNewLeader)
         {
             return;
         }
 
         if (view != previousView)
         {
-            views = (views.IsEmpty ? [.. new ulong[shard.MemberCount]] : views).SetItem(position, view);
+            if (views.IsEmpty)
+            {
+                // This is the shard's first view. Every member starts with 0, which means no leader.
+                views = [.. new ulong[shard.MemberCount]];
+            }
+
+            views = views.SetItem(position, view);
             shard = shard with { LeaderViews = views };
             draft.Put(shard);
         }
 
-        if (view != 0 && view != shard.LeaderId && ShouldAccept(draft, shard, view))
+        if (namesNewLeader && ShouldAccept(draft, shard, view))
         {
             draft.Put(shard with
             {
@@ -90,9 +100,8 @@ internal static class ShardLeadership
                     : shard.Move,
             });
 
-            // The shard variable still has the old values: workers must act if a bootstrap or a transfer request has
-            // ended.
-            draft.MarkListsChanged(shard, requiresAction: !shard.Bootstrapped || shard.PreferredLeaderId != 0);
+            var endsBootstrapOrTransfer = !shard.Bootstrapped || shard.PreferredLeaderId != 0;
+            draft.MarkListsChanged(shard, requiresAction: endsBootstrapOrTransfer);
         }
     }
 

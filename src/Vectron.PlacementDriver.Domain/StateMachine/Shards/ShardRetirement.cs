@@ -90,8 +90,8 @@ internal static class ShardRetirement
             }
         }
 
-        // A basic worker reports no epochs, so it releases a shard after a timeout that outlasts the gateways' route
-        // caches.
+        // A shard that the worker does not run is released after a timeout, which outlasts the gateways' route caches.
+        // A basic worker reports no epochs, so all its retiring shards are released in this way.
         var runningShardIds = new SortedSet<ulong>(worker.IsBasic ? [] : heartbeat.RunningShards);
         foreach (var id in worker.RetiringShards)
         {
@@ -176,6 +176,7 @@ internal static class ShardRetirement
         draft.MarkListsChanged(shard, requiresAction: true);
     }
 
+    // Keeps the shard as the worker's LastShard if the worker's assignment list would otherwise become empty.
     private static void RetainIfLastListed(PlacementDraft draft, Shard shard, ulong workerId)
     {
         if (draft.FeatureLevel >= FeatureLevels.NonEmptyAssignmentLists

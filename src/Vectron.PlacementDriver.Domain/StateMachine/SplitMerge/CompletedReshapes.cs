@@ -36,6 +36,7 @@ internal static class CompletedReshapes
         && reshape.Origins.All(id => state.FindShard(id) is { Reported: null } origin
             && state.GetReplicas(origin).All(replica => HasDropped(replica, freeze)));
 
+    // Whether a heartbeat since the start of the freeze shows that the worker runs other shards, but not this shard.
     private static bool HasDropped(in Replica replica, ClusterFreeze freeze) =>
         replica is { IsStopped: true, Worker: { IsServing: true } worker }
         && worker.LastHeartbeatUnixMs > freeze.SinceUnixMs

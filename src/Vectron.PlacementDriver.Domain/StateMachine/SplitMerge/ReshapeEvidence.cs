@@ -65,7 +65,9 @@ internal static class ReshapeEvidence
 
         // Do not advance if a scrub found that a replica of an origin lacks vectors, because the successors may have
         // copied from that replica. The next ReviewReshapes command aborts the split or merge.
-        if (readyIds.Length == reshape.Ready.Length || reshape.Origins.Any(id => draft.FindShard(id) is { } origin && origin.FindMarkedReplica() != 0))
+        var hasNoProgress = readyIds.Length == reshape.Ready.Length;
+        if (hasNoProgress
+            || reshape.Origins.Any(id => draft.FindShard(id) is { } origin && origin.FindMarkedReplica() != 0))
         {
             return;
         }

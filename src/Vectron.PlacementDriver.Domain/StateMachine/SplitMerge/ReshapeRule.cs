@@ -41,7 +41,7 @@ public static class ReshapeRule
                 return MessageCode.PlanOutdated.With(origin.Id, origin.Epoch, start.Epochs[i]);
             }
 
-            if (FindObstacle(context, origin) is { } obstacle)
+            if (FindOriginObstacle(context, origin) is { } obstacle)
             {
                 return obstacle;
             }
@@ -50,7 +50,7 @@ public static class ReshapeRule
         return FindRangeObstacle(state, start) ?? FindHostObstacle(context, start);
     }
 
-    private static CodedMessage? FindObstacle(PlacementContext context, Shard origin)
+    private static CodedMessage? FindOriginObstacle(PlacementContext context, Shard origin)
     {
         var state = context.State;
         if (MoveStartRule.FindObstacle(state, origin) is { } obstacle)
