@@ -12,6 +12,7 @@ internal readonly record struct MeasuredLoad(
     /// fields that were not sent, which arrive as 0.
     /// </summary>
     public static MeasuredLoad Of(int cpu, int memory, int disk, long vectors) => new(
+        // A processor usage of 0 counts as a measurement only if a disk usage was sent too.
         (cpu, disk) is (Placeholder, Placeholder) or (0, 0) ? null : cpu / 1000.0,
         memory > 0 ? memory / 1000.0 : null,
         HasDisk(cpu, disk) ? disk / 1000.0 : null,

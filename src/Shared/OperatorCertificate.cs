@@ -22,6 +22,8 @@ internal static class OperatorCertificate
         try
         {
             using var certificate = X509Certificate2.CreateFromPem(PemFile.Read(file));
+
+            // An operator's URI has the form vectron://CLUSTER/operator/NAME.
             return SubjectAlternativeNames.GetUris(certificate)
                 .Any(uri => uri.Split('/') is ["vectron:", "", _, "operator", _]);
         }

@@ -107,7 +107,7 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
         return isNumber && isSuspicious((StatusCode)code);
     }
 
-    // isSuspect is null if the call got no answer.
+    // Runs when a call has received its response headers, or has failed. isSuspect is null if the call got no answer.
     private void Release(Connections used, bool? isSuspect)
     {
         lock (sync)
@@ -118,7 +118,7 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
             {
                 used.DisposeIfIdle();
             }
-            else if (replacement is { IsTested: true })
+            else if (replacement is { HasPassedProbe: true })
             {
                 AdoptOrDropReplacement();
             }
@@ -152,7 +152,10 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
         {
             lock (sync)
             {
-                candidate.IsTested = isUsable;
+                candidate.HasPassedProbe = isUsable;
+
+                // A pending answer may show that the current connection works again. So while calls wait for their
+                // headers, Release decides whether to adopt a usable replacement.
                 var waitsForCalls = isUsable && current.StartingCalls != 0;
                 if (replacement == candidate && !waitsForCalls)
                 {
@@ -167,7 +170,7 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
     private void AdoptOrDropReplacement()
     {
         var unused = replacement!;
-        if (unused.IsTested && current.IsSuspect)
+        if (unused.HasPassedProbe && current.IsSuspect)
         {
             (current, unused) = (unused, current);
         }
@@ -191,7 +194,7 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
         public bool IsSuspect { get; set; }
 
         /// <summary>Whether a probe has succeeded.</summary>
-        public bool IsTested { get; set; }
+        public bool HasPassedProbe { get; set; }
 
         // Disposing of a handler fails the calls that are still waiting for a connection, but not those that have response headers.
         public void DisposeIfIdle()

@@ -11,6 +11,7 @@ internal static class AddressCheckers
     /// <summary>Checks the addresses of the nodes.</summary>
     public static IEnumerable<HealthFinding> CheckNodes(GetClusterStatusResponse status)
     {
+        // A loopback address is a mistake only if the nodes run on several hosts.
         var isSpread = AreOnSeveralHosts(status.Nodes.Select(node => node.RaftAddress));
         foreach (var node in status.Nodes.Where(node => isSpread && AddressText.IsLoopback(node.GrpcAddress)))
         {

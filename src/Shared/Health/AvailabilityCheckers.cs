@@ -40,11 +40,12 @@ internal static class AvailabilityCheckers
     {
         var members = status.GetMembers();
         var servingCount = members.Count(node => node.IsServing());
+        var majority = (members.Length / 2) + 1;
         if (members.Length == 1)
         {
             yield return Findings.Warning("the driver is a single node and cannot tolerate a failure", "run three nodes for production");
         }
-        else if (servingCount == (members.Length / 2) + 1)
+        else if (servingCount == majority)
         {
             yield return Findings.Error(
                 $"{servingCount} of {members.Length} nodes are serving: one more failure would stop the driver",

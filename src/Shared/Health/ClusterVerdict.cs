@@ -65,7 +65,9 @@ internal static class ClusterVerdict
         .OrderByDescending(Findings.IsError)
         .ThenByDescending(finding => finding.Degrades)
 
-        // While the driver is unavailable, the findings about shards may be outdated, and the nodes must be fixed first.
+        // Outages of shards come first, but only while the driver is available. Otherwise those findings may be
+        // outdated, and the nodes must be fixed first.
         .ThenByDescending(finding => health.Status != Unavailable && OutageChecks.Contains(finding.Check))
+        // Among otherwise equal findings, those about advertised addresses come last.
         .ThenBy(finding => finding.Check == AddressCheckers.Name);
 }

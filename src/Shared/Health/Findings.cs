@@ -34,6 +34,8 @@ internal static class Findings
     public static HealthFinding[] OfCheck(string check, params IEnumerable<HealthFinding> findings)
     {
         var listed = findings.ToArray();
+
+        // The summary takes a line itself, so it is used only if it replaces at least two findings.
         if (listed.Length > MaxPerCheck + 1)
         {
             var omitted = listed[MaxPerCheck..];

@@ -109,7 +109,8 @@ internal sealed record ChangeCommand
             }
 
             var result = await Execute(session, request, cancellationToken);
-            if (result is { CountRemaining: null, Poll: null } || !session.Get(ChangeWaiter.WaitOption))
+            var isAlreadyComplete = result is { CountRemaining: null, Poll: null };
+            if (isAlreadyComplete || !session.Get(ChangeWaiter.WaitOption))
             {
                 messages.Add(result.Message);
                 continue;

@@ -27,6 +27,8 @@ internal static class ChangeWaiter
     {
         using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeoutSource.CancelAfter(Durations.Parse(session.Get(TimeoutOption))!.Value);
+
+        // The count is -1 until the first progress report.
         var remaining = -1;
         try
         {

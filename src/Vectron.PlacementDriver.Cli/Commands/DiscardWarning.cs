@@ -72,13 +72,15 @@ internal static class DiscardWarning
         int CountSurplus(ShardCopies shard) => Math.Max(0, shard.Copies.Count(copy => !copy.SearchOnly) - factor);
     }
 
+    // The worker's id is as the operator typed it, so it may have leading zeros.
     private static bool HasReplicaOn(ShardCopies shard, string workerId) =>
         shard.Copies.Any(copy => !copy.SearchOnly && Display.Format(copy.WorkerId) == workerId.TrimStart('0'));
 
     private static string? AdviseOnShrinking(ShardCopies[]? shards, bool acceptsLoss)
     {
-        // From feature level 5 on, the driver sends ScrubStart, and waits for a scrub by itself.
-        if (shards is not [{ ScrubStart: not null }, ..])
+        // From feature level 5 on, the driver waits for a scrub by itself. Only such a driver sends ScrubStart.
+        var driverWaitsForScrub = shards is [{ ScrubStart: not null }, ..];
+        if (shards is null || !driverWaitsForScrub)
         {
             return AskForScrub(shards);
         }
@@ -93,6 +95,7 @@ internal static class DiscardWarning
             : "They are deleted only after a scrub has found that the others lack nothing that they hold";
     }
 
+    // Returns null if all shards are known to be complete. `shards` is null if the driver is too old to list copies.
     private static string? AskForScrub(IEnumerable<ShardCopies>? shards) =>
         shards?.Where(shard => !shard.KnownComplete).Select(shard => shard.Collection).Distinct(StringComparer.Ordinal).ToArray() switch
         {

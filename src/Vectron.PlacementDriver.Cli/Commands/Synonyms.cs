@@ -64,10 +64,12 @@ internal static class Synonyms
             }
             else if (GlobalOptions.All.Any(option => IsNameOf(option, args[next])) && next + 1 < args.Length)
             {
+                // A global option whose value is the next argument.
                 options.AddRange(args[next], args[++next]);
             }
             else if (GlobalOptions.All.Any(option => IsNameOf(option, args[next].Split('=')[0])))
             {
+                // A global option in a single argument, such as --output=json.
                 options.Add(args[next]);
             }
             else

@@ -55,6 +55,7 @@ internal static class UsageError
             yield return "a command is missing";
         }
 
+        // The lines above replace the parser's errors about the command itself.
         foreach (var error in parsed.Errors.Where(error => error.SymbolResult is not CommandResult))
         {
             yield return error.SymbolResult switch

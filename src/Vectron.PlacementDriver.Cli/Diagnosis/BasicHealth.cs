@@ -69,7 +69,7 @@ internal static class BasicHealth
 
         health.Status = GetStatus(shard, liveCount, factor);
 
-        // The status is "unknown" only if the shard has enough live replicas.
+        // GetStatus returns "unknown" for a shard with enough live replicas. Every other status means too few.
         health.UnderReplicated = health.Status != ReportedHealth.UnknownStatus;
         if (!health.HasLeader)
         {

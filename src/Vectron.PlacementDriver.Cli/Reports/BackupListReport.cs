@@ -23,6 +23,7 @@ internal sealed record BackupListReport(
             .ThenBy(row => row.Backup.Index)
             .ThenByDescending(row => row.FromTheFuture)
             .ThenBy(row => row.TakenUnixMs)
+            // After this sort, the last row of each cluster is its newest backup.
             .GroupBy(row => row.Backup.ClusterUid, StringComparer.Ordinal)
             .SelectMany(cluster => cluster.SkipLast(1).Append(cluster.Last() with { Newest = true }));
         return new BackupListReport([.. rows], [.. unusableFiles]);

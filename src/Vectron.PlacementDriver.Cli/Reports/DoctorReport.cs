@@ -22,8 +22,9 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
             finding.Render(console);
         }
 
-        var counts = Findings.CountBy(finding => finding.IsRisk).OrderBy(count => count.Key)
-            .Select(count => Plural.Of(count.Value, count.Key ? "risk" : "problem"));
+        // Problems are listed before risks, as in "2 problems, 1 risk found".
+        var countsByIsRisk = Findings.CountBy(finding => finding.IsRisk).OrderBy(count => count.Key);
+        var counts = countsByIsRisk.Select(count => Plural.Of(count.Value, count.Key ? "risk" : "problem"));
         console.MarkupLine(Findings.IsEmpty ? "[green]nothing found[/]" : $"{string.Join(", ", counts)} found");
     }
 }

@@ -37,6 +37,7 @@ internal sealed record DryRunReport(
         responses.Sum(response => response.Collections),
         responses.Sum(response => response.Shards),
         [.. responses.SelectMany(response => response.Plan)],
+        // Leave out the notes that the plan already has as sentences.
         [.. responses.SelectMany(response => response.Notes.Where(note => !response.Plan.Contains(note + "."))), .. dangers])
     {
         Warnings = [.. responses.SelectMany(response => response.Warnings)],

@@ -36,6 +36,7 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
         var table = Display.CreateTable("node#", "clients", "nodes", "role", "term#", "index#", "lag#", "clock#", "disk free#", "version", "level#", "");
         foreach (var node in Nodes)
         {
+            // Only a node that did not respond has no lag.
             if (node.Lag is not { } lag)
             {
                 table.AddTextRow(Display.Format(node.NodeId), node.GrpcAddress, node.RaftAddress, "-", "-", "-", "-", "-", "-", node.Version, "-", node.Problem);

@@ -105,6 +105,7 @@ internal sealed record ScrubReport(
                 Display.Format(copies.Key),
                 copies.First().Address + (copies.First().SearchOnly ? " (search-only)" : ""),
                 Display.Format(copies.Count()),
+                // The remaining columns are in the order of CopyStatus.
                 .. Enum.GetValues<CopyStatus>().Select(status => Display.Format(copies.Count(copy => copy.Status == status))),
             ]);
         }
@@ -152,6 +153,8 @@ internal sealed record ScrubReport(
         {
             yield return $"Every copy is empty in {DescribeEmptyShards()}. That is normal after deletes. "
                 + "If there should be vectors, every replica has lost them or its index.";
+
+            // GetProblems omits empty shards, so any further copy that is not ok belongs to an empty shard.
             var hasUncheckedEmptyShard = Copies.Count(copy => copy.Status != CopyStatus.Ok) > GetProblems().Count();
             if (hasUncheckedEmptyShard)
             {

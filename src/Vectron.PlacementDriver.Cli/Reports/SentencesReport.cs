@@ -38,6 +38,7 @@ internal sealed record SentencesReport(ImmutableArray<string> Sentences, object 
             response.ShardsLosingRedundancy,
             response.ShardsWithoutQuorumAlready,
             response.ShardsWithoutRefill,
+            // If no shard would lose its quorum, this field lists those that would lose their last copy. Omit them.
             [.. response.LosingQuorum.Take(response.ShardsLosingQuorum)],
             response.Revision,
             response.ShardsLosingLastCopy))

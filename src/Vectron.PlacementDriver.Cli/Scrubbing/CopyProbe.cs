@@ -111,7 +111,8 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
             // Two errors of GetVector are normal answers: a replica lacks the vector, or a search-only worker refuses
             // the call, as it always does.
             var normalCode = copy.SearchOnly ? StatusCode.FailedPrecondition : StatusCode.NotFound;
-            var isNormalAnswer = failure.StatusCode == normalCode && typeof(T) == typeof(GetVectorResponse);
+            var isGetVector = typeof(T) == typeof(GetVectorResponse);
+            var isNormalAnswer = isGetVector && failure.StatusCode == normalCode;
             if (!isNormalAnswer)
             {
                 RecordFailure($"{method} failed with {failure.StatusCode}{(failure.Status.Detail.Length > 0 ? $": {failure.Status.Detail}" : "")}");

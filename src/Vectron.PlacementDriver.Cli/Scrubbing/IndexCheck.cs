@@ -91,6 +91,8 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
             return false;
         }
 
+        // The index missed the vector if the vector is nearer than the furthest result. If the possible metrics
+        // disagree about that, try to narrow `metrics` down first.
         var verdicts = Array.ConvertAll(metrics, metric => IsNearer(metric, query, expected, furthest));
         if (verdicts.Distinct().Count() > 1)
         {
@@ -113,8 +115,10 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
     }
 
     private static bool IsSortedBy(string metric, Vector query, Vector[] vectors) =>
-        !vectors.Zip(vectors.Skip(1)).Any(pair => IsNearer(metric, query, pair.Second, pair.First));
+        vectors.Zip(vectors.Skip(1)).All(pair => !IsNearer(metric, query, vector: pair.Second, other: pair.First));
 
+    // Whether `vector` is nearer to the query than `other`, by more than a rounding error. The tolerance is absolute
+    // for cosine distances, which lie between 0 and 2, and relative for the other metrics.
     private static bool IsNearer(string metric, Vector query, Vector vector, Vector other)
     {
         var limit = Measure(metric, query, other);

@@ -71,7 +71,7 @@ internal sealed class RefillPlan
         }
 
         // Skip candidates with a value on which the vote was tied. Then choose the worker with the fewest unproven
-        // copies, which the driver suspects of lacking vectors, because the sample may have missed such a loss.
+        // copies. The driver suspects that such copies lack vectors, and the sample may have missed the loss.
         var donor = candidates
             .Where(copies => !shards.Any(shard => tiedCopies.Contains((shard.ShardId, copies.Key))))
             .MinBy(copies => (copies.Count(copy => !copy.Proven), copies.Key));
@@ -97,7 +97,8 @@ internal sealed class RefillPlan
         // shard may not really be empty: a full store also looks empty once its search index is lost.
         var isOnlyTargetProven =
             !copy.Proven && shard.Copies.Any(other => other.WorkerId == targetId && other.Proven);
-        return !(isOnlyTargetProven && emptyShardIds.Contains(shard.ShardId));
+        var mayLoseHiddenVectors = isOnlyTargetProven && emptyShardIds.Contains(shard.ShardId);
+        return !mayLoseHiddenVectors;
     }
 
     // A shard was compared if all its replicas answered. That is always true of a shard that was found empty, even if

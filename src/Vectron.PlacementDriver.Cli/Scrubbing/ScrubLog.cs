@@ -103,6 +103,8 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
         }
 
         pauses.ForEach(WriteLine);
+
+        // The first summary directly follows the first round, which is too soon to show the findings again.
         if (summaryTimestamp is not null)
         {
             shownFindings.Clear();

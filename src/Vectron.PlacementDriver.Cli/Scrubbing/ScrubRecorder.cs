@@ -121,9 +121,12 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
             // Older drivers and feature levels do not support RecordScrub. Ignore their refusal, unless the driver
             // expected the result, or routes should avoid a replica with a poor search index.
             var isUnsupported = failure.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition;
-            if (!isUnsupported || batch.Any(NeedsRecord))
+            var mayIgnore = isUnsupported && !batch.Any(NeedsRecord);
+            if (!mayIgnore)
             {
                 RecordFailure = Describe(failure);
+
+                // The failed call also carried the marks, if the batch had any.
                 MarkFailure = copiesToMark.Length > 0 ? RecordFailure : MarkFailure;
             }
         }

@@ -113,6 +113,8 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     {
         var connections = shards.SelectMany(shard => shard.Copies).Select(copy => copy.GrpcAddress).Distinct(StringComparer.Ordinal)
             .ToDictionary(address => address, address => new WorkerConnection(address, gate, options, time));
+
+        // The entry of a shard stays null unless its scrub finishes.
         var outcomes = new ShardOutcome[shards.Length];
         try
         {

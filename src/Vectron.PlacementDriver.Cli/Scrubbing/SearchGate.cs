@@ -39,6 +39,9 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
     {
         await TakeTurnOrStopAsync(search);
         var answer = SendAsync(search, send);
+
+        // Hold the turn until the answer arrives, but at most for MaxTurn. Then wait for the answer without the turn.
+        // Neither wait throws: the last line of this method throws the search's error.
         await ((Task)answer).WaitAsync(MaxTurn, time, Stopped).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         turn.Release();
         await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

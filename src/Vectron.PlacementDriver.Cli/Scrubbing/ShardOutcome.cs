@@ -23,10 +23,14 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     public bool IsUrgent => Shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done
         || Copies.Any(ShouldMark)
         || Copies.Any(copy => !copy.DifferingIds.IsEmpty)
-        || Copies.Zip(Shard.Copies).Any(pair => pair.First.PoorIndex != pair.Second.PoorIndex);
+        || HasIndexVerdictChanged;
 
     /// <summary>Whether no replica returned a vector, although the shard may have been written to.</summary>
     public bool IsEmpty => !Shard.NeverWritten && Copies.All(copy => copy is { Sampled: 0, Status: CopyStatus.Ok });
+
+    // Whether the scrub and the driver's record disagree on which copies have a poor search index.
+    private bool HasIndexVerdictChanged =>
+        Copies.Zip(Shard.Copies).Any(pair => pair.First.PoorIndex != pair.Second.PoorIndex);
 
     // Whether the driver has evidence that a copy lacks vectors. The reason "doubt" is too weak to count: the replica
     // only seemed to be behind, and its report may have been old.

@@ -12,6 +12,7 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 internal sealed class VectorReader(IReadOnlyList<CopyProbe> replicas)
 {
     private const int ThoroughReads = 16;
+    private const int QuickReads = 2;
     private const int ThoroughlyReadVectors = 3;
 
     private readonly Dictionary<string, int> countsByPattern = new(StringComparer.Ordinal);
@@ -23,7 +24,8 @@ internal sealed class VectorReader(IReadOnlyList<CopyProbe> replicas)
         var values = await GetAllAsync(id, cancellationToken);
         var reading = VectorReading.Of(id, replicas, values);
         var pattern = string.Join(' ', reading.Versions);
-        var reads = countsByPattern.GetValueOrDefault(pattern) < ThoroughlyReadVectors ? ThoroughReads : 2;
+        var isPatternConfirmed = countsByPattern.GetValueOrDefault(pattern) >= ThoroughlyReadVectors;
+        var reads = isPatternConfirmed ? QuickReads : ThoroughReads;
         for (var count = 1; count < reads && !reading.IsUnanimous; count++)
         {
             var earlier = values;
@@ -35,6 +37,7 @@ internal sealed class VectorReader(IReadOnlyList<CopyProbe> replicas)
             }
         }
 
+        // The vector confirms its pattern only if the replicas still differ after all reads.
         countsByPattern[pattern] = countsByPattern.GetValueOrDefault(pattern) + (reading.IsUnanimous ? 0 : 1);
         return (reading, Array.Find(values, value => value is not null));
     }

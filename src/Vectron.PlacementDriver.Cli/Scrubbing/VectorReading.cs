@@ -36,6 +36,7 @@ internal sealed record VectorReading(string Id, ImmutableArray<int> Versions)
             return Unknown;
         }
 
+        // A value's number is the position of the first replica that returned an equal value, counted from 1.
         return value is null ? Absent : Array.IndexOf(allValues, value) + 1;
     }
 }

@@ -17,6 +17,8 @@ internal sealed class TakeoverChecks
     private readonly ImmutableArray<string>.Builder obstacles = ImmutableArray.CreateBuilder<string>();
     private readonly ImmutableArray<string>.Builder notes = ImmutableArray.CreateBuilder<string>();
     private readonly SortedDictionary<ulong, WorkerInfo> workers = [];
+
+    // The collections of each worker's replicas. CheckCollections fills this in, and the later steps read it.
     private readonly SortedDictionary<ulong, SortedSet<string>> collectionsByWorker = [];
 
     private TakeoverChecks(OldClusterState cluster, int replicationFactor)

@@ -94,6 +94,7 @@ internal sealed class CompressingPartReader : IAsyncDisposable
         }
         else
         {
+            // Disposing of the compressor makes it write its remaining bytes and the gzip trailer.
             isInputExhausted = true;
             await compressor.DisposeAsync().ConfigureAwait(false);
         }

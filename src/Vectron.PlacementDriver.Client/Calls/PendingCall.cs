@@ -6,6 +6,7 @@ namespace Vectron.PlacementDriver.Client.Calls;
 /// <summary>The state of one call across its attempts.</summary>
 internal sealed class PendingCall(string method, CallKind kind, string idempotencyKey, int nodeCount, CancellationToken callerToken)
 {
+    // The nodes that failed with a TLS configuration error, which no retry can fix.
     private readonly HashSet<string> unusableAddresses = [];
     private DriverNode? lastNode;
     private RpcException? lastFailure;

@@ -49,8 +49,8 @@ public sealed class CollectionRoutes
     // Use the route that the driver chose. Older drivers send no route, so fall back to the replicas.
     private static CollectionShard ToCollectionShard(ShardView shard, IReadOnlyDictionary<ulong, WorkerView> workers)
     {
-        var routeWorkers = (shard.RouteWorkerIds.Count > 0 ? shard.RouteWorkerIds : shard.Replicas)
-            .Select(id => workers.GetValueOrDefault(id)).OfType<WorkerView>().ToArray();
+        var routeWorkerIds = shard.RouteWorkerIds.Count > 0 ? shard.RouteWorkerIds : shard.Replicas;
+        var routeWorkers = routeWorkerIds.Select(id => workers.GetValueOrDefault(id)).OfType<WorkerView>().ToArray();
         var leader = workers.GetValueOrDefault(shard.LeaderId);
         var servingWorker = leader is { Serving: true } ? leader : routeWorkers.FirstOrDefault(worker => worker is { Serving: true, SearchOnly: false });
         return new CollectionShard(

@@ -116,7 +116,8 @@ public sealed class RouteCache : IAsyncDisposable
                 lastNodeFailure = null;
                 currentTable = builder.Apply(update);
 
-                // Receiving changes does not prove that the table is up to date, because more changes may follow.
+                // Only a full snapshot or a progress message confirms that the table is up to date. After a message
+                // with changes, more changes may be waiting.
                 if (update.Step != WatchStep.Changes)
                 {
                     Volatile.Write(ref confirmedTimestamp, client.Time.GetTimestamp());

@@ -27,7 +27,7 @@ internal sealed class RoutingTableBuilder
         }
 
         var (snapshot, changes) = (update.Picture, update.Changes);
-        var affected = FindAffectedCollections(changes);
+        var affected = RecordChanges(changes);
         foreach (var name in affected)
         {
             RebuildCollection(name, snapshot);
@@ -39,7 +39,8 @@ internal sealed class RoutingTableBuilder
         return currentTable = new RoutingTable(snapshot.Revision, snapshot.ClusterUid, routes);
     }
 
-    private HashSet<string> FindAffectedCollections(StateView changes)
+    // Updates shardIdsByCollection, and returns the collections whose routes must be rebuilt.
+    private HashSet<string> RecordChanges(StateView changes)
     {
         var affected = new HashSet<string>(changes.RemovedCollections, StringComparer.Ordinal);
         affected.UnionWith(changes.Collections.Select(collection => collection.Name));

@@ -57,6 +57,7 @@ public sealed record ClusterPicture
         Collections = Merge(Collections, changes.Collections, collection => collection.Name, changes.RemovedCollections),
         Shards = Merge(Shards, changes.Shards, shard => shard.ShardId, changes.RemovedShardIds),
         Nodes = Merge(Nodes, changes.Nodes, node => node.NodeId, changes.RemovedNodeIds),
+        // An update has either no settings or all of them.
         Settings = changes.Settings.Count == 0 ? Settings : Settings.Clear().AddRange(changes.Settings),
         Assignments = changes.Assignments ?? Assignments,
     };

@@ -42,6 +42,7 @@ internal sealed class WatchPosition(WatchRequest initialRequest)
             return response.First || continuesSnapshot;
         }
 
+        // Changes must start exactly at the current revision. A progress message may also have a later revision.
         var fitsRevision = response.Step == WatchStep.Changes
             ? response.FromRevision == Request.AfterRevision
             : response.Revision >= Request.AfterRevision;

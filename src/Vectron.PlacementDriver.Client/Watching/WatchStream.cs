@@ -52,7 +52,8 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
                 }
 
                 (backoff, lastFailure) = (options.InitialBackoff, null);
-                hasDeliveredUpdate |= response.Step != WatchStep.Picture || response.Last;
+                var isPartialSnapshot = response.Step == WatchStep.Picture && !response.Last;
+                hasDeliveredUpdate |= !isPartialSnapshot;
                 yield return response;
             }
 
@@ -83,6 +84,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         };
     }
 
+    // Returns the next message, or null if the watch must continue on another node.
     // Silence counts as a failure, because the node must report progress at regular intervals.
     private async Task<WatchResponse?> ReadNextAsync(
         AsyncServerStreamingCall<WatchResponse> call, CancellationTokenSource silenceTimeout, CancellationToken cancellationToken)

@@ -120,6 +120,8 @@ public sealed class PlacementWorker
         }
 
         newestEpoch = response.AssignmentsEpoch;
+
+        // In a successful response, Message is the assignment list as JSON.
         if (response.Message != appliedAssignmentsJson)
         {
             await ApplyAsync(response.Message, cancellationToken).ConfigureAwait(false);

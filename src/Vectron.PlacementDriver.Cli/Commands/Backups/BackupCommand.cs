@@ -133,7 +133,8 @@ internal static class BackupCommand
         }
 
         // Disposing of the stream blocks until the handle is closed, so the stream must own the handle.
-        var descriptor = new SafePipeHandle(1, ownsHandle: true);
+        const int standardOutputDescriptor = 1;
+        var descriptor = new SafePipeHandle(standardOutputDescriptor, ownsHandle: true);
         try
         {
             return new AnonymousPipeClientStream(PipeDirection.Out, descriptor);

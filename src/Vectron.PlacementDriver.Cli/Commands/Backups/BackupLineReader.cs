@@ -16,8 +16,10 @@ internal static class BackupLineReader
     /// <exception cref="InvalidDataException">The file is compressed, or a line is too long.</exception>
     public static IEnumerable<byte[]> Read(Stream source, string name)
     {
-        var firstBytes = new byte[2];
-        firstBytes = firstBytes[..source.ReadAtLeast(firstBytes, firstBytes.Length, throwOnEndOfStream: false)];
+        // The first two bytes show whether the file is compressed or in UTF-16.
+        var buffer = new byte[2];
+        var bytesRead = source.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false);
+        var firstBytes = buffer[..bytesRead];
         var utf16Encoding = firstBytes switch
         {
             [0x1F, 0x8B] => throw new InvalidDataException($"{name} is compressed with gzip: decompress it first"),
@@ -27,7 +29,12 @@ internal static class BackupLineReader
         };
         using var input = new BufferedStream(utf16Encoding is null ? source : Encoding.CreateTranscodingStream(source, utf16Encoding, Encoding.UTF8), BufferBytes);
         using var line = new MemoryStream();
-        line.Write(utf16Encoding is null ? firstBytes : []);
+        if (utf16Encoding is null)
+        {
+            // The first bytes were not a UTF-16 byte-order mark, so they belong to the first line.
+            line.Write(firstBytes);
+        }
+
         var isAtEnd = false;
         while (!isAtEnd)
         {
@@ -41,14 +48,15 @@ internal static class BackupLineReader
                     throw new InvalidDataException($"{name}: a line is longer than {MaxLineBytes} bytes: this is not a backup");
                 }
             }
-            else if (FinishLine(line) is { Length: > 1 } completeLine)
+            else if (TakeLineUnlessEmpty(line) is { } completeLine)
             {
                 yield return completeLine;
             }
         }
     }
 
-    private static byte[] FinishLine(MemoryStream line)
+    // Clears the buffer, and returns its text with one line feed at the end. Returns null if the line is empty.
+    private static byte[]? TakeLineUnlessEmpty(MemoryStream line)
     {
         var text = line.GetBuffer().AsSpan(0, (int)line.Length).Trim("\r\n"u8);
         if (text.StartsWith(Encoding.UTF8.Preamble))
@@ -58,6 +66,6 @@ internal static class BackupLineReader
 
         byte[] completeLine = [.. text, (byte)'\n'];
         line.SetLength(0);
-        return completeLine;
+        return text.IsEmpty ? null : completeLine;
     }
 }

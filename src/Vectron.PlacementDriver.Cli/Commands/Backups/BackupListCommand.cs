@@ -118,7 +118,10 @@ internal static class BackupListCommand
     {
         var clusters = list.Backups.Select(row => row.Backup).GroupBy(backup => backup.ClusterUid, StringComparer.Ordinal).ToArray();
         var withCollections = Array.FindAll(clusters, cluster => cluster.Any(backup => backup.Collections > 0));
-        return (withCollections.Length > 0 ? withCollections : clusters) switch
+        var candidates = withCollections.Length > 0 ? withCollections : clusters;
+
+        // The list has each cluster's newest backup last.
+        return candidates switch
         {
             [] => null,
             [var only] => only.Last(),

@@ -60,7 +60,7 @@ internal static class HaproxyConfigCommand
 
         var targets = members
             .OrderBy(member => member.NodeId)
-            .Select((member, i) => CreateTarget(member, httpPorts[i % httpPorts.Length]))
+            .Select((member, i) => CreateTarget(member, httpPorts.Length == 1 ? httpPorts[0] : httpPorts[i]))
             .ToArray();
         var clash = targets
             .GroupBy(target => (target.Host.ToUpperInvariant(), target.HttpPort))

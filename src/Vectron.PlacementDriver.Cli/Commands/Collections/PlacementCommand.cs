@@ -108,8 +108,8 @@ internal static class PlacementCommand
         Task<(ExitCode, string)> WaitAsync() =>
             ChangeWaiter.WaitForCompletionAsync(session, removals, cancellationToken);
 
-        // An unchanged factor also starts the scrub, so that an operator can retry a failed scrub with the same
-        // command.
+        // Scrub if --replication-factor is given and does not raise the factor. An unchanged factor counts, so that an
+        // operator can retry a failed scrub with the same command.
         var mayHaveSurplus = session.Get(PlacementRuleOptions.ReplicationFactor) <= oldRules.ReplicationFactor;
         var code = ExitCode.Done;
         if (mayHaveSurplus || session.Get(Wait))

@@ -55,6 +55,7 @@ internal sealed class RemovalScrub(
     /// <param name="cancellationToken">Stops the scrub.</param>
     public async Task<ExitCode> RunAsync(Func<Task<(ExitCode, string)>>? wait, CancellationToken cancellationToken)
     {
+        // With a wait, the command counts as failed until the wait has succeeded.
         var code = wait is null ? ExitCode.Done : ExitCode.No;
         try
         {
@@ -90,7 +91,8 @@ internal sealed class RemovalScrub(
         while (await ListSurplusAsync(cancellationToken) is [_, ..] shards)
         {
             reportRemaining(shards.Length);
-            blockedRounds = shards.Any(shard => shard.RemovalObstacle == "") ? 0 : blockedRounds + 1;
+            var areAllBlocked = shards.All(shard => shard.RemovalObstacle != "");
+            blockedRounds = areAllBlocked ? blockedRounds + 1 : 0;
             if (StopReason is not null
                 || blockedRounds > MaxBlockedRounds
                 || await AreRemovalsPausedAsync(cancellationToken))

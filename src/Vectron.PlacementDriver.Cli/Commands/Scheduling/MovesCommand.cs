@@ -80,6 +80,7 @@ internal static class MovesCommand
         }.AttachTo(new Command("cancel", "Cancels the move of a shard; refused once the removal of the old replica has started") { shard });
     }
 
+    // The move is done once the target has replaced the source as a replica, and no move from the source is left.
     private static bool HasMoved(ShardView? shard, ulong source, ulong target) =>
         shard is not null && shard.Replicas.Contains(target) && !shard.Replicas.Contains(source) && shard.Move?.SourceWorkerId != source;
 

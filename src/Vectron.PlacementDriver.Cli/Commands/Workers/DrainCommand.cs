@@ -66,6 +66,7 @@ internal static class DrainCommand
         var moves = progress.Moves.Where(move => move.SourceWorkerId == worker).ToArray();
         if (moves.Length > 0)
         {
+            // Add returns false for a phase that an earlier call has already seen.
             var stalled = moves.Where(move => !seenPhases.Add((move.ShardId, move.PhaseSinceUnixMs))).ToArray();
             return stalled.Take(MaxExplainedMoves).Select(move => $"shard {move.ShardId} is waiting: {move.WaitsFor}");
         }
@@ -92,6 +93,8 @@ internal static class DrainCommand
             }
 
             wasDraining |= view.Draining || view.State == "draining";
+
+            // A driver that reports health also sends the Draining flag.
             var reportsHealth = view.Health.Length > 0;
             var isUndrained = reportsHealth ? !view.Draining : view.State is "ready" or "joining";
             return wasDraining && isUndrained

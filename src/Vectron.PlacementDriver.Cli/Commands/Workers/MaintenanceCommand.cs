@@ -42,6 +42,7 @@ internal static class MaintenanceCommand
                 var waitsForStop = untilUnixMs != 0 && session.Get(ChangeWaiter.WaitOption);
                 if (waitsForStop && await waiter.FindRefusalAsync(cancellationToken) is { } refusal)
                 {
+                    // A result has no exit code of its own, so report the refusal as a wait that fails at once.
                     return new ChangeCommand.Result(refusal) { Poll = (_, _) => Task.FromResult((ExitCode.No, refusal)) };
                 }
 
@@ -88,6 +89,8 @@ internal static class MaintenanceCommand
         // Add almost a second. The driver applies the request a moment later and rounds the remaining time down, so
         // 10m would otherwise show as 599 s.
         var padded = duration + RoundingMargin;
+
+        // If the padding would exceed the longest allowed maintenance, stay just below that limit instead.
         var requested = padded > MaxDuration ? MaxDuration - RoundingMargin : padded;
         return (TimeProvider.System.GetUtcNow() + requested).ToUnixTimeMilliseconds();
     }

@@ -58,6 +58,7 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
                 unroutedTimestamp ??= time.GetTimestamp();
             }
 
+            // Count from when the worker left the routes. While it is still in a route, count from the wait's start.
             var remaining = routeTtl - time.GetElapsedTime(unroutedTimestamp ?? startTimestamp);
             reportProgress((int)Math.Ceiling(Math.Max(remaining.TotalSeconds, 0)));
             if (remaining <= TimeSpan.Zero)
@@ -82,6 +83,8 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
 
             // MayBeStopped is set during the maintenance, and until the worker's first heartbeat after it.
             CopyDescription[] copies = [.. listing.GetCopiesOnWorker(workerId)];
+
+            // TakesPart says that the replica runs and knows its leader. Older drivers do not send that field.
             var remaining = copies.Count(copy => copy.MayBeStopped || copy.Obstacle.Length > 0 || copy is { HasTakesPart: true, TakesPart: false });
             reportProgress(remaining);
             if (remaining == 0)

@@ -32,6 +32,9 @@ internal static class WorkerReference
     public static async Task<Session> ResolveAsync(Session session, CancellationToken cancellationToken)
     {
         var parsed = session.ParseResult;
+
+        // Collect the tokens that name a worker by address. They are compared by reference, so that an equal text in
+        // another argument is not replaced.
         var addresses = parsed.CommandResult.Children
             .Where(result => result is ArgumentResult { Argument.HelpName: HelpName } or OptionResult { Option.HelpName: HelpName })
             .SelectMany(result => result.Tokens).Where(token => IsAddress(token.Value)).ToHashSet(ReferenceEqualityComparer.Instance);
@@ -48,6 +51,7 @@ internal static class WorkerReference
     /// <summary>Finds the id of the only worker with an address or host. Names are compared, not resolved.</summary>
     internal static string FindId(IEnumerable<WorkerInfo> workers, string text)
     {
+        // A colon inside the brackets of an IPv6 address does not start a port. Without a port, any port matches.
         var hasPort = text.LastIndexOf(':') > text.LastIndexOf(']');
         var host = AddressText.GetNormalizedHost(hasPort ? text : $"{text}:0");
         var port = hasPort ? text[text.LastIndexOf(':')..] : "";
