@@ -16,7 +16,7 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// </summary>
 internal sealed partial class BackupSchedule : BackgroundService
 {
-    // A backup is reported as hanging after MinHangTimeout plus one second for this many shards.
+    // A backup is reported as hanging after MinHangTimeout plus the time that writing its shards takes at this rate.
     private const int ShardsPerSecond = 5_000;
 
     // The Linux error numbers ENOSPC and EDQUOT.
@@ -81,6 +81,7 @@ internal sealed partial class BackupSchedule : BackgroundService
             return;
         }
 
+        // While no scheduled backup is due, an extra backup may be due.
         var isExtra = !IsBackupDue();
         if (isExtra && !extra.Check(replication.Current))
         {
@@ -151,7 +152,9 @@ internal sealed partial class BackupSchedule : BackgroundService
 
     // Only a failure of the same kind counts, so that a failed extra backup does not delay a scheduled one.
     private bool HasFailedRecently(bool isExtra) =>
-        lastFailure?.WasExtra == isExtra && time.GetElapsedTime(lastFailure.Value.Timestamp) < RetryDelay;
+        lastFailure is { } failure
+        && failure.WasExtra == isExtra
+        && time.GetElapsedTime(failure.Timestamp) < RetryDelay;
 
     private bool IsBackupDue()
     {
@@ -192,6 +195,7 @@ internal sealed partial class BackupSchedule : BackgroundService
             return;
         }
 
+        // Check again: the backup file that was found above may make this backup unnecessary.
         var isDue = isExtra ? extra.Check(state) : IsBackupDue();
         if (!isDue)
         {

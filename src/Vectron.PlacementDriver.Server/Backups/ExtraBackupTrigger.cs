@@ -62,16 +62,20 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
     /// </summary>
     public void PauseAfter(TimeSpan duration)
     {
-        var start = Now - duration;
-        var end = (pauseEnd > start ? pauseEnd : start) + (duration * TimeShareDivisor);
+        // Each backup reserves TimeShareDivisor times its duration. The reserved time begins when the backup began, or
+        // when the previous pause ends if that is later.
+        var backupStart = Now - duration;
+        var reservedFrom = pauseEnd > backupStart ? pauseEnd : backupStart;
+        var end = reservedFrom + (duration * TimeShareDivisor);
 
         // The pause lasts at most one backup interval. Otherwise a volume that hung for hours would prevent extra
         // backups for days.
         pauseEnd = end - Now < backupInterval ? end : Now + backupInterval;
     }
 
-    // Looks for workers that were added, removed or retired, and for shards whose placement differs. Collections need
-    // no check, because creating or deleting a collection also changes its shards.
+    // Looks for workers that were added, removed or retired, and for shards whose placement differs. An added or
+    // removed worker is null on one side, so comparing IsRetired finds that worker too. Collections need no check,
+    // because creating or deleting a collection also changes its shards.
     private static bool HasChanged(PlacementSnapshot before, PlacementSnapshot after) =>
         after.Workers.FindChangesSince(before.Workers).Any(pair => pair.Before?.IsRetired != pair.After?.IsRetired)
         || after.Shards.FindChangesSince(before.Shards).Any(pair => !HasSamePlacement(pair.Before, pair.After));

@@ -47,6 +47,7 @@ internal sealed class LogQueue : ILogEventSink, ILoggingFailureListener, IAsyncL
     /// <inheritdoc/>
     public void Emit(LogEvent logEvent)
     {
+        // The report of a loss is itself a log line. That line must not trigger another report.
         if (Volatile.Read(ref hasUnreportedLoss) && !IsFrom(logEvent, typeof(LogLossReporter).FullName))
         {
             ReportLossIfRecovered();
@@ -74,7 +75,9 @@ internal sealed class LogQueue : ILogEventSink, ILoggingFailureListener, IAsyncL
     {
         foreach (var logEvent in events ?? [])
         {
-            _ = Interlocked.Increment(ref IsFrom(logEvent, AuditLog.Category) ? ref droppedAuditLines : ref droppedOtherLines);
+            var isAuditLine = IsFrom(logEvent, AuditLog.Category);
+            ref var droppedLines = ref isAuditLine ? ref droppedAuditLines : ref droppedOtherLines;
+            _ = Interlocked.Increment(ref droppedLines);
             Volatile.Write(ref hasUnreportedLoss, true);
             LineDropped?.Invoke();
         }

@@ -15,8 +15,8 @@ internal static class LogSetup
 {
     private const string OutputTemplate = "{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u3} {Message:lj}{NewLine}{Exception}";
 
-    // This template omits the format "j". With that format, the pipe's formatter would put enums, ids and durations in
-    // quotes, although the console's sink does not.
+    // The template for PipeSink. It lacks the message format "j" (JSON), which would make PipeSink put enums, ids and
+    // durations in quotes. The console's sink prints them without quotes, and both outputs should look the same.
     private const string PipeOutputTemplate = "{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u3} {Message:l}{NewLine}{Exception}";
 
     // Log sources whose Information-level messages matter to developers, not to operators.

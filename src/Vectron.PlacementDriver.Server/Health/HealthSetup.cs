@@ -22,6 +22,7 @@ internal static class HealthSetup
         services.AddSingleton<MemberMonitor>().AddHostedService(provider => provider.GetRequiredService<MemberMonitor>());
         services.AddGrpcHealthChecks(health =>
         {
+            // The empty name stands for the whole server. Both names report the result of all checks.
             health.Services.Map("", _ => true);
             health.Services.Map(Contract.PlacementService.Descriptor.FullName, _ => true);
         }).AddCheck<ReadinessCheck>("ready");

@@ -61,7 +61,8 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
                 continue;
             }
 
-            // A retired worker without replicas is removed from the worker list immediately.
+            // The worker has left the worker list. A retired worker without replicas leaves at once, so its retirement
+            // can be seen only among the absent workers.
             if (state.AbsentWorkers.GetValueOrDefault(previous!.Id)?.Worker is { IsRetired: true } retired)
             {
                 LogChanges(previous, retired, state);
@@ -88,12 +89,13 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
     {
         var health = HealthOf.Worker(worker);
         var hasHealthChanged = previous is null || HealthOf.Worker(previous) != health;
+        var wasSuspect = previous is { IsSuspect: true };
         if (IsUnhealthy(health) && hasHealthChanged)
         {
             unhealthyWorkerIds.Add(worker.Id);
             Warn(worker, HealthNames.Of(health), ExplainHealth(worker, state.ClockUnixMs));
         }
-        else if (worker.IsSuspect && previous?.IsSuspect != true)
+        else if (worker.IsSuspect && !wasSuspect)
         {
             unhealthyWorkerIds.Add(worker.Id);
             Warn(worker, SuspectStatus, "its connection has closed or its heartbeats are overdue, so routes avoid it");
@@ -107,7 +109,9 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
             }
         }
 
-        if (worker.IsUnstableAt(state.ClockUnixMs) && previous?.IsUnstableAt(state.ClockUnixMs) != true)
+        var hasBecomeUnstable = worker.IsUnstableAt(state.ClockUnixMs)
+            && (previous is null || !previous.IsUnstableAt(state.ClockUnixMs));
+        if (hasBecomeUnstable)
         {
             Warn(worker, UnsteadyStatus, $"it has restarted {worker.LastReturn!.Restarts} times in a row, and gets no new replicas until it is stable");
         }

@@ -53,8 +53,8 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         var frames = new Http2FrameLimiter(connection.Transport.Input, budget, delay => PauseOrAbortAsync(connection, clientAddress, budget, delay));
         connection.Transport = new MeteredPipe(frames, new CountingPipeWriter(connection.Transport.Output, budget));
 
-        // If the node itself closes the connection, the worker on it must not become suspect. Kestrel cancels this
-        // token whichever side asks to close. A GOAWAY frame from the client shows that the client asked.
+        // A closed connection normally suggests that its worker has crashed, but not if the node asked to close it.
+        // Kestrel cancels this token whichever side asks. If the client has sent no GOAWAY frame, the node asked.
         var closeRequested = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? CancellationToken.None;
         await using var registration = closeRequested.Register(() =>
         {
@@ -168,6 +168,7 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
             return address.MapToIPv4();
         }
 
+        // Keep the first eight bytes. An IPv4 address has only four, so it stays unchanged.
         var bytes = address.GetAddressBytes();
         bytes.AsSpan(Math.Min(bytes.Length, 8)).Clear();
         return new IPAddress(bytes);

@@ -128,6 +128,8 @@ internal static partial class EntryPoint
                 ignoredSignals.Logger = logger;
                 Array.ForEach(warnings, warning => Log.SettingIgnored(logger, warning));
                 await StartUnlessStoppedAsync(app);
+
+                // This task completes only if the Raft log or the state machine fails.
                 failure = app.Services.GetRequiredService<ReplicationHost>().Failure;
                 await app.WaitForShutdownAsync();
             }

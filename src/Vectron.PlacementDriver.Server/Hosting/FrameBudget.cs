@@ -59,6 +59,8 @@ internal sealed class FrameBudget(TimeProvider time)
     /// <param name="newestStreamId">The newest call's stream id. Stream ids only grow (RFC 9113, section 5.1.1).</param>
     public int UpdateFreeResetThreshold(int newestStreamId)
     {
+        // A checkpoint notes the newest stream id and the time. Once the checkpoint is old enough, so are all streams
+        // up to its id, and a new checkpoint is taken.
         if (time.GetElapsedTime(checkpointTimestamp) >= MinAgeForFreeReset)
         {
             maxFreeResetStreamId = checkpointStreamId;
@@ -83,12 +85,14 @@ internal sealed class FrameBudget(TimeProvider time)
             return TimeSpan.Zero;
         }
 
+        // Each call that was answered since the last charge earns one free reset.
         var newCallCount = AnsweredCallCount - creditedCallCount;
         creditedCallCount += newCallCount;
         freeResets = Math.Min(MaxFreeResets, freeResets + newCallCount);
         var usedFreeResets = Math.Min(resets, freeResets);
         freeResets -= usedFreeResets;
 
+        // Frames are earned by elapsed time, by sent bytes and by answered calls. Leftover bytes count next time.
         var now = time.GetTimestamp();
         var refill = time.GetElapsedTime(lastRefillTimestamp, now).TotalSeconds * FramesPerSecond;
         lastRefillTimestamp = now;

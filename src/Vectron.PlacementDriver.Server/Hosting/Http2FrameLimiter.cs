@@ -96,6 +96,7 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
         return budget.Spend(frames, resets);
     }
 
+    // Alternates between collecting a frame's header and skipping its payload. Either may span several calls.
     private void CountFrames(ReadOnlySpan<byte> bytes, ref int frames, ref int resets)
     {
         while (!bytes.IsEmpty)
@@ -116,21 +117,24 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
             {
                 headerBytesRead = 0;
 
-                // A frame header starts with the payload's length (three bytes) and the frame's type (one byte).
-                bytesToSkip = (header[0] << 16) | (header[1] << 8) | header[2];
+                // A frame header has the payload's length (three bytes), the type (one byte), the flags (one byte)
+                // and the stream id (four bytes, of which the top bit is reserved).
+                var payloadLength = (header[0] << 16) | (header[1] << 8) | header[2];
+                var frameType = header[3];
+                bytesToSkip = payloadLength;
                 var streamId = BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(StreamIdOffset)) & int.MaxValue;
-                switch (header[3])
+                switch (frameType)
                 {
                     case HeadersFrameType:
                         newestStreamId = Math.Max(newestStreamId, streamId);
                         break;
-                    case DataFrameType when bytesToSkip > 0:
+                    case DataFrameType when payloadLength > 0:
                         break;
                     case ResetStreamFrameType:
                         resets += streamId > maxFreeResetStreamId ? 1 : 0;
                         break;
                     default:
-                        HasReceivedGoAway |= header[3] == GoAwayFrameType;
+                        HasReceivedGoAway |= frameType == GoAwayFrameType;
                         frames++;
                         break;
                 }

@@ -116,7 +116,8 @@ internal static class Listeners
         return next(context);
     }
 
-    // A machine without IPv6 has no ::1; Kestrel then serves localhost over IPv4 alone.
+    // Every bind error is fatal, unless a loopback address is merely unavailable. A machine without IPv6 has no ::1,
+    // and Kestrel then serves localhost over IPv4 alone.
     private static bool IsFatalBindError(EndPoint endpoint, SocketError error)
     {
         var isLoopback = endpoint is IPEndPoint ip && IPAddress.IsLoopback(ip.Address);

@@ -23,7 +23,8 @@ internal static class ProgramVersion
         var informationalVersion = typeof(ProgramVersion).Assembly
             .GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "0";
         var parts = informationalVersion.Split('+', 2);
-        var revision = parts.Length == 1 ? "" : parts[1][..Math.Min(RevisionDigits, parts[1].Length)] + ".";
+        var hasRevision = parts.Length > 1;
+        var revision = hasRevision ? parts[1][..Math.Min(RevisionDigits, parts[1].Length)] + "." : "";
 
         // The compiler derives a module's id from everything that it compiles.
         var moduleIds = new[] { typeof(ProgramVersion), typeof(IReplicationHost), typeof(PlacementSnapshot), typeof(WorkerInfo) }

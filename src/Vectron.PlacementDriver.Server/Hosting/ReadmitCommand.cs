@@ -38,7 +38,8 @@ internal static class ReadmitCommand
 
         try
         {
-            return await SendRequestAsync(target, new ReadmitMemberRequest { NodeId = nodeId, Incarnation = incarnation }, time, output, error);
+            var request = new ReadmitMemberRequest { NodeId = nodeId, Incarnation = incarnation };
+            return await ReadmitAtLeaderAsync(target, request, time, output, error);
         }
         catch (CredentialException exception)
         {
@@ -47,7 +48,7 @@ internal static class ReadmitCommand
         }
     }
 
-    private static async Task<ServerExitCode> SendRequestAsync(
+    private static async Task<ServerExitCode> ReadmitAtLeaderAsync(
         CommandTarget target, ReadmitMemberRequest request, TimeProvider time, TextWriter output, TextWriter error)
     {
         var failure = await SendRequestAsync(target, target.Address, request, time);

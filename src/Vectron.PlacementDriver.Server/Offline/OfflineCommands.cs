@@ -64,10 +64,10 @@ internal static class OfflineCommands
                     SnapshotCodec.Write((await ReadStateAsync(path, ParseIndex(index), cancellationToken)).State, output);
                     return ServerExitCode.Ok;
                 case [DiffCommand, var path, var from]:
-                    await CompareAsync(path, from, path, null, output, cancellationToken);
+                    await CompareAsync(path, from, toIndex: null, output, cancellationToken);
                     return ServerExitCode.Ok;
                 case [DiffCommand, var path, var from, var to]:
-                    await CompareAsync(path, from, path, to, output, cancellationToken);
+                    await CompareAsync(path, from, to, output, cancellationToken);
                     return ServerExitCode.Ok;
                 case [SalvageCommand, var path, var file]:
                     return await SalvageAsync(path, file, isLossAccepted: false, error, cancellationToken);
@@ -115,19 +115,19 @@ internal static class OfflineCommands
     }
 
     private static async Task CompareAsync(
-        string fromPath, string from, string toPath, string? to, Stream output, CancellationToken cancellationToken)
+        string path, string fromIndexOrSecondFile, string? toIndex, Stream output, CancellationToken cancellationToken)
     {
         // The arguments are either two backup files, or one data directory and the indexes to compare.
         OfflineState before, after;
-        if (File.Exists(fromPath))
+        if (File.Exists(path))
         {
-            before = await ReadStateAsync(fromPath, index: null, cancellationToken);
-            after = await ReadStateAsync(path: from, index: null, cancellationToken);
+            before = await ReadStateAsync(path, index: null, cancellationToken);
+            after = await ReadStateAsync(fromIndexOrSecondFile, index: null, cancellationToken);
         }
         else
         {
-            before = await ReadStateAsync(fromPath, ParseIndex(from), cancellationToken);
-            after = await ReadStateAsync(toPath, to is null ? null : ParseIndex(to), cancellationToken);
+            before = await ReadStateAsync(path, ParseIndex(fromIndexOrSecondFile), cancellationToken);
+            after = await ReadStateAsync(path, toIndex is null ? null : ParseIndex(toIndex), cancellationToken);
         }
 
         var writer = new StreamWriter(output, leaveOpen: true) { NewLine = "\n" };
@@ -185,6 +185,8 @@ internal static class OfflineCommands
         var file = File.OpenRead(path);
         await using var fileScope = file;
         var state = SnapshotCodec.Read(file);
+
+        // A backup has no node identity and no log, so its ids are empty and all its log indexes are the state's index.
         return index is null || index == state.AppliedIndex
             ? new OfflineState(0, 0, "", state.AppliedIndex, state.AppliedIndex, state.AppliedIndex, state)
             : throw new DataDirectoryException($"{path} is a backup and has only the state at index {state.AppliedIndex}");

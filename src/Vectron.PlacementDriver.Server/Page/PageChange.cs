@@ -72,10 +72,14 @@ internal sealed record PageChange
     {
         var newSnapshot = current.Snapshot;
         var changes = StateChanges.Between(previous?.Snapshot ?? PlacementSnapshot.Empty, newSnapshot);
+
+        // An unchanged worker or shard is sent too if its health has changed. The first message has every object
+        // anyway, so it compares the current health with itself, which adds nothing.
+        var healthBaseline = previous ?? current;
         var changedWorkers = GetPresent(changes.Workers)
-            .UnionBy(current.FindWorkersWithChangedCopies(previous ?? current), worker => worker.Id);
+            .UnionBy(current.FindWorkersWithChangedCopies(healthBaseline), worker => worker.Id);
         var changedShards = GetPresent(changes.Shards)
-            .UnionBy(current.FindShardsWithChangedHealth(previous ?? current), shard => shard.Id);
+            .UnionBy(current.FindShardsWithChangedHealth(healthBaseline), shard => shard.Id);
         return new PageChange
         {
             Whole = previous is null,

@@ -40,6 +40,7 @@ internal sealed record PageShard(
         PageMove.Of(state.Snapshot, shard),
         shard.Scrub?.CleanUnixMs ?? 0);
 
+    // Bit N of the mask is set if the shard's replica at position N is not live.
     private static ulong[]? FindNotLive(Shard shard, ulong mask) => mask == 0 ? null : [.. shard.Replicas.Where((_, position) => (mask & (1UL << position)) != 0)];
 
     private static string ToHex(ulong hash) => hash.ToString("x16", CultureInfo.InvariantCulture);

@@ -46,10 +46,9 @@ internal sealed partial class PlacementService
 
         context.GetHttpContext().Features.Get<HeartbeatConnection>()?.RecordAnswer(worker.Id, outcome.HeartbeatUnixMs ?? worker.LastHeartbeatUnixMs);
 
-        // A worker is normally refused if it runs a shard that was never assigned to it. There are two exceptions: the
-        // cluster is frozen, or the worker reports a state newer than the driver's. In both cases the driver's state
-        // may be outdated, and the shard may really belong to the worker. So the worker gets an empty assignment list
-        // instead of being refused.
+        // A worker that runs a shard that was never assigned to it is refused, unless the driver's own state may be
+        // outdated. That is so if the cluster is frozen, or if the worker reports ids or epochs newer than the
+        // driver's (ShowsLaterState). Such a worker gets the normal response below, with an empty assignment list.
         if (worker.ShowsLaterState == true && snapshot.Freeze is null)
         {
             Log.LaterState(logger, worker.Id, worker.RaftAddress);

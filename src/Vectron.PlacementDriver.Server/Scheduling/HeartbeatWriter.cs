@@ -10,6 +10,7 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// </summary>
 internal sealed class HeartbeatWriter(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
+    private const long LongAgo = 0;
     private const int ChecksPerInterval = 10;
 
     private long lastCheckTimestamp;
@@ -32,7 +33,8 @@ internal sealed class HeartbeatWriter(IReplicationHost replication, TimeProvider
         // One command holds a limited number of heartbeats. If this command is full, more heartbeats may be waiting, so
         // run the next check without delay.
         var dueHeartbeats = replication.BufferedHeartbeats.BuildDueCommand(state, replication.NowUnixMs);
-        lastCheckTimestamp = dueHeartbeats is not null && HeartbeatBuffer.IsFull(dueHeartbeats) ? 0 : time.GetTimestamp();
+        var mayHaveMore = dueHeartbeats is not null && HeartbeatBuffer.IsFull(dueHeartbeats);
+        lastCheckTimestamp = mayHaveMore ? LongAgo : time.GetTimestamp();
         return dueHeartbeats;
     }
 }

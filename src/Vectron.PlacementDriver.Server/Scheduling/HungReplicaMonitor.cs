@@ -56,6 +56,7 @@ internal sealed class HungReplicaMonitor : IScheduledTask
             return null;
         }
 
+        // A new observation period means that this node may have missed heartbeats, so its observations start over.
         if (observationStartUnixMs != observationPeriod.SinceUnixMs)
         {
             observationStartUnixMs = observationPeriod.SinceUnixMs;
@@ -148,6 +149,7 @@ internal sealed class HungReplicaMonitor : IScheduledTask
         return isReportExpected ? lastReportUnixMs : null;
     }
 
+    // Records a replica's progress marker, and returns whether the marker has been the same for stallMs.
     private bool IsStalled((ulong Worker, ulong Shard) key, long? progressMarker, long stallMs)
     {
         if (progressMarker is not { } currentMarker)

@@ -39,6 +39,7 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
             return null;
         }
 
+        // A different term means that this node has just become the leader.
         if (term != status.Term)
         {
             (term, leaderSinceTimestamp, lastCheckTimestamp) = (status.Term, time.GetTimestamp(), time.GetTimestamp());

@@ -28,7 +28,8 @@ internal sealed class CallerAuthenticator(Credentials credentials, TimeProvider 
         var connection = context.Features.Get<CallerFeature>();
         if (connection is { Credentials.Superseded.IsCompleted: true })
         {
-            // Close the connection gracefully, so that the client reconnects with the current credentials.
+            // The node's credentials were replaced after this connection's handshake. Close the connection gracefully,
+            // so that the client reconnects and is checked against the current credentials.
             context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
         }
 

@@ -15,6 +15,7 @@ internal sealed class CallerRateLimiter : IDisposable
             // Never limit other nodes: slowing down Raft would make the whole cluster unavailable.
             Identity { Role: Role.Peer } => RateLimitPartition.GetNoLimiter(caller),
             Identity { Role: Role.Gateway or Role.Operator } => CreateBucket(caller, options.GatewayRateLimit),
+            // Workers and anonymous callers.
             _ => CreateBucket(caller, options.WorkerRateLimit),
         });
 
@@ -43,6 +44,7 @@ internal sealed class CallerRateLimiter : IDisposable
         return allowsAnonymous ? new AnonymousEndpointKey(address) : address;
     }
 
+    // A bucket gets a tenth of its tokens every 100 ms. Below ten calls per second, it gets one token at a time.
     private static RateLimitPartition<object> CreateBucket(object caller, int callsPerSecond) =>
         RateLimitPartition.GetTokenBucketLimiter(caller, _ => new TokenBucketRateLimiterOptions
         {

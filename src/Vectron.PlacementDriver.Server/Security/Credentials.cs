@@ -92,9 +92,11 @@ internal sealed class Credentials
             return true;
         }
 
-        return previous is not null && ValidateClientUsage(previous) is null;
+        var didPreviousAllowClientUsage = previous is not null && ValidateClientUsage(previous) is null;
+        return didPreviousAllowClientUsage;
     }
 
+    // Returns why this node cannot use the certificate; null if it can.
     private string? ValidateUsage(TlsMaterial tls, TlsMaterial? previous)
     {
         if (ValidateClientUsage(tls) is { } error && NeedsClientUsage(previous))
@@ -110,6 +112,7 @@ internal sealed class Credentials
         return TrialHandshake.FindError(tls) is { } failure ? $"a TLS handshake with it fails: {failure}" : null;
     }
 
+    // Returns why the certificate is not valid for a TLS client; null if it is valid.
     private string? ValidateClientUsage(TlsMaterial tls)
     {
         var result = CertificateValidator.Validate(

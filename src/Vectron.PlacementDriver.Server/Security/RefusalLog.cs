@@ -113,6 +113,8 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     // Omits the port, which changes with every attempt.
     private static string FormatAddress(EndPoint? from) => (from as IPEndPoint)?.Address.ToString() ?? "an unknown address";
 
+    // Allows each entryKey once per source and minute. Beyond MaxSources, new sources share the source OtherAddresses.
+    // A message that makes up its own source name, such as "ADDRESS floods", does not use up the address's lines.
     private bool ShouldLog(string from, string entryKey, bool isSubjectToMaxSources = true)
     {
         lock (sync)

@@ -35,6 +35,8 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
     private async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         var caller = connection.Features.Get<CallerFeature>();
+
+        // A client's connection ends when the client's certificate expires. Connections between nodes are exempt.
         var canExpire = kind != ListenerKind.Peers && caller?.AuthenticationResult.Identity is not null;
         var expiry = canExpire ? new ConnectionExpiryMonitor(time) : null;
         _ = expiry?.MonitorAsync(connection, caller!.NotAfter);

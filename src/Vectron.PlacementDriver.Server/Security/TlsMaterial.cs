@@ -49,7 +49,8 @@ internal sealed class TlsMaterial
         return SslStreamCertificateContext.Create(ReadCertificateWithKey(certificatePath, keyPath), issuers, offline: true);
     }
 
-    // A renewed authority may be listed with both its old and its new certificate, so use the later expiry.
+    // Follows the chain of issuers and returns its earliest expiry. If a renewed issuer is listed twice, its
+    // certificate with the later expiry counts. The steps are limited, because a root is its own issuer.
     private static DateTimeOffset FindChainExpiry(X509Certificate2 certificate, X509Certificate2Collection issuers)
     {
         var (expiry, current) = (certificate.NotAfter, certificate);

@@ -30,7 +30,8 @@ internal sealed record HostPort(string Host, int Port)
             return true;
         }
 
-        result = AddressParser.Split(text) is ("", var port and > 0) ? new HostPort("", port) : null;
+        var (host, port) = AddressParser.Split(text);
+        result = host is "" && port > 0 ? new HostPort("", port) : null;
         return result is not null;
     }
 

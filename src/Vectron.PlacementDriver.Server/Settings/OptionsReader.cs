@@ -19,7 +19,10 @@ internal static class OptionsReader
         var raft = reader.ReadAddress(NodeSettings.RaftAddr);
         var nodeId = reader.ReadId(NodeSettings.NodeId);
         var members = reader.ReadMembers(NodeSettings.InitialMembers);
-        if (!values[NodeSettings.InitialMembers].IsExplicit && !values[NodeSettings.AdvertiseRaftAddr].IsExplicit && raft.Port != 0)
+        var usesDefaultMembers = !values[NodeSettings.InitialMembers].IsExplicit
+            && !values[NodeSettings.AdvertiseRaftAddr].IsExplicit;
+        var isRaftAddressValid = raft.Port != 0;
+        if (usesDefaultMembers && isRaftAddressValid)
         {
             // By default this node is the only member, on the port of -raft-addr.
             members = [.. members.Select(member => member with { RaftAddress = member.RaftAddress with { Port = raft.Port } })];

@@ -152,6 +152,7 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
         }
         else if (path.Any(char.IsControl) && !System.IO.Path.Exists(path))
         {
+            // Control characters are usually a mistake, so they are accepted only in a path that exists.
             errors.Add(values[setting], "must be a path without control characters; if the value comes from a file, check that file for Windows line endings");
         }
 

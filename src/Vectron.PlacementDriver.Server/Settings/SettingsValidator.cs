@@ -126,6 +126,8 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
     private void CheckMembers(PlacementDriverOptions options)
     {
         var members = options.InitialMembers;
+
+        // The list is empty only if no entry could be read, and those errors have already been reported.
         if (members.Length is not (0 or 1 or 3 or 5))
         {
             AddError(

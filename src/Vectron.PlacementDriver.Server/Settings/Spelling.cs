@@ -36,6 +36,7 @@ internal static class Spelling
     // The edit distance, in which swapping two neighbouring letters counts as one edit.
     private static int GetEditDistance(string first, string second)
     {
+        // edits[i, j] is the distance between the prefixes first[..i] and second[..j].
         var edits = new int[first.Length + 1, second.Length + 1];
         for (var i = 0; i <= first.Length; i++)
         {

@@ -94,9 +94,12 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
         }
     }
 
+    // Measures how fast calls finished in the window that has just ended, and starts, adjusts or stops shedding.
     private void EndWindow(long timestamp)
     {
         var windowLength = time.GetElapsedTime(windowStartTimestamp, timestamp);
+
+        // Another thread may have ended the window just before this thread got the lock.
         if (windowLength < Window)
         {
             return;

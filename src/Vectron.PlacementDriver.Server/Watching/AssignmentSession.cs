@@ -31,9 +31,11 @@ internal sealed class AssignmentSession(
         var confirmation = confirmer.ConfirmAsync(cancellationToken);
         while (true)
         {
-            // The confirmation proves that this node's state is up to date. Check it before reading the feed, so that
-            // the feed already contains everything that was confirmed.
-            var isConfirmed = confirmation.IsCompleted;
+            // A confirmation is a periodic check that this node's state is up to date; its result is null if it failed.
+            // Test for its completion before reading the feed, so that the feed has everything that was confirmed.
+            var hasConfirmationEnded = confirmation.IsCompleted;
+
+            // This session needs no past steps, only the latest state and the task that signals the next change.
             var lookup = feed.FindStepsAfter(feed.LatestState.Revision);
             var worker = lookup.LatestState.Workers.GetValueOrDefault(workerId)
                 ?? throw RpcStatus.NotFound(WorkerRule.NotFound(workerId));
@@ -42,7 +44,7 @@ internal sealed class AssignmentSession(
                 await output.WriteAsync(CreateListResponse(lookup.LatestState, worker, sentRevision, needsSnapshot), cancellationToken);
                 (sentRevision, needsSnapshot) = (lookup.LatestState.Revision, false);
             }
-            else if (isConfirmed)
+            else if (hasConfirmationEnded)
             {
                 if (await confirmation is { } elapsed)
                 {
@@ -61,6 +63,7 @@ internal sealed class AssignmentSession(
 
     private WatchResponse CreateListResponse(PlacementSnapshot snapshot, Worker worker, long sentRevision, bool needsSnapshot)
     {
+        // A list response has all the fields of a progress response, so start from a progress response.
         var response = CreateProgressResponse(snapshot, TimeSpan.Zero);
         // Picture is the protocol's name for a full snapshot.
         response.Step = needsSnapshot ? WatchStep.Picture : WatchStep.Changes;

@@ -26,6 +26,7 @@ internal static class RetainedMemory
     /// <summary>The bytes of the records that a change has replaced.</summary>
     public static long Estimate(StateChanges changes)
     {
+        // Workers vary in size. Every other changed record has a fixed cost, and one record is added as overhead.
         var otherRecordCount = 1 + changes.Count - changes.Workers.Length;
         var workerBytes = changes.Workers.Sum(change => Estimate((change.Before ?? change.After)!));
         return ((long)BytesPerRecord * otherRecordCount) + workerBytes;

@@ -49,7 +49,7 @@ internal sealed class WatchFeed
     {
         lock (sync)
         {
-            // Search backwards: most watchers are near the end.
+            // Find the last step that the watcher already has. Search backwards: most watchers are near the end.
             var node = steps.Last;
             while (node is not null && node.Value.Changes.Revision > revision)
             {
@@ -61,7 +61,7 @@ internal sealed class WatchFeed
             // A watcher cannot resume from a revision that is too old or too new. Nor can it resume from a revision in
             // the middle of a log entry, because no state was ever published at such a revision.
             var isOutOfRange = revision < oldestRevision || revision > latestState.Revision;
-            var isWithinEntry = next?.Value.Changes.FromRevision < revision;
+            var isWithinEntry = next is not null && next.Value.Changes.FromRevision < revision;
             var needsSnapshot = isOutOfRange || isWithinEntry;
             return new WatchLookup(needsSnapshot, needsSnapshot ? [] : GetStepsFrom(next), latestState, changeSignal.Task);
         }

@@ -27,9 +27,9 @@ internal sealed class WatchSession(
         var confirmation = confirmer.ConfirmAsync(cancellationToken);
         while (true)
         {
-            // The confirmation proves that this node's state is up to date. Check it before reading the feed, so that
-            // the feed already contains everything that was confirmed.
-            var isConfirmed = confirmation.IsCompleted;
+            // A confirmation is a periodic check that this node's state is up to date; its result is null if it failed.
+            // Test for its completion before reading the feed, so that the feed has everything that was confirmed.
+            var hasConfirmationEnded = confirmation.IsCompleted;
             var lookup = feed.FindStepsAfter(revision);
             if (lookup.NeedsSnapshot)
             {
@@ -39,7 +39,7 @@ internal sealed class WatchSession(
             {
                 revision = await SendChangesAsync(lookup.Steps, cancellationToken);
             }
-            else if (isConfirmed)
+            else if (hasConfirmationEnded)
             {
                 if (await confirmation is { } elapsed)
                 {

@@ -112,6 +112,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         }
     }
 
+    // Each ToView overload converts one kind of object, and returns null if this view does not show the object.
     private WorkerView? ToView(Worker worker)
     {
         if (WorkerId != 0 && worker.Id != WorkerId)

@@ -61,7 +61,8 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
     /// <param name="call">The call.</param>
     public void Record(Command command, ImmutableArray<string> forecast, PlacementSnapshot after, ServerCallContext call)
     {
-        // The warnings about a lost disk or a creation need no planning.
+        // The warnings about a lost disk or a creation need no forecast, only the state after the command. A creation
+        // with options comes from an operator and is always checked. Other creations are sampled, except in dry runs.
         var isCheckedNow = command switch
         {
             DeclareDiskLost or CreateCollection { Options: not null } => true,

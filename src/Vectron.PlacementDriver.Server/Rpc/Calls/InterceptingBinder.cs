@@ -18,6 +18,7 @@ internal sealed class InterceptingBinder(IServiceProvider services, AuditInterce
     /// <inheritdoc/>
     public void OnServiceMethodDiscovery(ServiceMethodProviderContext<InterceptingBinder> context)
     {
+        // BindServices calls AddMethod below for each gRPC method, and AddMethod registers the method in this context.
         methods = context;
         RpcSetup.BindServices(this, services);
     }
@@ -25,7 +26,9 @@ internal sealed class InterceptingBinder(IServiceProvider services, AuditInterce
     /// <inheritdoc/>
     public override void AddMethod<TRequest, TResponse>(Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler)
     {
-        var call = audit.Intercept(method, rpc.Intercept(method, workerIdentity?.Intercept(handler!) ?? handler!));
+        // A call passes the audit log, the RpcInterceptor and, if TLS is on, the check of the worker's identity.
+        var checkedHandler = workerIdentity?.Intercept(handler!) ?? handler!;
+        var call = audit.Intercept(method, rpc.Intercept(method, checkedHandler));
         methods!.AddUnaryMethod(method, Metadata, (_, request, context) => call(request, context));
     }
 

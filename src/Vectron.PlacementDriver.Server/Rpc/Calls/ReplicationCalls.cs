@@ -51,6 +51,8 @@ internal sealed class ReplicationCalls(
     public async Task<TResponse> ReadRoutesAsync<TResponse>(ServerCallContext call, Func<PlacementSnapshot, TResponse> answer, string? collection = null)
         where TResponse : class
     {
+        // If a stale answer is allowed, first try a read that does not wait for an election. Without a leader, answer
+        // from this node's own state. If that fails too, the normal read below waits for a leader.
         PlacementSnapshot? snapshot = null;
         if (staleReads.IsEnabled && !RpcMetadata.HasConsistency(call))
         {
@@ -117,8 +119,7 @@ internal sealed class ReplicationCalls(
     /// </summary>
     public async Task CreateCollectionAsync(CreateCollection command, IMessage request, ServerCallContext call)
     {
-        var mayPause = DryRunContext.Of(call) is null
-            && !replication.Current.Idempotency.ByKey.ContainsKey(RpcMetadata.GetIdempotencyKey(call) ?? "");
+        var mayPause = DryRunContext.Of(call) is null && !IsRetryOfCommittedCall(call);
         await ExecuteCommandAsync(command, request, call);
         if (mayPause)
         {
@@ -129,6 +130,9 @@ internal sealed class ReplicationCalls(
     /// <summary>Computes an answer that plans moves, or shares an earlier one. See <see cref="ForecastRunner"/>.</summary>
     public Task<T> ForecastAsync<T>(PlacementSnapshot state, object question, ServerCallContext call, Func<CancellationToken, T> compute)
         where T : notnull => forecasts.ShareAsync(state, question, compute, call.CancellationToken);
+
+    private bool IsRetryOfCommittedCall(ServerCallContext call) =>
+        replication.Current.Idempotency.ByKey.ContainsKey(RpcMetadata.GetIdempotencyKey(call) ?? "");
 
     // A stopped node must not serve reads: it has left the cluster, or its state cannot be trusted.
     private PlacementSnapshot ReadLocalState() => replication.Status is { Role: RaftRole.Stopped } stopped

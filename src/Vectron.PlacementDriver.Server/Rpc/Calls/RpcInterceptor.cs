@@ -29,6 +29,8 @@ internal sealed partial class RpcInterceptor(
         where TResponse : class
     {
         var limiter = limiters.FindRule(method.FullName)?.Limiter;
+
+        // A failed call must return a response too. CompleteCall keeps this placeholder from being sent.
         var emptyResponse = method.ResponseMarshaller.ContextualDeserializer(new EmptyPayload());
         return async (request, context) =>
         {
@@ -108,13 +110,15 @@ internal sealed partial class RpcInterceptor(
         context.ResponseTrailers.Add(RoleTrailers[(int)replication.Role]);
         if (elapsed >= FirstRoutes.PollInterval)
         {
-            // The wait for the first routes of a new collection is not the node's latency.
+            // The wait for the first routes of a new collection is not the node's latency. A call that took less than
+            // one poll interval has not waited, so it skips this lookup.
             elapsed -= FirstRoutes.GetWaitedTime(context);
         }
 
         metrics.RecordCall(method, status, elapsed);
         if (status != StatusCode.Cancelled)
         {
+            // Each answered call lets the connection send more HTTP/2 frames before it counts as a flood.
             httpContext.Features.Get<FrameBudget>()?.RecordAnsweredCall();
         }
 

@@ -55,6 +55,8 @@ internal sealed class StaleReads : BackgroundService
         {
             // The state is up to date as of the read's start, however long the read takes.
             var startTimestamp = time.GetTimestamp();
+
+            // The deadline limits the wait for a leader, so a deadline of now means not to wait.
             var snapshot = await replication.ReadAsync(deadline: time.GetUtcNow().UtcDateTime, cancellationToken);
             Volatile.Write(ref confirmedTimestamp, startTimestamp);
             return snapshot;
@@ -85,6 +87,7 @@ internal sealed class StaleReads : BackgroundService
         var response = answer(snapshot);
         if (call.Status.StatusCode != StatusCode.OK)
         {
+            // The answer was a refusal. Undo the refusal, so that the call can go on to a normal read.
             call.Status = Status.DefaultSuccess;
             return null;
         }

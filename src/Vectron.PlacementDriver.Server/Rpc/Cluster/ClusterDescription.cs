@@ -45,6 +45,7 @@ internal static class ClusterDescription
             self.WaitingFor = localNode.WaitingFor;
         }
 
+        // Add the findings about the driver's own nodes, and the verdict on the whole cluster.
         ClusterVerdict.Complete(response, state.AddressFindings, isServing: localNode.WaitingFor.Length == 0);
         return response;
     }
@@ -62,6 +63,7 @@ internal static class ClusterDescription
         DoubtfulShards = state.Report.SuspectShardCount,
     };
 
+    // Describes the Raft members, followed by the nodes that the state lists although they are not members.
     private static IEnumerable<NodeStatus> DescribeNodes(PlacementSnapshot snapshot, ImmutableArray<MemberReport> members) =>
         members.Select(member => DescribeNode(member, snapshot)).Concat(snapshot.Peers.Values
             .Where(peer => members.All(member => member.NodeId != peer.NodeId))

@@ -42,7 +42,8 @@ internal sealed class ClusterService(IReplicationHost replication, ReplicationCa
     {
         var values = request.Values.OrderBy(value => value.Key, StringComparer.Ordinal)
             .Select(value => new SettingValue(value.Key, value.Value));
-        var command = new RequestValidator().EnsureValid(new UpdateSettings([.. values], CallerAuthenticator.GetIdentity(context)?.ToString() ?? request.By));
+        var author = CallerAuthenticator.GetIdentity(context)?.ToString() ?? request.By;
+        var command = new RequestValidator().EnsureValid(new UpdateSettings([.. values], author));
         var snapshot = await calls.ReadAsync(context);
         var changes = command.GetChanges(snapshot.Settings);
         ValidateTimeoutOrder(snapshot.Settings, changes);

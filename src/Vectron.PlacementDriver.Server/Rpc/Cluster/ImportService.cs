@@ -16,6 +16,8 @@ internal sealed class ImportService(ReplicationCalls calls, UnusedCluster unused
     public override async Task<ImportClusterResponse> ImportCluster(ImportClusterRequest request, ServerCallContext context)
     {
         var command = ToCommand(request);
+
+        // An import arrives in parts. Before the first part, the new cluster's feature level is raised.
         var snapshot = request.Part == 0
             ? await unusedCluster.PrepareAsync(backupLevel: 0, request.DryRun, context)
             : await calls.ReadAsync(context);

@@ -33,6 +33,11 @@ internal static class OperationsResponses
         return response;
     }
 
+    /// <summary>Describes a plan.</summary>
+    /// <param name="plan">The planned moves.</param>
+    /// <param name="snapshot">The real state.</param>
+    /// <param name="hypotheticalState">The state with some workers assumed draining or down; null for none.</param>
+    /// <param name="canApply">Whether to include the hash with which an operator can apply the plan.</param>
     public static PlanMovesResponse Of(MovePlan plan, PlacementSnapshot snapshot, PlacementSnapshot? hypotheticalState, bool canApply)
     {
         var response = new PlanMovesResponse

@@ -60,6 +60,8 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         }
 
         var snapshot = await calls.ReadAsync(context);
+
+        // The plan does not depend on the request, so all ApplyPlan calls share it under one key, typeof(MovePlan).
         var plan = await calls.ForecastAsync(snapshot, typeof(MovePlan), context, token => MovePlan.CreateForNextMoves(snapshot, token));
         if (plan.Hash != request.Hash)
         {
@@ -94,6 +96,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     /// <inheritdoc/>
     public override async Task<CancelMoveResponse> CancelMove(CancelMoveRequest request, ServerCallContext context)
     {
+        // For this command, Outcome.Id is the move's target if that worker has already joined the shard, or else 0.
         var joinedWorkerId = (await calls.ExecuteCommandAsync(new CancelMove(request.ShardId), request, context)).Outcome.Id;
         return new CancelMoveResponse
         {

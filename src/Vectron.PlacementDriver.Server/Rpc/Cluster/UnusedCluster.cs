@@ -25,8 +25,9 @@ internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost rep
     public async Task<PlacementSnapshot> PrepareAsync(uint backupLevel, bool isDryRun, ServerCallContext context)
     {
         var state = await calls.ReadAsync(context);
-        var mayAwaitRaise = RestoreRule.IsUnused(state) && state.FeatureLevel < FeatureLevels.Newest;
-        if (!mayAwaitRaise && backupLevel <= state.FeatureLevel)
+        var isUnusedAtOldLevel = RestoreRule.IsUnused(state) && state.FeatureLevel < FeatureLevels.Newest;
+        var needsHigherLevel = isUnusedAtOldLevel || backupLevel > state.FeatureLevel;
+        if (!needsHigherLevel)
         {
             return state;
         }

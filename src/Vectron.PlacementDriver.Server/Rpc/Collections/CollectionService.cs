@@ -29,6 +29,7 @@ internal sealed class CollectionService(ReplicationCalls calls) : Protocol.Admin
             ToPlacement(rules),
             request.Force)
         {
+            // Null instead of false keeps the field out of the log entry.
             AcceptsLoss = request.AcceptLoss ? true : null,
         });
         var snapshot = await calls.ReadAsync(context);

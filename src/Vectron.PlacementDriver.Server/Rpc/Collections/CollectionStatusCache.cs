@@ -41,6 +41,7 @@ internal sealed class CollectionStatusCache
     /// <param name="collection">A collection of that state.</param>
     public GetCollectionStatusResponse GetStatus(PlacementSnapshot snapshot, Collection collection)
     {
+        // A cached response is valid from the log index at which it was built, so a call with an older state skips it.
         if (entries.TryGetValue(collection.Name, out var cached) && cached.AppliedIndex <= snapshot.AppliedIndex)
         {
             return cached.Response;
@@ -86,6 +87,7 @@ internal sealed class CollectionStatusCache
         }
     }
 
+    // The changes are null if the whole state was replaced.
     private void Invalidate(PlacementSnapshot state, StateChanges? changes)
     {
         lock (sync)

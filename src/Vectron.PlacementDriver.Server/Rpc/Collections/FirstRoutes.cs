@@ -90,6 +90,7 @@ internal sealed class FirstRoutes
     private async ValueTask<PlacementSnapshot> WaitForRoutesAsync(
         PlacementSnapshot snapshot, string name, ServerCallContext call)
     {
+        // Each poll (IsHeld) updates hold and snapshot. If a hold remains after the wait, the call's deadline is near.
         var hold = RouteHold.None;
         if (!await TryWaitWhileAsync(IsHeld, TimeSpan.MaxValue, call))
         {

@@ -78,8 +78,8 @@ internal sealed class NewCollections
                 progress.Revision = snapshot.Revision;
                 progress.AwaitsDeletion = CollectionStart.AwaitsDeletion(snapshot, collection);
 
-                // Keep the earliest time that any state has shown, because CollectionStart may estimate too late a
-                // time.
+                // CollectionStart estimates when the last worker got the new shards. The estimate can be too late, so
+                // keep the earliest estimate.
                 progress.LastAnswerUnixMs = CollectionStart.FindLastAnswerUnixMs(snapshot, collection) is { } answerUnixMs
                     ? Math.Min(answerUnixMs, progress.LastAnswerUnixMs ?? answerUnixMs)
                     : null;
@@ -101,10 +101,11 @@ internal sealed class NewCollections
         }
 
         var isOutOfTime = now >= collection.CreatedUnixMs + startLimitMs;
-        var hadTimeToElect = now >= progress.LastAnswerUnixMs + ElectionMs;
+        var hadTimeToElect = progress.LastAnswerUnixMs is { } answerUnixMs && now >= answerUnixMs + ElectionMs;
         return isOutOfTime || hadTimeToElect ? RouteHold.None : RouteHold.Starting;
     }
 
+    // Returns the progress of a new collection, creating it on first use. Null if the collection is missing or old.
     private Progress? FindProgress(Collection? collection)
     {
         if (collection is null)

@@ -34,6 +34,7 @@ internal sealed class RaftAddressIndex
         }
     }
 
+    // The changes are null if the whole state was replaced.
     private void Update(PlacementSnapshot state, StateChanges? changes)
     {
         lock (sync)

@@ -86,9 +86,12 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
         // outdated. They are dropped here, because the state machine drops them only from feature level 6 on.
         var current = command.WithoutOutdatedReadings(snapshot.History);
         await calls.ExecuteCommandAsync(current, request, context);
-        var dropped = command.Shards.Zip(current.Shards)
-            .SelectMany(pair => pair.First.CheckedWorkerIds.Except(pair.Second.CheckedWorkerIds));
-        return new RecordScrubResponse { ConfirmedWorkerIds = { dropped.Distinct() } };
+
+        // The response names the workers whose results were dropped.
+        var droppedWorkerIds = command.Shards
+            .Zip(current.Shards, (sent, kept) => sent.CheckedWorkerIds.Except(kept.CheckedWorkerIds))
+            .SelectMany(workerIds => workerIds);
+        return new RecordScrubResponse { ConfirmedWorkerIds = { droppedWorkerIds.Distinct() } };
     }
 
     /// <inheritdoc/>
