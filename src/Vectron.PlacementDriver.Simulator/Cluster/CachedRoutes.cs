@@ -90,7 +90,7 @@ internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan 
     public void Fetch(string collection, Action<GetCollectionStatusResponse?> onFetched) => Fetch(collection, mayRetry: true, onFetched);
 
     private void Fetch(string collection, bool mayRetry, Action<GetCollectionStatusResponse?> onFetched) =>
-        network.Send("gateway", new GetCollectionStatusRequest { Name = collection }, () => false, result =>
+        network.Send("gateway", new GetCollectionStatusRequest { Name = collection }, isCutOff: () => false, result =>
         {
             if (mayRetry && result.Status == Grpc.Core.StatusCode.Unavailable)
             {

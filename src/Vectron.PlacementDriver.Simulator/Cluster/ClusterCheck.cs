@@ -19,6 +19,7 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
     public void Run(ScenarioEndState expected, Action<ClusterCheckResult> onCompleted) =>
         Run(expected, [.. cluster.Collections], 0, new Tally(cluster), onCompleted);
 
+    // Checks the collection at the index. The driver answers through a callback, which continues with the next index.
     private void Run(
         ScenarioEndState expected, ImmutableArray<string> names, int index, Tally tally, Action<ClusterCheckResult> onCompleted)
     {

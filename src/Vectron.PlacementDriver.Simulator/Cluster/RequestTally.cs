@@ -28,7 +28,11 @@ internal sealed class RequestTally
     /// <param name="completedAt">When the request completed.</param>
     public void Record(RequestOutcome? outcome, TimeSpan completedAt)
     {
-        LastFailureTime = outcome == RequestOutcome.Served ? LastFailureTime : completedAt;
+        if (outcome != RequestOutcome.Served)
+        {
+            LastFailureTime = completedAt;
+        }
+
         if (outcome is { } known)
         {
             counts[(int)known]++;

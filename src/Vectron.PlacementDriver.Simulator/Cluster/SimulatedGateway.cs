@@ -107,6 +107,7 @@ internal sealed class SimulatedGateway(
     /// <param name="onCompleted">Receives the number of unreadable vectors and the total number of tracked vectors.</param>
     public void ReadAll(Action<int, int> onCompleted) => ReadAll([.. collections], 0, (0, 0), MaxReadRetries, onCompleted);
 
+    // Reads the collection at the index, then continues with the next index. A retry starts over with all collections.
     private void ReadAll(string[] names, int index, (int Missing, int Total) totals, int retriesLeft, Action<int, int> onCompleted)
     {
         if (index == names.Length)
@@ -162,6 +163,7 @@ internal sealed class SimulatedGateway(
 
     private bool TryFillShard(string collection, ShardStatus shard, int vectorCount)
     {
+        // The keys are random, and lie in the lower half of the shard's range.
         var width = shard.KeyRangeEnd - shard.KeyRangeStart;
         var keys = Enumerable.Range(0, vectorCount)
             .Select(_ => shard.KeyRangeStart + (ulong)(random.NextDouble() * width / 2))

@@ -49,7 +49,7 @@ internal sealed class Timeline : TimeProvider
     /// <summary>Runs all events due up to the given time, and advances the clock to that time.</summary>
     public void RunUntil(TimeSpan endTime)
     {
-        while (NextEventTime <= endTime)
+        while (NextEventTime is { } dueAt && dueAt <= endTime)
         {
             RunNext();
         }

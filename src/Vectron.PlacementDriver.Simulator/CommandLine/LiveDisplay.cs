@@ -43,6 +43,7 @@ internal static class LiveDisplay
         table.HideHeaders();
         foreach (var statusLine in GetStatusLines(run, options))
         {
+            // The first word of a status line is its label, and the rest is its value.
             var spaceIndex = statusLine.IndexOf(' ', StringComparison.Ordinal);
             table.AddRow(Markup.Escape(statusLine[..spaceIndex]), Markup.Escape(statusLine[(spaceIndex + 1)..]));
         }

@@ -117,6 +117,8 @@ internal sealed class SimulateCommand
         try
         {
             var loadedScenario = ScenarioFile.Read(file);
+
+            // The seed in the file is overridden only if the user typed --seed, and not by the option's default value.
             if (parsed.GetResult(seed) is { Implicit: false })
             {
                 loadedScenario = loadedScenario with { Seed = parsed.GetValue(seed) };

@@ -157,7 +157,8 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
                 return false;
             }
 
-            var listedShardIds = (ReadAssignments(earlierHeartbeatResponse)?.Items ?? []).Where(item => item.Collection == collection).Select(item => item.ShardId);
+            var assignments = ReadAssignments(earlierHeartbeatResponse)?.Items ?? [];
+            var listedShardIds = assignments.Where(item => item.Collection == collection).Select(item => item.ShardId);
             onShardsDeleted(Cluster.RecordDeleted(collection, listedShardIds));
             return true;
         }

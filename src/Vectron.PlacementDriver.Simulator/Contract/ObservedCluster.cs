@@ -163,6 +163,8 @@ internal sealed partial class ObservedCluster
         }
 
         worker.LastHeartbeatAt = exchange.CompletedAt;
+
+        // A shard that this driver never assigned, or an epoch that it never showed, must come from another driver.
         worker.HasForeignState |= worker.ReportsUnassignedShard(request)
             || request.ShardProgress.Any(
                 progress => Shards.TryGetValue(progress.ShardId, out var shard) && progress.ShardEpoch > shard.Epoch);

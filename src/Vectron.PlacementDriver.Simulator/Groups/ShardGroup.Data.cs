@@ -31,6 +31,7 @@ internal sealed partial class ShardGroup
                 return true;
             }
 
+            // Start with the whole log, and keep only the parts that each member in turn is missing.
             List<LogGap> missingEverywhere = [new(0, log.Count)];
             foreach (var workerId in memberIds)
             {
@@ -46,9 +47,13 @@ internal sealed partial class ShardGroup
     }
 
     /// <summary>The number of vectors that a replica holds.</summary>
-    public int CountVectors(ulong workerId) => latestPositionByKey.Count == log.Count
-        ? Math.Max(0, log.Count - GetMissingEntries(workerId).Sum(gap => gap.Length))
-        : GetEffectiveWrites([.. GetMissingEntries(workerId)]).Count();
+    public int CountVectors(ulong workerId)
+    {
+        var wasEachKeyWrittenOnce = latestPositionByKey.Count == log.Count;
+        return wasEachKeyWrittenOnce
+            ? Math.Max(0, log.Count - GetMissingEntries(workerId).Sum(gap => gap.Length))
+            : GetEffectiveWrites([.. GetMissingEntries(workerId)]).Count();
+    }
 
     /// <summary>Reads a vector from one replica, as a linearizable read does.</summary>
     /// <returns>
@@ -155,6 +160,7 @@ internal sealed partial class ShardGroup
         }
     }
 
+    // Returns the replica's permanent gaps, and the end of the log that the replica has not applied yet.
     private IEnumerable<LogGap> GetMissingEntries(ulong workerId)
     {
         var replica = replicas.GetValueOrDefault(workerId);

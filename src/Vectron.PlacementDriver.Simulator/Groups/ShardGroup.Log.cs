@@ -30,9 +30,11 @@ internal sealed partial class ShardGroup
     // Consecutive writes share an entry until it holds batchSize of them.
     private void AppendWriteEntry(int batchSize)
     {
-        if (LastIndex != logLength || writesInLastEntry >= batchSize)
+        var isLastEntryWrite = LastIndex == logLength;
+        if (!isLastEntryWrite || writesInLastEntry >= batchSize)
         {
-            (logLength, writesInLastEntry) = (logLength + 1, 0);
+            logLength++;
+            writesInLastEntry = 0;
         }
 
         writesInLastEntry++;

@@ -10,10 +10,13 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// </summary>
 internal sealed partial class ShardGroup
 {
+    // For each origin, the number of its writes that this group has already copied or skipped.
     private readonly Dictionary<ShardGroup, int> copyPositionByOrigin = [];
     private readonly List<ShardGroup> successors = [];
     private ImmutableArray<ShardGroup> origins = [];
     private KeyRange range;
+
+    // When the simulated first copy of the origins' data is finished; null until copying starts.
     private DateTimeOffset? initialCopyEndsAt;
 
     // The number of writes that came from clients, and were not copied from an origin.

@@ -54,6 +54,8 @@ internal sealed partial class ShardGroup
     public void LoseVector(ulong workerId, ulong key)
     {
         LogGap[] missing = [.. GetMissingEntries(workerId)];
+
+        // Turn every write of the key into a gap, newest first. Otherwise the replica would hold an older value.
         for (var position = latestPositionByKey.GetValueOrDefault(key, -1); position >= 0; position = log[position].PreviousPosition)
         {
             if (!IsInAnyGap(missing, position))
@@ -67,6 +69,7 @@ internal sealed partial class ShardGroup
 
     private StoredVector[] GetVectorsExcluding(LogGap[] missing) => [.. GetEffectiveWrites(missing).Select(entry => entry.Vector).OfType<StoredVector>()];
 
+    // Returns each key's newest write outside the missing entries, unless that write deletes the vector.
     private IEnumerable<VectorWrite> GetEffectiveWrites(LogGap[] missing) =>
         latestPositionByKey.Keys.Select(key => FindLatestAppliedWrite(key, missing)).OfType<VectorWrite>().Where(entry => !entry.IsDeletion);
 

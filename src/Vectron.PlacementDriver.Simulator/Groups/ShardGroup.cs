@@ -78,6 +78,7 @@ internal sealed partial class ShardGroup(
             return StartOutcome.AlreadyBootstrapped;
         }
 
+        // Before the group's first write, there is nothing to catch up with.
         replica.IsComplete |= LastIndex == 0;
         Start(workerId, now);
         return StartOutcome.Running;

@@ -172,6 +172,8 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         RunOnLeader(shardId, leader, (group, now) =>
         {
             var change = group.TryRemoveMember(workerId, epoch, now);
+
+            // The result's problem is dropped for a cut-off worker, because the driver cannot know that it is alive.
             return cutOffWorkers.Contains(workerId) ? new GroupChangeResult(change.IsCommitted) : change;
         });
 
@@ -257,6 +259,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         return true;
     });
 
+    // Runs the query under the lock, after the group's due events. Returns the default value if there is no such group.
     private T? WithGroup<T>(ulong shardId, Func<ShardGroup, DateTimeOffset, T> query)
     {
         lock (gate)

@@ -139,11 +139,13 @@ public sealed class ProbingClient : IDisposable
                 return null;
             }
 
+            // A worker keeps only the connection that passed the probe.
             Disconnect();
             return connections[address] = node;
         }
         finally
         {
+            // Close the new connection if its probe failed or was cancelled.
             if (connections.GetValueOrDefault(address) != node)
             {
                 node.Dispose();

@@ -49,7 +49,8 @@ internal sealed class FinalProbe(ReplayOptions options, ReplayCaller caller, Con
                 "GetCollectionStatus",
                 new GetCollectionStatusRequest { Name = collection.Name },
                 cancellationToken);
-            for (var i = 0; i < (collection.IsDeleted ? 1 : options.LookupsPerCollection); i++)
+            var lookupCount = collection.IsDeleted ? 1 : options.LookupsPerCollection;
+            for (var i = 0; i < lookupCount; i++)
             {
                 // The first lookup uses an empty vector id, which selects the collection's lowest shard.
                 var vectorId = i == 0 ? "" : $"{collection.Name}-vector-{i}";

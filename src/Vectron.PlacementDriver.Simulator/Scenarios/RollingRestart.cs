@@ -68,7 +68,7 @@ internal sealed class RollingRestart(
         cluster.Timeline.Schedule(step.For, () =>
         {
             process.Start(getStartupTime(process));
-            SetMaintenance(process, 0, RestartNextWorker);
+            SetMaintenance(process, untilUnixMs: 0, RestartNextWorker);
         });
     }
 

@@ -56,6 +56,7 @@ internal sealed class ScenarioRun
         Cluster.Log(string.Create(CultureInfo.InvariantCulture, $"workers to start: {scenario.Workers}"));
         foreach (var process in InitialWorkers)
         {
+            // Stagger the starts over one heartbeat interval, so that the heartbeats are not in sync.
             process.Start(HeartbeatInterval * process.Number / (scenario.Workers + scenario.SearchOnly));
         }
 
@@ -205,6 +206,7 @@ internal sealed class ScenarioRun
             Finish(missedGoals.Add(loss), result, isPermanentFailure: true);
         });
 
+    // A limit that the scenario does not set is null, and a comparison with null is false.
     private string? FindShardCountProblem(ClusterCheckResult result) =>
         result.ShardCount < scenario.End.LeastShards || result.ShardCount > scenario.End.MostShards
             ? string.Create(CultureInfo.InvariantCulture, $"the shard count is {result.ShardCount}, expected {scenario.End.LeastShards} to {scenario.End.MostShards}")

@@ -29,6 +29,8 @@ internal static class ScenarioSchema
                 }
 
                 break;
+
+            // The kind None stands for a single value, such as a number, a string or a duration.
             case (JsonTypeInfoKind.None, _) when CanDeserialize(value, type, path):
                 break;
             default:

@@ -223,8 +223,9 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
 
     private void SendWithRetries(Google.Protobuf.IMessage request) => SendWithRetries(request, result => result.Status == StatusCode.OK);
 
+    // Sends the request again and again, until isDone returns true for a result.
     private void SendWithRetries(Google.Protobuf.IMessage request, Func<DriverCallResult, bool> isDone) =>
-        cluster.Network.Send("operator", request, () => false, result =>
+        cluster.Network.Send("operator", request, isCutOff: () => false, result =>
         {
             if (!isDone(result))
             {

@@ -33,6 +33,7 @@ internal static class WorkerSelection
 
     private static IEnumerable<int> ParseRange(string part)
     {
+        // A single number has no dash, so it is both the first and the last bound.
         var bounds = part.Split('-');
         var hasFirst = int.TryParse(bounds[0], NumberStyles.None, CultureInfo.InvariantCulture, out var first);
         var hasLast = int.TryParse(bounds[^1], NumberStyles.None, CultureInfo.InvariantCulture, out var last);

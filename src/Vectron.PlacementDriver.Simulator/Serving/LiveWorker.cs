@@ -72,6 +72,7 @@ public sealed class LiveWorker : IAsyncDisposable
             Id = worker.Id;
         }
 
+        // The first heartbeat fetches the assignment list, and the second reports the started replicas.
         await SendHeartbeatAsync(cancellationToken);
         await SendHeartbeatAsync(cancellationToken);
         heartbeatLoop = new BackgroundLoop(worker.Profile.HeartbeatInterval, TrySendHeartbeatAsync);

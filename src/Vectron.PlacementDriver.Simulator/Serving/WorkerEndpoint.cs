@@ -144,6 +144,7 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
         Require(request.Vector.Count == shard.Dimension, StatusCode.Unknown, $"the query has dimension {request.Vector.Count}, but the index has dimension {shard.Dimension}");
         if (IndexedPercent < 100)
         {
+            // A hash selects the indexed vectors, so a worker always misses the same vectors.
             index = [.. index!.Where(vector => (int)(SplitMix.Of(KeyHash.Of(vector.Id) + worker.Id) % 100) < IndexedPercent)];
         }
 

@@ -23,6 +23,7 @@ internal sealed class CollectionVerifier(CheckedDriverClient calls, ContractInsp
         var verifiedNames = new HashSet<string>(StringComparer.Ordinal);
         while (true)
         {
+            // The list is computed anew each time, because each answer of the driver changes what is expected.
             var unexpectedNames = inspector.GetCollectionsToVerify(heartbeat, response);
             var name = unexpectedNames.SkipWhile(verifiedNames.Contains).FirstOrDefault();
             if (name is null)

@@ -139,6 +139,8 @@ internal sealed class GatewayLoop(
         }
 
         counters.CountLookup(latency);
+
+        // Simulate the write that follows a lookup, so that the shard's log grows.
         groups.TryWrite(response.ShardId);
         if (RouteCheck.FindProblem(cachedRoutes, vectorId, response) is not { } problem)
         {

@@ -22,6 +22,8 @@ internal sealed class SimulationRun : IAsyncDisposable
     private readonly ShardGroups groups;
     private readonly KnownRoutes routes = new();
     private readonly ContractInspector inspector = new(ContractChecks.ForConcurrentCallsWithDeletions());
+
+    // Cancelling this source ends the current process of every worker. Each worker then starts a new process.
     private CancellationTokenSource processLifetime = new();
     private TimeSpan? timeToAllLeaders;
 
@@ -165,6 +167,8 @@ internal sealed class SimulationRun : IAsyncDisposable
         // Stagger the starts over one heartbeat interval, so that heartbeats are not in sync.
         var delay = options.HeartbeatInterval * workerIndex / options.Workers;
         using var workerLifetime = CancellationTokenSource.CreateLinkedTokenSource(stopToken);
+
+        // The seed selects the worker that is killed.
         if (options.KillWorkerAt is { } killAt && workerIndex == options.Seed % options.Workers)
         {
             workerLifetime.CancelAfter(killAt > Elapsed ? killAt - Elapsed : TimeSpan.Zero);

@@ -26,7 +26,9 @@ internal static class BasicWorkerRequests
         ShardLeaderInfo =
         {
             heartbeat.ShardLeaderInfo,
-            heartbeat.RunningShards.Except(heartbeat.ShardLeaderInfo.Select(leaderInfo => leaderInfo.ShardId)).Select(id => new ShardLeaderInfo { ShardId = id }),
+            heartbeat.RunningShards
+                .Except(heartbeat.ShardLeaderInfo.Select(leaderInfo => leaderInfo.ShardId))
+                .Select(id => new ShardLeaderInfo { ShardId = id }),
         },
     };
 }

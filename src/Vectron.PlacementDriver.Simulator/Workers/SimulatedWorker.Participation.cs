@@ -42,7 +42,7 @@ internal sealed partial class SimulatedWorker
         lastHeartbeatAt = now;
         foreach (var (shardId, replica) in runningReplicas)
         {
-            if (replica.OpensAt <= now)
+            if (replica.OpensAt is { } opensAt && opensAt <= now)
             {
                 replica.OpensAt = null;
                 UpdateParticipation(shardId, replica);

@@ -76,6 +76,7 @@ internal sealed partial class SimulatedWorker
     {
         if (!runningReplicas.TryGetValue(shardId, out var replica))
         {
+            // A worker without the shard finds nothing, which is right only if the shard was never written.
             return groups.GetEntryCount(shardId) == 0;
         }
 
@@ -84,6 +85,7 @@ internal sealed partial class SimulatedWorker
             return false;
         }
 
+        // A search-only worker has all vectors if it connected to the shard's leader before the first write.
         var hasCopiedFromStart = replica.FirstCopiedPosition == 0;
         return hasCopiedFromStart || !groups.HasWorseCopy(shardId, Id);
     }
@@ -94,6 +96,7 @@ internal sealed partial class SimulatedWorker
     /// </summary>
     public StoredVector[]? FindSearchableVectors(ulong shardId) => runningReplicas.GetValueOrDefault(shardId) switch
     {
+        // A search-only worker holds only the vectors that were written after it connected.
         { FirstCopiedPosition: { } position } => groups.GetVectorsWrittenSince(shardId, position),
         { IsOpening: false } when !Profile.IsSearchOnly => groups.GetStoredVectors(shardId, Id),
         _ => null,

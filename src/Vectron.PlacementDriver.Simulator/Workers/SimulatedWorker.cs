@@ -236,6 +236,7 @@ internal sealed partial class SimulatedWorker(
         }
     }
 
+    // A worker reports index 0 until the replica has applied a write since the process started.
     private ShardProgressInfo CreateProgress(ulong shardId, RunningReplica replica)
     {
         var index = TakesPart(replica) ? groups.GetAppliedIndex(shardId, Id) : groups.GetIndexOnDisk(shardId, Id);

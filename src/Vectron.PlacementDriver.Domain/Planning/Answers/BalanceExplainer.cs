@@ -31,6 +31,8 @@ public static class BalanceExplainer
             return InvariantText.Of($"worker {changed.Id} has just changed its location or size, so balancing waits until {Wording.FormatTime(change.GetHoldEndUnixMs(snapshot))}");
         }
 
+        // A candidate's Load is its replica count. The source is the fullest worker that could give the target a
+        // replica.
         var target = pool.LeastLoaded;
         var source = pool.All.Where(candidate => candidate.CanOffloadTo(target)).Max(LoadComparer.Instance);
         if (source is null)

@@ -29,7 +29,10 @@ internal static class MoveFindings
 
         var findings = HealthReport.Of(snapshot, checker => checker.FixedBy is not null || checker.CanBlockMoves).Findings;
         var lines = findings.Select(finding => isHypothetical ? DescribeHypothetical(finding) : Describe(finding));
-        return ([.. lines.OfType<string>()], findings.Any(finding => finding.Outlook.Length > 0));
+
+        // A finding has an outlook if the driver plans moves for it, or waits to do so.
+        var needsMoves = findings.Any(finding => finding.Outlook.Length > 0);
+        return ([.. lines.OfType<string>()], needsMoves);
     }
 
     private static string Describe(Finding finding) =>

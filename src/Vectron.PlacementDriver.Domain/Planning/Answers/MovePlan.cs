@@ -23,6 +23,7 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     /// <summary>Whether planning stopped early to limit its cost, so that more moves may be needed.</summary>
     public bool IsPartial { get; init; }
 
+    // Whether planning used up its PlanBudget. Only a plan of all moves stops at that point and becomes partial.
     private bool IsOverBudget { get; init; }
 
     /// <summary>Plans the moves that could start now, ignoring any pauses that operators have set.</summary>
@@ -52,6 +53,8 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
             ? ([MoveFindings.OmittedFindingsNote], true)
             : MoveFindings.Describe(hypothetical ?? snapshot, IsPartial, isHypothetical: hypothetical is not null);
         sentences.Add(Summarize(snapshot, needsMoves));
+
+        // DescribeChange passes the hypothetical state as both arguments. Its moves in progress are hypothetical too.
         if (!snapshot.MovingShards.IsEmpty)
         {
             sentences.Add($"Not counted: {Plural.Of(snapshot.MovingShards.Count, "move")} {(ReferenceEquals(snapshot, hypothetical) ? "that would be" : "already")} in progress.");

@@ -30,6 +30,8 @@ internal static class MoveTimeEstimator
         var typicalMs = Math.Max(recentDurationsMs.Order().ElementAt(SampleSize / 2), 1_000);
         var heldUpAfterMs = (2 * typicalMs) + MaxGapInSeriesMs;
         long[] agesMs = [.. snapshot.MovingShards.Select(id => now - snapshot.Shards[id].Move!.StartedUnixMs).Where(age => age <= heldUpAfterMs)];
+
+        // The series begins with the oldest move in progress, and is extended backwards through the completed moves.
         var seriesStart = now - agesMs.DefaultIfEmpty().Max();
         var series = new List<(long Start, long End)>();
         foreach (var move in completed.Where(move => move.End - move.Start <= heldUpAfterMs).Reverse())

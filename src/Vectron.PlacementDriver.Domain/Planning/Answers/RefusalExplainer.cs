@@ -29,6 +29,7 @@ internal static class RefusalExplainer
             refusals.Add(Describe(refusal, worker));
         }
 
+        // The workers that already hold the shard are listed first.
         var counts = refusals.GroupBy(refusal => refusal)
             .OrderByDescending(reasonGroup => reasonGroup.Key.Plural.StartsWith("already", StringComparison.Ordinal))
             .Select(reasonGroup => InvariantText.Of($"{reasonGroup.Count()} {(reasonGroup.Count() == 1 ? reasonGroup.Key.Singular : reasonGroup.Key.Plural)}"));

@@ -157,6 +157,7 @@ public static class ShardExplainer
             return (InvariantText.Of($"Worker {candidate.Id} {DescribeAssignment(snapshot, candidate)}."), []);
         }
 
+        // The deciders judge the shard's most urgent move. If the shard needs no move, they judge a balancing move.
         var context = new PlacementContext(snapshot);
         var request = new PlacementRequest(context, candidate, shard, MoveKind.Rebalance, FindMostLoadedReplica(context, shard));
         if (FindMostUrgentMove(snapshot, shard) is { } urgentMove)
@@ -164,6 +165,7 @@ public static class ShardExplainer
             request = request with { Kind = urgentMove.Kind, SourceId = urgentMove.SourceId };
         }
 
+        // CreateRange calls HidePlaceholder(decision, candidate.Load) for each decision.
         var decisions = ImmutableArray.CreateRange(DeciderChain.Explain(request), HidePlaceholder, candidate.Load);
         if (decisions.FirstOrDefault(decision => decision.Verdict != Verdict.Yes) is { } refusal)
         {

@@ -58,8 +58,14 @@ public static class StopForecaster
         {
             if (replica.IsLive && replica.Copy.Allows(Permission.Redundancy))
             {
-                isCopyStopping |= stopping.ContainsKey(replica.WorkerId);
-                leftCount += !stopping.ContainsKey(replica.WorkerId) && replica.TakesPart ? 1 : 0;
+                if (stopping.ContainsKey(replica.WorkerId))
+                {
+                    isCopyStopping = true;
+                }
+                else if (replica.TakesPart)
+                {
+                    leftCount++;
+                }
             }
         }
 
@@ -76,6 +82,7 @@ public static class StopForecaster
     // member that joins or leaves.
     private static (bool Without, bool With) HasMajority(PlacementSnapshot snapshot, Shard shard, Func<Replica, bool> counts)
     {
+        // The id is 0 if no member joins or leaves. Shard.MemberCount includes the changing member.
         var changingId = shard.Move is { Phase: MovePhase.Adding } move ? move.TargetId : shard.LeavingWorkerId;
         var count = snapshot.GetReplicas(shard).Count(counts, exceptId: changingId);
         var countWith = counts(snapshot.GetReplica(shard, changingId)) ? count + 1 : count;
@@ -185,6 +192,7 @@ public static class StopForecaster
 
         private void CheckReplacements(Shard shard)
         {
+            // Each replica on a stopping worker would be the source of a move.
             var sourceIds = shard.Replicas.RemoveAll(keepsRunning);
             if (sourceIds.Any(id => CopyRule.IsKeptWhileSilent(snapshot, shard, id)))
             {

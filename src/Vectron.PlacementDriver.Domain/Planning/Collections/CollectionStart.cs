@@ -70,6 +70,9 @@ public static class CollectionStart
     /// <param name="changes">The changes that the entry made.</param>
     public static IEnumerable<string> FindNamesWithDroppedShards(PlacementSnapshot snapshot, StateChanges changes)
     {
+        // A worker drops a shard in one of two ways: it is added to the shard's ReleasedBy, or its LastShard is
+        // cleared. LastShard is a deleted shard that the worker still runs, because workers ignore an empty assignment
+        // list.
         var releasedShards = changes.Shards
             .Where(change => change.Before is { Retiring: true } old && old.ReleasedBy != change.After?.ReleasedBy)
             .Select(change => change.Before);
@@ -90,6 +93,7 @@ public static class CollectionStart
             return null;
         }
 
+        // A stopped replica was missing from a heartbeat, and the answer to that heartbeat listed the shard.
         if (replica.IsStopped)
         {
             return Math.Max(replica.StoppedSinceUnixMs, worker.RegisteredUnixMs);

@@ -42,6 +42,7 @@ public static class CollectionStatus
             .OfType<Worker>()
             .Where(worker => worker is { IsServing: true, IsSuspect: false });
 
+    // LastShard is a deleted shard that the worker still runs, because workers ignore an empty assignment list.
     private static bool HasDeletedShards(Worker worker) =>
         worker.LastShard is not null || !worker.RetiringShards.IsEmpty;
 

@@ -22,7 +22,7 @@ public static class ScrubNeeds
         foreach (var record in shard.CopyRecords ?? [])
         {
             if (CanScrubProve(state, shard, record.WorkerId)
-                && shard.Scrub?.Covers(record.Revision, [record.WorkerId]) != true)
+                && !WasComparedSince(shard, record.Revision, record.WorkerId))
             {
                 revision = Math.Max(revision ?? 1, record.Revision);
             }
@@ -86,6 +86,9 @@ public static class ScrubNeeds
         !replica.IsProven,
         SurplusRule.CountBetterCopies(replica),
         replica.HasPoorIndex);
+
+    private static bool WasComparedSince(Shard shard, long revision, ulong workerId) =>
+        shard.Scrub is { } scrub && scrub.Covers(revision, [workerId]);
 
     private static bool CanScrubProve(IPlacementState state, Shard shard, ulong workerId)
     {

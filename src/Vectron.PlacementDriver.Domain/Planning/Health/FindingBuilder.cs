@@ -107,6 +107,8 @@ internal sealed class FindingBuilder(MovePlanning planning)
         return ToFinding(checker, summary) with { Count = remaining.Length };
     }
 
+    // The outlook names the moves in progress, the next moves, and a waiting shard. The obstacles are those sentences
+    // of the outlook that say why a move cannot start. planFix returns null unless the shard has to wait.
     private (string Outlook, string Obstacles) DescribeOutlook(SchedulingKind kind, int movingShardCount, IEnumerable<Shard> shards, Func<Shard, Wait?> planFix)
     {
         var (waits, hasPlannedMove) = (new List<Wait>(), false);

@@ -48,7 +48,7 @@ internal static class PlacementForecast
     {
         foreach (var shard in snapshot.MovingShards.Select(id => snapshot.Shards[id]).Where(shard => shard.IsMoving))
         {
-            // A move that is about to be cancelled only takes the shard away from its target again.
+            // A cancelled move takes the shard away from its target again, so that target is returned as the source.
             var move = shard.Move!;
             var willBeCancelled = ObsoleteMoves.FindReason(snapshot, shard) is not null;
             yield return willBeCancelled ? (shard.Id, move.TargetId, 0UL) : (shard.Id, move.SourceId, move.TargetId);
@@ -63,7 +63,13 @@ internal static class PlacementForecast
             .Where(shard => SurplusRule.NeedsScrub(snapshot, shard))
             .Select(shard => KeyValuePair.Create(shard.Id, shard with
             {
-                Scrub = new ScrubRecord { ComparedIds = shard.Replicas, ComparedRevision = long.MaxValue, ComparedUnixMs = snapshot.ClockUnixMs, Differences = shard.Scrub?.Differences },
+                Scrub = new ScrubRecord
+                {
+                    ComparedIds = shard.Replicas,
+                    ComparedRevision = long.MaxValue,
+                    ComparedUnixMs = snapshot.ClockUnixMs,
+                    Differences = shard.Scrub?.Differences,
+                },
             }))),
     };
 
@@ -104,6 +110,7 @@ internal static class PlacementForecast
         };
     }
 
+    // Disk usage is in thousandths of a percent, so 100,000 is a full disk. Negative bytes free space.
     private static WorkerLoad GetLoadAfterAdding(Worker worker, long bytes) => worker.Resources.DiskBytes <= 0
         ? worker.Load
         : worker.Load with

@@ -29,9 +29,10 @@ internal abstract class ShardChecker : Checker
     /// <inheritdoc/>
     public sealed override void Plan(MovePlanning planning)
     {
-        var shards = planning.Scope?.Select(id => planning.Snapshot.Shards[id])
+        // A plan can be limited to a scope of a few shards. Without a scope, this variable is null.
+        var violatingInScope = planning.Scope?.Select(id => planning.Snapshot.Shards[id])
             .Where(shard => HealthContext.ShouldCheck(shard) && IsViolated(planning.Health, ShardTally.Of(planning.Snapshot, shard)));
-        foreach (var shard in shards ?? FindShardsToFix(planning))
+        foreach (var shard in violatingInScope ?? FindShardsToFix(planning))
         {
             if (planning.IsMoveLimitReached)
             {

@@ -24,6 +24,8 @@ internal abstract class WorkerChecker : Checker
     public sealed override void Plan(MovePlanning planning)
     {
         var snapshot = planning.Snapshot;
+
+        // A plan can be limited to a scope of a few shards. Without a scope, all workers are examined.
         var workersInScope = planning.Scope?.SelectMany(id => snapshot.Shards[id].Replicas)
             .Distinct()
             .Order()

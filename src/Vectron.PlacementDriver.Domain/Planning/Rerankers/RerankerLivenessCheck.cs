@@ -31,6 +31,7 @@ public static class RerankerLivenessCheck
                 .Select(reranker => new SilentReranker(reranker.Id, reranker.LastHeartbeatUnixMs)),
         ];
 
+        // Silence first makes a reranker unhealthy. After a longer silence, the unhealthy reranker is removed.
         long GetMaxSilenceMs(Reranker reranker) =>
             reranker.Healthy ? settings.UnhealthyAfterMs : settings.EffectiveForgottenAfterMs;
     }

@@ -69,6 +69,8 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
 
             optionCount++;
             lastCollection = shard.Collection;
+
+            // The limit per collection applies only to evening out totals. Otherwise all shards are of one collection.
             optionsInCollection = evensTotals && isSameCollection ? optionsInCollection + 1 : 1;
             var isIdeal = option is { NeedsReplica: true, UsesLastSpare: false, IsBusy: false, MovesLeader: false };
             if (optionCount == MaxOptions || isIdeal)

@@ -56,7 +56,7 @@ internal static class CollectionBalancer
         var isLowestExcessCurrent = true;
         while (donors.Count > 0 && !planning.IsBalancingLimitReached && throttled.Count < MaxThrottledDonors)
         {
-            // A worker with an excess of 1 gives up a replica only if no better donor is waiting.
+            // A donor with an excess below 2 waits while a higher-ranked donor is throttled by the limits on moves.
             var next = donors.Max;
             var isBalanced = next.Excess - MinExcessGap < lowestExcess;
             var isBetterDonorWaiting = throttled.Count > 0
@@ -72,14 +72,13 @@ internal static class CollectionBalancer
             var search = new BalancingSearch(planning, donor, evensTotals: false);
             if (planning.ShouldTry(donor.Id) && search.Find(shardsByWorker[donor.Id]) is var (shard, target))
             {
-                var reason = MessageCode.PlanLopsidedCollection.With(
-                    donor.Id, spread.GetCount(donor.Id), collection.Name, spread.GetShare(donor.Id));
-                planning.Add(shard, MoveKind.Rebalance, donor.Id, target, reason);
+                planning.Add(shard, MoveKind.Rebalance, donor.Id, target, ExplainMove(collection, spread, donor));
                 donors.Add(GetRank(donor));
                 isLowestExcessCurrent = false;
             }
             else if (!isLowestExcessCurrent)
             {
+                // The planned moves may have raised the lowest excess. Recompute it, and try this donor again.
                 (lowestExcess, isLowestExcessCurrent) = (spread.FindLowestExcess(targets), true);
                 donors.Add(next);
             }
@@ -93,6 +92,10 @@ internal static class CollectionBalancer
 
         (int, UInt128, ulong) GetRank(Candidate candidate) => (spread.GetExcess(candidate.Id), candidate.RelativeLoad, candidate.Id);
     }
+
+    private static CodedMessage ExplainMove(Collection collection, CollectionSpread spread, Candidate donor) =>
+        MessageCode.PlanLopsidedCollection.With(
+            donor.Id, spread.GetCount(donor.Id), collection.Name, spread.GetShare(donor.Id));
 
     private static ILookup<ulong, Shard> GroupByWorker(IEnumerable<Shard> shards) => shards
         .SelectMany(shard => shard.Replicas, (shard, id) => (Shard: shard, WorkerId: id))

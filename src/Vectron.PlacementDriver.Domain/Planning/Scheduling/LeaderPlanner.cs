@@ -72,6 +72,7 @@ public static class LeaderPlanner
             {
                 if (!CanLead(snapshot, shard, shard.PreferredLeaderId))
                 {
+                    // Worker id 0 withdraws the preference.
                     preferences.Add(new LeaderPreference(shard.Id, shard.Epoch, 0));
                 }
 
@@ -94,6 +95,7 @@ public static class LeaderPlanner
         }
     }
 
+    // Returns the least loaded replica to which a transfer is worthwhile; 0 for none.
     private static ulong FindNextLeader(
         PlacementSnapshot snapshot, Shard shard, SortedDictionary<ulong, long> leaderLoads, long minLoadGap)
     {

@@ -11,6 +11,10 @@ internal sealed class LoadDistribution
 {
     private const int BytesToMebibytesShift = 20;
 
+    // The tolerance is a percentage. These divisors turn all of it, or half of it, into a fraction.
+    private const int FullToleranceDivisor = 100;
+    private const int HalfToleranceDivisor = 200;
+
     private readonly ulong[] capacities;
     private readonly long[] loads;
     private readonly int allowedExcessPercent;
@@ -55,12 +59,14 @@ internal sealed class LoadDistribution
     public long GetFairShare(int position) => (long)(totalLoad * capacities[position] / totalCapacity);
 
     /// <summary>Whether a candidate exceeds its share by more than the tolerance.</summary>
-    public bool IsOverloaded(int position) => ExceedsShare(position, loads[position], 100, allowedExcessPercent);
+    public bool IsOverloaded(int position) =>
+        ExceedsShare(position, loads[position], FullToleranceDivisor, allowedExcessPercent);
 
     /// <summary>
     /// Whether a candidate can take the added load without exceeding its share by more than half the tolerance.
     /// </summary>
-    public bool CanAccept(int position, long addedLoad) => !ExceedsShare(position, loads[position] + addedLoad, 200, allowedExcessPercent);
+    public bool CanAccept(int position, long addedLoad) =>
+        !ExceedsShare(position, loads[position] + addedLoad, HalfToleranceDivisor, allowedExcessPercent);
 
     /// <summary>
     /// Whether load may move between two candidates. True if the target can take it (see <see cref="CanAccept"/>).
@@ -73,7 +79,7 @@ internal sealed class LoadDistribution
             return true;
         }
 
-        var halfTolerance = GetFairShare(to) * allowedExcessPercent / 200;
+        var halfTolerance = GetFairShare(to) * allowedExcessPercent / HalfToleranceDivisor;
         var targetLoad = (UInt128)Math.Max(loads[to] + load + halfTolerance, 0);
         return targetLoad * capacities[from] <= (UInt128)loads[from] * capacities[to];
     }
@@ -81,9 +87,13 @@ internal sealed class LoadDistribution
     /// <summary>
     /// Whether a candidate can give load away without dropping below its share by more than half the tolerance.
     /// </summary>
-    public bool CanSpare(int position, long removedLoad) =>
-        (UInt128)Math.Max(loads[position] - removedLoad, 0) * totalCapacity * 200
-        >= totalLoad * capacities[position] * (uint)Math.Max(200 - allowedExcessPercent, 0);
+    public bool CanSpare(int position, long removedLoad)
+    {
+        // Tests remainingLoad / share >= 1 - half the tolerance, without dividing.
+        var remainingLoad = (UInt128)Math.Max(loads[position] - removedLoad, 0);
+        return remainingLoad * totalCapacity * HalfToleranceDivisor
+            >= totalLoad * capacities[position] * (uint)Math.Max(HalfToleranceDivisor - allowedExcessPercent, 0);
+    }
 
     /// <summary>Moves load from one candidate to another.</summary>
     public void MoveLoad(int from, int to, long load)
@@ -99,8 +109,7 @@ internal sealed class LoadDistribution
         positionsByRelativeLoad.Add(position);
     }
 
-    // Tests load / share > 1 + excessPercent / divisor, without dividing. A divisor of 100 allows the whole percentage,
-    // and 200 allows half of it.
+    // Tests load / share > 1 + excessPercent / divisor, without dividing.
     private bool ExceedsShare(int position, long load, int divisor, int excessPercent) =>
         (UInt128)Math.Max(load, 0) * totalCapacity * (uint)divisor > totalLoad * capacities[position] * (uint)(divisor + excessPercent);
 

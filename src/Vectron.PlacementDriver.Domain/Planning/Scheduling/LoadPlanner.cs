@@ -97,6 +97,7 @@ internal sealed partial class LoadPlanner
             .Take(MaxShardsToTry).ToArray();
         foreach (var target in byteLoads.Ascending.Take(MaxTargetsToTry))
         {
+            // The least loaded targets come first, so the search ends at the first target that is too loaded.
             if (target == donor || !byteLoads.ImprovesBalance(donor, target, minWeight))
             {
                 break;
@@ -141,6 +142,7 @@ internal sealed partial class LoadPlanner
     {
         foreach (var (lightShard, lightWeight) in swapCandidates)
         {
+            // The lightest candidates come first, so every later swap would shift even fewer bytes.
             if (heavyWeight - lightWeight < minWeight)
             {
                 return null;

@@ -50,6 +50,9 @@ public static class MovePlanner
     public static StartMoves? CreateRebalanceCommand(PlacementSnapshot snapshot, CancellationToken cancellationToken = default)
     {
         var moves = PlanRebalance(snapshot, cancellationToken);
+
+        // The request also ends the wait that keeps new workers as spare workers. Without any move to start, a command
+        // is needed only if that wait holds up balancing.
         var endsWait = moves.IsEmpty
             ? FindAwaitedNewcomers(new HealthContext(snapshot)).Length > 0
             : snapshot.Workers.Values.Any(worker => NewcomerWait.GetEndUnixMs(snapshot, worker) != 0);

@@ -108,7 +108,8 @@ internal sealed class MovePlanning
     /// worker that is the shard's last spare worker.
     /// </summary>
     public bool MayBalance(Shard shard, ulong sourceId, Worker target) =>
-        shard.PlacedByHand?.Contains(sourceId) != true && !NewcomerWait.Holds(Snapshot, Context.GetMatchingWorkers(shard), shard, target);
+        !WasPlacedByHand(shard, sourceId)
+        && !NewcomerWait.Holds(Snapshot, Context.GetMatchingWorkers(shard), shard, target);
 
     /// <summary>Whether a move may be planned for a shard.</summary>
     public bool CanPlanMove(Shard shard) => !plannedShardIds.Contains(shard.Id) && MoveStartRule.FindObstacle(Snapshot, shard) is null;
@@ -277,6 +278,8 @@ internal sealed class MovePlanning
             firstShard.LeaderId != secondShard.LeaderId
             || moves.CountForLeader(firstShard.LeaderId) + 2 <= settings.MaxMovesPerLeader;
     }
+
+    private static bool WasPlacedByHand(Shard shard, ulong workerId) => shard.PlacedByHand?.Contains(workerId) == true;
 
     private Wait? FindWaitForSource(Shard shard, MoveKind kind, ulong sourceId)
     {

@@ -29,7 +29,7 @@ internal static class RebalancePlanner
         var donors = new SortedSet<Candidate>(planning.Pool.All, LoadComparer.Instance);
         while (donors.Max is { } donor && !planning.IsBalancingLimitReached)
         {
-            var isHeavierDonorWaiting = throttledDonor?.CompareLoad(donor) > 0;
+            var isHeavierDonorWaiting = throttledDonor is not null && throttledDonor.CompareLoad(donor) > 0;
             if (isHeavierDonorWaiting)
             {
                 return;
@@ -39,6 +39,7 @@ internal static class RebalancePlanner
             var receiver = FindLeastLoadedReceiver(planning, donors);
             if (receiver is null || !donor.CanOffloadTo(receiver))
             {
+                // With equal capacities, no less loaded donor can give up a replica either.
                 if (planning.Pool.HasUniformCapacity)
                 {
                     return;
@@ -50,6 +51,8 @@ internal static class RebalancePlanner
             var isThrottled = false;
             if (FindMove(planning, donor, ref isThrottled) is var (shard, target))
             {
+                // The target may come from its collection's own pool, so look it up in the pool of all workers. The
+                // move changes the target's load, so the target must leave the sorted set until the move is added.
                 target = planning.Pool.Find(target.Id)!;
                 donors.Remove(target);
                 planning.Add(shard, MoveKind.Rebalance, donor.Id, target, MessageCode.PlanManyReplicas.With(donor.Id, donor.Load));
@@ -92,6 +95,7 @@ internal static class RebalancePlanner
             return best;
         }
 
+        // Lower feature levels take the first possible move, in the order of the two preferences.
         foreach (var keepsSpareWorker in (ReadOnlySpan<bool>)[true, false])
         {
             var move = FindMove(planning, donor, keepsSpareWorker, isDonorLeader: false, ref isThrottled)

@@ -102,6 +102,8 @@ public static class ReshapePlanner
                     [left.Epoch, right.Epoch],
                     largerShard.Id,
                     MessageCode.PlanMerge.With(left.Id, right.Id, combinedVectors, snapshot.Settings.MergeVectors, collection.Name, ids.Length, minShards));
+
+                // Skip the right shard, because a shard can be part of only one merge.
                 i++;
                 mergesLeft--;
             }

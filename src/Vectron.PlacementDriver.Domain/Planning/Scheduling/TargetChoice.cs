@@ -70,6 +70,8 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
         }
 
         var spread = planning.Health.GetSpread(shard.Collection);
+
+        // With equal capacities, a reliable worker that holds nothing of the collection needs no further search.
         var isBest = !isAvoided && spread.GetCount(free.Id) == 0 && planning.GetPool(shard).HasUniformCapacity;
         return isBest ? free : planning.Targets.Improve(shard, sourceId, free, GetRank, IsFreeAndAsGood);
 
@@ -119,7 +121,7 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
         return Find(other => CountNeighbours(other).CompareTo(neighbours) < 0 && Evaluate(other) != Verdict.No);
     }
 
-    // The choice below FeatureLevels.RepairsFirst.
+    // The choice below FeatureLevels.RepairsFirst: the first worker that is free to start a move.
     private Candidate? ChooseFirstFree()
     {
         var target = Find(IsFree);
@@ -129,6 +131,8 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
         }
 
         var neighbours = CountNeighbours(target);
+
+        // Look for a reliable alternative. IsFree sets IsThrottled if an alternative is busy, and the move then waits.
         IsThrottled = false;
         if (Find(IsAlternative) is { } alternative)
         {

@@ -114,6 +114,8 @@ internal sealed class TargetSearch(MovePlanning planning)
         return others;
     }
 
+    // Returns the widest location that the replica shares with no other replica: its zone, its rack, or only its
+    // worker.
     private static Separation GetSeparation(Candidate? replica, List<Candidate> others)
     {
         var rack = replica?.Rack;

@@ -21,6 +21,9 @@ internal static class RestoredRoute
 
         var savedEpoch = shard.Epoch - raisedBy;
         var members = shard.Reported?.Members ?? InferMembers();
+
+        // The route uses only the members that have reported an epoch, and of those, only the ones at the leader's
+        // epoch.
         var running = replicas.RemoveAll(worker => !members.Contains(worker.Id) || GetEpoch(worker) == 0);
         var leader = ShardRouter.ChooseLeader(running, shard.LeaderId);
         if (leader is null || !IsEpochOfMembership(shard, savedEpoch, members, GetEpoch(leader)))
@@ -48,6 +51,8 @@ internal static class RestoredRoute
     private static bool IsEpochOfMembership(Shard shard, ulong savedEpoch, ImmutableArray<ulong> members, ulong epoch)
     {
         var earlier = shard.Move?.Earlier ?? [];
+
+        // An epoch below the backup's epoch is safe only if it belongs to an earlier membership of that move.
         if (epoch < savedEpoch)
         {
             return earlier.Any(membership => membership.Epoch == epoch);

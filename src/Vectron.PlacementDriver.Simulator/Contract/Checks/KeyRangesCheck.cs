@@ -23,6 +23,7 @@ internal sealed class KeyRangesCheck : IContractCheck
             yield return gap;
         }
 
+        // After a split or merge, the ranges are no longer equal in size.
         if (status.Shards.Any(shard => cluster.ReshapedShardIds.Contains(shard.ShardId)))
         {
             yield break;

@@ -57,7 +57,9 @@ internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : ICon
             return [StatusCode.AlreadyExists];
         }
 
-        if (!cluster.Workers.Values.Any(worker => worker.LastHeartbeatAt is not null && !worker.IsSearchOnly))
+        var canPlaceReplicas =
+            cluster.Workers.Values.Any(worker => worker.LastHeartbeatAt is not null && !worker.IsSearchOnly);
+        if (!canPlaceReplicas)
         {
             return [StatusCode.FailedPrecondition];
         }

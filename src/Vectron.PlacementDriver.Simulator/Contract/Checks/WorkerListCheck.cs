@@ -18,8 +18,9 @@ internal sealed class WorkerListCheck : IContractCheck
             yield break;
         }
 
-        if (!response.Workers.Select(worker => worker.WorkerId).SequenceEqual(
-            cluster.Workers.Keys.Select(id => id.ToString(CultureInfo.InvariantCulture))))
+        var listedIds = response.Workers.Select(worker => worker.WorkerId);
+        var registeredIds = cluster.Workers.Keys.Select(id => id.ToString(CultureInfo.InvariantCulture));
+        if (!listedIds.SequenceEqual(registeredIds))
         {
             yield return $"the response lists [{string.Join(", ", response.Workers.Select(worker => worker.WorkerId))}], "
                 + $"but the registered workers are [{string.Join(", ", cluster.Workers.Keys)}]";

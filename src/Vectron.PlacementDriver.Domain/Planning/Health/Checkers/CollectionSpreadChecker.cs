@@ -28,6 +28,8 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
         {
             var spread = context.GetSpread(collection.Name);
             var workers = context.GetMatchingWorkers(collection.Placement).Eligible;
+
+            // The id is 0, which names no worker, if no eligible worker holds too many replicas.
             var (workerId, _) = spread.FindHoldersWithExcess(MinExcess)
                 .Where(holder => holder.Excess * 100 > spread.GetShare(holder.WorkerId) * TolerancePercent)
                 .Where(holder => workers.Contains(holder.WorkerId))

@@ -62,6 +62,7 @@ internal sealed class DiskChecker : WorkerChecker
         planning.FindWaitForOptionalMove(shard)
         ?? planning.TryAdd(shard, MoveKind.Rebalance, worker.Id, MessageCode.PlanFullDisk.With(worker.Id, worker.Load.DiskMilliPercent / 1000));
 
+    // The move itself uses up one spare worker as its target.
     private static bool WouldLeaveNoSpareWorker(MovePlanning planning, Shard shard) =>
         SpareWorkerDecider.CountSpareWorkers(planning.Context, shard) < 2;
 
@@ -74,6 +75,8 @@ internal sealed class DiskChecker : WorkerChecker
         long futureCount = planning.Context.InFlight.GetProjectedReplicaCount(worker);
         long measuredCount = worker.Shards.Count + planning.Health.CountRecentlyRemovedReplicas(worker.Id);
         var highWaterMark = planning.Snapshot.Settings.DiskHighWaterMilliPercent;
+
+        // Tests usage * (futureCount / measuredCount) >= highWaterMark, without dividing.
         return worker.Load.DiskMilliPercent * futureCount >= highWaterMark * measuredCount;
     }
 }

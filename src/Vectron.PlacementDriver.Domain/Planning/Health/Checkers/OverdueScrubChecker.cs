@@ -16,7 +16,9 @@ internal sealed class OverdueScrubChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
         var snapshot = context.Snapshot;
-        var wereAllVisited = shardIds.All(id => snapshot.ClockUnixMs - snapshot.Shards[id].Scrub?.VisitUnixMs < ScrubSchedule.OverdueAfterMs);
+        var wereAllVisited = shardIds.All(id =>
+            snapshot.Shards[id].Scrub is { } scrub
+            && snapshot.ClockUnixMs - scrub.VisitUnixMs < ScrubSchedule.OverdueAfterMs);
         return new Violation(
             Severity.Warning,
             $"{Wording.FormatShards(shardIds, "has", "have")} had no clean scrub for two days, and workers without full_snapshots can miss writes unnoticed",

@@ -33,6 +33,7 @@ internal sealed class PlacementRuleChecker : ShardChecker
             return notReady;
         }
 
+        // A shard makes one move at a time, so stop at the first planned move, for which TryAdd returns null.
         Wait? firstWait = null;
         foreach (var (workerId, unmetRequirement) in FindViolatingReplicas(planning.Snapshot, shard, GetRules(planning.Snapshot, shard)))
         {

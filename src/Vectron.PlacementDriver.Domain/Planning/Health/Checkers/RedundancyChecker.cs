@@ -69,6 +69,7 @@ internal sealed class RedundancyChecker : ShardChecker
             return PlanRepair(planning, shard, liveCount);
         }
 
+        // If enough replicas are live, the violation is a replica that hangs or may lack vectors. No move fixes that.
         if (liveCount >= shard.ReplicationFactor)
         {
             return new Wait(WaitReason.NeedsOperator, shard);
@@ -80,7 +81,7 @@ internal sealed class RedundancyChecker : ShardChecker
         }
 
         var reason = MessageCode.PlanReplicasWanted.With(shard.Id, liveCount, shard.ReplicationFactor);
-        return planning.TryAdd(shard, MoveKind.FillUp, 0, reason);
+        return planning.TryAdd(shard, MoveKind.FillUp, sourceId: 0, reason);
     }
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)
@@ -137,6 +138,7 @@ internal sealed class RedundancyChecker : ShardChecker
             }
             else if (liveCount < shard.Replicas.Length)
             {
+                // The shard cannot be repaired now, but examining it counts towards the cost of the plan.
                 planning.Budget.CountStep();
             }
         }
@@ -160,7 +162,8 @@ internal sealed class RedundancyChecker : ShardChecker
             }
 
             var reasonToKeep = FindReasonToKeep(planning, shard, id);
-            if (reasonToKeep is not (WaitReason.NotDeadYet or WaitReason.CutOff))
+            var mayBeAlive = reasonToKeep is WaitReason.NotDeadYet or WaitReason.CutOff;
+            if (!mayBeAlive)
             {
                 deadCount++;
             }

@@ -44,6 +44,7 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
                 : "bring the missing workers back";
         }
 
+        // The advised factor is odd, because an even factor survives no more failures than the odd factor below it.
         var isBasic = advice.IsBasic(snapshot.Shards.Keys);
         var largestOddCount = int.IsOddInteger(workerCount) ? workerCount : workerCount - 1;
         var oddFactor = isBasic ? 1 : largestOddCount;

@@ -15,6 +15,7 @@ internal sealed class SearchOnlyChecker : WorkerChecker
 
     public override Violation? Check(HealthContext context, Worker worker)
     {
+        // A worker with the Backfill capability fetches the vectors that it missed, so it is not reported.
         if (worker is not { IsSearchOnly: true, IsRetired: false, IsDraining: false } || worker.Capabilities.Contains(WorkerCapability.Backfill))
         {
             return null;

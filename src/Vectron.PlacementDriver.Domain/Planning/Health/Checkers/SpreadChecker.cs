@@ -80,7 +80,8 @@ internal abstract class SpreadChecker : ShardChecker
     /// <summary>The reason for moving a replica away from a location.</summary>
     protected abstract CodedMessage DescribeMoveReason(Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours);
 
-    // A moving shard has an extra replica for a while, which is not a violation.
+    // A quick test that spares most shards the search for crowded workers. A shard with an extra replica is skipped,
+    // because every moving shard has an extra replica for a while.
     private bool IsCrowded(HealthContext context, Shard shard)
     {
         var workers = context.GetMatchingWorkers(shard).Known;
@@ -89,6 +90,7 @@ internal abstract class SpreadChecker : ShardChecker
             && IsCrowded(shard, workers, Topology.CountMaxColocated(context.Snapshot, shard));
     }
 
+    // Finds the workers whose replica is in a crowded zone or rack, and for which a less crowded location exists.
     private IEnumerable<Worker> FindCrowdedWorkers(HealthContext context, Shard shard)
     {
         var workers = context.GetMatchingWorkers(shard).Known;

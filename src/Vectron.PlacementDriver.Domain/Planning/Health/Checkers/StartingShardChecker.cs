@@ -9,7 +9,8 @@ internal sealed class StartingShardChecker : ShardChecker
 
     /// <summary>Whether a shard is still within the time that it normally needs to elect its first leader.</summary>
     public static bool IsStarting(PlacementSnapshot snapshot, in ShardTally tally) =>
-        tally is { Shard.Bootstrapped: false, Health: < ShardHealth.NoMajority } && snapshot.IsNew(tally.Shard);
+        tally is { Shard.Bootstrapped: false, Health: ShardHealth.Full or ShardHealth.Reduced }
+        && snapshot.IsNew(tally.Shard);
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) => IsStarting(context.Snapshot, tally);
 

@@ -29,6 +29,7 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
 
     protected override bool HasEnoughLocations(Topology workers) => workers.ZoneCount > 1;
 
+    // A zone's even share is the number of replicas divided by the number of zones, rounded up.
     protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated) =>
         colocated.InZone > (shard.Replicas.Length + workers.ZoneCount - 1) / workers.ZoneCount;
 
