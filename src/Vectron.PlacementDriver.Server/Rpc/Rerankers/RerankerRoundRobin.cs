@@ -18,6 +18,7 @@ internal sealed class RerankerRoundRobin
             Reranker? picked = null;
             foreach (var reranker in snapshot.Rerankers.Values.Where(candidate => candidate.Healthy))
             {
+                // The first healthy reranker is the fallback if no id is higher than the last picked id.
                 picked ??= reranker;
                 if (reranker.Id > lastPickedId)
                 {
