@@ -97,11 +97,16 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     /// </summary>
     public int CompareLoad(Candidate other)
     {
-        // Candidates that are equally far below their shares tie, because both will get more replicas whatever their
-        // load. The tie lets placement vary which workers hold a shard together.
-        if (Excess != other.Excess || Excess < 0)
+        if (Excess != other.Excess)
         {
             return Nullable.Compare(Excess, other.Excess);
+        }
+
+        // Candidates that are equally far below their shares tie, because both will get more replicas whatever their
+        // load. The tie lets placement vary which workers hold a shard together.
+        if (Excess < 0)
+        {
+            return 0;
         }
 
         // Cross-multiplying compares the two ratios of load to capacity without rounding.

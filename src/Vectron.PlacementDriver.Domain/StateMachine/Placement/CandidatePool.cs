@@ -101,6 +101,7 @@ internal sealed class CandidatePool
             return candidate;
         }
 
+        // The worker is not in the pool, so return a placeholder. Only the placeholder's rack and zone matter.
         if (racksByLocation.TryGetValue(worker.Location, out var rack))
         {
             return new Candidate(worker, load: 0, capacity: 1, rack);
@@ -131,6 +132,8 @@ internal sealed class CandidatePool
         }
     }
 
+    // A sorted set does not notice that an element has changed. So the candidate, its rack and its zone are taken out
+    // of their sets before the change, and put back afterwards.
     private void UpdateAndReorder(Candidate candidate, Action<Candidate> change)
     {
         var rack = candidate.Rack;
@@ -176,6 +179,7 @@ internal sealed class CandidatePool
     public Candidate? FindBest(
         IReadOnlyList<Candidate> others, Separation minSeparation, Candidate? donor, Func<Candidate, bool> isAcceptable)
     {
+        // Try the widest separation first: another zone, then another rack, then just another worker.
         for (var separation = Separation.Zone; separation <= minSeparation; separation++)
         {
             if (FindBestWithSeparation(others, separation, donor, isAcceptable) is { } best)
@@ -267,6 +271,8 @@ internal sealed class CandidatePool
         return best;
     }
 
+    // Lists the candidates that are as loaded as the best candidate and have the given separation from the chosen
+    // candidates. Zones, racks and candidates are sorted by load, so a loop can stop at the first higher load.
     private IEnumerable<Candidate> FindTies(Candidate best, IReadOnlyList<Candidate> chosen, Separation separation)
     {
         foreach (var zone in zones)

@@ -27,7 +27,10 @@ internal sealed class CollectionSpread
         var replicas = new List<ulong>(shardCount * 3);
         foreach (var shard in shards)
         {
-            var holderIds = shard.Move is { } move ? shard.Replicas.Remove(move.SourceId).Remove(move.TargetId).Add(move.TargetId) : shard.Replicas;
+            // Count a move as done. Its target may be a replica already, so remove the target before adding it.
+            var holderIds = shard.Move is { } move
+                ? shard.Replicas.Remove(move.SourceId).Remove(move.TargetId).Add(move.TargetId)
+                : shard.Replicas;
             replicas.AddRange(holderIds.AsSpan());
         }
 
@@ -35,6 +38,7 @@ internal sealed class CollectionSpread
         foreach (var id in replicas)
         {
             // The ids arrive in order, so no search is needed: a worker is either the last entry or must be appended.
+            // As in List.BinarySearch, the position ~n means "insert at index n".
             var isListed = workerIds is [.., var last] && last == id;
             Add(isListed ? workerIds.Count - 1 : ~workerIds.Count, id, 1);
         }

@@ -67,6 +67,7 @@ internal static class CopyRule
             replacement = Replacement.Proven;
         }
 
+        // A move without a source (id 0) only adds a replica, which is always allowed.
         return sourceId == 0 || RemovalTable.Decide(source, replacement).AllowsRemoval();
     }
 
@@ -110,8 +111,11 @@ internal static class CopyRule
     /// Whether scrubs have marked every replica whose disk is not lost. Refilling one replica from another would then
     /// overwrite vectors that only the refilled replica holds.
     /// </summary>
-    public static bool AreAllMarked(IPlacementState state, Shard shard) =>
-        shard.FindMarkedReplica() != 0 && !state.GetReplicas(shard).Any(replica => replica is { IsMarked: false, IsDiskLost: false });
+    public static bool AreAllMarked(IPlacementState state, Shard shard)
+    {
+        var hasMarkedReplica = shard.FindMarkedReplica() != 0;
+        return hasMarkedReplica && !HasUnmarkedReplicaWithDisk(state, shard);
+    }
 
     /// <summary>Whether a replica would be kept if its worker went silent, because its replacement might be empty.</summary>
     public static bool IsKeptWhileSilent(IPlacementState state, Shard shard, ulong workerId) => IsLegacy(state)
@@ -189,6 +193,9 @@ internal static class CopyRule
             : target.Reason != CopyReason.None;
     }
 
+    private static bool HasUnmarkedReplicaWithDisk(IPlacementState state, Shard shard) =>
+        state.GetReplicas(shard).Any(replica => replica is { IsMarked: false, IsDiskLost: false });
+
     private static bool IsLegacy(IPlacementState state) => state.FeatureLevel < FeatureLevels.ProvenRemovals;
 
     // With trust_replicas=1, no proof is required and RemovalTable ignores the replacement. The costly check
@@ -199,5 +206,6 @@ internal static class CopyRule
     // A new replica is certain to be complete if it gets a snapshot with all vectors, or if the shard has no writes.
     // Vector counts give no such certainty, because they can be compared only after the new replica exists.
     private static bool WillGetAllVectors(IPlacementState state, Shard shard, Worker? target) =>
-        (CopyProof.CanSendAllVectors(state, shard, shard.LeaderId) && target?.HasFullSnapshots != false) || CopyProof.WasNeverWrittenTo(state, shard);
+        (CopyProof.CanSendAllVectors(state, shard, shard.LeaderId) && (target is null || target.HasFullSnapshots))
+        || CopyProof.WasNeverWrittenTo(state, shard);
 }

@@ -109,12 +109,18 @@ internal static class DrainCheck
             }
         }
 
+        if (rejectionCounts.Count == 0)
+        {
+            return CodedMessage.Empty;
+        }
+
         // The message lists each reason for rejecting a target, with the number of workers that it ruled out.
-        return rejectionCounts.Count == 0
-            ? CodedMessage.Empty
-            : MessageCode.ShardMayNotGo.With(shard.Id, ImmutableArray.CreateRange(rejectionCounts.Select(refusal =>
-                (MessageArgument)MessageCode.ListItemWithCount.With(refusal.Value, refusal.Key.With()))));
+        var items = rejectionCounts.Select(entry => DescribeRejection(entry.Key, entry.Value));
+        return MessageCode.ShardMayNotGo.With(shard.Id, ImmutableArray.CreateRange(items));
     }
+
+    private static MessageArgument DescribeRejection(MessageCode reason, int workerCount) =>
+        MessageCode.ListItemWithCount.With(workerCount, reason.With());
 
     private static PlacementRequest CreateRequest(PlacementContext context, Shard shard, Worker otherWorker, Worker drainedWorker) =>
         new(context, otherWorker, shard, MoveKind.Drain, drainedWorker.Id);

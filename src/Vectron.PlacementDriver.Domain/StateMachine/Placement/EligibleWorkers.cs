@@ -23,7 +23,8 @@ internal sealed class EligibleWorkers
 
             if (DeciderChain.FindObjectingDecider(new PlacementRequest(context, worker)) is { } objectingDecider)
             {
-                rejectionCounts[GetReasonCode(objectingDecider)] = rejectionCounts.GetValueOrDefault(GetReasonCode(objectingDecider)) + 1;
+                var reason = GetReasonCode(objectingDecider);
+                rejectionCounts[reason] = rejectionCounts.GetValueOrDefault(reason) + 1;
             }
             else
             {
@@ -43,10 +44,23 @@ internal sealed class EligibleWorkers
     public static EligibleWorkers Of(IPlacementState state, ulong excludedWorkerId = 0) => new(state, excludedWorkerId);
 
     /// <summary>Explains why the rejected workers are not eligible.</summary>
-    public MessageArgument ExplainIneligible() => Workers.IsEmpty && rejectionCounts.Count == 0
-        ? MessageCode.NoWorkerRegistered.With()
-        : ImmutableArray.CreateRange(DeciderChain.WorkerDeciders.RemoveAll(ShouldOmitReason), decider =>
-            (MessageArgument)MessageCode.ListItemWithCount.With(rejectionCounts.GetValueOrDefault(GetReasonCode(decider)), decider.ShortReason));
+    public MessageArgument ExplainIneligible()
+    {
+        if (Workers.IsEmpty && rejectionCounts.Count == 0)
+        {
+            return MessageCode.NoWorkerRegistered.With();
+        }
+
+        var listedDeciders = DeciderChain.WorkerDeciders.RemoveAll(ShouldOmitReason);
+        return ImmutableArray.CreateRange(listedDeciders, DescribeRejections);
+    }
+
+    // Returns one item of the explanation, such as "3 joining".
+    private MessageArgument DescribeRejections(IDecider decider)
+    {
+        var workerCount = rejectionCounts.GetValueOrDefault(GetReasonCode(decider));
+        return MessageCode.ListItemWithCount.With(workerCount, decider.ShortReason);
+    }
 
     // At the first feature level, the text of ExplainIneligible is stored in the state and must not change.
     // The "serving" decider was added later, so its reason is listed only if it rejected a worker.

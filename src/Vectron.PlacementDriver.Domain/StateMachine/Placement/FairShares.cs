@@ -39,10 +39,12 @@ internal sealed class FairShares
         // Only domains with a name count, because workers that report no zone or rack could be anywhere.
         var namedDomainCount = Math.Max(domains.Count(domain => domain.IsNamed), 1);
         var maxPerDomain = (uint)((replicationFactor + namedDomainCount - 1) / namedDomainCount);
-        var (replicasLeft, capacityLeft) = ((uint)replicationFactor, domains.Aggregate(UInt128.Zero, (sum, domain) => sum + domain.Capacity));
+        var replicasLeft = (uint)replicationFactor;
+        var capacityLeft = domains.Aggregate(UInt128.Zero, (sum, domain) => sum + domain.Capacity);
         foreach (var (positions, isNamed, capacity) in domains)
         {
-            // A domain whose capacity would earn it too many replicas gets the maximum. The others share the rest.
+            // A domain's proportional share is replicasLeft * capacity / capacityLeft. If that exceeds the maximum, the
+            // domain gets the maximum. The uncapped domains share what is left as one pool, so they subtract nothing.
             var isCapped = isNamed && replicasLeft * capacity > maxPerDomain * capacityLeft;
             var (replicas, totalCapacity) = isCapped ? (maxPerDomain, capacity) : (replicasLeft, capacityLeft);
             if (isCapped)

@@ -101,6 +101,7 @@ public sealed class LoadMap
 
     private const int MaxReplicas = 16;
 
+    // A hot shard has at least hotShardPercent percent of the mean rate. Cross-multiplying avoids rounding the mean.
     private bool IsHot(long milliQueryRate) => milliQueryRate >= MinHotMilliQueriesPerSecond
         && (UInt128)milliQueryRate * (uint)shards.Length * 100 >= totalMilliQueryRate * (uint)hotShardPercent;
 

@@ -34,9 +34,15 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
         eligibleTopology ??= EligibleWorkers.Length == Known.Count ? Known : CreateTopology(EligibleWorkers);
 
     /// <summary>The eligible workers that could be the target of this kind of move, regardless of the shard.</summary>
-    public Topology GetMoveTargets(MoveKind kind) => kind == MoveKind.Rebalance
-        ? withDiskSpace ??= Exclude(GetMoveTargets(MoveKind.Repair), worker => DiskSpaceDecider.IsTooFullToBalance(context, worker))
-        : stable ??= Exclude(Eligible, worker => worker.IsUnstableAt(context.State.ClockUnixMs));
+    /// <remarks>No move goes to a worker that keeps restarting. Balancing also avoids nearly full disks.</remarks>
+    public Topology GetMoveTargets(MoveKind kind) =>
+        kind == MoveKind.Rebalance ? StableWorkersWithDiskSpace : StableWorkers;
+
+    private Topology StableWorkers =>
+        stable ??= Exclude(Eligible, worker => worker.IsUnstableAt(context.State.ClockUnixMs));
+
+    private Topology StableWorkersWithDiskSpace =>
+        withDiskSpace ??= Exclude(StableWorkers, worker => DiskSpaceDecider.IsTooFullToBalance(context, worker));
 
     /// <summary>The workers' shares of a collection. A worker that is silent or in maintenance keeps its share.</summary>
     public FairShares GetShares(int replicationFactor)

@@ -47,10 +47,14 @@ public sealed class ReplicaPlacer
         IReadOnlyCollection<Shard>? siblings = null)
     {
         var getCapacity = WorkerCapacity.ChooseCapacityFunction(workers, allWorkers ?? workers, featureLevel);
-        var spread = featureLevel < FeatureLevels.CollectionSpread ? null : new CollectionSpread(
-            new FairShares([.. workers.OrderBy(worker => worker.Id)], getCapacity, replicationFactor, featureLevel),
-            siblings ?? [],
-            shardCount + (siblings?.Count ?? 0));
+        CollectionSpread? spread = null;
+        if (featureLevel >= FeatureLevels.CollectionSpread)
+        {
+            ImmutableArray<Worker> workersById = [.. workers.OrderBy(worker => worker.Id)];
+            var shares = new FairShares(workersById, getCapacity, replicationFactor, featureLevel);
+            spread = new CollectionSpread(shares, siblings ?? [], shardCount + (siblings?.Count ?? 0));
+        }
+
         var candidates = new CandidatePool(workers, countReplicas, getCapacity, featureLevel, spread);
         var placer = new ReplicaPlacer(candidates, findShard);
         var sets = ImmutableArray.CreateBuilder<ReplicaSet>(shardCount);

@@ -26,7 +26,8 @@ internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBy
         {
             if (state.FindWorker(id) is { Shards.IsEmpty: false } worker)
             {
-                var usedBytesPerShard = (long)((Int128)worker.Resources.DiskBytes * worker.Load.DiskMilliPercent / 100_000) / worker.Shards.Count;
+                var usedBytes = (long)((Int128)worker.Resources.DiskBytes * worker.Load.DiskMilliPercent / 100_000);
+                var usedBytesPerShard = usedBytes / worker.Shards.Count;
                 var isLowestSoFar = bytesPerReplica == 0 || usedBytesPerShard < bytesPerReplica;
                 if (usedBytesPerShard > 0 && isLowestSoFar)
                 {

@@ -77,6 +77,8 @@ internal sealed class Topology
     public static (int InZone, int InRack) CountMaxColocated(IPlacementState state, Shard shard)
     {
         var (maxInZone, maxInRack) = (1, 1);
+
+        // The last replica is skipped: if it shares a zone or rack, it is counted as an earlier replica's neighbour.
         for (var i = 0; i < shard.Replicas.Length - 1; i++)
         {
             if (state.FindWorker(shard.Replicas[i]) is { } worker)
@@ -140,6 +142,8 @@ internal sealed class Topology
         }
 
         var (inZone, inRack) = CountNeighbours(state, shard, location, sourceId);
+
+        // A replica must not move from a named zone to an unnamed zone.
         var areZonesComparable = location.Zone.Length > 0 || state.FindWorker(sourceId)?.Location.Zone is null or "";
         if (!areZonesComparable)
         {

@@ -38,7 +38,8 @@ internal static class WorkerCapacity
         }
 
         var typicalMemory = FindMedian(sizes.Select(size => size.Memory));
-        var typicalDisk = FindMedian(sizes.Where(size => size.Memory > 0).Select(size => size.Disk)) ?? FindMedian(sizes.Select(size => size.Disk)) ?? 1;
+        var disksOfWorkersWithMemory = sizes.Where(size => size.Memory > 0).Select(size => size.Disk);
+        var typicalDisk = FindMedian(disksOfWorkersWithMemory) ?? FindMedian(sizes.Select(size => size.Disk)) ?? 1;
         var typicalCapacity = typicalMemory ?? typicalDisk;
         return worker => Measure(worker.Resources) switch
         {
@@ -49,6 +50,7 @@ internal static class WorkerCapacity
         };
     }
 
+    // Returns the lower median of the known sizes (those above 0); null if no size is known.
     private static ulong? FindMedian(IEnumerable<ulong> sizes) =>
         sizes.Where(size => size > 0).Order().ToArray() is [_, ..] sorted ? sorted[(sorted.Length - 1) / 2] : null;
 

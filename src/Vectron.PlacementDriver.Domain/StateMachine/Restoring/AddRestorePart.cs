@@ -47,7 +47,9 @@ public sealed record AddRestorePart(
         }
 
         var incoming = draft.IncomingBackup!;
-        if (Number >= 0 && Number < incoming.Parts.Length && incoming.Parts[Number].AsSpan().SequenceEqual(Data.AsSpan()))
+        var hasPartWithNumber = Number >= 0 && Number < incoming.Parts.Length;
+        var isRepeated = hasPartWithNumber && incoming.Parts[Number].AsSpan().SequenceEqual(Data.AsSpan());
+        if (isRepeated)
         {
             return CommandOutcome.Accepted(RestoreId);
         }

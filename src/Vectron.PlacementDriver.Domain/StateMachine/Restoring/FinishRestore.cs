@@ -60,7 +60,8 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
 
     private static void Install(PlacementDraft draft, PlacementSnapshot raisedState, PlacementSnapshot backup)
     {
-        var (reason, previousFreeze) = (draft.IncomingBackup!.Reason, draft.Freeze);
+        var reason = draft.IncomingBackup!.Reason;
+        var previousFreeze = draft.Freeze;
         var rerankersWithTakenIds =
             backup.Rerankers.Values.Where(each => RestoreRule.IsRerankerIdTaken(draft, each.Id)).ToList();
         draft.ReplaceWith(raisedState);
@@ -70,6 +71,8 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
             Level4Upgrade.ConvertToReasons(draft);
         }
 
+        // The Seen* values are the highest ids and epoch that workers have reported, but that the state did not know.
+        // The backup has such values too if it was taken during a freeze.
         var freeze = new ClusterFreeze
         {
             SinceUnixMs = draft.ClockUnixMs,
@@ -83,8 +86,7 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
         };
         draft.SetFreeze(freeze with
         {
-            // These are the highest unknown ids seen in heartbeats. The cluster was empty before the restore, so all
-            // ids were unknown to it. Keep an id only if it is still unknown: the backup's cluster never issued it.
+            // Before the restore, the empty cluster knew no ids. Keep only an id that the backup does not know either.
             SeenWorkerId = freeze.SeenWorkerId >= backup.NextWorkerId ? freeze.SeenWorkerId : 0,
             SeenShardId = freeze.SeenShardId >= backup.NextShardId ? freeze.SeenShardId : 0,
         });

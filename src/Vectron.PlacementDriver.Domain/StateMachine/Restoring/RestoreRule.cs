@@ -4,6 +4,11 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>The preconditions and size limits of a restore.</summary>
+/// <remarks>
+/// A cluster is "unused" if it has never had a worker or shard, so both id counters are still 1. A restore needs a
+/// "new" cluster. From <see cref="FeatureLevels.EarlyRerankers"/> on, every unused cluster is new. Below that level,
+/// the cluster must never have had a reranker either.
+/// </remarks>
 public static class RestoreRule
 {
     /// <summary>
@@ -44,7 +49,9 @@ public static class RestoreRule
         && state.Freeze?.Import is null
         && HasBlockingRerankers(state.FeatureLevel, state.NextRerankerId);
 
-    /// <inheritdoc cref="FindObstacle(PlacementSnapshot)"/>
+    /// <summary>
+    /// Like <see cref="FindObstacle(PlacementSnapshot)"/>, but an import in progress is an obstacle too.
+    /// </summary>
     internal static CodedMessage? FindObstacle(PlacementDraft draft) => draft.Freeze?.Import is not null
         ? draft.Freeze.Reason
         : FindObstacle(draft.Identity, draft.FeatureLevel, GetNextIds(draft));
@@ -57,8 +64,8 @@ public static class RestoreRule
 
     /// <summary>Whether a restore or import must drop a reranker, because this cluster has given out its id.</summary>
     /// <remarks>
-    /// Another reranker may hold that id now, and its heartbeats would keep the restored reranker's address healthy.
-    /// Once the restored reranker is dropped, heartbeats with that id are rejected, so their sender registers again.
+    /// A heartbeat identifies a reranker by id. If two rerankers shared an id, heartbeats from one would make the other
+    /// look healthy. So the id is left unknown: a reranker that still uses the id is rejected, and registers again.
     /// </remarks>
     internal static bool IsRerankerIdTaken(PlacementDraft draft, ulong id) =>
         draft.FeatureLevel >= FeatureLevels.EarlyRerankers && id < draft.NextRerankerId;

@@ -20,7 +20,8 @@ public sealed record PauseScheduling(SchedulingKind Kind, string Reason) : Comma
         }
 
         var pause = new SchedulingPause(Kind, existing?.SinceUnixMs ?? draft.ClockUnixMs, CodedMessage.FromText(Reason));
-        draft.SetPauses([.. draft.Pauses.Where(other => other.Kind != Kind).Append(pause).OrderBy(entry => entry.Kind)]);
+        var otherPauses = draft.Pauses.Where(other => other.Kind != Kind);
+        draft.SetPauses([.. otherPauses.Append(pause).OrderBy(entry => entry.Kind)]);
         draft.AddHistoryEntry(
             HistorySubject.Scheduling,
             Reason.Length == 0

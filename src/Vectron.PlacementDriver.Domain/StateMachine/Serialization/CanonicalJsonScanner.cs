@@ -40,6 +40,8 @@ internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)
     public ulong ReadUInt64(ReadOnlySpan<byte> prefix = default)
     {
         Expect(prefix);
+
+        // Utf8Parser accepts leading zeros, but JSON forbids them.
         if (!Utf8Parser.TryParse(remaining, out ulong number, out var length) || (remaining[0] == '0' && length > 1))
         {
             HasFailed = true;
@@ -103,6 +105,7 @@ internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)
         var count = 0;
         while (!HasFailed && !TrySkip("]"u8))
         {
+            // Fail if there are too many ids, or if the comma between two ids is missing.
             HasFailed |= count == MaxIds || (count > 0 && !TrySkip(","u8));
             if (!HasFailed)
             {

@@ -92,6 +92,7 @@ internal sealed class CodedMessageConverter(int readerFeatureLevel) : JsonConver
 
     private MessageArgument ReadList(ref Utf8JsonReader reader, JsonSerializerOptions options)
     {
+        // The next two tokens must be the property name and the start of the array.
         if (!reader.Read() || !reader.ValueTextEquals(ListPropertyName) || !reader.Read() || reader.TokenType != JsonTokenType.StartArray)
         {
             throw new JsonException($"a list in a message must be a JSON object whose only property is an array named '{ListPropertyName}'");

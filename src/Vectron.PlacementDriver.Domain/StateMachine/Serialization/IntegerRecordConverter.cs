@@ -16,6 +16,8 @@ internal abstract class IntegerRecordConverter<T>(params string[] memberNames) :
     public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
         Span<ulong> numbers = stackalloc ulong[encodedNames.Length];
+
+        // Bit i is set once member i has been read.
         var seenMemberMask = 0;
         if (reader.TokenType == JsonTokenType.StartObject)
         {
@@ -24,6 +26,7 @@ internal abstract class IntegerRecordConverter<T>(params string[] memberNames) :
                 var memberIndex = FindMemberIndex(ref reader, seenMemberMask);
                 if (memberIndex < 0)
                 {
+                    // The member is unknown or repeated. The check after the loop reports the error.
                     break;
                 }
 

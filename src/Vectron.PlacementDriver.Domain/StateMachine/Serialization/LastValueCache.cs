@@ -15,6 +15,7 @@ internal sealed class LastValueCache<T>(JsonTypeInfo<T> typeInfo)
     /// <summary>Reads the next value; null only on failure.</summary>
     public T? Read(ref CanonicalJsonScanner scanner)
     {
+        // If the input repeats the cached JSON, TrySkip consumes that JSON and the cached value is returned.
         if (lastJson.IsEmpty || !scanner.TrySkip(lastJson.Span))
         {
             (lastJson, lastValue) = scanner.ReadWithJson(typeInfo);

@@ -46,9 +46,13 @@ internal static class SnapshotFormat
     {
         // OmitNewerMembers must come after OmitInitialValues, because the last modifier of a property wins. This
         // ensures that properties from higher feature levels are left out regardless of their values.
-        IJsonTypeInfoResolver defaultResolver = DomainJson.Default;
-        var resolver = (level < FeatureLevels.CompactSnapshots ? defaultResolver : defaultResolver.WithAddedModifier(OmitInitialValues))
-            .WithAddedModifier(type => OmitNewerMembers(type, level));
+        IJsonTypeInfoResolver resolver = DomainJson.Default;
+        if (level >= FeatureLevels.CompactSnapshots)
+        {
+            resolver = resolver.WithAddedModifier(OmitInitialValues);
+        }
+
+        resolver = resolver.WithAddedModifier(type => OmitNewerMembers(type, level));
         var options = new JsonSerializerOptions(DomainJson.Default.Options)
         {
             TypeInfoResolver = includeMessages ? resolver : resolver.WithAddedModifier(OmitMessages),
@@ -81,11 +85,13 @@ internal static class SnapshotFormat
         {
             if (template is not null && !property.IsRequired && property.Get?.Invoke(template) is { } initialValue)
             {
+                // A collection is written unless it is empty. Any other value is written unless it is the initial one.
                 property.ShouldSerialize = (_, value) => value is ICollection collection ? collection.Count > 0 : !initialValue.Equals(value);
             }
         }
     }
 
+    // Returns an instance whose properties have their initial values; null for a type that is always written in full.
     private static object? FindTemplate(Type type)
     {
         if (type == typeof(Shard))

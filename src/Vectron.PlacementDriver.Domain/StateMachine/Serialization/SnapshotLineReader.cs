@@ -7,6 +7,8 @@ internal sealed class SnapshotLineReader(Stream input, long maxBytes)
     private const int MaxLineBytes = 64 * 1024 * 1024;
 
     private byte[] buffer = new byte[128 * 1024];
+
+    // The bytes in buffer[start..end] have been read from the input, but not yet returned as lines.
     private int start;
     private int end;
     private bool isInputExhausted;

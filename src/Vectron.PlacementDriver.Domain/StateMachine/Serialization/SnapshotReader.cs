@@ -33,6 +33,7 @@ internal sealed class SnapshotReader(
 
                 if (chunk.Lines[i].End is { } footer)
                 {
+                    // The footer's checksum covers all lines before the footer. Earlier chunks are already hashed.
                     hash.AppendData(chunk.GetBytesOfFirstLines(i));
                     ValidateFooter(chunk, i, footer);
                     state = Build(chunk, i);

@@ -62,6 +62,8 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
         }
 
         FlushBuffer();
+
+        // The flush above has added the remaining lines to the hash that the footer stores.
         WriteLine(new SnapshotLine { End = new SnapshotFooter(lineCount, Convert.ToHexStringLower(hash.GetCurrentHash())) });
         FlushBuffer();
     }

@@ -45,5 +45,9 @@ public sealed record SettingDefinition(
         DerivedDefault is null ? Read(settings) != value : WithValue(settings, value) != settings;
 
     /// <summary>Whether the setting is at its default.</summary>
-    internal bool IsDefault(ClusterSettings settings) => !IsChangedBy(settings, DerivedDefault is null ? GetDefault(settings) : FollowDefault);
+    internal bool IsDefault(ClusterSettings settings)
+    {
+        var valueThatResets = DerivedDefault is null ? GetDefault(settings) : FollowDefault;
+        return !IsChangedBy(settings, valueThatResets);
+    }
 }

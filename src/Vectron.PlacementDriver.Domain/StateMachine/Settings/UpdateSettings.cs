@@ -21,8 +21,13 @@ public sealed record UpdateSettings(ImmutableArray<SettingValue> Values, string 
     public ImmutableArray<SettingChange> GetChanges(ClusterSettings settings)
     {
         var changes = ImmutableArray.CreateBuilder<SettingChange>();
-        foreach (var (setting, value) in SettingCatalog.All.Join(
-            Values, setting => setting.Name, value => value.Name, (setting, value) => (setting, value.Value), StringComparer.Ordinal))
+        var valuesInCatalogOrder = SettingCatalog.All.Join(
+            Values,
+            setting => setting.Name,
+            value => value.Name,
+            (setting, value) => (setting, value.Value),
+            StringComparer.Ordinal);
+        foreach (var (setting, value) in valuesInCatalogOrder)
         {
             if (setting.IsChangedBy(settings, value))
             {

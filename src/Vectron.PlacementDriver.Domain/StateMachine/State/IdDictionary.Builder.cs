@@ -40,6 +40,7 @@ public sealed partial class IdDictionary<T>
                     AddLevel();
                 }
 
+                // Walk down to the id's leaf, and create or copy each node on the way so that it can be changed.
                 var node = root = EnsureOwned(root);
                 for (var levelShift = shift; levelShift > 0; levelShift -= BitsPerLevel)
                 {
@@ -52,7 +53,8 @@ public sealed partial class IdDictionary<T>
 
                 ref var valueSlot = ref node.Slots[GetSlotIndex(id, 0)];
                 var addedCount = valueSlot is null ? 1 : 0;
-                (node.UsedSlotCount, Count) = (node.UsedSlotCount + addedCount, Count + addedCount);
+                node.UsedSlotCount += addedCount;
+                Count += addedCount;
                 valueSlot = value;
             }
         }
@@ -131,6 +133,7 @@ public sealed partial class IdDictionary<T>
                 : new Node(owner) { Slots = node.Slots, UsedSlotCount = node.UsedSlotCount };
         }
 
+        // Returns the node without the id, or null if the node becomes empty. The id must be present.
         private Node? RemoveFrom(Node node, int levelShift, ulong id)
         {
             var slot = GetSlotIndex(id, levelShift);

@@ -93,6 +93,7 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
 
     private static int GetSlotIndex(ulong id, int shift) => (int)(id >> shift) & (SlotsPerNode - 1);
 
+    // Whether a tree whose root has this shift is tall enough to hold the id.
     private static bool IsInRange(int shift, ulong id) => shift + BitsPerLevel >= IdBits || id >> (shift + BitsPerLevel) == 0;
 
     private static T? Find(Node? root, int shift, ulong id)
@@ -146,6 +147,7 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
     // Uses an explicit stack: nested iterators would pass each leaf up through every level.
     private static IEnumerable<(Node Leaf, ulong FirstId)> EnumerateLeaves(Node? root, int shift)
     {
+        // First is the lowest id that the node can hold. Next is the index of the node's next slot to visit.
         var path = new Stack<(Node Node, int Shift, ulong First, int Next)>();
         if (root is not null)
         {
@@ -163,7 +165,8 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
                 path.Push(frame with { Next = frame.Next + 1 });
                 if (frame.Node.Slots[frame.Next] is { } child)
                 {
-                    path.Push((Unsafe.As<Node>(child), frame.Shift - BitsPerLevel, frame.First + ((ulong)frame.Next << frame.Shift), 0));
+                    var childFirstId = frame.First + ((ulong)frame.Next << frame.Shift);
+                    path.Push((Unsafe.As<Node>(child), frame.Shift - BitsPerLevel, childFirstId, 0));
                 }
             }
         }

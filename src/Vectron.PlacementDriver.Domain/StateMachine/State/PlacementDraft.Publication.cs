@@ -111,6 +111,8 @@ internal sealed partial class PlacementDraft
             return false;
         }
 
+        // ToChanges compares the workers and shards, and ignores heartbeat data. The second test compares all the rest:
+        // with the initial clock, workers and shards put back, the result must equal the initial state.
         var result = ToSnapshot(initial.AppliedIndex);
         return ToChanges(result) is { Count: 0 }
             && (result with { ClockUnixMs = initial.ClockUnixMs, Workers = initial.Workers, Shards = initial.Shards }) == initial;

@@ -34,12 +34,12 @@ internal sealed partial class PlacementDraft
     {
         var highestShardId = shards.Count == 0 ? 0 : shards.Keys.Max();
 
-        // LeaveFreeze records the shard ids from NextShardId up to the new counter value as skipped. Unused ids below
-        // the highest imported id must not be in that range, because they belong to shards that the other driver
-        // deleted.
+        // The shard counter rises in two steps. The first step passes the ids that the other driver has used. An id in
+        // this range that has no shard counts as deleted.
         NextShardId = highestShardId + 1;
 
-        // Raise the counters in the same way as at the end of a freeze.
+        // The second step adds the margin, and records the ids in the margin as skipped. The same call raises the
+        // worker counter and the assignments epoch, and ends the import's freeze.
         LeaveFreeze(
             (workers.Count == 0 ? 0 : workers.Keys.Max()) + 1 + idMargin,
             NextShardId + idMargin,

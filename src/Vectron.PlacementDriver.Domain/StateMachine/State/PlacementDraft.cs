@@ -266,7 +266,11 @@ internal sealed partial class PlacementDraft : IPlacementState
 
         // The assignment lists of search-only workers name the replica to copy from. That replica can change even if
         // the shard's leader stays the same.
-        shouldUpdateSearchOnlyWorkers |= before is not null && before.LeaderId == shard.LeaderId && FindCopySource(before) != FindCopySource(shard);
+        if (before is not null && before.LeaderId == shard.LeaderId)
+        {
+            shouldUpdateSearchOnlyWorkers |= FindCopySource(before) != FindCopySource(shard);
+        }
+
         hostIndex.Update(shard.Id, before, shard);
     }
 

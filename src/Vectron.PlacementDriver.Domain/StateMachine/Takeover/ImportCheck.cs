@@ -34,6 +34,7 @@ internal static class ImportCheck
             return MessageCode.ImportDuringRestore.With();
         }
 
+        // The first part needs a new cluster, or an interrupted import that it can replace.
         if (currentImport is not null || RestoreRule.IsNewCluster(draft))
         {
             return null;
@@ -93,6 +94,7 @@ internal static class ImportCheck
 
         foreach (var id in shard.Replicas)
         {
+            // The replica's worker comes either with this part, or from an earlier part that the draft already holds.
             var canHoldReplica = workers.TryGetValue(id, out var worker)
                 ? worker is { SearchOnly: false, Healthy: true }
                 : !isFirstPart && draft.FindWorker(id) is { IsSearchOnly: false, Healthy: true };

@@ -138,7 +138,7 @@ public sealed record ImportCluster(
         foreach (var imported in collection.Shards)
         {
             // From the level CopyReasons on, a shard has a record for each distrusted copy. At earlier levels it lists
-            // the trusted copies instead.
+            // the trusted copies instead. If completeIds is null, all copies are trusted and nothing is stored.
             var completeIds = draft.FeatureLevel >= FeatureLevels.CompleteCopies ? FindCompleteCopies(imported) : null;
             var usesCopyRecords = draft.FeatureLevel >= FeatureLevels.CopyReasons;
             var shard = new Shard

@@ -16,6 +16,7 @@ public static class AddressRule
             return error;
         }
 
+        // Split returns the host and the port. The host must not be empty, and the port must be above 0.
         return AddressParser.Split(value) is ({ Length: > 0 } host, > 0) && IsValidHost(host)
             ? null
             : $"{field} {QuotedText.Of(value)} must be host:port with a port from 1 to 65535";

@@ -30,6 +30,7 @@ internal static class BasicWorkers
             return WorkerProtocol.Extended;
         }
 
+        // A heartbeat without leader reports could come from either kind of worker, so it changes nothing.
         return heartbeat.Leaders.IsEmpty ? worker.Protocol : WorkerProtocol.Basic;
     }
 

@@ -55,7 +55,12 @@ public sealed record WorkerChange(long UnixMs)
 
         // After several changes in a row, the former location is the location from before the first change.
         var formerLocation = before.LastChange?.FindReportedLocation(draft) ?? before.Location;
-        return after with { LastChange = new WorkerChange(draft.ClockUnixMs) { FormerLocation = formerLocation == after.Location ? null : formerLocation } };
+        var isAtFormerLocation = formerLocation == after.Location;
+        var change = new WorkerChange(draft.ClockUnixMs)
+        {
+            FormerLocation = isAtFormerLocation ? null : formerLocation,
+        };
+        return after with { LastChange = change };
     }
 
     /// <summary>

@@ -13,11 +13,18 @@ internal sealed class CopyDecider : IDecider
     public CodedMessage ShortReason { get; } = MessageCode.WorkersWithoutCopy.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementRequest request) =>
-        request.Kind is not { } kind
-        || CopyRule.MayReplace(request.Context.State, request.Shard!, kind, request.SourceId, request.Worker)
-            ? Verdict.Yes
-            : Verdict.No;
+    public Verdict Evaluate(in PlacementRequest request)
+    {
+        if (request.Kind is not { } kind)
+        {
+            // The request is for a new shard, so no replica is replaced.
+            return Verdict.Yes;
+        }
+
+        var state = request.Context.State;
+        var mayReplace = CopyRule.MayReplace(state, request.Shard!, kind, request.SourceId, request.Worker);
+        return mayReplace ? Verdict.Yes : Verdict.No;
+    }
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementRequest request) =>

@@ -29,8 +29,17 @@ internal sealed class DiskSpaceDecider : IDecider
     /// Computes the new value of <see cref="Worker.DiskWasFull"/> from the reported disk usage. The flag is set at the
     /// high-water mark, and stays set until the usage falls below half of that mark.
     /// </summary>
-    public static bool ComputeDiskWasFull(IPlacementState state, Worker worker, int usedMilliPercent) => state.FeatureLevel >= FeatureLevels.PlacementFixes
-        && usedMilliPercent >= state.Settings.DiskHighWaterMilliPercent / (worker.DiskWasFull == true ? 2 : 1);
+    public static bool ComputeDiskWasFull(IPlacementState state, Worker worker, int usedMilliPercent)
+    {
+        if (state.FeatureLevel < FeatureLevels.PlacementFixes)
+        {
+            return false;
+        }
+
+        var highWaterMark = state.Settings.DiskHighWaterMilliPercent;
+        var threshold = worker.DiskWasFull == true ? highWaterMark / 2 : highWaterMark;
+        return usedMilliPercent >= threshold;
+    }
 
     /// <summary>Whether a worker's disk is too full for any further balancing move.</summary>
     public static bool IsTooFullToBalance(PlacementContext context, Worker worker)
@@ -58,6 +67,7 @@ internal sealed class DiskSpaceDecider : IDecider
             return true;
         }
 
+        // The disk is too full if one more replica of average size would take it to the high-water mark.
         return !worker.Shards.IsEmpty
             && usedMilliPercent + (usedMilliPercent / worker.Shards.Count) >= state.Settings.DiskHighWaterMilliPercent;
     }

@@ -26,6 +26,7 @@ internal sealed class FormerMemberDecider : IDecider
             return MessageCode.DeciderNeverMember.With(request.Worker.Id, request.Shard!.Id);
         }
 
+        // At feature levels that also identify members by address, both causes of rejection share one message.
         var countsAsFormerMember = WasMember(request) || !IdentifiesMembersByIdOnly(request);
         var code = countsAsFormerMember ? MessageCode.DeciderFormerMember : MessageCode.DeciderAddressInUse;
         return code.With(request.Worker.Id, request.Worker.RaftAddress, request.Shard!.Id);

@@ -25,6 +25,7 @@ internal sealed class ProtocolDecider : IDecider
         ? MessageCode.BasicWorkerInShard.With(id, request.Shard!.Id)
         : MessageCode.DeciderReportsMembers.With(request.Shard!.Id);
 
+    // Returns the basic worker that prevents the move; 0 for none. A request without a Kind is for a new shard.
     private static ulong FindBasicWorkerId(in PlacementRequest request) => request switch
     {
         { Kind: null } => 0,

@@ -26,8 +26,8 @@ internal sealed class SpreadDecider : IDecider
 
         var source = request.Context.State.FindWorker(request.SourceId);
 
-        // The target must have no more neighbours than the source. The counts in the zone decide, and the counts in the
-        // rack break a tie.
+        // A worker's neighbours are the shard's other replicas in its zone or rack. The target must have no more
+        // neighbours than the source. The counts in the zone decide, and the counts in the rack break a tie.
         return source is null || CountNeighbours(request, request.Worker).CompareTo(CountNeighbours(request, source)) <= 0
             ? Verdict.Yes
             : Verdict.No;

@@ -40,16 +40,16 @@ internal static class LeaderViews
     // Binary search for the shard in the first sortedCount views.
     private static bool ContainsShard(List<ShardLeaderReport> views, int sortedCount, ulong shardId)
     {
-        var low = 0;
-        while (low < sortedCount)
+        var (low, end) = (0, sortedCount);
+        while (low < end)
         {
-            var middle = (low + sortedCount) / 2;
+            var middle = (low + end) / 2;
             if (views[middle].ShardId == shardId)
             {
                 return true;
             }
 
-            (low, sortedCount) = views[middle].ShardId < shardId ? (middle + 1, sortedCount) : (low, middle);
+            (low, end) = views[middle].ShardId < shardId ? (middle + 1, end) : (low, middle);
         }
 
         return false;

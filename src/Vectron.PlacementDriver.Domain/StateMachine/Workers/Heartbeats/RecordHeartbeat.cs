@@ -50,6 +50,8 @@ public sealed record RecordHeartbeat(
     {
         // The size of a 64-bit number and its JSON property name.
         const int BytesPerNumber = 36;
+
+        // Each factor is the number of fields in that kind of report.
         var numberCount = RunningShards.Length + (2 * Leaders.Length) + (3 * (Progress.Length + ShardLoads.Length)) + (4 * Origins.Length);
         foreach (var report in Memberships)
         {
@@ -69,6 +71,8 @@ public sealed record RecordHeartbeat(
         }
 
         var protocol = BasicWorkers.DetectProtocol(draft, worker, this);
+
+        // A basic worker does not list its running shards, so they are derived from its leader reports.
         var heartbeat = protocol == WorkerProtocol.Basic ? this with { RunningShards = BasicWorkers.FindRunningShards(this) } : this;
         heartbeat.Record(draft, worker, protocol, showsNewerState);
         return CommandOutcome.Accepted(WorkerId);

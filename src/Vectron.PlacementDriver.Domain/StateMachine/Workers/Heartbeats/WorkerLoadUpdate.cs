@@ -61,6 +61,8 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
         // The sizes of a worker load and of a 64-bit number, including their JSON property names.
         const int FixedBytes = 256;
         const int BytesPerNumber = 36;
+
+        // A shard load has 3 numbers, and an index has 2.
         return FixedBytes + (BytesPerNumber * ((3 * (ShardLoads?.Length ?? 0)) + (2 * (Indexes?.Length ?? 0))));
     }
 
@@ -101,7 +103,8 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
     }
 
     // The stored indexes must not fall far behind, because they are used to estimate how many log entries a restarted
-    // worker missed.
+    // worker missed. So a change is significant if the shards differ, or if an index has gone backwards, has advanced
+    // by half of the entries that a replica may miss, or has reached the point where log compaction starts.
     private static bool IsSignificantChange(ImmutableArray<ReplicaIndex> before, ImmutableArray<ReplicaIndex> after)
     {
         if (before.Length != after.Length)

@@ -66,9 +66,12 @@ public sealed record RegisterWorker(
     {
         WorkerIdentity.RetirePreviousOwner(draft, this, before);
 
-        // A worker that crashes after every registration counts as silent: registering again does not reset its
-        // timeout.
-        var isSilent = draft.FeatureLevel >= FeatureLevels.FailingWorkers && before is { State: WorkerState.Joining, Shards.IsEmpty: false };
+        // A worker that is still Joining has sent no heartbeat since its last registration, so it may be crash-looping.
+        // If it has replicas, it counts as silent: registering again does not reset its timeout.
+        var isSilent = draft.FeatureLevel >= FeatureLevels.FailingWorkers
+            && before is { State: WorkerState.Joining, Shards.IsEmpty: false };
+        var isNew = before.RegisteredUnixMs == 0;
+        var recordsJoinTime = isNew && draft.FeatureLevel >= FeatureLevels.PatientPlanning;
         var worker = before with
         {
             GrpcAddress = GrpcAddress,
@@ -90,7 +93,7 @@ public sealed record RegisterWorker(
             Indexes = draft.FeatureLevel < FeatureLevels.CopyReasons ? null : before.Indexes,
             RetiredSinceUnixMs = 0,
             LastReturn = WorkerRestartHistory.UpdateOnRegistration(draft, before),
-            JoinedUnixMs = before.RegisteredUnixMs == 0 && draft.FeatureLevel >= FeatureLevels.PatientPlanning ? draft.ClockUnixMs : before.JoinedUnixMs,
+            JoinedUnixMs = recordsJoinTime ? draft.ClockUnixMs : before.JoinedUnixMs,
         };
         if (worker.HasFullSnapshots && !before.HasFullSnapshots && !before.Shards.IsEmpty)
         {

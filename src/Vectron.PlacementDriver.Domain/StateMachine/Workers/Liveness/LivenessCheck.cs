@@ -80,6 +80,7 @@ public static class LivenessCheck
         ImmutableArray<SilentWorker>.Builder? silent = null;
         foreach (var (id, worker) in snapshot.Workers)
         {
+            // A retired worker counts as silent at once, because its heartbeats are rejected.
             if ((worker.LastHeartbeatUnixMs <= cutoffUnixMs || worker.IsRetired) && isCandidate(worker))
             {
                 silent ??= ImmutableArray.CreateBuilder<SilentWorker>();

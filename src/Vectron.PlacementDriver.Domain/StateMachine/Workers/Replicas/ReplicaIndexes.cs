@@ -22,6 +22,8 @@ internal static class ReplicaIndexes
         var known = worker.Indexes ?? [];
         var reports = SortByShard(reported);
         var merged = ImmutableArray.CreateBuilder<ReplicaIndex>(worker.Shards.Count);
+
+        // The worker's shards, the known indexes and the reports are all sorted by shard id, so one pass is enough.
         var (nextKnown, nextReport) = (0, 0);
         foreach (var id in worker.Shards)
         {

@@ -38,6 +38,7 @@ internal static class ReplicaLoads
 
             if (merged.Count > 0 && merged[^1].ShardId == report.ShardId)
             {
+                // The shard is reported twice, and the later report wins.
                 merged.RemoveAt(merged.Count - 1);
             }
 
@@ -50,7 +51,8 @@ internal static class ReplicaLoads
             merged.Add(isKnown ? Smooth(known[knownIndex], report.Clamp()) : report.Clamp());
         }
 
-        return merged.Count == known.Length && known.SequenceEqual(merged.ToArray()) ? worker.ShardLoads : merged.ToImmutable();
+        var isUnchanged = merged.Count == known.Length && known.SequenceEqual(merged.ToArray());
+        return isUnchanged ? worker.ShardLoads : merged.ToImmutable();
     }
 
     private static ShardLoad Smooth(ShardLoad previous, ShardLoad current) => current with

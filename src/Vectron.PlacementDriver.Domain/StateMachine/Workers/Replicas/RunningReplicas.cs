@@ -48,6 +48,7 @@ internal static class RunningReplicas
 
         if (runningAssignedCount == worker.Shards.Count)
         {
+            // No shard is stopped. An existing empty array is kept, because workers compare their arrays by reference.
             return worker.StoppedShards.IsEmpty ? worker.StoppedShards : [];
         }
 
