@@ -95,7 +95,8 @@ public sealed record ReplicationOptions
     {
         var ids = InitialMembers.Select(member => member.NodeId).ToHashSet();
         var addresses = InitialMembers.Select(member => member.Address).ToHashSet();
-        if (ids.Count != InitialMembers.Length || addresses.Count != InitialMembers.Length || !ids.Contains(NodeId) || ids.Contains(0))
+        var hasDuplicates = ids.Count != InitialMembers.Length || addresses.Count != InitialMembers.Length;
+        if (hasDuplicates || !ids.Contains(NodeId) || ids.Contains(0))
         {
             throw new ArgumentException($"initial members {string.Join(',', InitialMembers)} must list each node and address only once, and must include node {NodeId}");
         }

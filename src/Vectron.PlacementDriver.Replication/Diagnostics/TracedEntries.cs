@@ -51,6 +51,7 @@ internal sealed class TracedEntries
         return span?.SetTag("vectron.peer", peerId).SetTag("vectron.index.first", prevIndex + 1).SetTag("vectron.entries", count);
     }
 
+    // A span has only one parent. The first trace that is found becomes the parent, and the other traces become links.
     private bool TryFindTraces(long prevIndex, int count, out ActivityContext parent, out List<ActivityLink>? links)
     {
         (parent, links) = (default, null);

@@ -120,9 +120,15 @@ public sealed class HeartbeatBuffer
             }
         }
 
-        return needed is null
-            ? proposals
-            : proposals.Insert(0, new Proposal(Guid.CreateVersion7(), BuildCommand(needed.Values, unixMs, long.MaxValue, _ => true)));
+        if (needed is null)
+        {
+            return proposals;
+        }
+
+        var proposalId = Guid.CreateVersion7();
+        var command = BuildCommand(
+            needed.Values, unixMs, remainingBytes: long.MaxValue, shouldIncludeFullLoad: _ => true);
+        return proposals.Insert(0, new Proposal(proposalId, command));
     }
 
     /// <summary>
@@ -152,9 +158,11 @@ public sealed class HeartbeatBuffer
             due.OrderBy(pair => pair.Stored.LastHeartbeatUnixMs).Take(MaxWorkersPerCommand),
             unixMs,
             MaxBytesPerCommand,
-            pair => unixMs - lastLoadWriteUnixMs.GetValueOrDefault(pair.Buffered.Id) >= intervalMs * IntervalsPerLoadWrite);
+            shouldIncludeFullLoad: pair =>
+                unixMs - lastLoadWriteUnixMs.GetValueOrDefault(pair.Buffered.Id) >= intervalMs * IntervalsPerLoadWrite);
     }
 
+    // Returns both versions of the worker at this address, if its buffered heartbeat has data that the state lacks.
     private (Worker Stored, Worker Buffered)? FindUnwrittenData(PlacementSnapshot state, string raftAddress)
     {
         if (!state.WorkerIdsByRaftAddress.TryGetValue(raftAddress, out var id))

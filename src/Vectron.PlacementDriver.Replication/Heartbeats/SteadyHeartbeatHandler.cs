@@ -68,7 +68,10 @@ internal sealed class SteadyHeartbeatHandler
             return null;
         }
 
-        var evaluated = ReferenceEquals(confirmedState, current) ? worker : buffer.Evaluate(confirmedState, command, key, clock.NowUnixMs);
+        // Evaluate the heartbeat again if the state has changed during the leadership check.
+        var evaluated = ReferenceEquals(confirmedState, current)
+            ? worker
+            : buffer.Evaluate(confirmedState, command, key, clock.NowUnixMs);
         if (evaluated is null || !node.IsLeader || node.LeadershipTerm != term)
         {
             return null;
@@ -128,7 +131,9 @@ internal sealed class SteadyHeartbeatHandler
     // log, which puts the heartbeat and that entry in a definite order.
     private bool TryRecord(RecordHeartbeat heartbeat, Worker worker, PlacementSnapshot confirmedState)
     {
-        var previousUnixMs = Math.Max(buffer.Record(heartbeat, worker) ?? 0, confirmedState.FindWorker(worker.Id)!.LastHeartbeatUnixMs);
+        var previousBufferedUnixMs = buffer.Record(heartbeat, worker) ?? 0;
+        var previousLoggedUnixMs = confirmedState.FindWorker(worker.Id)!.LastHeartbeatUnixMs;
+        var previousUnixMs = Math.Max(previousBufferedUnixMs, previousLoggedUnixMs);
         return clock.NowUnixMs - previousUnixMs < confirmedState.Settings.UnhealthyAfterMs;
     }
 

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Replication.Integrity;
 /// </summary>
 internal static class DigestFields
 {
-    /// <summary>Converts a digest from a message to a state hash.</summary>
+    /// <summary>Converts a digest to a state hash. Messages omit version 1, so it arrives as 0.</summary>
     public static StateHash ToStateHash(StateDigest digest) => new(Math.Max(StateHash.WholeSnapshotVersion, (int)digest.Version), digest.Hash);
 
     /// <summary>Adds a hash to a response.</summary>

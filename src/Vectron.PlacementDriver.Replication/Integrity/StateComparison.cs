@@ -64,6 +64,7 @@ internal sealed class StateComparison(
         _ = await CollectAndCompareAsync(highestIndex, cancellationToken);
     }
 
+    // Asks every node to hash its state at wantedIndex (0 asks for no new hash), and compares all recent hashes.
     // Returns the highest log index for which any node has a hash.
     private async Task<long> CollectAndCompareAsync(long wantedIndex, CancellationToken cancellationToken)
     {
@@ -74,9 +75,14 @@ internal sealed class StateComparison(
         var hashesByIndexAndVersion = responses.SelectMany(response => response)
             .Concat(digests.RecentHashes.Select(own => (NodeId: nodeId, Index: own.Key, Hash: own.Value)))
             .ToLookup(digest => (digest.Index, digest.Hash.Version));
-        foreach (var digest in hashesByIndexAndVersion.Where(group => group.Count() > 1).OrderBy(group => group.Key))
+
+        // Only hashes with the same index and version can be compared.
+        var comparableGroups = hashesByIndexAndVersion.Where(group => group.Count() > 1).OrderBy(group => group.Key);
+        foreach (var comparable in comparableGroups)
         {
-            await CompareHashesAsync(digest.Key.Index, [.. digest.Select(each => (each.NodeId, each.Hash))], peers, cancellationToken);
+            await CompareHashesAsync(
+                comparable.Key.Index, [.. comparable.Select(each => (each.NodeId, each.Hash))], peers,
+                cancellationToken);
         }
 
         return hashesByIndexAndVersion.Select(group => group.Key.Index).DefaultIfEmpty().Max();
@@ -113,7 +119,8 @@ internal sealed class StateComparison(
         }
 
         // If no hash is shared by a majority, it is impossible to tell which nodes are wrong.
-        if (groups[0].Count() * 2 <= peers.Length + 1)
+        var memberCount = peers.Length + 1;
+        if (groups[0].Count() * 2 <= memberCount)
         {
             if (Interlocked.Exchange(ref lastNoMajorityIndex, index) != index)
             {
@@ -141,6 +148,7 @@ internal sealed class StateComparison(
             return;
         }
 
+        // This request carries the majority's hash. The peer quarantines itself if its own hash differs.
         var verdictRequest = DigestFields.CreateVerdictRequest(index, expected);
         foreach (var peer in peers.Where(peer => peer.Identity.NodeId == differingNodeId))
         {

@@ -8,6 +8,7 @@ internal sealed partial class DurableLog
     /// <inheritdoc/>
     public string? FindLostFile()
     {
+        // A new log has no entry files. They count as lost only if an earlier call of this method has seen them.
         var hasEntries = LogFiles.HasEntries(location);
         hasStoredEntries |= hasEntries;
         string[] files = [Path.Combine(location, LogFiles.CheckpointFileName), Path.Combine(location, LogFiles.NodeStateFileName), sealPath];

@@ -77,7 +77,8 @@ internal static class LogConversion
             var frame = LogFrame.Create();
             for (var i = 0; i < entries.Count; i++)
             {
-                if (frame.WrittenCount == LogFrame.HeaderSize && segments.IsLastSegmentFull)
+                var isFrameEmpty = frame.WrittenCount == LogFrame.HeaderSize;
+                if (isFrameEmpty && segments.IsLastSegmentFull)
                 {
                     segments.StartSegment(new SegmentStart(lastIndex, lastTerm, content.Vote));
                 }

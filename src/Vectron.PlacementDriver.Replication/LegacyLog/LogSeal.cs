@@ -195,6 +195,7 @@ internal sealed class LogSeal : IDisposable
 
     private void Write(LogSealRecord next) => Write(next, file);
 
+    // Puts the record on disk in both slots. Each write increases the sequence number, which selects the other slot.
     private void WriteThrough(LogSealRecord next)
     {
         for (var slot = 0; slot < SlotCount; slot++)
@@ -207,7 +208,8 @@ internal sealed class LogSeal : IDisposable
     {
         next = next with { Sequence = current.Sequence + 1 };
         next.Encode(buffer);
-        RandomAccess.Write(handle, buffer, next.Sequence % SlotCount * SlotSize);
+        var slot = next.Sequence % SlotCount;
+        RandomAccess.Write(handle, buffer, slot * SlotSize);
         current = next;
     }
 }

@@ -22,6 +22,8 @@ internal sealed record LogSealRecord(
 
     private const ulong Magic = 0x3130_4C41_4553_4456; // "VDSEAL01", which includes the version.
     private const int NumberSize = sizeof(long);
+
+    // A record begins with five numbers: Magic, Sequence, LastIndex, CommitIndex and Term.
     private const int VoteFlagOffset = 5 * NumberSize;
     private const int VoteOffset = VoteFlagOffset + 1;
 

@@ -58,7 +58,8 @@ internal sealed class FirstStart(
             }
 
             problem = string.Join("; ", notReady.Select(response => response.Problem)) + local.ListenerHint;
-            if (lastLogTimestamp == long.MinValue || time.GetElapsedTime(lastLogTimestamp) >= options.Timings.WaitingLogInterval)
+            var isFirstRound = lastLogTimestamp == long.MinValue;
+            if (isFirstRound || time.GetElapsedTime(lastLogTimestamp) >= options.Timings.WaitingLogInterval)
             {
                 lastLogTimestamp = time.GetTimestamp();
                 TransportLog.FirstStartWaits(logger, local.InitialMembers, problem);
@@ -92,7 +93,10 @@ internal sealed class FirstStart(
             return $"{messagePrefix} supports protocol versions {other.MinProtocol} to {other.MaxProtocol}, but this node uses version {LocalPeer.ProtocolVersion}";
         }
 
-        return response.KnownIncarnations.Count > 0 ? FindMembershipProblem(messagePrefix, response, local) : FindInitialStateProblem(messagePrefix, other, local);
+        var hasMemberList = response.KnownIncarnations.Count > 0;
+        return hasMemberList
+            ? FindMembershipProblem(messagePrefix, response, local)
+            : FindInitialStateProblem(messagePrefix, other, local);
     }
 
     private static string? FindMembershipProblem(string messagePrefix, HelloResponse response, LocalPeer local)

@@ -34,7 +34,7 @@ internal static class UnappliedMemberLists
 
     /// <summary>
     /// Returns the indexes of the member lists in a range of entries. A snapshot may have replaced the start of the
-    /// range.
+    /// range. The snapshot is then the first item, so the indexes are counted from the snapshot's index.
     /// </summary>
     private sealed class MemberListIndexReader(long first) : ILogEntryConsumer<IRaftLogEntry, long[]>
     {
@@ -43,7 +43,9 @@ internal static class UnappliedMemberLists
         public ValueTask<long[]> ReadAsync<TEntry, TList>(TList entries, long? snapshotIndex, CancellationToken cancellationToken)
             where TEntry : IRaftLogEntry
             where TList : IReadOnlyList<TEntry> =>
-            new([.. Enumerable.Range(0, entries.Count).Where(i => entries[i].IsConfiguration).Select(i => (snapshotIndex ?? first) + i)]);
+            new([.. Enumerable.Range(0, entries.Count)
+                .Where(offset => entries[offset].IsConfiguration)
+                .Select(offset => (snapshotIndex ?? first) + offset)]);
     }
 
     private sealed class ListSaver(MemberListStore members, long index) : ILogEntryConsumer<IRaftLogEntry, bool>

@@ -100,8 +100,13 @@ internal sealed class UnreachableLeaderMonitor(RaftNode node, RaftTimings timing
         }
     }
 
-    private async Task<DescribeResponse[]> CallAllAsync(IEnumerable<PeerMember> peers, CancellationToken cancellationToken) =>
-        [.. (await Task.WhenAll(peers.Select(peer => CallAsync(peer, cancellationToken)))).Select(result => result.Answer).OfType<DescribeResponse>()];
+    // Returns the answers of the peers that could be called.
+    private async Task<DescribeResponse[]> CallAllAsync(
+        IEnumerable<PeerMember> peers, CancellationToken cancellationToken)
+    {
+        var results = await Task.WhenAll(peers.Select(peer => CallAsync(peer, cancellationToken)));
+        return [.. results.Select(result => result.Answer).OfType<DescribeResponse>()];
+    }
 
     // Tests the connection with a Describe call, because that call uses the same connection as reads and writes, and
     // nodes of every release answer it.

@@ -50,6 +50,7 @@ internal sealed class WipedMemberMonitor(
             return;
         }
 
+        // The delay starts anew unless the previous check found the same member in the same leadership term.
         if (pendingReadmission is not { } previous
             || previous.Member != wiped
             || previous.Term != node.LeadershipTerm)
@@ -78,6 +79,7 @@ internal sealed class WipedMemberMonitor(
             return null;
         }
 
+        // A member serves if it has answered and reports nothing that it is waiting for.
         var notServing = reports.Where(report => report.Status is not { WaitingFor: "" }).ToArray();
         if (notServing.Length != 1 || members.Find(notServing[0].NodeId) is not { } member)
         {

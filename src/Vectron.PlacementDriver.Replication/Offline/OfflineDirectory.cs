@@ -120,9 +120,17 @@ public static class OfflineDirectory
         }
 
         var placement = new PointInTimePlacement(index ?? long.MaxValue, onEntryApplied);
-        var stateMachine = new ReplicatedStateMachine(placement, snapshots, members, long.MaxValue, TimeProvider.System, NullLogger.Instance);
+        var stateMachine = new ReplicatedStateMachine(
+            placement, snapshots, members, snapshotInterval: long.MaxValue, TimeProvider.System, NullLogger.Instance);
         await using var machineScope = stateMachine;
-        var log = NodeLogFactory.Open(directory, stateMachine, new ReplicationOptions { NodeId = identity.NodeId, ClusterNumber = identity.ClusterNumber, InitialMembers = [], DataDirectory = root }, NullLogger.Instance);
+        var options = new ReplicationOptions
+        {
+            NodeId = identity.NodeId,
+            ClusterNumber = identity.ClusterNumber,
+            InitialMembers = [],
+            DataDirectory = root,
+        };
+        var log = NodeLogFactory.Open(directory, stateMachine, options, NullLogger.Instance);
         await using var logScope = log;
         await log.InitializeAsync(cancellationToken);
         var (commitIndex, lastIndex) = (log.LastCommittedEntryIndex, log.LastEntryIndex);

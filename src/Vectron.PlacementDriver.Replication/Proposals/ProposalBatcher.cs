@@ -88,6 +88,7 @@ internal sealed partial class ProposalBatcher(
         {
             while (await queue.WaitAsync(cancellationToken))
             {
+                // A follower waits until its batch of heartbeats is answered, or until another proposal arrives.
                 if (!heartbeatSendTask.IsCompleted && !router.IsLocal)
                 {
                     var sentOrUrgent = Task.WhenAny(heartbeatSendTask, queue.WaitForUrgentAsync());

@@ -95,6 +95,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     /// <summary>Waits until the queue contains a proposal other than a heartbeat.</summary>
     public Task WaitForUrgentAsync()
     {
+        // Publish the source before reading the count, so that a proposal that arrives meanwhile is not missed.
         var source = new TaskCompletionSource();
         Interlocked.Exchange(ref urgentArrived, source);
         if (Volatile.Read(ref urgentCount) > 0)

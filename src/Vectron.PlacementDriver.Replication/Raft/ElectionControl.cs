@@ -35,7 +35,8 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
         await stateLock.WaitAsync(cancellationToken);
         try
         {
-            if (!engine.LeadershipToken.IsCancellationRequested || engine.AuditTrail.Term != term)
+            var isLeader = !engine.LeadershipToken.IsCancellationRequested;
+            if (isLeader || engine.AuditTrail.Term != term)
             {
                 return false;
             }

@@ -8,6 +8,8 @@ internal sealed class EntryGate
 {
     private readonly Lock sync = new();
     private int inFlightCount;
+
+    // Null while the gate is open. While the gate is closed, it completes when no entry is in flight.
     private TaskCompletionSource? drainCompletion;
 
     /// <summary>

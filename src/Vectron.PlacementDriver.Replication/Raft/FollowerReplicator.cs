@@ -85,6 +85,7 @@ internal sealed class FollowerReplicator : IDisposable
         Wake();
     }
 
+    // Only the first pending wake-up starts this loop. The loop repeats if more wake-ups arrive while it sends.
     private async Task ProcessWakeupsAsync()
     {
         int handledWakeups;
@@ -162,7 +163,7 @@ internal sealed class FollowerReplicator : IDisposable
     private TimeSpan GetTimeUntilEntriesDue() => Sender.RequestsWithEntriesInFlight == 0 ? TimeSpan.Zero : MaxBatchDelay - time.GetElapsedTime(lastSentTimestamp);
 
     // The next entry normally carries the commit index. If no entry follows soon, send the index alone. Waiting for the
-    // next heartbeat would delay the watchers on that member.
+    // next heartbeat would delay the watchers on that member. Returns TimeSpan.MaxValue if there is nothing to send.
     private TimeSpan GetTimeUntilCommitDue()
     {
         var index = engine.CommitIndex;

@@ -68,7 +68,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
     {
         lock (sync)
         {
-            var isStartedByCaller = currentTransfer is not { IsCompleted: false };
+            var isStartedByCaller = currentTransfer is null or { IsCompleted: true };
             currentTransfer = isStartedByCaller ? Task.Run(transfer, CancellationToken.None) : currentTransfer!;
             return (currentTransfer, isStartedByCaller);
         }

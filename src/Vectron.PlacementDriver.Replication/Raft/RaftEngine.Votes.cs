@@ -10,9 +10,11 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <summary>Handles this node's part in elections, as a candidate and as a voter.</summary>
 internal sealed partial class RaftEngine
 {
-    // The term in which a leader last asked this node to take over. It starts at -2 so that AskedToStand (see below) is
-    // false until a leader has asked.
-    private long transferRequestTerm = -2;
+    // A value so low that neither it nor the next number is a real term.
+    private const long NoTransferRequest = -2;
+
+    // The term in which a leader last asked this node to take over.
+    private long transferRequestTerm = NoTransferRequest;
 
     /// <summary>Decides how long this node waits for pre-votes and votes.</summary>
     public VoteRounds VoteRounds { get; }
@@ -33,7 +35,8 @@ internal sealed partial class RaftEngine
             LastIndex = lastIndex,
             LastTerm = lastTerm,
             // True if the leader asked this node to start the election, in order to hand over its leadership.
-            AskedToStand = term - Volatile.Read(ref transferRequestTerm) is 0 or 1, // A pre-vote carries the old term, a vote the new one.
+            // A pre-vote carries that leader's term, and a vote carries the next term.
+            AskedToStand = (term - Volatile.Read(ref transferRequestTerm)) is 0 or 1,
         };
         if (list.Version > 0)
         {

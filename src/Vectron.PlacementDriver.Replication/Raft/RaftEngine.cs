@@ -217,7 +217,9 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         else
         {
             var lastIndex = AuditTrail.LastEntryIndex;
-            FirstRound = (lastIndex + 1, Math.Max(AuditTrail.LastCommittedEntryIndex + 1, lastIndex - MaxResentEntries));
+            var firstUncommittedIndex = AuditTrail.LastCommittedEntryIndex + 1;
+            var startIndex = Math.Max(firstUncommittedIndex, lastIndex - MaxResentEntries);
+            FirstRound = (DotNextStartIndex: lastIndex + 1, StartIndex: startIndex);
             Volatile.Write(ref leadershipTerm, AuditTrail.Term);
             ReplicationMetrics.ElectionsWon.Add(1);
             ConsensusLog.Leads(Logger, localNodeId, AuditTrail.Term);

@@ -31,6 +31,7 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
         var reachableCount = 0;
         foreach (var member in members)
         {
+            // A follower has a sent index only while its log is known to match the leader's log.
             var isReachable = !member.IsRemote || member.Replicator?.Sender.GetSentIndex(term) is not null;
             reachableCount += isReachable ? 1 : 0;
         }
@@ -77,7 +78,7 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
         var count = 0;
         foreach (var member in members)
         {
-            matchIndexes[count++] = !member.IsRemote ? localIndex : member.Replicator?.Sender.GetMatchIndex(term) ?? 0;
+            matchIndexes[count++] = member.IsRemote ? (member.Replicator?.Sender.GetMatchIndex(term) ?? 0) : localIndex;
         }
 
         matchIndexes = matchIndexes[..count];

@@ -36,7 +36,8 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
 
         // Observe the request's exception, because nothing awaits the request if a majority is reached first.
         _ = request.ContinueWith(static failed => failed.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
-        if (await Task.WhenAny(request, round.MajorityReached.Task).WaitAsync(cancellationToken) != request)
+        var firstFinished = await Task.WhenAny(request, round.MajorityReached.Task).WaitAsync(cancellationToken);
+        if (firstFinished != request)
         {
             return null;
         }

@@ -46,7 +46,8 @@ internal sealed class RequestCoalescer<T>(
         Task<T> resultTask;
         lock (sync)
         {
-            if (waitingCallerCount++ % CallersPerBatch == 0)
+            var needsNewBatch = waitingCallerCount++ % CallersPerBatch == 0;
+            if (needsNewBatch)
             {
                 nextRoundBatches.Add(new TaskCompletionSource<T>());
             }

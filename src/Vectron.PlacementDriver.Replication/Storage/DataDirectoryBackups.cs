@@ -57,10 +57,18 @@ internal static class DataDirectoryBackups
     /// <param name="isDiskShort">Whether to keep only <see cref="MinBackups"/>.</param>
     public static List<string> FindSurplus(string newestPath, DateTimeOffset now, bool isDiskShort)
     {
-        var older = Directory.GetDirectories(Path.GetDirectoryName(newestPath)!).Where(path => path != newestPath).Order(StringComparer.Ordinal).ToList();
-        var expired = older.SkipLast(MinBackups - 1).Where(path => now - Directory.GetLastWriteTimeUtc(path) > RetentionTime).ToList();
+        var older = Directory.GetDirectories(Path.GetDirectoryName(newestPath)!)
+            .Where(path => path != newestPath)
+            .Order(StringComparer.Ordinal)
+            .ToList();
+
+        // The latest MinBackups backups never expire. Both limits are reduced by one, for the newest backup.
+        var expired = older.SkipLast(MinBackups - 1)
+            .Where(path => now - Directory.GetLastWriteTimeUtc(path) > RetentionTime)
+            .ToList();
         var keptOlderCount = (isDiskShort ? MinBackups : MaxBackups) - 1;
-        return [.. expired, .. older.Except(expired).Skip(keptOlderCount)];
+        var beyondLimit = older.Except(expired).Skip(keptOlderCount);
+        return [.. expired, .. beyondLimit];
     }
 
     // First copy the files that record where the log ends, then the log, then the snapshot. This order keeps the backup

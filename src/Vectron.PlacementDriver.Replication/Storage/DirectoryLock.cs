@@ -85,6 +85,7 @@ internal sealed class DirectoryLock : IDisposable
     public void Dispose() => file.Dispose();
 
     // A full or read-only disk also causes an IOException, which must not be reported as a held lock.
+    // The low 16 bits of HResult hold the operating system's error code.
     private static bool IsLockConflict(IOException failure) => (failure.HResult & 0xFFFF) == GetLockConflictCode();
 
     private static int GetLockConflictCode()

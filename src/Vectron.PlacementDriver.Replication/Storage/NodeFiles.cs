@@ -35,9 +35,16 @@ internal static class NodeFiles
     public static IEnumerable<string> GetAll(string directory) => GetMetadataFiles(directory)
         .Concat(LogSegments.GetSegmentFiles(Path.Combine(directory, "log")))
         .Concat(GetLegacyLogFiles(directory))
-        .Concat(GetFiles(Path.Combine(directory, "snapshots")).OrderByDescending(GetSnapshotIndex).Where(path => GetSnapshotIndex(path) >= 0).Take(1));
+        .Concat(GetNewestSnapshotIfAny(directory));
+
+    private static IEnumerable<string> GetNewestSnapshotIfAny(string directory) =>
+        GetFiles(Path.Combine(directory, "snapshots"))
+            .OrderByDescending(GetSnapshotIndex)
+            .Where(path => GetSnapshotIndex(path) >= 0)
+            .Take(1);
 
     private static string[] GetFiles(string folder) => Directory.Exists(folder) ? Directory.GetFiles(folder) : [];
 
+    // Returns -1 for a file that is not a snapshot.
     private static long GetSnapshotIndex(string path) => SnapshotFile.TryParseFileName(path, out var index, out _) ? index : -1;
 }

@@ -190,7 +190,8 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
 
     private bool IsSnapshotDue(long index)
     {
-        if (snapshotProblem.Length > 0)
+        var hasLastSnapshotFailed = snapshotProblem.Length > 0;
+        if (hasLastSnapshotFailed)
         {
             return time.GetElapsedTime(Volatile.Read(ref failureTimestamp)) >= SnapshotRetryDelay;
         }

@@ -54,6 +54,7 @@ internal sealed class SnapshotStore
     /// <summary>Returns the path of the current snapshot if it was deleted or emptied; otherwise null.</summary>
     public string? FindLostFile()
     {
+        // SizeBytes asks the file system each time, and is 0 for a missing file.
         if (current is not { SizeBytes: 0 } snapshot)
         {
             return null;
@@ -133,6 +134,7 @@ internal sealed class SnapshotStore
             return true;
         }
 
+        // A snapshot with the same index is needed only to replace a lost file.
         return existing.Index == index && FindLostFile() is not null;
     }
 

@@ -63,6 +63,7 @@ internal readonly record struct AppendOverlap(int SkippedCount, long PrevIndex, 
             return overlap; // The previous entry does not match, so DotNext refuses the whole request.
         }
 
+        // Skip each entry whose term equals the local term at its index, and stop at the first difference.
         for (var i = 0; i < terms.Length && terms[i] == request.Entries[skipped].Term; i++)
         {
             (skipped, index, term) = (skipped + 1, index + 1, terms[i]);

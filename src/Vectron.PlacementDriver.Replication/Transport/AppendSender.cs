@@ -140,8 +140,9 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         // new readers. A read under the send lock would then wait forever.
         var request = new AppendEntriesRequest { Term = term, PrevIndex = lastSent.Index, PrevTerm = lastSent.Term };
         var lastIndex = engine.LastIndex;
-        var hasEntriesInLog = lastIndex <= lastSent.Index
-            || await engine.ReadEntriesAsync(lastSent.Index + 1, lastIndex, request, cancellationToken);
+        var hasUnsentEntries = lastIndex > lastSent.Index;
+        var areEntriesMissing = hasUnsentEntries
+            && !await engine.ReadEntriesAsync(lastSent.Index + 1, lastIndex, request, cancellationToken);
         await sendLock.WaitAsync(cancellationToken);
         try
         {
@@ -153,7 +154,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
                 return;
             }
 
-            if (!hasEntriesInLog)
+            if (areEntriesMissing)
             {
                 // A snapshot has replaced the entries that the member needs.
                 progress.RecordFailure(term);
@@ -219,8 +220,9 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     {
         request.Sequence = nextSequence();
         sentCommitIndex = Math.Max(sentCommitIndex, request.CommitIndex);
-        var endPosition = new FollowerProgress.LogPosition(
-            request.Term, request.PrevIndex + request.Entries.Count, request.Entries is [.., var lastEntry] ? lastEntry.Term : request.PrevTerm);
+        var endIndex = request.PrevIndex + request.Entries.Count;
+        var endTerm = request.Entries is [.., var lastEntry] ? lastEntry.Term : request.PrevTerm;
+        var endPosition = new FollowerProgress.LogPosition(LeaderTerm: request.Term, endIndex, endTerm);
         using var span = tracedEntries.StartAppendSpan(request.PrevIndex, request.Entries.Count, peer.NodeId);
         request.Traceparent = span?.Id ?? string.Empty;
         var startTimestamp = Stopwatch.GetTimestamp();

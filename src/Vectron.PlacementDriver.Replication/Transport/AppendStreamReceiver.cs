@@ -34,6 +34,8 @@ internal static class AppendStreamReceiver
                 var request = requests.Current;
                 var mergedCount = 1;
                 nextRead = requests.MoveNext(readCancellation.Token);
+
+                // Merge only requests that have already arrived. Their reads are complete, so the await never waits.
                 while (mergedCount < MaxMergedRequests && nextRead.IsCompletedSuccessfully && await nextRead
                     && TryMerge(request, requests.Current))
                 {

@@ -40,7 +40,8 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
     {
         var caller = RequireMatchingIdentities(context);
         var members = local.Members;
-        if (caller.MembersVersion < 0)
+        var callerHasNoMemberList = caller.MembersVersion < 0;
+        if (callerHasNoMemberList)
         {
             throw Refuse($"node {caller.FromNodeId} ({caller.FromIncarnation:N}) is not admitted to the cluster and cannot lead it");
         }

@@ -52,6 +52,8 @@ internal sealed class FollowerLink
     {
         Volatile.Write(ref lastAnswerTimestamp, Stopwatch.GetTimestamp());
         isConnected = true;
+
+        // A slow link counts as slow until the member has caught up.
         isSlow &= !hasCaughtUp;
     }
 
@@ -60,6 +62,7 @@ internal sealed class FollowerLink
     {
         if (failure is RpcException { StatusCode: StatusCode.DeadlineExceeded })
         {
+            // Only the timeout of a large request shows that the link is slow.
             isSlow |= requestBytes > SmallRequestBytes;
         }
         else if (failure is not OperationCanceledException)

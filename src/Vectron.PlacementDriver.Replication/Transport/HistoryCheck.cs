@@ -46,11 +46,13 @@ internal static class HistoryCheck
     public static async ValueTask<bool> IsContinuationAsync(IRaftEngine engine, SnapshotHeader header, CancellationToken cancellationToken) =>
         engine.LastIndex == 0 || await ReadTermAsync(engine, Math.Min(engine.LastIndex, header.SnapshotIndex), cancellationToken) == header.SnapshotTerm;
 
-    // Checks whether the leader's entry can have this term, given that terms never decrease within a log. At the commit
-    // index, the term must equal the local term. After the commit index, it must be at least the term of the last
-    // committed entry. Before the commit index, only a higher term is a conflict: a snapshot may have replaced the
-    // local entry, and the log then returns the snapshot's term, which is only an upper bound.
-    private static async ValueTask<HistoryConflict?> FindConflictAsync(IRaftEngine engine, long index, long term, ulong leaderNodeId, CancellationToken cancellationToken)
+    // Checks whether the leader's entry can have this term, given that terms never decrease within a log.
+    // - At the commit index, the term must equal the local entry's term.
+    // - After the commit index, the term must be at least the term of the last committed entry.
+    // - Before the commit index, the term must be at most the local term. A lower term is no conflict, because the log
+    //   returns the snapshot's term for every entry that a snapshot has replaced.
+    private static async ValueTask<HistoryConflict?> FindConflictAsync(
+        IRaftEngine engine, long index, long term, ulong leaderNodeId, CancellationToken cancellationToken)
     {
         var commitIndex = engine.CommitIndex;
         var localTerm = await ReadTermAsync(engine, Math.Min(index, commitIndex), cancellationToken);

@@ -27,6 +27,8 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     private const int MaxMembersForPartialResponses = 3;
 
     private readonly RaftEngine engine;
+
+    // The next three fields are null for the member that represents this node.
     private readonly AppendSender? appendSender;
     private readonly SnapshotSender? snapshotSender;
     private readonly RequestCoalescer<long?>? termRequests;
@@ -138,7 +140,9 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
             // null. Nothing is skipped then, so DotNext can go back in the log as far as it needs to.
             if (engine.Members.Count > MaxMembersForPartialResponses && appendSender?.GetSentIndex(term) is { } sentIndex)
             {
-                replicationState.NextIndex = Math.Max(replicationState.NextIndex, Math.Min(sentIndex, appendSender.GetMatchIndex(term)) + 1);
+                replicationState.NextIndex = Math.Max(
+                    replicationState.NextIndex,
+                    Math.Min(sentIndex, appendSender.GetMatchIndex(term)) + 1);
             }
 
             // If the member has just installed a snapshot that is no longer the newest, continue after that snapshot.

@@ -153,7 +153,8 @@ internal sealed class PeerServer(
     {
         RequireServing();
         var caller = guard.RequireMember(context);
-        var response = await (handlers.ReadIndex ?? throw CreateNotServingError())(new TermWitness(caller.FromNodeId, request.Term), context);
+        var handler = handlers.ReadIndex ?? throw CreateNotServingError();
+        var response = await handler(new TermWitness(caller.FromNodeId, request.Term), context);
         engine.Pipeline.SendCommitIndex(caller.FromNodeId, response.CommitIndex);
         return response;
     }
@@ -171,7 +172,8 @@ internal sealed class PeerServer(
     {
         RequireServing();
         var caller = guard.RequireMember(context);
-        var response = await (handlers.Propose ?? throw CreateNotServingError())(request, context);
+        var handler = handlers.Propose ?? throw CreateNotServingError();
+        var response = await handler(request, context);
         engine.Pipeline.SendCommitIndex(caller.FromNodeId, response.Index);
         return response;
     }
@@ -205,6 +207,8 @@ internal sealed class PeerServer(
     private async Task<PeerCaller> RequireMemberAsync(VoteRequest request, ServerCallContext context)
     {
         PeerRequestValidator.Validate(request);
+
+        // Version 0 means that the request carries no list. The local version is negative while this node has no list.
         if (request.ConfigurationVersion > Math.Max(0, local.Members.Version))
         {
             guard.RequireExpectedRecipient(context);

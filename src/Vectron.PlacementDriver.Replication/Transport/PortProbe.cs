@@ -60,6 +60,8 @@ internal sealed class PortProbe(ReplicationOptions options, TimeProvider time)
         }
     }
 
+    // A read returns 0 bytes if the peer closes the connection. Data, or silence for a whole heartbeat interval, shows
+    // that the connection is open.
     private async Task<bool> StaysOpenAsync(Stream connection, CancellationToken cancellationToken)
     {
         using var wait = new CancellationTokenSource(options.Timings.HeartbeatInterval, time);

@@ -52,6 +52,8 @@ internal sealed class SnapshotSender(
         long term, long index, long snapshotTerm, byte[] configuration, long configurationVersion, CancellationToken cancellationToken, CancellationToken lifetimeToken)
     {
         ForgetOutdatedIndex();
+
+        // The file is needed only to start a transfer, so it stays null while a transfer is running.
         var file = transfer is null or { IsCompleted: true } ? snapshots.OpenCurrent(index) : null;
         try
         {
@@ -69,7 +71,7 @@ internal sealed class SnapshotSender(
             if (file is not null)
             {
                 StartTransfer(file, term, index, snapshotTerm, configuration, configurationVersion, lifetimeToken);
-                file = null;
+                file = null; // The transfer now owns the file and closes it.
             }
 
             if (transfer is { } runningTransfer)
@@ -128,6 +130,8 @@ internal sealed class SnapshotSender(
         }
     }
 
+    // Returns the round's result if the member has installed a snapshot. Returns null if no transfer has finished, or
+    // if the transfer failed or was refused. A finished transfer is forgotten.
     private Result<HeartbeatResult>? CollectFinishedTransfer(long index)
     {
         if (transfer is not { IsCompletedSuccessfully: true } finishedTransfer)

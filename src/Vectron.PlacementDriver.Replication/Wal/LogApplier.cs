@@ -110,7 +110,7 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
     public async Task CloseAsync()
     {
         Stop(new ObjectDisposedException(nameof(SegmentLog)));
-        await applyLock.WaitAsync();
+        await applyLock.WaitAsync(); // The lock is never released, so nothing is applied afterwards.
     }
 
     private void Stop(Exception error)
@@ -147,6 +147,8 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
         await waiter.Task;
     }
 
+    // The caller must have taken applyLock, which this method releases. A signal that arrives during a pass cannot take
+    // the lock, so the loop runs again for that signal, unless another thread has taken the lock by then.
     private async Task RunApplyLoopAsync()
     {
         long handledSignalCount;

@@ -47,7 +47,9 @@ internal sealed class LogContent
             return [];
         }
 
-        var range = CollectionsMarshal.AsSpan(entries)[(int)Math.Max(0, firstIndex - BaseIndex - 1)..(int)(lastIndex - BaseIndex)];
+        var startOffset = (int)Math.Max(0, firstIndex - BaseIndex - 1);
+        var endOffset = (int)(lastIndex - BaseIndex);
+        var range = CollectionsMarshal.AsSpan(entries)[startOffset..endOffset];
         return firstIndex > BaseIndex ? [.. range] : [new LogEntry(default) { Term = BaseTerm }, .. range];
     }
 
@@ -91,12 +93,14 @@ internal sealed class LogContent
 
     private void Remove(int offset, int count)
     {
-        for (var i = Math.Max(offset, onDiskOnlyCount); i < offset + count; i++)
+        var firstCachedOffset = Math.Max(offset, onDiskOnlyCount);
+        for (var i = firstCachedOffset; i < offset + count; i++)
         {
             cachedBytes -= entries[i].Length;
         }
 
         entries.RemoveRange(offset, count);
-        onDiskOnlyCount -= Math.Clamp(onDiskOnlyCount - offset, 0, count);
+        var removedOnDiskOnlyCount = Math.Clamp(onDiskOnlyCount - offset, 0, count);
+        onDiskOnlyCount -= removedOnDiskOnlyCount;
     }
 }

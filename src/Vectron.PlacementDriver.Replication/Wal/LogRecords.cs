@@ -106,6 +106,7 @@ internal static class LogRecords
             log.Reset(index, term);
         }
 
+        // The vote that ends a start record is read next, as a record of its own.
         return StartRecordSize - VoteRecordSize;
     }
 

@@ -42,6 +42,7 @@ internal sealed partial class LogSegments
             offsets[i] = EmptySegmentBytes + entryFrame.WrittenCount - entries[i].Length;
         }
 
+        // A frame without records is invalid, so the second frame is left out if there are no entries.
         byte[] bytes = [.. startFrame.WrittenSpan, .. entries.Length == 0 ? [] : entryFrame.WrittenSpan];
         LogFrame.WriteHeader(bytes.AsSpan(0, EmptySegmentBytes), position);
         if (entries.Length > 0)

@@ -75,7 +75,8 @@ internal sealed partial class LogSegments : IDisposable
     {
         var opened = new LogSegments(folder);
         var files = GetSegmentFiles(folder);
-        if (files.Length == 0 && knownEndPosition != 0)
+        var isNewLog = knownEndPosition == 0;
+        if (files.Length == 0 && !isNewLog)
         {
             throw new DataDirectoryException($"the log files in {folder} are missing. {DataDirectoryException.Advice}");
         }
@@ -164,6 +165,8 @@ internal sealed partial class LogSegments : IDisposable
     public List<string>? ReleaseUpTo(long index)
     {
         List<string>? released = null;
+
+        // The oldest segment's last entry is at the base index of the second segment.
         while (segments.Count > 1 && segments[1].BaseIndex <= index && Volatile.Read(ref readerCount) == 0)
         {
             (released ??= []).Add(GetSegmentPath(segments[0].Position));

@@ -23,6 +23,8 @@ internal sealed partial class SegmentLog
         LogSegments? segments = null;
         try
         {
+            // A new directory has no end marker yet. So the end marker counts as lost only if the directory's own
+            // marker file or a snapshot shows that the directory was used before.
             var isEndMarkerLost = endMarker.IsUnknown && (directory.HasMarker || stateMachine.Snapshot is not null);
             segments = LogSegments.Open(folder, isEndMarkerLost ? null : endMarker.Position, content, logger);
             segments.EnsureFolder = directory.EnsureFolder;

@@ -27,6 +27,7 @@ internal sealed partial class SegmentLog
 
     void INodeLog.EndVoteRequest(VoteCandidate candidate) => Interlocked.CompareExchange(ref expectedCandidate, null, candidate);
 
+    // Despite its name, this method answers whether the node may vote for the member: it has voted for no other member.
     bool IPersistentState.IsVotedFor(in ClusterMemberId id)
     {
         lock (sync)

@@ -29,7 +29,8 @@ internal sealed partial class SegmentLog
             }
 
             isLeader = false;
-            for (var i = (int)Math.Max(0, commitIndex - startIndex + 1); i < entries.Count; i++)
+            var alreadyCommittedCount = (int)Math.Max(0, commitIndex - startIndex + 1);
+            for (var i = alreadyCommittedCount; i < entries.Count; i++)
             {
                 AddPendingEntry(startIndex + i, entries[i]);
             }
@@ -118,6 +119,8 @@ internal sealed partial class SegmentLog
         isWriting = true;
     }
 
+    // Writes the pending records as one frame. The two buffers are swapped first, so that other threads can add records
+    // during the write. The caller must hold the write lock.
     private void WritePending()
     {
         long sequence;
@@ -161,6 +164,7 @@ internal sealed partial class SegmentLog
 
     private SegmentStart CreateSegmentStart() => new(content.LastIndex, content.LastTerm, content.Vote);
 
+    // Also returns true for an index beyond the log's end, so that Commit rejects that index instead of waiting for it.
     private bool IsOnDisk(long index)
     {
         lock (sync)

@@ -41,6 +41,8 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     private ArrayBufferWriter<byte> activeFrame = LogFrame.Create();
     private List<(LogEntry Entry, int Offset)> pendingEntries = [];
     private List<(LogEntry Entry, int Offset)> activeEntries = [];
+
+    // The last entry and the vote as of the last write. A new segment begins with this record.
     private SegmentStart nextSegmentStart;
     private long commitIndex;
 
@@ -50,6 +52,8 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     private TaskCompletionSource nextWrite = new();
     private int isWriteScheduled;
     private bool isWriting;
+
+    // Whether this node appended the latest entries as the leader, rather than received them.
     private bool isLeader;
 
     private SegmentLog(
@@ -230,10 +234,13 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     {
         // The leader counts itself toward the majority while it is still writing the entry. The commit must wait for that write, or a
         // power failure could leave the entry on fewer nodes than a majority.
-        for (var next = Volatile.Read(ref nextWrite); !IsOnDisk(endIndex); next = Volatile.Read(ref nextWrite))
+        // Read nextWrite before each check, so that a write that ends just after the check still ends the wait.
+        var awaitedWrite = Volatile.Read(ref nextWrite);
+        while (!IsOnDisk(endIndex))
         {
             applier.ThrowIfStopped();
-            await next.Task.WaitAsync(cancellationToken);
+            await awaitedWrite.Task.WaitAsync(cancellationToken);
+            awaitedWrite = Volatile.Read(ref nextWrite);
         }
 
         return Commit(endIndex);
