@@ -17,6 +17,7 @@ return parsed.Errors.Count > 0
 
 static async Task<int> ReportUsageErrorAsync(ParseResult parsed)
 {
+    // Invoking a command line that has errors only prints those errors and the usage.
     await parsed.InvokeAsync();
     return SimulatorExitCode.UsageError;
 }

@@ -3,6 +3,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <summary>Evaluates a costly question at most once for each id. Not thread-safe.</summary>
 internal sealed class CachedPredicate(Func<ulong, bool> evaluate)
 {
+    // IdDictionary holds only objects, so these two shared objects stand for true and false.
     private static readonly object Yes = true;
     private static readonly object No = false;
 

@@ -12,6 +12,7 @@ internal sealed class DeletedShardCheck : IContractCheck
     {
         foreach (var item in exchange.Assignments?.Items ?? [])
         {
+            // Only a deletion that was known before the call was sent must show in the response.
             if (cluster.DeletedShards.TryGetValue(item.ShardId, out var deletion)
                 && exchange.DeletionCountAtSend >= deletion.SequenceNumber
                 && item.Epoch <= deletion.EpochBeforeDeletion)
