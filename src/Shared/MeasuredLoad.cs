@@ -8,9 +8,11 @@ internal readonly record struct MeasuredLoad(
     private const int Placeholder = 50_000;
 
     /// <summary>
-    /// Sorts out placeholders, and fields that were not sent, which arrive as 0. Usage is in thousandths of a percent.
+    /// Converts reported figures, in which usage is in thousandths of a percent. Placeholders become null, and so do
+    /// fields that were not sent, which arrive as 0.
     /// </summary>
     public static MeasuredLoad Of(int cpu, int memory, int disk, long vectors) => new(
+        // A processor usage of 0 counts as a measurement only if a disk usage was sent too.
         (cpu, disk) is (Placeholder, Placeholder) or (0, 0) ? null : cpu / 1000.0,
         memory > 0 ? memory / 1000.0 : null,
         HasDisk(cpu, disk) ? disk / 1000.0 : null,

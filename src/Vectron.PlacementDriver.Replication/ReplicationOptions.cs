@@ -29,7 +29,10 @@ public sealed record ReplicationOptions
     /// <summary>The host:port at which clients reach this node, sent to its peers; may be empty.</summary>
     public string GrpcAddress { get; init; } = string.Empty;
 
-    /// <summary>Why other machines cannot reach the listener for peers, beginning with its flag; or null.</summary>
+    /// <summary>
+    /// Why other machines cannot reach this node's Raft listener; null if no problem is known. The text begins with the
+    /// name of the command-line flag that causes the problem.
+    /// </summary>
     public string? ListenerProblem { get; init; }
 
     /// <summary>The version of the program, sent to this node's peers.</summary>
@@ -92,7 +95,8 @@ public sealed record ReplicationOptions
     {
         var ids = InitialMembers.Select(member => member.NodeId).ToHashSet();
         var addresses = InitialMembers.Select(member => member.Address).ToHashSet();
-        if (ids.Count != InitialMembers.Length || addresses.Count != InitialMembers.Length || !ids.Contains(NodeId) || ids.Contains(0))
+        var hasDuplicates = ids.Count != InitialMembers.Length || addresses.Count != InitialMembers.Length;
+        if (hasDuplicates || !ids.Contains(NodeId) || ids.Contains(0))
         {
             throw new ArgumentException($"initial members {string.Join(',', InitialMembers)} must list each node and address only once, and must include node {NodeId}");
         }

@@ -11,6 +11,7 @@ internal static class AddressCheckers
     /// <summary>Checks the addresses of the nodes.</summary>
     public static IEnumerable<HealthFinding> CheckNodes(GetClusterStatusResponse status)
     {
+        // A loopback address is a mistake only if the nodes run on several hosts.
         var isSpread = AreOnSeveralHosts(status.Nodes.Select(node => node.RaftAddress));
         foreach (var node in status.Nodes.Where(node => isSpread && AddressText.IsLoopback(node.GrpcAddress)))
         {
@@ -46,7 +47,8 @@ internal static class AddressCheckers
             "configure the worker to announce a name that gateways and other workers can resolve"));
     }
 
-    // A worker with a new disk registers at its old address under a new id, so it shares that address with its retired entry.
+    // Retired workers are ignored. A worker with a new disk registers at its old address under a new id, so it shares
+    // that address with its own retired entry.
     private static IEnumerable<HealthFinding> FindDuplicateWorkers(IEnumerable<WorkerAddresses> workers)
     {
         var activeWorkers = workers.Where(worker => !worker.IsRetired).ToArray();

@@ -8,7 +8,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
 
-/// <summary>Words the warnings of commands that give up copies. They ask for a scrub if the remaining copies may be incomplete.</summary>
+/// <summary>
+/// Builds the warnings of commands that delete copies of shards. A warning recommends a scrub if the remaining copies
+/// may lack vectors.
+/// </summary>
 internal static class DiscardWarning
 {
     private const string Consequence = "the copy that is given up may be the only one with all vectors";
@@ -69,13 +72,15 @@ internal static class DiscardWarning
         int CountSurplus(ShardCopies shard) => Math.Max(0, shard.Copies.Count(copy => !copy.SearchOnly) - factor);
     }
 
+    // The worker's id is as the operator typed it, so it may have leading zeros.
     private static bool HasReplicaOn(ShardCopies shard, string workerId) =>
         shard.Copies.Any(copy => !copy.SearchOnly && Display.Format(copy.WorkerId) == workerId.TrimStart('0'));
 
     private static string? AdviseOnShrinking(ShardCopies[]? shards, bool acceptsLoss)
     {
-        // From feature level 5 on, the driver sends ScrubStart, and waits for a scrub by itself.
-        if (shards is not [{ ScrubStart: not null }, ..])
+        // From feature level 5 on, the driver waits for a scrub by itself. Only such a driver sends ScrubStart.
+        var driverWaitsForScrub = shards is [{ ScrubStart: not null }, ..];
+        if (shards is null || !driverWaitsForScrub)
         {
             return AskForScrub(shards);
         }
@@ -90,6 +95,7 @@ internal static class DiscardWarning
             : "They are deleted only after a scrub has found that the others lack nothing that they hold";
     }
 
+    // Returns null if all shards are known to be complete. `shards` is null if the driver is too old to list copies.
     private static string? AskForScrub(IEnumerable<ShardCopies>? shards) =>
         shards?.Where(shard => !shard.KnownComplete).Select(shard => shard.Collection).Distinct(StringComparer.Ordinal).ToArray() switch
         {
@@ -112,7 +118,8 @@ internal static class DiscardWarning
         }
     }
 
-    // Repeating a drain gives up nothing more. The replicas that it is still filling would count as incomplete.
+    // A repeated drain gets no warning, because it deletes no further copies. Without this check, the new replicas that
+    // the first drain is still filling would cause a warning.
     private static async Task<bool> IsDrainingAsync(Session session, string workerId, CancellationToken cancellationToken)
     {
         var id = ulong.Parse(workerId, CultureInfo.InvariantCulture);
@@ -120,7 +127,7 @@ internal static class DiscardWarning
         return picture.Workers.TryGetValue(id, out var worker) && worker.Draining;
     }
 
-    // Nobody should be asked to agree to a change that then fails.
+    // A change that the driver will refuse gets no warning, so that the operator is not asked to confirm it in vain.
     private static async Task<bool> IsRefusedAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
         try

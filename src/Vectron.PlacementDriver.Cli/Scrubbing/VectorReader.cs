@@ -4,13 +4,15 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>Reads vectors from all replicas of a shard, and reads every difference again to rule out concurrent writes.</summary>
 /// <remarks>
-/// Reads are linearizable, so a difference that a write causes is gone at the next read, unless the same value is written and
-/// deleted again and again. That is very unlikely to fool many reads in a row. Once the same replicas have differed like that in
-/// a few vectors, a second read is enough.
+/// Reads are linearizable, so a difference that a concurrent write causes is gone at the next read. Only a client that
+/// keeps writing and deleting the same value could repeat the difference, and hardly <see cref="ThoroughReads"/> times
+/// in a row. A "pattern" says which replicas agree and which lack the vector. Once a few vectors have confirmed a
+/// pattern, further vectors with that pattern are read only twice.
 /// </remarks>
 internal sealed class VectorReader(IReadOnlyList<CopyProbe> replicas)
 {
     private const int ThoroughReads = 16;
+    private const int QuickReads = 2;
     private const int ThoroughlyReadVectors = 3;
 
     private readonly Dictionary<string, int> countsByPattern = new(StringComparer.Ordinal);
@@ -22,7 +24,8 @@ internal sealed class VectorReader(IReadOnlyList<CopyProbe> replicas)
         var values = await GetAllAsync(id, cancellationToken);
         var reading = VectorReading.Of(id, replicas, values);
         var pattern = string.Join(' ', reading.Versions);
-        var reads = countsByPattern.GetValueOrDefault(pattern) < ThoroughlyReadVectors ? ThoroughReads : 2;
+        var isPatternConfirmed = countsByPattern.GetValueOrDefault(pattern) >= ThoroughlyReadVectors;
+        var reads = isPatternConfirmed ? QuickReads : ThoroughReads;
         for (var count = 1; count < reads && !reading.IsUnanimous; count++)
         {
             var earlier = values;
@@ -34,6 +37,7 @@ internal sealed class VectorReader(IReadOnlyList<CopyProbe> replicas)
             }
         }
 
+        // The vector confirms its pattern only if the replicas still differ after all reads.
         countsByPattern[pattern] = countsByPattern.GetValueOrDefault(pattern) + (reading.IsUnanimous ? 0 : 1);
         return (reading, Array.Find(values, value => value is not null));
     }

@@ -17,6 +17,8 @@ internal sealed class TakeoverChecks
     private readonly ImmutableArray<string>.Builder obstacles = ImmutableArray.CreateBuilder<string>();
     private readonly ImmutableArray<string>.Builder notes = ImmutableArray.CreateBuilder<string>();
     private readonly SortedDictionary<ulong, WorkerInfo> workers = [];
+
+    // The collections of each worker's replicas. CheckCollections fills this in, and the later steps read it.
     private readonly SortedDictionary<ulong, SortedSet<string>> collectionsByWorker = [];
 
     private TakeoverChecks(OldClusterState cluster, int replicationFactor)
@@ -146,7 +148,8 @@ internal sealed class TakeoverChecks
         }
 
         collectionsByWorker.TryAdd(workerId, new SortedSet<string>(StringComparer.Ordinal));
-        if (collectionsByWorker[workerId].Count == 0)
+        var isWorkersFirstReplica = collectionsByWorker[workerId].Count == 0;
+        if (isWorkersFirstReplica)
         {
             CheckReplicaHolder(worker);
         }

@@ -38,8 +38,9 @@ public sealed class HeartbeatBuffer
     private readonly ConcurrentDictionary<ulong, long> lastLoadWriteUnixMs = new();
 
     /// <summary>
-    /// Raised for every heartbeat that this node receives as the leader, steady or not. It may be raised twice, or for a
-    /// heartbeat that is never committed. Handlers run on several threads: they must be quick and must not throw.
+    /// Raised for every heartbeat that this node receives as the leader, even if the heartbeat is not buffered or is
+    /// never committed. It may be raised twice for one heartbeat. Handlers run on several threads: they must be quick
+    /// and must not throw.
     /// </summary>
     public event Action<RecordHeartbeat>? Received;
 
@@ -93,9 +94,10 @@ public sealed class HeartbeatBuffer
             : silent;
 
     /// <summary>
-    /// Adds what only this buffer knows to proposals that are about to be appended. A report of suspects loses the workers
-    /// that have sent a later heartbeat. If a worker registers again, a proposal with its buffered heartbeat is put first,
-    /// because the state machine needs the progress that the worker last reported for its replicas.
+    /// Updates proposals with the buffered heartbeats just before they are appended, because the state machine cannot
+    /// see this buffer. A worker that has sent a later heartbeat is removed from a <see cref="MarkWorkersSuspect"/>
+    /// command. If a worker registers again, a proposal with its buffered heartbeat is put first, because the state
+    /// machine needs the progress that the worker last reported for its replicas.
     /// </summary>
     public ImmutableArray<Proposal> PrepareForLog(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
     {
@@ -118,9 +120,15 @@ public sealed class HeartbeatBuffer
             }
         }
 
-        return needed is null
-            ? proposals
-            : proposals.Insert(0, new Proposal(Guid.CreateVersion7(), BuildCommand(needed.Values, unixMs, long.MaxValue, _ => true)));
+        if (needed is null)
+        {
+            return proposals;
+        }
+
+        var proposalId = Guid.CreateVersion7();
+        var command = BuildCommand(
+            needed.Values, unixMs, remainingBytes: long.MaxValue, shouldIncludeFullLoad: _ => true);
+        return proposals.Insert(0, new Proposal(proposalId, command));
     }
 
     /// <summary>
@@ -150,9 +158,11 @@ public sealed class HeartbeatBuffer
             due.OrderBy(pair => pair.Stored.LastHeartbeatUnixMs).Take(MaxWorkersPerCommand),
             unixMs,
             MaxBytesPerCommand,
-            pair => unixMs - lastLoadWriteUnixMs.GetValueOrDefault(pair.Buffered.Id) >= intervalMs * IntervalsPerLoadWrite);
+            shouldIncludeFullLoad: pair =>
+                unixMs - lastLoadWriteUnixMs.GetValueOrDefault(pair.Buffered.Id) >= intervalMs * IntervalsPerLoadWrite);
     }
 
+    // Returns both versions of the worker at this address, if its buffered heartbeat has data that the state lacks.
     private (Worker Stored, Worker Buffered)? FindUnwrittenData(PlacementSnapshot state, string raftAddress)
     {
         if (!state.WorkerIdsByRaftAddress.TryGetValue(raftAddress, out var id))

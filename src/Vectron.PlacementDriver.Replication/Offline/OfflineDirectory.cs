@@ -38,7 +38,8 @@ public static class OfflineDirectory
                 await Task.Run(() => CopyDirectory(directory, copyPath, cancellationToken), cancellationToken);
             }
 
-            // A quarantine keeps the node from serving this state, not the operator from reading it.
+            // Delete the quarantine file from the copy, because a directory with that file cannot be opened. The file
+            // marks a state that differed from the majority's, and the operator may still read such a state.
             var quarantinePath = Path.Combine(copyPath, DataDirectory.QuarantineFileName);
             var isQuarantined = File.Exists(quarantinePath);
             File.Delete(quarantinePath);
@@ -119,9 +120,17 @@ public static class OfflineDirectory
         }
 
         var placement = new PointInTimePlacement(index ?? long.MaxValue, onEntryApplied);
-        var stateMachine = new ReplicatedStateMachine(placement, snapshots, members, long.MaxValue, TimeProvider.System, NullLogger.Instance);
+        var stateMachine = new ReplicatedStateMachine(
+            placement, snapshots, members, snapshotInterval: long.MaxValue, TimeProvider.System, NullLogger.Instance);
         await using var machineScope = stateMachine;
-        var log = NodeLogFactory.Open(directory, stateMachine, new ReplicationOptions { NodeId = identity.NodeId, ClusterNumber = identity.ClusterNumber, InitialMembers = [], DataDirectory = root }, NullLogger.Instance);
+        var options = new ReplicationOptions
+        {
+            NodeId = identity.NodeId,
+            ClusterNumber = identity.ClusterNumber,
+            InitialMembers = [],
+            DataDirectory = root,
+        };
+        var log = NodeLogFactory.Open(directory, stateMachine, options, NullLogger.Instance);
         await using var logScope = log;
         await log.InitializeAsync(cancellationToken);
         var (commitIndex, lastIndex) = (log.LastCommittedEntryIndex, log.LastEntryIndex);

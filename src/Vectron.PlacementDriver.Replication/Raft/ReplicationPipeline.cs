@@ -31,6 +31,7 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
         var reachableCount = 0;
         foreach (var member in members)
         {
+            // A follower has a sent index only while its log is known to match the leader's log.
             var isReachable = !member.IsRemote || member.Replicator?.Sender.GetSentIndex(term) is not null;
             reachableCount += isReachable ? 1 : 0;
         }
@@ -63,6 +64,8 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
     public void AdvanceCommitIndex()
     {
         var term = engine.LeadershipTerm;
+
+        // The last index must be read before the log's term is checked; see the remarks on this class.
         var localIndex = engine.LastIndex;
         Interlocked.MemoryBarrier();
         var members = engine.VotingMembers;
@@ -75,11 +78,13 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
         var count = 0;
         foreach (var member in members)
         {
-            matchIndexes[count++] = !member.IsRemote ? localIndex : member.Replicator?.Sender.GetMatchIndex(term) ?? 0;
+            matchIndexes[count++] = member.IsRemote ? (member.Replicator?.Sender.GetMatchIndex(term) ?? 0) : localIndex;
         }
 
         matchIndexes = matchIndexes[..count];
         matchIndexes.Sort();
+
+        // The lower median is the highest index that a majority of the members have stored.
         var majorityIndex = count == 0 ? 0 : matchIndexes[(count - 1) / 2];
         if (majorityIndex > engine.CommitIndex)
         {

@@ -48,18 +48,27 @@ internal static class DataDirectoryBackups
     }
 
     /// <summary>
-    /// Returns the backups to delete. Most backups come from routine catch-ups, and the node cannot tell them from one
-    /// that has lost writes. So if there are too many recent backups, later ones never push out earlier ones.
+    /// Returns the backups to delete: those that have expired, and those that exceed the allowed number. If there are
+    /// too many, the oldest backups are kept. An old backup may hold the only copy of writes that the cluster has lost,
+    /// and the backups of later, routine snapshot installations must not displace it.
     /// </summary>
     /// <param name="newestPath">The backup that was just created. It is always kept.</param>
     /// <param name="now">The current time.</param>
     /// <param name="isDiskShort">Whether to keep only <see cref="MinBackups"/>.</param>
     public static List<string> FindSurplus(string newestPath, DateTimeOffset now, bool isDiskShort)
     {
-        var older = Directory.GetDirectories(Path.GetDirectoryName(newestPath)!).Where(path => path != newestPath).Order(StringComparer.Ordinal).ToList();
-        var expired = older.SkipLast(MinBackups - 1).Where(path => now - Directory.GetLastWriteTimeUtc(path) > RetentionTime).ToList();
+        var older = Directory.GetDirectories(Path.GetDirectoryName(newestPath)!)
+            .Where(path => path != newestPath)
+            .Order(StringComparer.Ordinal)
+            .ToList();
+
+        // The latest MinBackups backups never expire. Both limits are reduced by one, for the newest backup.
+        var expired = older.SkipLast(MinBackups - 1)
+            .Where(path => now - Directory.GetLastWriteTimeUtc(path) > RetentionTime)
+            .ToList();
         var keptOlderCount = (isDiskShort ? MinBackups : MaxBackups) - 1;
-        return [.. expired, .. older.Except(expired).Skip(keptOlderCount)];
+        var beyondLimit = older.Except(expired).Skip(keptOlderCount);
+        return [.. expired, .. beyondLimit];
     }
 
     // First copy the files that record where the log ends, then the log, then the snapshot. This order keeps the backup

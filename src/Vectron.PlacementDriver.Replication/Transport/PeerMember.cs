@@ -27,6 +27,8 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     private const int MaxMembersForPartialResponses = 3;
 
     private readonly RaftEngine engine;
+
+    // The next three fields are null for the member that represents this node.
     private readonly AppendSender? appendSender;
     private readonly SnapshotSender? snapshotSender;
     private readonly RequestCoalescer<long?>? termRequests;
@@ -138,9 +140,12 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
             // null. Nothing is skipped then, so DotNext can go back in the log as far as it needs to.
             if (engine.Members.Count > MaxMembersForPartialResponses && appendSender?.GetSentIndex(term) is { } sentIndex)
             {
-                replicationState.NextIndex = Math.Max(replicationState.NextIndex, Math.Min(sentIndex, appendSender.GetMatchIndex(term)) + 1);
+                replicationState.NextIndex = Math.Max(
+                    replicationState.NextIndex,
+                    Math.Min(sentIndex, appendSender.GetMatchIndex(term)) + 1);
             }
 
+            // If the member has just installed a snapshot that is no longer the newest, continue after that snapshot.
             if (snapshotSender?.OutdatedIndex is { } installedIndex && installedIndex > 0)
             {
                 replicationState.NextIndex = Math.Max(replicationState.NextIndex, installedIndex + 1);
@@ -166,7 +171,8 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         {
             var result = await CallMemberAsync(
                 linkedToken => appendSender.SendAsync<TEntry, TList>(term, entries, prevLogIndex, prevLogTerm, commitIndex, linkedToken), cancellationToken);
-            return entries.Count >= INodeLog.MaxEntriesPerRead
+            var mayBePartialResponse = entries.Count >= INodeLog.MaxEntriesPerRead;
+            return mayBePartialResponse
                 ? result with { Value = result.Value with { Result = ExcludeFromCommit(result.Value.Result) } }
                 : result;
         }
@@ -242,6 +248,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         base.Dispose(disposing);
     }
 
+    // Returns the index after which the leader should keep its log for this member; null to keep nothing for it.
     private long? GetRetainedIndex()
     {
         var isThisNodeLeader = engine.Leader is { IsRemote: false };

@@ -28,8 +28,9 @@ internal sealed class SnapshotSender(
     public bool IsSending => transfer is { IsCompleted: false };
 
     /// <summary>
-    /// The index of a snapshot that reached the member after a newer one had replaced it; 0 for none. The next round
-    /// should continue from this index, because the log after it is usually still there.
+    /// The index of the snapshot that the member has just installed, if the leader wrote a newer snapshot during the
+    /// transfer; otherwise 0. The next round should continue from this index, because the leader usually still has the
+    /// entries that follow it.
     /// </summary>
     public long OutdatedIndex => Volatile.Read(ref outdatedIndex);
 
@@ -51,6 +52,8 @@ internal sealed class SnapshotSender(
         long term, long index, long snapshotTerm, byte[] configuration, long configurationVersion, CancellationToken cancellationToken, CancellationToken lifetimeToken)
     {
         ForgetOutdatedIndex();
+
+        // The file is needed only to start a transfer, so it stays null while a transfer is running.
         var file = transfer is null or { IsCompleted: true } ? snapshots.OpenCurrent(index) : null;
         try
         {
@@ -68,7 +71,7 @@ internal sealed class SnapshotSender(
             if (file is not null)
             {
                 StartTransfer(file, term, index, snapshotTerm, configuration, configurationVersion, lifetimeToken);
-                file = null;
+                file = null; // The transfer now owns the file and closes it.
             }
 
             if (transfer is { } runningTransfer)
@@ -127,6 +130,8 @@ internal sealed class SnapshotSender(
         }
     }
 
+    // Returns the round's result if the member has installed a snapshot. Returns null if no transfer has finished, or
+    // if the transfer failed or was refused. A finished transfer is forgotten.
     private Result<HeartbeatResult>? CollectFinishedTransfer(long index)
     {
         if (transfer is not { IsCompletedSuccessfully: true } finishedTransfer)
@@ -148,6 +153,7 @@ internal sealed class SnapshotSender(
 
         if (transferIndex != index)
         {
+            // The member has installed an older snapshot than this round's, so the round must not count as a success.
             Volatile.Write(ref outdatedIndex, transferIndex);
             return new Result<HeartbeatResult> { Term = response.Term, Value = HeartbeatResult.Rejected };
         }

@@ -100,14 +100,17 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
     public void Fail(Exception error)
     {
         Stop(error);
-        _ = failed.TrySetResult(stopError!); // The first cause: a write to a closed log is not a disk error.
+
+        // Report the error that stopped the applier first. If the log was closed, a later write fails with an
+        // IOException, which must not be reported as a disk error.
+        _ = failed.TrySetResult(stopError!);
     }
 
     /// <summary>Stops applying, and waits for the entry in progress.</summary>
     public async Task CloseAsync()
     {
         Stop(new ObjectDisposedException(nameof(SegmentLog)));
-        await applyLock.WaitAsync();
+        await applyLock.WaitAsync(); // The lock is never released, so nothing is applied afterwards.
     }
 
     private void Stop(Exception error)
@@ -144,6 +147,8 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
         await waiter.Task;
     }
 
+    // The caller must have taken applyLock, which this method releases. A signal that arrives during a pass cannot take
+    // the lock, so the loop runs again for that signal, unless another thread has taken the lock by then.
     private async Task RunApplyLoopAsync()
     {
         long handledSignalCount;

@@ -75,7 +75,8 @@ internal sealed partial class LogSegments : IDisposable
     {
         var opened = new LogSegments(folder);
         var files = GetSegmentFiles(folder);
-        if (files.Length == 0 && knownEndPosition != 0)
+        var isNewLog = knownEndPosition == 0;
+        if (files.Length == 0 && !isNewLog)
         {
             throw new DataDirectoryException($"the log files in {folder} are missing. {DataDirectoryException.Advice}");
         }
@@ -105,7 +106,9 @@ internal sealed partial class LogSegments : IDisposable
         var frame = LogFrame.Create();
         LogRecords.Write(frame, start);
         file?.Dispose();
-        EnsureFolder?.Invoke(folder); // If the folder was just deleted, the node must survive until it has noticed.
+
+        // Recreate the folder if it was deleted, so that the node keeps running until LostFileMonitor restores the log.
+        EnsureFolder?.Invoke(folder);
         file = OpenForAppending(path, FileMode.Create);
         lock (sync)
         {
@@ -162,6 +165,8 @@ internal sealed partial class LogSegments : IDisposable
     public List<string>? ReleaseUpTo(long index)
     {
         List<string>? released = null;
+
+        // The oldest segment's last entry is at the base index of the second segment.
         while (segments.Count > 1 && segments[1].BaseIndex <= index && Volatile.Read(ref readerCount) == 0)
         {
             (released ??= []).Add(GetSegmentPath(segments[0].Position));

@@ -8,6 +8,8 @@ internal sealed partial class SegmentLog
     private const int MaxBufferBytes = 4 << 20;
     private const long MinRolloverBytes = 1 << 20;
 
+    private bool HasPendingRecords => pendingFrame.WrittenCount != LogFrame.HeaderSize;
+
     private void AddPendingEntry(long index, LogEntry entry)
     {
         entry.Sequence = ++lastSequence;
@@ -27,7 +29,8 @@ internal sealed partial class SegmentLog
             }
 
             isLeader = false;
-            for (var i = (int)Math.Max(0, commitIndex - startIndex + 1); i < entries.Count; i++)
+            var alreadyCommittedCount = (int)Math.Max(0, commitIndex - startIndex + 1);
+            for (var i = alreadyCommittedCount; i < entries.Count; i++)
             {
                 AddPendingEntry(startIndex + i, entries[i]);
             }
@@ -116,13 +119,15 @@ internal sealed partial class SegmentLog
         isWriting = true;
     }
 
+    // Writes the pending records as one frame. The two buffers are swapped first, so that other threads can add records
+    // during the write. The caller must hold the write lock.
     private void WritePending()
     {
         long sequence;
         SegmentStart start;
         lock (sync)
         {
-            if (pendingFrame.WrittenCount == LogFrame.HeaderSize)
+            if (!HasPendingRecords)
             {
                 return;
             }
@@ -159,6 +164,7 @@ internal sealed partial class SegmentLog
 
     private SegmentStart CreateSegmentStart() => new(content.LastIndex, content.LastTerm, content.Vote);
 
+    // Also returns true for an index beyond the log's end, so that Commit rejects that index instead of waiting for it.
     private bool IsOnDisk(long index)
     {
         lock (sync)
@@ -186,7 +192,7 @@ internal sealed partial class SegmentLog
             return;
         }
 
-        // The base index changes only under the write lock, which the caller holds.
+        // BaseIndex may be read without the sync lock: it changes only under the write lock, which the caller holds.
         var index = snapshotIndex > content.BaseIndex ? stateMachine.GetCompactionIndex(snapshotIndex) : snapshotIndex;
         bool isCompacted;
         lock (sync)
@@ -199,6 +205,7 @@ internal sealed partial class SegmentLog
             }
         }
 
+        // Start a new segment, because the last segment is never deleted, even when snapshots replace its entries.
         if (isCompacted && segments.LastSegmentBytes > MinRolloverBytes)
         {
             segments.StartSegment(nextSegmentStart);
@@ -231,7 +238,7 @@ internal sealed partial class SegmentLog
                     }
 
                     // Pending records must be written before the log is reset.
-                    if (pendingFrame.WrittenCount == LogFrame.HeaderSize)
+                    if (!HasPendingRecords)
                     {
                         content.Reset(index, term);
                         nextSegmentStart = CreateSegmentStart();

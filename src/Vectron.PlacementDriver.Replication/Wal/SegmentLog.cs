@@ -35,17 +35,25 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     private readonly ReplicatedStateMachine stateMachine;
     private readonly Func<CancellationToken, Task>? beforeFlush;
     private readonly FreeSpaceGuard freeSpace;
+
+    // New records collect in the pending frame while the active frame is written to disk. Each write swaps the two.
     private ArrayBufferWriter<byte> pendingFrame = LogFrame.Create();
     private ArrayBufferWriter<byte> activeFrame = LogFrame.Create();
     private List<(LogEntry Entry, int Offset)> pendingEntries = [];
     private List<(LogEntry Entry, int Offset)> activeEntries = [];
+
+    // The last entry and the vote as of the last write. A new segment begins with this record.
     private SegmentStart nextSegmentStart;
     private long commitIndex;
+
+    // Entries are numbered as they are added, because an index can be reused. Those up to durableSequence are on disk.
     private long lastSequence;
     private long durableSequence;
     private TaskCompletionSource nextWrite = new();
     private int isWriteScheduled;
     private bool isWriting;
+
+    // Whether this node appended the latest entries as the leader, rather than received them.
     private bool isLeader;
 
     private SegmentLog(
@@ -226,10 +234,13 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     {
         // The leader counts itself toward the majority while it is still writing the entry. The commit must wait for that write, or a
         // power failure could leave the entry on fewer nodes than a majority.
-        for (var next = Volatile.Read(ref nextWrite); !IsOnDisk(endIndex); next = Volatile.Read(ref nextWrite))
+        // Read nextWrite before each check, so that a write that ends just after the check still ends the wait.
+        var awaitedWrite = Volatile.Read(ref nextWrite);
+        while (!IsOnDisk(endIndex))
         {
             applier.ThrowIfStopped();
-            await next.Task.WaitAsync(cancellationToken);
+            await awaitedWrite.Task.WaitAsync(cancellationToken);
+            awaitedWrite = Volatile.Read(ref nextWrite);
         }
 
         return Commit(endIndex);

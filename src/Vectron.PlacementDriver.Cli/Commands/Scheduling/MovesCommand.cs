@@ -62,6 +62,9 @@ internal static class MovesCommand
             {
                 var id = session.GetRequired(shard);
                 var warning = (await session.Admin.CancelMoveAsync(change.CancelMove, null, cancellationToken)).Value.Warning;
+
+                // The driver warns only if the target has already joined the shard. It then rolls the move back: a move
+                // without a target removes the new replica.
                 if (warning.Length == 0)
                 {
                     return new ChangeCommand.Result($"the move of shard {id} is cancelled");
@@ -77,6 +80,7 @@ internal static class MovesCommand
         }.AttachTo(new Command("cancel", "Cancels the move of a shard; refused once the removal of the old replica has started") { shard });
     }
 
+    // The move is done once the target has replaced the source as a replica, and no move from the source is left.
     private static bool HasMoved(ShardView? shard, ulong source, ulong target) =>
         shard is not null && shard.Replicas.Contains(target) && !shard.Replicas.Contains(source) && shard.Move?.SourceWorkerId != source;
 

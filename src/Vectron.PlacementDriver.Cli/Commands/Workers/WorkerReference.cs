@@ -27,11 +27,14 @@ internal static class WorkerReference
     public static bool IsAddress(string text) => !text.StartsWith('-') && text.Any(letter => char.IsLetter(letter) || letter is ':' or '.');
 
     /// <summary>Returns the session with ids in place of addresses. Calls the driver only if there is an address.</summary>
-    /// <exception cref="NotFoundException">No worker has an address.</exception>
-    /// <exception cref="UsageException">No worker has a host, or several workers match.</exception>
+    /// <exception cref="NotFoundException">A given host:port matches no worker.</exception>
+    /// <exception cref="UsageException">A given host matches no worker, or several workers match.</exception>
     public static async Task<Session> ResolveAsync(Session session, CancellationToken cancellationToken)
     {
         var parsed = session.ParseResult;
+
+        // Collect the tokens that name a worker by address. They are compared by reference, so that an equal text in
+        // another argument is not replaced.
         var addresses = parsed.CommandResult.Children
             .Where(result => result is ArgumentResult { Argument.HelpName: HelpName } or OptionResult { Option.HelpName: HelpName })
             .SelectMany(result => result.Tokens).Where(token => IsAddress(token.Value)).ToHashSet(ReferenceEqualityComparer.Instance);
@@ -48,6 +51,7 @@ internal static class WorkerReference
     /// <summary>Finds the id of the only worker with an address or host. Names are compared, not resolved.</summary>
     internal static string FindId(IEnumerable<WorkerInfo> workers, string text)
     {
+        // A colon inside the brackets of an IPv6 address does not start a port. Without a port, any port matches.
         var hasPort = text.LastIndexOf(':') > text.LastIndexOf(']');
         var host = AddressText.GetNormalizedHost(hasPort ? text : $"{text}:0");
         var port = hasPort ? text[text.LastIndexOf(':')..] : "";

@@ -27,7 +27,7 @@ public static class StopForecaster
         var stopping = new IdDictionary<Worker>().SetItems(workerIds.Select(id => KeyValuePair.Create(id, snapshot.Workers[id])));
         var tally = new Tally(snapshot, context, stopping);
 
-        // A zone may hold a replica of every shard, so one pass answers all questions.
+        // The shards are scanned only once, because stopping a whole zone may affect every shard of the cluster.
         foreach (var shard in WorkerCopies.GetShardsToScan(snapshot, [.. stopping.Values]))
         {
             cancellationToken.ThrowIfCancellationRequested();
@@ -38,7 +38,8 @@ public static class StopForecaster
         return forecast with { Sentences = StopForecastDescriber.Describe(snapshot, forecast, context.Eligible) };
     }
 
-    // A worker whose maintenance was ended is no conflict: its next heartbeat may be seconds away.
+    // Finds the other workers in maintenance that would cost a shard its majority if they stopped too. A worker whose
+    // maintenance has ended is left out even before its next heartbeat, which may be only seconds away.
     private static ImmutableArray<ulong> FindConflictingWorkers(
         PlacementSnapshot snapshot, IEnumerable<ulong> shardIds, Func<ulong, bool> isStopping)
     {
@@ -57,8 +58,14 @@ public static class StopForecaster
         {
             if (replica.IsLive && replica.Copy.Allows(Permission.Redundancy))
             {
-                isCopyStopping |= stopping.ContainsKey(replica.WorkerId);
-                leftCount += !stopping.ContainsKey(replica.WorkerId) && replica.TakesPart ? 1 : 0;
+                if (stopping.ContainsKey(replica.WorkerId))
+                {
+                    isCopyStopping = true;
+                }
+                else if (replica.TakesPart)
+                {
+                    leftCount++;
+                }
             }
         }
 
@@ -75,6 +82,7 @@ public static class StopForecaster
     // member that joins or leaves.
     private static (bool Without, bool With) HasMajority(PlacementSnapshot snapshot, Shard shard, Func<Replica, bool> counts)
     {
+        // The id is 0 if no member joins or leaves. Shard.MemberCount includes the changing member.
         var changingId = shard.Move is { Phase: MovePhase.Adding } move ? move.TargetId : shard.LeavingWorkerId;
         var count = snapshot.GetReplicas(shard).Count(counts, exceptId: changingId);
         var countWith = counts(snapshot.GetReplica(shard, changingId)) ? count + 1 : count;
@@ -146,7 +154,8 @@ public static class StopForecaster
 
         private void CheckQuorum(Shard shard)
         {
-            // A member that takes no part counts here. Otherwise its shard would seem to have no majority to lose.
+            // The present majority includes live members that take no part. Otherwise their shard would seem to have no
+            // majority to lose, and the stop would be allowed.
             if (!MayHaveMajority(snapshot, shard, replica => replica.IsLive))
             {
                 withoutQuorum.Add(shard.Id);
@@ -183,6 +192,7 @@ public static class StopForecaster
 
         private void CheckReplacements(Shard shard)
         {
+            // Each replica on a stopping worker would be the source of a move.
             var sourceIds = shard.Replicas.RemoveAll(keepsRunning);
             if (sourceIds.Any(id => CopyRule.IsKeptWhileSilent(snapshot, shard, id)))
             {

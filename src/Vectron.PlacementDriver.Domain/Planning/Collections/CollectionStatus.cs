@@ -8,7 +8,8 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 public static class CollectionStatus
 {
     /// <summary>
-    /// Returns the status of each shard, in order of key range. None is ready while searches may find deleted vectors.
+    /// Returns the status of each shard, in order of key range. No shard is ready while searches may still find the
+    /// vectors of a deleted collection of the same name.
     /// </summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="collection">A collection of that state.</param>
@@ -41,6 +42,7 @@ public static class CollectionStatus
             .OfType<Worker>()
             .Where(worker => worker is { IsServing: true, IsSuspect: false });
 
+    // LastShard is a deleted shard that the worker still runs, because workers ignore an empty assignment list.
     private static bool HasDeletedShards(Worker worker) =>
         worker.LastShard is not null || !worker.RetiringShards.IsEmpty;
 

@@ -40,6 +40,8 @@ public static class LeaderPlanner
 
         var shardLoads = loads ?? LoadMap.Of(snapshot);
         var leaderLoads = SumLeaderLoads(snapshot, shardLoads);
+
+        // The margin is half of the tolerance, as a percentage of the mean leader load.
         var margin = shardLoads.HasAnyReports && leaderLoads.Count > 0
             ? leaderLoads.Values.Sum() / leaderLoads.Count * snapshot.Settings.LoadTolerancePercent / 200
             : 0;
@@ -70,6 +72,7 @@ public static class LeaderPlanner
             {
                 if (!CanLead(snapshot, shard, shard.PreferredLeaderId))
                 {
+                    // Worker id 0 withdraws the preference.
                     preferences.Add(new LeaderPreference(shard.Id, shard.Epoch, 0));
                 }
 
@@ -92,6 +95,7 @@ public static class LeaderPlanner
         }
     }
 
+    // Returns the least loaded replica to which a transfer is worthwhile; 0 for none.
     private static ulong FindNextLeader(
         PlacementSnapshot snapshot, Shard shard, SortedDictionary<ulong, long> leaderLoads, long minLoadGap)
     {

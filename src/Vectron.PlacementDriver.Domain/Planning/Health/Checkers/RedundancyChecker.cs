@@ -69,6 +69,7 @@ internal sealed class RedundancyChecker : ShardChecker
             return PlanRepair(planning, shard, liveCount);
         }
 
+        // If enough replicas are live, the violation is a replica that hangs or may lack vectors. No move fixes that.
         if (liveCount >= shard.ReplicationFactor)
         {
             return new Wait(WaitReason.NeedsOperator, shard);
@@ -80,7 +81,7 @@ internal sealed class RedundancyChecker : ShardChecker
         }
 
         var reason = MessageCode.PlanReplicasWanted.With(shard.Id, liveCount, shard.ReplicationFactor);
-        return planning.TryAdd(shard, MoveKind.FillUp, 0, reason);
+        return planning.TryAdd(shard, MoveKind.FillUp, sourceId: 0, reason);
     }
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)
@@ -91,7 +92,9 @@ internal sealed class RedundancyChecker : ShardChecker
         return FindShardsToRepair(planning).Concat(missingReplicas.OrderBy(shard => shard.Replicas.Length));
     }
 
-    // Two voters stop when either fails, and the survivor cannot remove the other. Without any target, TryAdd says why.
+    // A shard with one replica gets a second replica only if there is also a worker for a third. A group of two stops
+    // when either member fails, and the survivor cannot remove the failed member. If there is no target at all, this
+    // method returns false, so that TryAdd reports the lack of targets.
     private static bool WouldStopAtTwoVoters(MovePlanning planning, Shard shard)
     {
         if (shard is not { Replicas.Length: 1, ReplicationFactor: > 2 } || planning.Snapshot.FeatureLevel < FeatureLevels.FirstPlacement)
@@ -135,6 +138,7 @@ internal sealed class RedundancyChecker : ShardChecker
             }
             else if (liveCount < shard.Replicas.Length)
             {
+                // The shard cannot be repaired now, but examining it counts towards the cost of the plan.
                 planning.Budget.CountStep();
             }
         }
@@ -158,7 +162,8 @@ internal sealed class RedundancyChecker : ShardChecker
             }
 
             var reasonToKeep = FindReasonToKeep(planning, shard, id);
-            if (reasonToKeep is not (WaitReason.NotDeadYet or WaitReason.CutOff))
+            var mayBeAlive = reasonToKeep is WaitReason.NotDeadYet or WaitReason.CutOff;
+            if (!mayBeAlive)
             {
                 deadCount++;
             }

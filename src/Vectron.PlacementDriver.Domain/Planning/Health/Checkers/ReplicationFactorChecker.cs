@@ -28,7 +28,8 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
         }
     }
 
-    // The setting applies only to new collections. A lower factor is no cure for an outage, because it deletes copies for good.
+    // A lower replication factor is not advised during an outage, because lowering it deletes copies for good. The
+    // setting replication_factor applies only to new collections, so existing collections need their own command.
     private static string GetAdvice(PlacementSnapshot snapshot, ReplicaAdvice advice, int workerCount)
     {
         if (snapshot.Workers.Count == 0)
@@ -43,6 +44,7 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
                 : "bring the missing workers back";
         }
 
+        // The advised factor is odd, because an even factor survives no more failures than the odd factor below it.
         var isBasic = advice.IsBasic(snapshot.Shards.Keys);
         var largestOddCount = int.IsOddInteger(workerCount) ? workerCount : workerCount - 1;
         var oddFactor = isBasic ? 1 : largestOddCount;
