@@ -10,8 +10,8 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
 {
     /// <summary>Returns this node's current status.</summary>
     public RaftNodeStatus GetStatus() => new(
-        nodeId, Role, node.Term, node.Leader?.Identity.NodeId ?? 0, node.LastIndex, node.CommitIndex, node.AppliedIndex,
-        NotServingReason);
+        nodeId, Role, node.Term, LeaderNodeId: node.Leader?.Identity.NodeId ?? 0,
+        node.LastIndex, node.CommitIndex, node.AppliedIndex, NotServingReason);
 
     /// <summary>Why this node cannot serve now; empty when it can.</summary>
     public string NotServingReason

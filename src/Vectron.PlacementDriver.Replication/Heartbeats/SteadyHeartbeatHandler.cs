@@ -97,6 +97,7 @@ internal sealed class SteadyHeartbeatHandler
         var (current, outcomes) = (getState(), new CommandOutcome?[proposals.Length]);
         if (!node.IsLeader || EvaluateAll(current, proposals) is not { } steadyWorkers)
         {
+            // All outcomes are still null, so every proposal has to go through the log.
             return (outcomes, current.AppliedIndex);
         }
 

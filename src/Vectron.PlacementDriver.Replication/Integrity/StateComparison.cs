@@ -47,6 +47,8 @@ internal sealed class StateComparison(
     {
         var lastWriteIndex = placement.Current.AppliedIndex;
         var isIdle = lastWriteIndex == Interlocked.Exchange(ref previousAppliedIndex, lastWriteIndex);
+
+        // Ask for new hashes only if nothing was written since the last comparison. Index 0 asks for none.
         var highestIndex = await CollectAndCompareAsync(isIdle ? lastWriteIndex : 0, cancellationToken);
         if (!isIdle || highestIndex <= placement.Current.AppliedIndex)
         {

@@ -113,7 +113,7 @@ internal sealed class LogSeal : IDisposable
     {
         lock (sync)
         {
-            Advance(index, index, term);
+            Advance(lastIndex: index, commitIndex: index, term);
         }
     }
 

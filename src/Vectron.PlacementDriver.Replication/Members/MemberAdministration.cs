@@ -143,6 +143,7 @@ public sealed class MemberAdministration
             return new(MemberChangeOutcome.Done, $"node {nodeId} is a member with incarnation {incarnation:N}");
         }
 
+        // If an interrupted readmission has already removed the node, use its address in -initial-members.
         var knownAddress = known?.Address ?? initialMembers.FirstOrDefault(member => member.NodeId == nodeId)?.Address;
         if (knownAddress is not { } address)
         {

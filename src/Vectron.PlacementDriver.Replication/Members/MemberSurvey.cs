@@ -127,6 +127,7 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Unreach
             DiskFreeBytes = response.DiskFreeBytes,
             DiskTotalBytes = response.DiskTotalBytes,
             CertificateExpiryUnixMs = response.CertificateEndUnixMs,
+            // A node that reports no level (0) supports only the first level.
             MaxFeatureLevel = Math.Max(FeatureLevels.First, (int)response.MaxFeatureLevel),
             SlowDiskWarning = response.SlowDisk,
             Notices = [.. response.Notices],

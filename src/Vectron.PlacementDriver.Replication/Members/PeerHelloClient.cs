@@ -13,6 +13,7 @@ internal sealed class PeerHelloClient(LocalPeer local, RaftTimings timings, Time
     /// <summary>Explains why a node cannot join a cluster at this feature level, or returns null if it can.</summary>
     public static string? FindFeatureLevelProblem(NodeIdentity node, int featureLevel)
     {
+        // A node that reports no level (0) supports only the first level.
         var maxSupportedLevel = Math.Max(FeatureLevels.First, (int)node.MaxFeatureLevel);
         return maxSupportedLevel >= featureLevel
             ? null

@@ -51,7 +51,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
     {
         lock (sync)
         {
-            observer(current, null);
+            observer(current, null); // Null changes tell the observer to start over from this state.
             observers.Add(observer);
         }
     }
@@ -63,7 +63,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
         var batch = CommandBatchCodec.Read(entry.Payload);
         if (entry.Term != lastTerm)
         {
-            // This is a new leader's first batch, so record its time. Restore only swaps in the changed state.
+            // Record the time of a new leader's first batch. Restore reads no file: it only replaces the state.
             lastTerm = entry.Term;
             stateMachine.Restore(stateMachine.Current with { LeaderSinceUnixMs = batch.UnixMs });
         }

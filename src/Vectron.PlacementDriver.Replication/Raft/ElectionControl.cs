@@ -19,6 +19,8 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
 
     private readonly SemaphoreSlim stateLock = new(1);
     private bool isPermanentlyExcluded;
+
+    // The last term in which this node stood early; -1 for none, because a new cluster stands early in term 0.
     private long lastEarlyTerm = -1;
 
     /// <summary>

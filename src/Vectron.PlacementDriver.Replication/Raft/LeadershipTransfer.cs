@@ -104,6 +104,8 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
             using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             timeout.CancelAfter(engine.ElectionTimeout);
             await entryGate.CloseAsync().WaitAsync(timeout.Token);
+
+            // Search again, because the successor must also have the entries that were still in flight.
             return await FindSuccessorAsync(targetId, timeout.Token) is { } successor
                 && await TransferToAsync(successor, cancellationToken);
         }

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <summary>Handles this node's part in elections, as a candidate and as a voter.</summary>
 internal sealed partial class RaftEngine
 {
-    // A value so low that neither it nor the next number is a real term.
+    // Not -1, because CreateVoteRequest also matches the following term, and 0 is a real term.
     private const long NoTransferRequest = -2;
 
     // The term in which a leader last asked this node to take over.
@@ -38,6 +38,8 @@ internal sealed partial class RaftEngine
             // A pre-vote carries that leader's term, and a vote carries the next term.
             AskedToStand = (term - Volatile.Read(ref transferRequestTerm)) is 0 or 1,
         };
+
+        // Only a list from the log is sent. Version 0 is the initial list, and a negative version means no list.
         if (list.Version > 0)
         {
             request.ConfigurationVersion = list.Version;

@@ -65,7 +65,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
             new FreeSpaceGuard(Directory.Path).ThrowIfDiskFull();
             StateMachine = new ReplicatedStateMachine(state, Snapshots, members, options.SnapshotInterval, time, logger);
             log = NodeLogFactory.Open(Directory, StateMachine, options, logger, beforeFlush, time);
-            Directory.UpdateMarker(hasMembers: false);
+            Directory.UpdateMarker(hasMembers: false); // If the marker already records members, it keeps doing so.
         }
         catch (Exception e)
         {

@@ -69,6 +69,8 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
         var localIndex = engine.LastIndex;
         Interlocked.MemoryBarrier();
         var members = engine.VotingMembers;
+
+        // Term 0 means that this node has never been the leader.
         if (term == 0 || engine.Term != term || members.Count > MaxMembers)
         {
             return;

@@ -28,6 +28,7 @@ internal sealed class Watchdog(RaftEngine engine, INodeLog log, TimeProvider tim
     {
         if (log.Failed.IsCompletedSuccessfully && await log.Failed is IOException or UnauthorizedAccessException)
         {
+            // Pass no stopping token, so that the error is reported although the node is stopping.
             ReportUnlessStopping(await log.Failed, CancellationToken.None);
         }
     }
@@ -36,7 +37,6 @@ internal sealed class Watchdog(RaftEngine engine, INodeLog log, TimeProvider tim
     private async Task MonitorLogAsync(CancellationToken cancellationToken) =>
         ReportUnlessStopping(await log.Failed.WaitAsync(cancellationToken), cancellationToken);
 
-    // If DotNext fails to persist a role change, the only symptom is that reading the role throws.
     private async Task MonitorRoleAndFreeSpaceAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(CheckInterval, time);
@@ -44,6 +44,7 @@ internal sealed class Watchdog(RaftEngine engine, INodeLog log, TimeProvider tim
         {
             while (await timer.WaitForNextTickAsync(cancellationToken))
             {
+                // This read throws if DotNext has failed to persist a role change. There is no other symptom.
                 _ = engine.LeadershipToken;
 
                 // A full disk also makes appends fail, but their callers cannot tell that failure from a bug or a

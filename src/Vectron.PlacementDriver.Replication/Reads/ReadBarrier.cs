@@ -133,6 +133,7 @@ internal sealed class ReadBarrier
 
     private async Task<long?> RequestReadIndexAsync()
     {
+        // The request carries this node's term, which the leader counts towards the proof of its leadership.
         var term = node.Term;
         if (node.LeaderClient is not { } leader)
         {

@@ -76,6 +76,7 @@ internal sealed partial class DataDirectory
 
         if (IsLost(MarkerPath))
         {
+            // Delete an emptied marker first, because UpdateMarker would read it and report damage.
             File.Delete(MarkerPath);
             UpdateMarker(hasMembers: File.Exists(MembersPath));
         }

@@ -53,7 +53,7 @@ internal sealed class MemberListStore(DataDirectory directory, ILogger logger)
         CancellationToken cancellationToken)
     {
         var members = current;
-        return new((members, Math.Max(members.Version, 0)));
+        return new((members, Math.Max(members.Version, 0))); // DotNext gets version 0 in place of NoVersion.
     }
 
     /// <summary>Returns the path of the list's file if it was deleted or emptied; otherwise null.</summary>

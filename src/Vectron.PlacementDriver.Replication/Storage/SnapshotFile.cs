@@ -31,6 +31,8 @@ internal static class SnapshotFile
     public static void Write(string path, ICapturedState state, long index, long term, FreeSpaceGuard space)
     {
         using var file = DurableFile.Create(path);
+
+        // Reserve room for the header, which is written last because it needs the state's length and hash.
         file.Write(new byte[SnapshotFileHeader.Size]);
         using (var hashingStream = new HashingStream(file, space))
         {

@@ -81,9 +81,9 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
 
             var result = await engine.ReceiveEntriesAsync(caller, request, overlap);
 
-            // If the logs do not match, return the commit index, so that the leader jumps straight back to that index.
-            // Otherwise the leader would go back only one entry per replication round. That would be slow, because a
-            // round takes a full second whenever another member is unresponsive.
+            // The logs do not match if a current leader's append was rejected although this log reaches PrevIndex. Then
+            // return the commit index, so that the leader jumps straight back to it. Otherwise the leader would go back
+            // one entry per round, and a round takes a second whenever another member is unresponsive.
             var isMismatch = result.Value.Result is HeartbeatResult.Rejected && result.Term <= request.Term
                 && request.PrevIndex <= result.Value.LastIndex;
             return new AppendEntriesResponse

@@ -57,6 +57,8 @@ internal readonly record struct AppendOverlap(int SkippedCount, long PrevIndex, 
         }
 
         var terms = await engine.ReadTermsAsync(index + 1, lastIndex, cancellationToken);
+
+        // Index 0 is the position before the first entry, and has term 0.
         var prevTerm = index == 0 ? 0 : (await engine.ReadTermsAsync(index, index, cancellationToken))[0];
         if (prevTerm != term)
         {

@@ -80,7 +80,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             {
                 // Skip the entries that the FollowerReplicator has already sent.
                 var sentIndex = GetSentIndex(term) ?? 0;
-                nextOffset = (int)Math.Clamp(sentIndex - prevIndex, nextOffset, entries.Count);
+                nextOffset = (int)Math.Clamp(sentIndex - prevIndex, min: nextOffset, max: entries.Count);
                 var request = new AppendEntriesRequest
                 {
                     Term = term,

@@ -92,6 +92,7 @@ internal sealed class FollowerProgress
     {
         lock (sync)
         {
+            // The default position belongs to no leader term, so GetLastSentPosition then returns null.
             sent = sent.LeaderTerm == term ? default : sent;
         }
     }

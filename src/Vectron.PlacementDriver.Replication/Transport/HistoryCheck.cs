@@ -93,6 +93,7 @@ internal static class HistoryCheck
         return null;
     }
 
+    // Index 0 is the position before the first entry, and has term 0.
     private static async ValueTask<long> ReadTermAsync(IRaftEngine engine, long index, CancellationToken cancellationToken) =>
         index == 0 ? 0 : (await engine.ReadTermsAsync(index, index, cancellationToken))[0];
 }

@@ -53,8 +53,8 @@ internal static class PeerConnection
             ConnectCallback = (context, cancellationToken) =>
                 ConnectAsync(dial ?? Dialer.DialAsync, context.DnsEndPoint, timings.ConnectTimeout, cancellationToken),
 
-            // The timeout is doubled because it also covers the TLS handshake, which needs extra round trips and CPU
-            // time.
+            // Plain text needs no timeout here, because ConnectAsync has its own. With TLS, twice that time is allowed,
+            // to cover the handshake too.
             ConnectTimeout = configureTls is null ? Timeout.InfiniteTimeSpan : timings.ConnectTimeout * 2,
             EnableMultipleHttp2Connections = false,
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,

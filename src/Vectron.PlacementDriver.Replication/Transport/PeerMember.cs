@@ -53,7 +53,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         peerTag = ReplicationMetrics.Tag("peer", identity.NodeId.ToString(CultureInfo.InvariantCulture));
         if (identity.MemberId != local.Identity.MemberId)
         {
-            ReplicationMetrics.PeerFailures.Add(0, peerTag);
+            ReplicationMetrics.PeerFailures.Add(0, peerTag); // Publishes the counter before the first failure.
             Channel = new PeerChannel(identity, local, timings, time);
             appendSender = new AppendSender(identity, Channel, engine.TracedEntries, engine.GetNextSequenceNumber);
             Replicator = new FollowerReplicator(appendSender, engine, time, logger);
@@ -112,9 +112,11 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     /// The time at which this node sent the latest append request that the member has answered. See
     /// <see cref="AppendSender.LastConfirmedSendTimestamp"/>.
     /// </summary>
+    /// <value><c>long.MaxValue</c> for this node itself, which is always up to date.</value>
     public long LastConfirmedSendTimestamp => appendSender?.LastConfirmedSendTimestamp ?? long.MaxValue;
 
     /// <summary>The highest index up to which the member is known to have this leader's log on disk.</summary>
+    /// <value><c>long.MaxValue</c> for this node itself, which is always up to date.</value>
     public long MatchIndex => appendSender?.MatchIndex ?? long.MaxValue;
 
     ulong IVotingMember.NodeId => Identity.NodeId;
@@ -129,6 +131,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         {
             // By default, DotNext's first round starts after the new leader's first entry. No member has that entry
             // yet, so every member would refuse the round. Start at an earlier entry instead.
+            // A match index of 0 means that the member has acknowledged no entry of this term yet.
             var term = engine.LeadershipTerm;
             var (dotNextStartIndex, startIndex) = engine.FirstRound;
             if (replicationState.NextIndex == dotNextStartIndex && appendSender?.GetMatchIndex(term) == 0)

@@ -11,6 +11,7 @@ internal sealed partial class LogSegments
     /// <summary>Returns the path of a lost segment; null if there is none. Only reliable while nothing is written.</summary>
     public string? FindLostFile()
     {
+        // Segment i runs from bounds[i] to bounds[i + 1].
         long[] bounds;
         lock (sync)
         {
@@ -35,11 +36,11 @@ internal sealed partial class LogSegments
     {
         var (position, startFrame, entryFrame) = (EndPosition, LogFrame.Create(), LogFrame.Create());
         LogRecords.Write(startFrame, start);
-        var offsets = new int[entries.Length];
+        var payloadOffsets = new int[entries.Length];
         for (var i = 0; i < entries.Length; i++)
         {
             LogRecords.Write(entryFrame, start.BaseIndex + 1 + i, entries[i]);
-            offsets[i] = EmptySegmentBytes + entryFrame.WrittenCount - entries[i].Length;
+            payloadOffsets[i] = EmptySegmentBytes + entryFrame.WrittenCount - entries[i].Length;
         }
 
         // A frame without records is invalid, so the second frame is left out if there are no entries.
@@ -57,7 +58,7 @@ internal sealed partial class LogSegments
         Interlocked.Exchange(ref file, OpenForAppending(path, FileMode.Open))?.Dispose();
         for (var i = 0; i < entries.Length; i++)
         {
-            entries[i].Position = position + offsets[i];
+            entries[i].Position = position + payloadOffsets[i];
         }
 
         lock (sync)

@@ -66,7 +66,7 @@ internal sealed partial class LogSegments : IDisposable
     /// <summary>Opens the log, and reads and verifies all its files.</summary>
     /// <param name="folder">The log's folder. If it has no files, an empty log is created.</param>
     /// <param name="knownEndPosition">
-    /// A position that the log is known to have reached; null if the log exists but its end marker file is lost.
+    /// A position that the log is known to have reached; 0 for a new log, and null if its end marker file is lost.
     /// </param>
     /// <param name="log">Receives the records that are read from the files.</param>
     /// <param name="logger">Where to report an incomplete write.</param>

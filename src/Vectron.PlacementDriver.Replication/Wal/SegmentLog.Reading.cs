@@ -47,7 +47,7 @@ internal sealed partial class SegmentLog
         try
         {
             return await (snapshot is null
-                ? reader.ReadAsync<LogEntry, LogEntry[]>(entries, null, cancellationToken)
+                ? reader.ReadAsync<LogEntry, LogEntry[]>(entries, snapshotIndex: null, cancellationToken)
                 : reader.ReadAsync<IRaftLogEntry, IRaftLogEntry[]>([snapshot, .. entries], snapshotIndex, cancellationToken));
         }
         finally

@@ -43,6 +43,7 @@ internal sealed partial class SegmentLog
             term = content.GetTerm(index);
         }
 
+        // At index 0, no entry has been applied, so there is no state to save.
         if (index > 0)
         {
             await stateMachine.SaveSnapshotAsync(term);
@@ -67,7 +68,7 @@ internal sealed partial class SegmentLog
         {
             BeginWriting();
             WritePending();
-            isWriting = false;
+            isWriting = false; // Skipped if the write throws, so that BeginWriting refuses every later write.
             lock (sync)
             {
                 if (!HasPendingRecords)

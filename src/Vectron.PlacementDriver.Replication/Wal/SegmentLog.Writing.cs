@@ -124,7 +124,7 @@ internal sealed partial class SegmentLog
     private void WritePending()
     {
         long sequence;
-        SegmentStart start;
+        SegmentStart startAfterThisFrame;
         lock (sync)
         {
             if (!HasPendingRecords)
@@ -134,7 +134,7 @@ internal sealed partial class SegmentLog
 
             (pendingFrame, activeFrame) = (activeFrame, pendingFrame);
             (pendingEntries, activeEntries) = (activeEntries, pendingEntries);
-            (sequence, start) = (lastSequence, CreateSegmentStart());
+            (sequence, startAfterThisFrame) = (lastSequence, CreateSegmentStart());
         }
 
         var startTimestamp = Stopwatch.GetTimestamp();
@@ -151,10 +151,10 @@ internal sealed partial class SegmentLog
             entry.Position = position + offset;
         }
 
-        endMarker.Advance(segments.EndPosition, commitIndex: 0);
+        endMarker.Advance(segments.EndPosition, commitIndex: 0); // 0 leaves the marker's commit index unchanged.
         ReplicationMetrics.WalWriteTime.Record(Stopwatch.GetElapsedTime(startTimestamp).TotalMilliseconds);
         ReplicationMetrics.WalWriteSize.Record(activeFrame.WrittenCount);
-        nextSegmentStart = start;
+        nextSegmentStart = startAfterThisFrame;
         Volatile.Write(ref durableSequence, sequence);
         activeEntries.Clear();
         activeFrame.ResetWrittenCount();
@@ -193,6 +193,7 @@ internal sealed partial class SegmentLog
         }
 
         // BaseIndex may be read without the sync lock: it changes only under the write lock, which the caller holds.
+        // The compaction index is below the snapshot's index while a follower still needs the log.
         var index = snapshotIndex > content.BaseIndex ? stateMachine.GetCompactionIndex(snapshotIndex) : snapshotIndex;
         bool isCompacted;
         lock (sync)

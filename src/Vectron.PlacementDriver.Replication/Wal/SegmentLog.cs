@@ -65,6 +65,8 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
         (this.stateMachine, Disk, this.cleaner, this.beforeFlush) = (stateMachine, disk, cleaner, beforeFlush);
         freeSpace = new FreeSpaceGuard(folder);
         nextSegmentStart = CreateSegmentStart();
+
+        // The end marker's values never decrease, so position 0 leaves its position unchanged.
         applier = new LogApplier(stateMachine, FindCommittedEntry, applied => endMarker.Advance(position: 0, applied));
         segments.OnCorruption = applier.Fail;
         AlignWithSnapshot();
