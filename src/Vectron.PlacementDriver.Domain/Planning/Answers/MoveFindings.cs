@@ -24,7 +24,7 @@ internal static class MoveFindings
     {
         if (isForecastPartial)
         {
-            return ([PartialForecastNote], true);
+            return (Lines: [PartialForecastNote], NeedsMoves: true);
         }
 
         var findings = HealthReport.Of(snapshot, checker => checker.FixedBy is not null || checker.CanBlockMoves).Findings;

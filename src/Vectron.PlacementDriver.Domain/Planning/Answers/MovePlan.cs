@@ -40,7 +40,9 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     {
         var plan = CreateForAllMoves(after, cancellationToken);
         var mayDiffer = plan.IsPartial || plan.Hash != CreateForAllMoves(before, cancellationToken).Hash;
-        return mayDiffer ? plan.Describe(after, after) : [];
+
+        // The description assumes that the change is made, so the hypothetical state is also the current state.
+        return mayDiffer ? plan.Describe(snapshot: after, hypothetical: after) : [];
     }
 
     /// <summary>Describes the plan in sentences.</summary>
@@ -49,6 +51,8 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     public ImmutableArray<string> Describe(PlacementSnapshot snapshot, PlacementSnapshot? hypothetical = null)
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
+
+        // A complete plan that has used up its budget skips the costly findings, and assumes that moves are needed.
         var (findings, needsMoves) = IsOverBudget && !IsPartial
             ? ([MoveFindings.OmittedFindingsNote], true)
             : MoveFindings.Describe(hypothetical ?? snapshot, IsPartial, isHypothetical: hypothetical is not null);
@@ -89,6 +93,7 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     public static PlacementSnapshot CreateHypotheticalState(
         PlacementSnapshot snapshot, IReadOnlyCollection<ulong> drainingIds, IReadOnlyCollection<ulong> downIds)
     {
+        // The times below are at least 1, because 0 would mean that the worker is not draining, or not down.
         var workers = snapshot.Workers.ToBuilder();
         foreach (var id in drainingIds)
         {

@@ -33,6 +33,8 @@ public sealed record MoveProgress(
         ImmutableArray<Shard> moving = [.. snapshot.MovingShards.Select(id => snapshot.Shards[id]).Where(shard => shard.IsMoving)];
         var plan = MovePlan.CreateForAllMoves(snapshot, cancellationToken);
         var plannedMoves = plan.Moves;
+
+        // A move with target 0 only removes a replica, so it copies nothing.
         var bytes = moving.Where(shard => shard.Move!.TargetId != 0).Sum(shard => EstimateReplicaBytes(snapshot, shard.Id))
             + plannedMoves.Where(move => move.TargetId != 0).Sum(move => EstimateReplicaBytes(snapshot, move.ShardId));
         return new MoveProgress(

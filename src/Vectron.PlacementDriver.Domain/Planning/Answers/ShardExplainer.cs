@@ -216,7 +216,7 @@ public static class ShardExplainer
 
         if (shard.Replicas.Length < shard.ReplicationFactor)
         {
-            return (MoveKind.FillUp, 0);
+            return (MoveKind.FillUp, SourceId: 0);
         }
 
         return drainingId != 0 ? (MoveKind.Drain, drainingId) : null;

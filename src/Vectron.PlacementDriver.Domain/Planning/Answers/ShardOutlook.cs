@@ -113,6 +113,7 @@ internal static class ShardOutlook
         _ => SchedulingKind.Repair,
     };
 
+    // Tries each fix on a scratch plan. PlanFix returns why the shard must wait, or null if it need not wait.
     private static IEnumerable<string> DescribeWaits(MovePlanning planning, Shard shard, ShardChecker[] violatedCheckers)
     {
         var workerWaits =

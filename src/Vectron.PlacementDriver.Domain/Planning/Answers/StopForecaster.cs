@@ -219,6 +219,7 @@ public static class StopForecaster
                     return false;
                 }
 
+                // A request names only one source, so the first stopping replica stands for all of them.
                 var request = new PlacementRequest(context, targets[i], shard, MoveKind.Repair, sourceIds[0]);
                 if (DeciderChain.EvaluateShard(request) == Verdict.No)
                 {

@@ -133,6 +133,7 @@ internal static class WaitExplainer
     private static string FormatTimeUntil(PlacementSnapshot snapshot, long unixMs) =>
         Wording.FormatDuration(Math.Max(DelayForNewLeader(snapshot, unixMs, snapshot.Settings.UnhealthyAfterMs) - snapshot.ClockUnixMs, 1_000));
 
+    // Postpones a time until the driver's leader has led for waitMs. LeaderSinceUnixMs is 0 if it is not known.
     private static long DelayForNewLeader(PlacementSnapshot snapshot, long unixMs, long waitMs) =>
         snapshot.LeaderSinceUnixMs == 0 ? unixMs : Math.Max(unixMs, snapshot.LeaderSinceUnixMs + waitMs);
 }

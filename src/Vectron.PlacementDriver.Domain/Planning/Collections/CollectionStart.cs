@@ -85,7 +85,7 @@ public static class CollectionStart
             .Distinct();
     }
 
-    // Answers like FindLastAnswerUnixMs, but for a single member.
+    // Returns the time by which a member had got the shard in its assignment list; null if it has not got it yet.
     private static long? FindAnswerUnixMs(in Replica replica, Worker worker, Collection collection)
     {
         if (!worker.IsServing)
@@ -104,6 +104,7 @@ public static class CollectionStart
             return null;
         }
 
+        // The member runs the shard. Once the shard has elected a leader, 0 says that nothing is left to wait for.
         return replica.Shard.Bootstrapped ? 0 : worker.LastHeartbeatUnixMs;
     }
 

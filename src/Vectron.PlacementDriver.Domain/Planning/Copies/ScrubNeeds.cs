@@ -24,6 +24,7 @@ public static class ScrubNeeds
             if (CanScrubProve(state, shard, record.WorkerId)
                 && !WasComparedSince(shard, record.Revision, record.WorkerId))
             {
+                // The highest revision wins. The maximum starts at 1, the first revision, which any scrub satisfies.
                 revision = Math.Max(revision ?? 1, record.Revision);
             }
         }
@@ -101,9 +102,7 @@ public static class ScrubNeeds
         return replica is { IsCatchingUp: false, IsDiskLost: false } && CopyProof.CanScrubProve(replica);
     }
 
-    // If a replica was removed since the last scrub, the next removal asks for a revision after that scrub. If the
-    // scrub has only become too old, the revision stays the same. ScrubSchedule puts a shard ahead of the others once
-    // for each new revision, so a shard whose removal is paused would otherwise go ahead again and again.
+    // Returns the revision at or after which a scrub must begin for the next removal; null if no scrub is due.
     private static long? FindRevisionForRemoval(IPlacementState state, Shard shard)
     {
         if (GetSurplusCheck(state, shard) != SurplusCheck.Due || shard.Move is { Phase: MovePhase.Removing })
@@ -111,6 +110,7 @@ public static class ScrubNeeds
             return null;
         }
 
+        // If a replica was removed since the last scrub, the next removal needs a newer scrub.
         var lostReplicaSinceScrub = SurplusRule.WasCompared(state, shard)
             && !shard.Scrub!.ComparedIds.All(shard.Replicas.Contains);
         if (lostReplicaSinceScrub)
@@ -118,6 +118,9 @@ public static class ScrubNeeds
             return shard.Scrub!.ComparedRevision + 1;
         }
 
+        // The revision does not grow when a scrub merely becomes too old. ScrubSchedule gives a shard priority for each
+        // new revision, so a paused removal would get priority again and again. If the surplus has no recorded
+        // revision, any scrub is new enough, so the result is 1, the first revision.
         return Math.Max(1, shard.Surplus?.Revision ?? 0);
     }
 }

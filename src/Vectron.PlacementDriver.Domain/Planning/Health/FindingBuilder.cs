@@ -38,6 +38,7 @@ internal sealed class FindingBuilder(MovePlanning planning)
         ];
         foreach (var (worker, violation) in violations.Take(MaxFindingsPerChecker))
         {
+            // If moves cannot fix the violation, its own outlook also serves as the obstacles.
             var (outlook, obstacles) = checker.FixedBy is { } kind
                 ? DescribeOutlook(
                     kind,

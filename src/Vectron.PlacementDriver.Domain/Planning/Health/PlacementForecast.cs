@@ -66,6 +66,7 @@ internal static class PlacementForecast
                 Scrub = new ScrubRecord
                 {
                     ComparedIds = shard.Replicas,
+                    // The highest revision makes this scrub new enough for every removal.
                     ComparedRevision = long.MaxValue,
                     ComparedUnixMs = snapshot.ClockUnixMs,
                     Differences = shard.Scrub?.Differences,
@@ -118,6 +119,7 @@ internal static class PlacementForecast
             DiskMilliPercent = (int)Int128.Clamp(worker.Load.DiskMilliPercent + ((Int128)bytes * 100_000 / worker.Resources.DiskBytes), 0, 100_000),
         };
 
+    // The source is 0 if the move only adds a replica, and the target is 0 if it only removes one.
     private static Shard SimulateCompletion(Shard shard, ulong sourceId, ulong targetId)
     {
         var replicas = shard.Replicas.Remove(sourceId);

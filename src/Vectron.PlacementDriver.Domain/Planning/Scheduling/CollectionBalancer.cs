@@ -56,9 +56,9 @@ internal static class CollectionBalancer
         var isLowestExcessCurrent = true;
         while (donors.Count > 0 && !planning.IsBalancingLimitReached && throttled.Count < MaxThrottledDonors)
         {
-            // A donor with an excess below 2 waits while a higher-ranked donor is throttled by the limits on moves.
             var next = donors.Max;
             var isBalanced = next.Excess - MinExcessGap < lowestExcess;
+            // A donor with an excess below 2 waits while a higher-ranked donor is throttled by the limits on moves.
             var isBetterDonorWaiting = throttled.Count > 0
                 && (throttled[0].Excess, throttled[0].Load) != (next.Excess, next.Load);
             var mustWait = next.Excess < 2 && isBetterDonorWaiting;

@@ -42,7 +42,7 @@ internal sealed partial class LoadPlanner
                     && KeepsBytesBalanced(donor, target, loadMap.GetBytes(shard.Id));
                 if (needsNoSwap)
                 {
-                    PlanMoveOrSwap(shard, null, donor, target, ExplainQueryOverload(donor, shard));
+                    PlanMoveOrSwap(shard, lightShard: null, donor, target, ExplainQueryOverload(donor, shard));
                     return true;
                 }
 
@@ -64,7 +64,7 @@ internal sealed partial class LoadPlanner
         bool IsPartner(Shard other) =>
             other.Id != shard.Id
             && KeepsBytesBalanced(donor, target, loadMap.GetBytes(shard.Id) - loadMap.GetBytes(other.Id))
-            && IsAllowed(other, target, donor)
+            && IsAllowed(other, from: target, to: donor)
             && CanSwap(shard, other, donor, target);
     }
 

@@ -112,7 +112,7 @@ internal sealed partial class LoadPlanner
                         && KeepsSpread(shard, donor, target)
                         && IsAllowed(shard, donor, target))
                     {
-                        PlanMoveOrSwap(shard, null, donor, target, ExplainByteOverload(donor));
+                        PlanMoveOrSwap(shard, lightShard: null, donor, target, ExplainByteOverload(donor));
                         return true;
                     }
 
@@ -154,7 +154,7 @@ internal sealed partial class LoadPlanner
                 continue;
             }
 
-            var areBothAllowed = IsAllowed(heavyShard, donor, target) && IsAllowed(lightShard, target, donor);
+            var areBothAllowed = IsAllowed(heavyShard, donor, target) && IsAllowed(lightShard, from: target, to: donor);
             if (areBothAllowed && CanSwap(heavyShard, lightShard, donor, target))
             {
                 return lightShard;
@@ -186,7 +186,7 @@ internal sealed partial class LoadPlanner
             return true;
         }
 
-        return KeepsSpread(heavyShard, donor, target) && KeepsSpread(lightShard, target, donor);
+        return KeepsSpread(heavyShard, donor, target) && KeepsSpread(lightShard, from: target, to: donor);
     }
 
     private bool CanSwap(Shard heavyShard, Shard lightShard, int donor, int target) =>
@@ -225,9 +225,9 @@ internal sealed partial class LoadPlanner
         }
     }
 
-    private bool IsAllowed(Shard shard, int donor, int target) =>
-        planning.MayBalance(shard, GetWorkerId(donor), planning.Pool.All[target].Worker)
-        && planning.Evaluate(planning.Pool.All[target].Worker, shard, MoveKind.Rebalance, GetWorkerId(donor)) == Verdict.Yes;
+    private bool IsAllowed(Shard shard, int from, int to) =>
+        planning.MayBalance(shard, GetWorkerId(from), planning.Pool.All[to].Worker)
+        && planning.Evaluate(planning.Pool.All[to].Worker, shard, MoveKind.Rebalance, GetWorkerId(from)) == Verdict.Yes;
 
     private void PlanMoveOrSwap(Shard heavyShard, Shard? lightShard, int donor, int target, CodedMessage reason)
     {
@@ -251,7 +251,7 @@ internal sealed partial class LoadPlanner
                 to.Id,
                 from,
                 MessageCode.PlanReturn.With(to.Id, heavyShard.Id, from.Id)); // The second half of the swap.
-            ShiftLoad(lightShard, target, donor);
+            ShiftLoad(lightShard, from: target, to: donor);
         }
     }
 
@@ -308,6 +308,7 @@ internal sealed partial class LoadPlanner
 
     private void AddLoad(long[] loads, ulong workerId, long load)
     {
+        // Worker id 0 names no worker, and a worker outside the pool has a negative position. Both are skipped.
         var position = workerId == 0 ? -1 : workerIndex.IndexOf(workerId);
         if (position >= 0)
         {

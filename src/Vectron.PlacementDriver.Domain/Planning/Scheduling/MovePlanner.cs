@@ -71,6 +71,8 @@ public static class MovePlanner
     internal static ulong[] FindAwaitedNewcomers(HealthContext context)
     {
         var snapshot = context.Snapshot;
+
+        // Nothing is held back if no worker has a wait (end time 0), or if every shard would keep a spare worker.
         if (snapshot.Workers.Values.All(worker => NewcomerWait.GetEndUnixMs(snapshot, worker) == 0)
             || context.Shards.All(shard => context.GetMatchingWorkers(shard).KeepsSpareWorker(shard)))
         {

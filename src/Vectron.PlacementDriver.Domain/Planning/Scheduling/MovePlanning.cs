@@ -35,6 +35,8 @@ internal sealed class MovePlanning
         Budget = new PlanBudget(cancellationToken);
         Health = new HealthContext(snapshot, Context);
         Targets = new TargetSearch(this);
+
+        // A witness is a worker that still sees the silent worker as a leader; 0 means that there is none.
         isCutOff = new(id => MoveObstacle.FindLivenessWitness(snapshot, id) != 0);
         canCopySafely = new(id => snapshot.FindShard(id) is { } shard && !CopyRule.NewReplicaMayBeEmpty(snapshot, shard));
     }
@@ -221,7 +223,7 @@ internal sealed class MovePlanning
         var wait = FindWaitForSource(shard, kind, sourceId);
         if (wait is null)
         {
-            RecordMove(shard, kind, sourceId, 0, reason);
+            RecordMove(shard, kind, sourceId, targetId: 0, reason);
         }
 
         return wait;

@@ -122,6 +122,7 @@ internal static class RebalancePlanner
                 continue;
             }
 
+            // The move itself uses up one spare worker as its target.
             var wouldKeepSpare = SpareWorkerDecider.CountSpareWorkers(planning.Context, shard) >= 2;
             if (wouldKeepSpare != keepsSpareWorker || !planning.CanCopySafely(id))
             {
@@ -143,6 +144,7 @@ internal static class RebalancePlanner
 
     private static Candidate? FindTarget(MovePlanning planning, Shard shard, Candidate donor, ref bool isThrottled)
     {
+        // During the search, CanReceive stores here the first target that only a limit on moves rules out.
         Candidate? throttledTarget = null;
         var target = planning.Targets.FindForBalancing(shard, donor, mustBeLighter: true, CanReceive);
 

@@ -178,8 +178,8 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
 
     private Candidate? Find(Func<Candidate, bool> canReceive, (int InZone, int InRack)? maxNeighbours = null)
     {
-        // Search only zones without another replica if the limit demands such a zone, or if the target to be matched is
-        // already in such a zone.
+        // Search only zones without another replica in two cases. The limit (1, 0) is exclusive, so it allows no
+        // neighbour in the zone. The maximum (0, 0) asks for a target as good as one that has no neighbours.
         var needsOwnZone = neighbourLimit is (InZone: 1, InRack: 0);
         var competesWithOwnZone = maxNeighbours is (InZone: 0, InRack: 0) && !hasChangedReplica;
         var minSeparation = needsOwnZone || competesWithOwnZone ? Separation.Zone : Separation.Worker;

@@ -41,8 +41,6 @@ internal sealed class DiskChecker : WorkerChecker
             DegradesCluster: worker.Load.DiskMilliPercent >= CriticalMilliPercent);
     }
 
-    // Large replicas come first, so that fewer replicas have to move. However, shards that would lose their last spare
-    // worker come last.
     public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker)
     {
         var isInService = worker is { IsServing: true, IsSearchOnly: false, IsDraining: false, IsInMaintenance: false };
@@ -51,6 +49,9 @@ internal sealed class DiskChecker : WorkerChecker
             return [];
         }
 
+        // Large replicas come first, so that fewer have to move. Shards that would lose their last spare worker come
+        // last. The caller plans each move before it takes the next shard, and each move lowers the expected disk
+        // usage. So TakeWhile ends the sequence once enough moves are planned.
         return WorkerCopies.GetShards(planning.Snapshot, worker)
             .OrderBy(shard => WouldLeaveNoSpareWorker(planning, shard))
             .ThenByDescending(shard => ReplicaSize.GetReportedBytes(planning.Snapshot, shard))

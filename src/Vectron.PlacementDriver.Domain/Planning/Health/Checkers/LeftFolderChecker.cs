@@ -24,6 +24,7 @@ internal sealed class LeftFolderChecker : WorkerChecker
             $"{DescribeWorker(worker)} was away during a deletion, and keeps the folders of {string.Join(" and ", collections)}{rest}",
             "delete these folders from the worker's data directory; the worker no longer opens them")
         {
+            // UntilUnixMs is 0 until the worker has returned.
             Outlook = left.UntilUnixMs == 0
                 ? "If the worker returns without a restart, it deletes them itself."
                 : $"The driver cannot see folders, so it reports them until {Wording.FormatTime(left.UntilUnixMs)}.",

@@ -50,6 +50,7 @@ internal sealed class PlacementRuleChecker : ShardChecker
         return firstWait;
     }
 
+    // The caller plans each move before it takes the next shard, so TakeWhile stops once those moves reach the limit.
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) => planning.Snapshot.Collections.Values
         .Where(collection => !collection.Placement.IsUnrestricted)
         .SelectMany(collection => collection.Routes.ShardIds.Where(planning.ShouldTry).Select(id => planning.Snapshot.Shards[id])

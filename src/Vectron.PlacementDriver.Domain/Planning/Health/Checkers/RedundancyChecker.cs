@@ -103,12 +103,12 @@ internal sealed class RedundancyChecker : ShardChecker
         }
 
         var targets = planning.Context.GetMatchingWorkers(shard).EligibleWorkers
-            .Where(worker => planning.Evaluate(worker, shard, MoveKind.FillUp, 0) != Verdict.No);
+            .Where(worker => planning.Evaluate(worker, shard, MoveKind.FillUp, sourceId: 0) != Verdict.No);
         return targets.Any() && targets.Where(worker => !worker.IsSuspect).Take(2).Count() < 2;
     }
 
-    // After a zone has failed, most shards need a repair. The most urgent ones are returned during the scan, so that
-    // the scan ends when the plan is full.
+    // Yields the most urgent shards during the scan, and the others after it. The caller stops enumerating when its
+    // plan is full, which saves most of the scan after a zone has failed.
     private static IEnumerable<Shard> FindShardsToRepair(MovePlanning planning)
     {
         var snapshot = planning.Snapshot;
@@ -152,6 +152,8 @@ internal sealed class RedundancyChecker : ShardChecker
     private static Wait? PlanRepair(MovePlanning planning, Shard shard, int liveCount)
     {
         var deadCount = 0;
+
+        // The source is the first replica that may be removed; 0 while none is found.
         ulong sourceId = 0;
         Wait? firstWait = null;
         foreach (var id in shard.Replicas.Sort())
@@ -216,6 +218,7 @@ internal sealed class RedundancyChecker : ShardChecker
             return WaitReason.CopyKept;
         }
 
+        // The end time is 0 if no grace period is running.
         return GracePeriod.FindEndUnixMs(planning.Snapshot, shard, workerId) != 0 ? WaitReason.GracePeriod : null;
     }
 }

@@ -47,6 +47,8 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
         // The advised factor is odd, because an even factor survives no more failures than the odd factor below it.
         var isBasic = advice.IsBasic(snapshot.Shards.Keys);
         var largestOddCount = int.IsOddInteger(workerCount) ? workerCount : workerCount - 1;
+
+        // Basic workers, which report only shard leaders, are advised to use a single replica.
         var oddFactor = isBasic ? 1 : largestOddCount;
         var steps = new List<string>();
         if (snapshot.Settings.ReplicationFactor > workerCount)

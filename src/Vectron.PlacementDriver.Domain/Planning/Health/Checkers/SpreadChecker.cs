@@ -55,6 +55,7 @@ internal abstract class SpreadChecker : ShardChecker
             return [];
         }
 
+        // The caller plans each move before it takes the next shard, so TakeWhile stops once a limit is reached.
         return planning.Snapshot.Shards.Where(pair => planning.ShouldTry(pair.Key)).Select(pair => pair.Value)
             .TakeWhile(_ => !planning.IsBalancingLimitReached && planning.ThrottledMoveCount < MaxThrottledMoves)
             .Where(shard => HealthContext.ShouldCheck(shard) && IsCrowded(planning.Health, shard))
@@ -99,6 +100,8 @@ internal abstract class SpreadChecker : ShardChecker
             var worker = context.Snapshot.Workers[id];
             var neighbours = Topology.CountNeighbours(context.Snapshot, shard, worker.Location, id);
             var replicasInZone = neighbours.InZone + 1;
+
+            // A worker that names no rack counts as alone in its rack.
             var replicasInRack = worker.Location.Rack.Length == 0 ? 1 : neighbours.InRack + 1;
             if (IsCrowded(shard, workers, (replicasInZone, replicasInRack))
                 && workers.HasLocationBelowNeighbourLimit(context.Snapshot, shard, id, GetNeighbourLimit(neighbours)))
