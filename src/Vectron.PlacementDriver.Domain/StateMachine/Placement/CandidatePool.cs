@@ -255,6 +255,7 @@ internal sealed class CandidatePool
                     break;
                 }
 
+                // The rack is sorted by load, so the search ends at the first candidate that is too loaded.
                 if (donor is not null && !donor.CanOffloadTo(candidate))
                 {
                     break;

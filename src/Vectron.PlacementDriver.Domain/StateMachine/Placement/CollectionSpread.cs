@@ -40,7 +40,7 @@ internal sealed class CollectionSpread
             // The ids arrive in order, so no search is needed: a worker is either the last entry or must be appended.
             // As in List.BinarySearch, the position ~n means "insert at index n".
             var isListed = workerIds is [.., var last] && last == id;
-            Add(isListed ? workerIds.Count - 1 : ~workerIds.Count, id, 1);
+            Add(isListed ? workerIds.Count - 1 : ~workerIds.Count, id, count: 1);
         }
     }
 
@@ -102,7 +102,7 @@ internal sealed class CollectionSpread
     }
 
     // Adds to a worker's count. As in List.BinarySearch, a negative position means that the worker is not listed yet
-    // and belongs at index ~position.
+    // and belongs at index ~position. Worker id 0, the missing source or target of a move, is ignored.
     private void Add(int position, ulong workerId, int count)
     {
         if (position >= 0)

@@ -81,6 +81,7 @@ internal static class CopyRule
             return obstacle;
         }
 
+        // A move without a target (id 0) only removes a replica. Any other move explains the extra replica.
         var isSurplus = shard.Replicas.Length > shard.ReplicationFactor && shard.Move is null or { TargetId: 0 };
         if (IsLegacy(state) || !isSurplus)
         {

@@ -82,6 +82,7 @@ internal static class DrainCheck
     // For a move in progress, counts the new replica instead of the replica that it replaces.
     private static int CountRemainingReplicas(PlacementContext context, Shard shard, Worker drainedWorker)
     {
+        // An id of 0 means that there is no source or no target.
         var (sourceId, targetId) = (shard.Move?.SourceId ?? 0, shard.Move?.TargetId ?? 0);
         var isTargetYetToJoin = targetId != 0 && !shard.Replicas.Contains(targetId);
         var remaining = isTargetYetToJoin && KeepsReplica(targetId) ? 1 : 0;

@@ -41,7 +41,7 @@ public sealed class LoadMap
     }
 
     /// <summary>A map without any reports.</summary>
-    public static LoadMap None { get; } = new([], 0);
+    public static LoadMap None { get; } = new([], hotShardPercent: 0);
 
     /// <summary>Whether the load of any shard is known.</summary>
     public bool HasAnyReports { get; private set; }

@@ -21,6 +21,7 @@ internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBy
     /// <summary>Calculates the size of one replica of a shard.</summary>
     public static ReplicaSize Of(IPlacementState state, Shard shard)
     {
+        // The lowest value so far; 0 until a worker with known disk usage is found.
         var bytesPerReplica = 0L;
         foreach (var id in shard.Replicas)
         {

@@ -76,6 +76,7 @@ internal sealed class Topology
     /// </summary>
     public static (int InZone, int InRack) CountMaxColocated(IPlacementState state, Shard shard)
     {
+        // Each count includes the replica itself, in addition to its neighbours.
         var (maxInZone, maxInRack) = (1, 1);
 
         // The last replica is skipped: if it shares a zone or rack, it is counted as an earlier replica's neighbour.

@@ -40,6 +40,8 @@ internal static class WorkerCapacity
         var typicalMemory = FindMedian(sizes.Select(size => size.Memory));
         var disksOfWorkersWithMemory = sizes.Where(size => size.Memory > 0).Select(size => size.Disk);
         var typicalDisk = FindMedian(disksOfWorkersWithMemory) ?? FindMedian(sizes.Select(size => size.Disk)) ?? 1;
+
+        // If no worker reports its memory, capacity is the disk size. If none reports either size, it is 1.
         var typicalCapacity = typicalMemory ?? typicalDisk;
         return worker => Measure(worker.Resources) switch
         {

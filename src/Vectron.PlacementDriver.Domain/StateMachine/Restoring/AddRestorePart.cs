@@ -21,6 +21,7 @@ public sealed record AddRestorePart(
     [property: JsonConverter(typeof(Base64BytesConverter))] ImmutableArray<byte> Data) : Command
 {
     /// <inheritdoc/>
+    /// <remarks>Base64 takes 4 characters for every 3 bytes.</remarks>
     public override int EstimateBytes() => base.EstimateBytes() + (Data.Length / 3 * 4);
 
     /// <inheritdoc/>

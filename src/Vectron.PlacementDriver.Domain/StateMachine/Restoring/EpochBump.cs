@@ -65,6 +65,7 @@ internal static class EpochBump
             ReportedEpochs = null,
             SearchCopies = null,
             Surplus = null,
+            // Revision 0 means that no scrub has compared the copies.
             Scrub = entry.Value.Scrub is { } scrub ? scrub with { ComparedRevision = 0 } : null,
         });
 }

@@ -23,7 +23,7 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : Command
 {
     /// <inheritdoc/>
-    public override string? Validate() => TextRule.ValidateHex("sha256", Sha256, 64);
+    public override string? Validate() => TextRule.ValidateHex("sha256", Sha256, digits: 64);
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
@@ -60,6 +60,7 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
 
     private static void Install(PlacementDraft draft, PlacementSnapshot raisedState, PlacementSnapshot backup)
     {
+        // ReplaceWith overwrites the incoming backup, the freeze and the id counters, so read them first.
         var reason = draft.IncomingBackup!.Reason;
         var previousFreeze = draft.Freeze;
         var rerankersWithTakenIds =
@@ -86,7 +87,7 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
         };
         draft.SetFreeze(freeze with
         {
-            // Before the restore, the empty cluster knew no ids. Keep only an id that the backup does not know either.
+            // Reset an id to 0 (none) if the backup knows the id: it was unknown only to the empty cluster.
             SeenWorkerId = freeze.SeenWorkerId >= backup.NextWorkerId ? freeze.SeenWorkerId : 0,
             SeenShardId = freeze.SeenShardId >= backup.NextShardId ? freeze.SeenShardId : 0,
         });

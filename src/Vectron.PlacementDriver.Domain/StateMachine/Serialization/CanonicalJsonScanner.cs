@@ -89,7 +89,8 @@ internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)
     }
 
     /// <summary>Reads an array of non-negative integers.</summary>
-    public ImmutableArray<ulong> ReadUInt64Array(ReadOnlySpan<byte> prefix) => ReadArray(prefix, static (ref scanner) => scanner.ReadUInt64(), ""u8);
+    public ImmutableArray<ulong> ReadUInt64Array(ReadOnlySpan<byte> prefix) =>
+        ReadArray(prefix, static (ref scanner) => scanner.ReadUInt64(), elementEnd: ""u8);
 
     /// <summary>
     /// Reads an array of objects. <paramref name="readElement"/> must read all of an object except its closing brace.

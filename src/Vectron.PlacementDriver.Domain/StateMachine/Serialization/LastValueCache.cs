@@ -32,6 +32,7 @@ internal sealed class LastValueCache<T>(JsonTypeInfo<T> typeInfo)
     {
         if (lastValue is null || !lastValue.Equals(value))
         {
+            // The new value's JSON is unknown. An empty lastJson makes the next Read parse its input.
             (lastJson, lastValue) = (default, value);
         }
 

@@ -44,7 +44,7 @@ internal sealed class ShardLineReader
         var epoch = scanner.ReadUInt64("},\"epoch\":"u8);
         var replicationFactor = scanner.ReadInt32(",\"replicationFactor\":"u8);
         scanner.Expect(",\"replicas\":"u8);
-        var replicas = scanner.ReadIds([]);
+        var replicas = scanner.ReadIds(reusableIds: []);
         scanner.Expect(",\"bootstrapMembers\":"u8);
         var shard = new Shard
         {
@@ -59,7 +59,7 @@ internal sealed class ShardLineReader
             BootstrapMembers = scanner.ReadIds(reusableIds: replicas),
             Bootstrapped = scanner.TrySkip(",\"bootstrapped\":true"u8),
             LeaderId = scanner.TrySkip(",\"leaderId\":"u8) ? scanner.ReadUInt64() : 0,
-            LeaderViews = scanner.TrySkip(",\"leaderViews\":"u8) ? scanner.ReadIds([]) : [],
+            LeaderViews = scanner.TrySkip(",\"leaderViews\":"u8) ? scanner.ReadIds(reusableIds: []) : [],
             PlacementReason = scanner.TrySkip(",\"placementReason\":"u8) ? reasonCache.Read(ref scanner)! : CodedMessage.Empty,
             ScrubbedEpoch = scanner.TrySkip(",\"scrubbedEpoch\":"u8) ? scanner.ReadUInt64() : null,
             Scrub = scanner.TrySkip(",\"scrub\":"u8) ? ReadScrub(ref scanner, replicas) : null,

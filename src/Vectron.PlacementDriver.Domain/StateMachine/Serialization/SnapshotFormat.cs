@@ -40,7 +40,8 @@ internal static class SnapshotFormat
         (includeMessages ? FullFormats : ComparisonFormats)[level - FeatureLevels.First];
 
     private static ImmutableArray<JsonTypeInfo<SnapshotLine>> CreateAll(bool includeMessages) =>
-        [.. Enumerable.Range(FeatureLevels.First, FeatureLevels.Newest).Select(level => Create(level, includeMessages))];
+        [.. Enumerable.Range(FeatureLevels.First, count: FeatureLevels.Newest)
+            .Select(level => Create(level, includeMessages))];
 
     private static JsonTypeInfo<SnapshotLine> Create(int level, bool includeMessages)
     {

@@ -50,6 +50,8 @@ internal sealed class SnapshotReader(
             }
 
             hash.AppendData(chunk.GetBytesOfFirstLines(chunk.Lines.Count));
+
+            // ReadChunks runs lazily during this loop, and refills the chunks that are returned here.
             reusableChunks.Push(chunk);
         }
 

@@ -20,6 +20,8 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
 
     private readonly ArrayBufferWriter<byte> buffer = new(2 * FlushThresholdBytes);
     private readonly IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+
+    // Stream.Null is a placeholder: WriteLine points the writer at the buffer before each line.
     private readonly Utf8JsonWriter jsonWriter = new(Stream.Null);
     private readonly JsonTypeInfo<SnapshotLine> lineTypeInfo = SnapshotFormat.Of(level, includeMessages);
     private long lineCount;

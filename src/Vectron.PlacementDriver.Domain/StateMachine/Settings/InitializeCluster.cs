@@ -13,7 +13,7 @@ public sealed record InitializeCluster(ClusterIdentity Identity, ClusterSettings
     public override string? Validate() =>
         Identity.Number == 0
             ? "cluster id 0 must be at least 1"
-            : TextRule.ValidateHex("cluster uid", Identity.Uid, 32) ?? SettingsRule.Validate(Settings);
+            : TextRule.ValidateHex("cluster uid", Identity.Uid, digits: 32) ?? SettingsRule.Validate(Settings);
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

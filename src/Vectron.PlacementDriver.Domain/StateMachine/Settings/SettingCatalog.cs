@@ -11,6 +11,7 @@ public static class SettingCatalog
     /// <summary>All settings, in the order in which they are shown.</summary>
     public static ImmutableArray<SettingDefinition> All { get; } =
     [
+        // Each entry has a name, a unit, the lowest and highest value, a description, a getter and a setter.
         new("shards_per_collection", SettingUnit.Count, 1, 4_096, "Number of shards in a new collection",
             settings => settings.ShardsPerCollection,
             (settings, value) => settings with { ShardsPerCollection = (int)value }),

@@ -51,7 +51,7 @@ public sealed partial class IdDictionary<T>
                     node = child;
                 }
 
-                ref var valueSlot = ref node.Slots[GetSlotIndex(id, 0)];
+                ref var valueSlot = ref node.Slots[GetSlotIndex(id, LeafShift)];
                 var addedCount = valueSlot is null ? 1 : 0;
                 node.UsedSlotCount += addedCount;
                 Count += addedCount;
@@ -93,6 +93,7 @@ public sealed partial class IdDictionary<T>
         /// <summary>Returns the current map; the builder can still be used afterwards.</summary>
         public IdDictionary<T> ToImmutable()
         {
+            // The first change after ToImmutable replaces the root, so the same root means that nothing has changed.
             if (!ReferenceEquals(lastImmutable.root, root))
             {
                 lastImmutable = root is null ? new IdDictionary<T>() : new IdDictionary<T>(root, shift, Count);
@@ -137,7 +138,8 @@ public sealed partial class IdDictionary<T>
         private Node? RemoveFrom(Node node, int levelShift, ulong id)
         {
             var slot = GetSlotIndex(id, levelShift);
-            var child = levelShift == 0 ? null : RemoveFrom((Node)node.Slots[slot]!, levelShift - BitsPerLevel, id);
+            var child =
+                levelShift == LeafShift ? null : RemoveFrom((Node)node.Slots[slot]!, levelShift - BitsPerLevel, id);
             if (child is null && node.UsedSlotCount == 1)
             {
                 return null;

@@ -30,6 +30,7 @@ public sealed partial class IdDictionary<T>
                     continue;
                 }
 
+                // The slots of a leaf (shift 0) hold values. All other slots hold nodes.
                 if (levelShift > 0)
                 {
                     Compare((Node?)oldSlot, (Node?)newSlot, levelShift - BitsPerLevel);

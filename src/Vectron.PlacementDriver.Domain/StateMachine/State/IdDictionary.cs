@@ -17,6 +17,7 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
     private const int BitsPerLevel = 5;
     private const int SlotsPerNode = 1 << BitsPerLevel;
     private const int IdBits = 64;
+    private const int LeafShift = 0;
 
     private readonly Node? root;
 
@@ -110,7 +111,7 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
             node = Unsafe.As<Node?>(node.Slots[GetSlotIndex(id, levelShift)]);
         }
 
-        return node is null ? null : Unsafe.As<T?>(node.Slots[GetSlotIndex(id, 0)]);
+        return node is null ? null : Unsafe.As<T?>(node.Slots[GetSlotIndex(id, LeafShift)]);
     }
 
     // As in Find, Unsafe.As avoids the cache miss of a type check.
@@ -156,7 +157,7 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
 
         while (path.TryPop(out var frame))
         {
-            if (frame.Shift == 0)
+            if (frame.Shift == LeafShift)
             {
                 yield return (frame.Node, frame.First);
             }

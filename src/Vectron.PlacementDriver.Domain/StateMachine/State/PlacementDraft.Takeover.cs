@@ -41,8 +41,8 @@ internal sealed partial class PlacementDraft
         // The second step adds the margin, and records the ids in the margin as skipped. The same call raises the
         // worker counter and the assignments epoch, and ends the import's freeze.
         LeaveFreeze(
-            (workers.Count == 0 ? 0 : workers.Keys.Max()) + 1 + idMargin,
-            NextShardId + idMargin,
+            nextWorkerId: (workers.Count == 0 ? 0 : workers.Keys.Max()) + 1 + idMargin,
+            nextShardId: NextShardId + idMargin,
             assignmentsEpochMargin,
             discardsLostShards: false);
         NextRerankerId = (rerankers.Count == 0 ? 0 : rerankers.Keys.Max()) + 1 + idMargin;

@@ -296,6 +296,6 @@ internal sealed partial class PlacementDraft : IPlacementState
     public void RemoveShard(Shard shard)
     {
         hasChanges |= shards.Remove(shard.Id);
-        hostIndex.Update(shard.Id, shard, null);
+        hostIndex.Update(shard.Id, before: shard, after: null);
     }
 }

@@ -40,6 +40,7 @@ internal static class ImportCheck
             return null;
         }
 
+        // Ids start at 1, so a counter minus 1 is the number of ids used so far.
         return MessageCode.ImportIntoUsedCluster.With(
             draft.WorkerCount, draft.CollectionCount, draft.NextWorkerId - 1, draft.NextShardId - 1);
     }

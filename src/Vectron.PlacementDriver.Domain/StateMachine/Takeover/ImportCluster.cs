@@ -104,7 +104,7 @@ public sealed record ImportCluster(
             {
                 SinceUnixMs = draft.Freeze?.SinceUnixMs ?? draft.ClockUnixMs,
                 Reason = draft.ToStoredForm(MessageCode.ImportUnderWay.With(Source, Part + 1, Parts)),
-                Import = new ImportProgress(ImportId, Source, Part + 1, Parts),
+                Import = new ImportProgress(ImportId, Source, NextPart: Part + 1, Parts),
             });
         }
 
@@ -191,7 +191,7 @@ public sealed record ImportCluster(
 
     private static ImmutableArray<CopyRecord> RecordOthersAsLate(
         ImportedShard shard, ImmutableArray<ulong> completeIds) =>
-        [.. shard.Replicas.Except(completeIds).Order().Select(id => new CopyRecord(id, CopyReason.Late, 0))];
+        [.. shard.Replicas.Except(completeIds).Order().Select(id => new CopyRecord(id, CopyReason.Late, Revision: 0))];
 
     private void Finish(PlacementDraft draft)
     {

@@ -32,7 +32,7 @@ public static class ImportRule
     /// <returns>An error message with the field, the value and the bound; null when valid.</returns>
     public static string? Validate(ImportCluster part) =>
         ValidateLists(part)
-        ?? TextRule.ValidateHex("import_id", part.ImportId, 32)
+        ?? TextRule.ValidateHex("import_id", part.ImportId, digits: 32)
         ?? TextRule.ValidateRequired("source", part.Source)
         ?? ValidatePartNumberAndSize(part)
         ?? part.Workers.Select(Validate).FirstOrDefault(error => error is not null)

@@ -87,8 +87,8 @@ public sealed record WorkerChange(long UnixMs)
     internal WorkerLocation? FindReportedLocation(IPlacementState state) =>
         state.ClockUnixMs < GetHoldEndUnixMs(state) + ReportingPeriodMs ? FormerLocation : null;
 
-    // The first location and size that the driver learns do not count as a change. This applies to a new worker, and
-    // also to an imported worker, because an import records neither value.
+    // The first location and size that the driver learns do not count as a change. This applies to a new worker
+    // (RegisteredUnixMs is 0), and also to an imported worker, because an import records neither value.
     private static bool IsFirstDescription(PlacementDraft draft, Worker before) => before.RegisteredUnixMs == 0
         || (draft.FeatureLevel >= FeatureLevels.ImportedWorkers && IsAsImported(before));
 

@@ -73,6 +73,7 @@ internal sealed class DiskSpaceDecider : IDecider
     }
 
     /// <inheritdoc/>
+    /// <remarks>A request without a <c>Kind</c> is for a new shard, and is always accepted.</remarks>
     public Verdict Evaluate(in PlacementRequest request)
     {
         var (context, worker) = (request.Context, request.Worker);

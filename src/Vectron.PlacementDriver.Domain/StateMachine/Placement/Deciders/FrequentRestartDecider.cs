@@ -28,6 +28,7 @@ internal sealed class FrequentRestartDecider : IDecider
     }
 
     /// <inheritdoc/>
+    /// <remarks>A request without a <c>Kind</c> is for a new shard, and is always accepted.</remarks>
     public Verdict Evaluate(in PlacementRequest request) =>
         request.Kind is not null && request.Worker.IsUnstableAt(request.Context.State.ClockUnixMs) ? Verdict.No : Verdict.Yes;
 

@@ -56,6 +56,7 @@ internal sealed class SpareWorkerDecider : IDecider
         return code.With(CountSpareWorkers(request.Context, request.Shard!), request.Shard!.Id);
     }
 
+    // Below the level LastSpareWorker, a worker is always reserved. From that level on, a setting decides (1 is on).
     private static bool ReservesSpareWorker(IPlacementState state) =>
         state.FeatureLevel < FeatureLevels.LastSpareWorker || state.Settings.ReserveSpareWorker == 1;
 }

@@ -64,6 +64,7 @@ public sealed record RecordHeartbeat(
     /// <summary>Applies the heartbeat. The cost depends only on the worker's shards, not on the cluster's size.</summary>
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
+        // Evaluate may freeze the cluster. It runs first, because even a rejected heartbeat counts.
         var showsNewerState = FreezeEvidence.Evaluate(draft, this);
         if (FindSender(draft) is not { } worker)
         {

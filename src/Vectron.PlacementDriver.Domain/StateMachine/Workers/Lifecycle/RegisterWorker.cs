@@ -34,6 +34,7 @@ public sealed record RegisterWorker(
     public override string? Validate() => WorkerRule.Validate(this);
 
     /// <inheritdoc/>
+    /// <remarks>Allows 3 bytes for each character.</remarks>
     public override int EstimateBytes() => base.EstimateBytes()
         + (3 * (Capabilities.Sum(capability => capability.Length) + GrpcAddress.Length + RaftAddress.Length + DataIncarnation.Length
             + Location.Rack.Length + Location.Zone.Length + Location.Region.Length));
@@ -59,6 +60,7 @@ public sealed record RegisterWorker(
                 MessageCode.TooManyWorkers.With(draft.WorkerCount, draft.Settings.MaxWorkers));
         }
 
+        // A new worker starts as a blank record. AddOrUpdate fills in the gRPC address and the other fields.
         return AddOrUpdate(draft, new Worker { Id = draft.AllocateWorkerId(), GrpcAddress = "", RaftAddress = RaftAddress });
     }
 

@@ -50,6 +50,7 @@ public sealed record SetWorkerMaintenance(ulong WorkerId, long UntilUnixMs) : Co
             draft.Put(worker with
             {
                 MaintenanceUntilUnixMs = UntilUnixMs,
+                // A worker that enters maintenance is no longer down (0), so that it keeps its replicas.
                 DownSinceUnixMs = UntilUnixMs == 0 ? worker.DownSinceUnixMs : 0,
 
                 // True from the end of maintenance until the worker's next heartbeat.

@@ -18,6 +18,7 @@ public sealed record ForgetWorkers(ImmutableArray<SilentWorker> Workers) : Comma
     {
         foreach (var silentWorker in Workers)
         {
+            // A different heartbeat time means that the worker has been heard from since the command was created.
             if (draft.FindWorker(silentWorker.WorkerId) is { } worker
                 && worker.LastHeartbeatUnixMs == silentWorker.LastHeartbeatUnixMs
                 && LivenessCheck.CanBeForgotten(worker, draft.ClockUnixMs, draft.Settings))

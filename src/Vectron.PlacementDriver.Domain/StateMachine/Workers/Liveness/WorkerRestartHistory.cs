@@ -45,6 +45,8 @@ public sealed record WorkerRestartHistory(int Restarts, long UnsteadyUntilUnixMs
         }
 
         var uptimeMs = state.ClockUnixMs - before.RegisteredUnixMs;
+
+        // A restart after a long uptime starts a new count at 1. The cap keeps the count from overflowing.
         var earlierRestarts = Math.Min(history?.Restarts ?? 0, int.MaxValue - 1);
         var restarts = uptimeMs < RestartWindowMs ? earlierRestarts + 1 : 1;
 

@@ -48,6 +48,7 @@ internal static class ReplicaIndexes
             }
         }
 
+        // Even an empty result replaces null, because null means that the indexes are not tracked yet.
         var isUnchanged = worker.Indexes is not null
             && merged.Count == known.Length
             && known.AsSpan().SequenceEqual(merged.ToArray());

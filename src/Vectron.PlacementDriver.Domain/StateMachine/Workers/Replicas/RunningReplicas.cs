@@ -58,6 +58,7 @@ internal static class RunningReplicas
         {
             if (!runningIds.Contains(id))
             {
+                // The stored time is 0 unless the shard was already stopped at the previous heartbeat.
                 var sinceUnixMs = worker.GetStoppedSinceUnixMs(id);
                 stopped.Add(new StoppedShard(id, sinceUnixMs == 0 ? unixMs : sinceUnixMs));
             }
