@@ -103,6 +103,8 @@ public sealed partial class PlacementDriverAdmin
     private async Task<bool> RunsFirstReleaseAsync(PlacementCallOptions? call, CancellationToken cancellationToken)
     {
         var status = await GetClusterStatusAsync(call, cancellationToken).ConfigureAwait(false);
+
+        // The first release does not report a feature level, so the field reads as 0.
         return status.Value.FeatureLevel == 0;
     }
 

@@ -52,6 +52,8 @@ internal sealed class CallRunner : IDisposable
         var attemptTimeout = call?.AttemptTimeout ?? options.AttemptTimeout;
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeout, TimeSpan.Zero, nameof(call));
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(attemptTimeout, TimeSpan.Zero, nameof(call));
+
+        // Only writes get a key. An empty key is not sent.
         var idempotencyKey = kind == CallKind.Write ? call?.IdempotencyKey ?? Guid.NewGuid().ToString("N") : "";
         var headers = CallMetadata.CreateHeaders(call?.Consistency ?? options.Consistency, idempotencyKey);
         var pending = new PendingCall(method, kind, idempotencyKey, options.Addresses.Length, cancellationToken);

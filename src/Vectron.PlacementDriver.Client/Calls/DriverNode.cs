@@ -20,7 +20,7 @@ internal sealed class DriverNode : IDisposable
     public DriverNode(string address, PlacementDriverClientOptions options, ConnectionSecurity? security, TimeProvider time)
     {
         Address = address;
-        var uri = NodeAddress.ToUri(address, security is not null);
+        var uri = NodeAddress.ToUri(address, useTls: security is not null);
         Handler = new ReconnectingHandler(
             () => CreateHandler(options, security), MayBeFromWrongServer, (client, token) => AnswersAsync(client, uri, token), MinReconnectInterval, time);
         channel = GrpcChannel.ForAddress(uri, new GrpcChannelOptions
@@ -74,7 +74,8 @@ internal sealed class DriverNode : IDisposable
     private static bool MayBeFromWrongServer(StatusCode status) => status
         is StatusCode.Unavailable or StatusCode.FailedPrecondition or StatusCode.Unimplemented or StatusCode.Unauthenticated or StatusCode.PermissionDenied;
 
-    /// <summary>Tests a connection. Any answer will do: a node sends 404, without checking or logging the caller.</summary>
+    /// <summary>Tests a connection. Returns true after any answer, and throws if no answer arrives.</summary>
+    /// <remarks>A node answers with 404, without checking or logging the caller.</remarks>
     public static async Task<bool> AnswersAsync(HttpClient client, Uri uri, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Head, uri) { Version = HttpVersion.Version20, VersionPolicy = HttpVersionPolicy.RequestVersionExact };

@@ -147,6 +147,7 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
     {
         if (lastFailure is null)
         {
+            // The call timed out before any failure was worth reporting.
             return (StatusCode.DeadlineExceeded, "");
         }
 

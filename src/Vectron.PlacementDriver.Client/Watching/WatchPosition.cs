@@ -19,6 +19,8 @@ internal sealed class WatchPosition(WatchRequest initialRequest)
         var isContiguous = FollowsPreviousMessage(response);
         isInPartialSnapshot = response.Step == WatchStep.Picture && !response.Last;
         Request = Request.Clone();
+
+        // Revision 0 with an empty cluster id asks the driver for a full snapshot.
         (Request.AfterRevision, Request.ClusterUid) = isContiguous ? (response.Revision, response.ClusterUid) : (0, "");
         return isContiguous;
     }

@@ -98,6 +98,8 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         catch (RpcException failure) when (IsTransient(failure))
         {
             cancellationToken.ThrowIfCancellationRequested();
+
+            // The silence timer causes CANCELLED. That status explains nothing, so an earlier failure is kept.
             if (failure.StatusCode != StatusCode.Cancelled)
             {
                 lastFailure = failure;

@@ -132,6 +132,7 @@ public sealed class PlacementWorker
     {
         try
         {
+            // Workers must ignore an empty list. Applying it would stop every replica.
             if (AssignmentsReader.Read(json) is { IsEmpty: false } assignments)
             {
                 await callbacks.Apply(assignments, cancellationToken).ConfigureAwait(false);

@@ -65,6 +65,7 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
             return $"has replicas [{listedReplicas}], but the expected count is {expectedReplicas}";
         }
 
+        // Worker ids start at 1, so 0 means that every replica is on a usable worker.
         var unusable = shard.Replicas.FirstOrDefault(id => !tally.IsUsable(id));
         if (unusable != 0)
         {
@@ -97,6 +98,7 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
 
         public Tally(SimulatedCluster cluster)
         {
+            // A process with id 0 has never registered.
             foreach (var process in cluster.Processes.Where(process => process.Id != 0))
             {
                 workerNumbers[process.Id] = process.Number;

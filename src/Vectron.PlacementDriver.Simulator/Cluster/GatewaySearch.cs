@@ -46,6 +46,7 @@ internal sealed class GatewaySearch(Func<string, SimulatedWorker?> findWorker)
         return coversAllShards ? RequestOutcome.Served : RequestOutcome.Incomplete;
     }
 
+    // Picks among the replicas, followed by the leader. Returns an empty address if the shard lists neither.
     private static string PickAddress(ShardStatus shard, ulong queryHash)
     {
         var replicas = shard.ReplicaGrpcAddresses;

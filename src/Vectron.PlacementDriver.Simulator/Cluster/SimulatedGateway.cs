@@ -15,6 +15,7 @@ internal sealed class SimulatedGateway(
 {
     private const int MaxReadRetries = 30;
 
+    private static readonly (int Missing, int Total) NoReads = (0, 0);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     // The real gateway repeats an upsert for this long while its shard has no leader. It gives up on other errors.
@@ -105,7 +106,8 @@ internal sealed class SimulatedGateway(
     /// later than the gateway does, so reads that are refused for a stale epoch are retried for a while.
     /// </summary>
     /// <param name="onCompleted">Receives the number of unreadable vectors and the total number of tracked vectors.</param>
-    public void ReadAll(Action<int, int> onCompleted) => ReadAll([.. collections], 0, (0, 0), MaxReadRetries, onCompleted);
+    public void ReadAll(Action<int, int> onCompleted) =>
+        ReadAll([.. collections], index: 0, NoReads, MaxReadRetries, onCompleted);
 
     // Reads the collection at the index, then continues with the next index. A retry starts over with all collections.
     private void ReadAll(string[] names, int index, (int Missing, int Total) totals, int retriesLeft, Action<int, int> onCompleted)
@@ -121,7 +123,7 @@ internal sealed class SimulatedGateway(
             if (status is null)
             {
                 // A message was lost, or the collection has just been deleted.
-                timeline.Schedule(Interval, () => ReadAll([.. collections], 0, (0, 0), retriesLeft, onCompleted));
+                timeline.Schedule(Interval, () => ReadAll([.. collections], 0, NoReads, retriesLeft, onCompleted));
                 return;
             }
 
@@ -132,7 +134,7 @@ internal sealed class SimulatedGateway(
                 .ToArray();
             if (retriesLeft > 0 && failures.Contains(RequestOutcome.StaleEpoch))
             {
-                timeline.Schedule(Interval, () => ReadAll([.. collections], 0, (0, 0), retriesLeft - 1, onCompleted));
+                timeline.Schedule(Interval, () => ReadAll([.. collections], 0, NoReads, retriesLeft - 1, onCompleted));
                 return;
             }
 

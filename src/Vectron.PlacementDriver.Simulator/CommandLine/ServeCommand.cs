@@ -23,10 +23,15 @@ internal sealed class ServeCommand
     };
 
     private readonly Option<string> address = CreateAddressOption();
-    private readonly Option<int> workers = CreateIntegerOption("--workers", "Number of simulated workers", 3, 1, 100);
-    private readonly Option<int> searchOnly = CreateIntegerOption("--search-only", "Number of search-only workers to add after the vectors are written", 0, 0, 100);
-    private readonly Option<int> vectors = CreateIntegerOption("--vectors", "Number of vectors to write", 8000, 0, 1_000_000);
-    private readonly Option<int> dimension = CreateIntegerOption("--dimension", "Vector dimension", 16, 1, 4096);
+    private readonly Option<int> workers = CreateIntegerOption(
+        "--workers", "Number of simulated workers", defaultValue: 3, min: 1, max: 100);
+    private readonly Option<int> searchOnly = CreateIntegerOption(
+        "--search-only", "Number of search-only workers to add after the vectors are written",
+        defaultValue: 0, min: 0, max: 100);
+    private readonly Option<int> vectors = CreateIntegerOption(
+        "--vectors", "Number of vectors to write", defaultValue: 8000, min: 0, max: 1_000_000);
+    private readonly Option<int> dimension = CreateIntegerOption(
+        "--dimension", "Vector dimension", defaultValue: 16, min: 1, max: 4096);
     private readonly Option<string> duration = CreateDurationOption("--duration", "How long to serve", "10m");
     private readonly Option<string> collection = new("--collection") { Description = "The collection to create", DefaultValueFactory = _ => "docs" };
     private readonly Option<string> kind = new("--kind") { Description = "The kind of worker to simulate", DefaultValueFactory = _ => "today" };

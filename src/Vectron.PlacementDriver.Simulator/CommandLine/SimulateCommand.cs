@@ -14,21 +14,24 @@ internal sealed class SimulateCommand
 {
     private readonly Option<string> address = CreateAddressOption();
     private readonly Option<string> output = CreateOutputOption();
-    private readonly Option<int> workers = CreateIntegerOption("--workers", "Simulated workers", 3, 1, 30_000);
-    private readonly Option<int> collections = CreateIntegerOption("--collections", "Collections to create", 1, 0, 20_000);
-    private readonly Option<int> shards = CreateIntegerOption("--shards-expected", "Shards per collection", 16, 1, 4096);
-    private readonly Option<int> dimension = CreateIntegerOption("--dimension", "Vector dimension", 128, 1, 65_536);
+    private readonly Option<int> workers = CreateIntegerOption(
+        "--workers", "Simulated workers", defaultValue: 3, min: 1, max: 30_000);
+    private readonly Option<int> collections = CreateIntegerOption(
+        "--collections", "Collections to create", defaultValue: 1, min: 0, max: 20_000);
+    private readonly Option<int> shards = CreateIntegerOption(
+        "--shards-expected", "Shards per collection", defaultValue: 16, min: 1, max: 4096);
+    private readonly Option<int> dimension = CreateIntegerOption(
+        "--dimension", "Vector dimension", defaultValue: 128, min: 1, max: 65_536);
     private readonly Option<int> seed = CreateIntegerOption(
         "--seed",
         "Random seed for names, vectors and leaders; use a new one for each run against the same driver",
-        1,
-        0,
-        int.MaxValue);
+        defaultValue: 1, min: 0, max: int.MaxValue);
 
-    private readonly Option<int> gateways = CreateIntegerOption("--gateways", "Simulated gateways", 1, 1, 1000);
+    private readonly Option<int> gateways = CreateIntegerOption(
+        "--gateways", "Simulated gateways", defaultValue: 1, min: 1, max: 1000);
 
-    private readonly Option<int> lookups =
-        CreateIntegerOption("--lookups-per-second", "Total lookup rate of all gateways", 50, 0, 100_000);
+    private readonly Option<int> lookups = CreateIntegerOption(
+        "--lookups-per-second", "Total lookup rate of all gateways", defaultValue: 50, min: 0, max: 100_000);
 
     private readonly Option<string> duration = CreateDurationOption("--duration", "How long to run", "60s");
     private readonly Option<string> heartbeatInterval = CreateDurationOption("--beat", "Time between a worker's heartbeats", "5s");

@@ -120,6 +120,7 @@ internal sealed partial class ObservedCluster
         DeletionCount++;
         foreach (var id in shards)
         {
+            // If no status has shown the shard, use 1, the lowest epoch that a shard can have.
             DeletedShards[id] = new ShardDeletion(Math.Max(1, Shards.GetValueOrDefault(id)?.HighestStatusEpoch ?? 0), DeletionCount);
         }
     }

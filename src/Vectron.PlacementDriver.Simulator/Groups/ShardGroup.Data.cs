@@ -118,6 +118,7 @@ internal sealed partial class ShardGroup
 
     private void Append(VectorWrite entry, int batchSize = 1)
     {
+        // The previous position is -1 for the first write of a key.
         log.Add(entry with { PreviousPosition = latestPositionByKey.GetValueOrDefault(entry.Key, -1) });
         latestPositionByKey[entry.Key] = log.Count - 1;
         AppendWriteEntry(batchSize);

@@ -103,7 +103,11 @@ internal sealed partial class ShardGroup
         wasAbandoned |= !wasDeletedAsSuperseded && IsRedundant;
     }
 
-    private bool HasCopiedAllEntriesOf(ShardGroup origin) => copyPositionByOrigin.TryGetValue(origin, out var entries) && entries == origin.log.Count && initialCopyEndsAt is not null;
+    // False until copying has started, even if the origin is empty.
+    private bool HasCopiedAllEntriesOf(ShardGroup origin) =>
+        copyPositionByOrigin.TryGetValue(origin, out var position)
+        && position == origin.log.Count
+        && initialCopyEndsAt is not null;
 
     private void CopyFromOrigins(DateTimeOffset now)
     {

@@ -46,6 +46,7 @@ internal sealed partial class ShardGroup
         }
         else if (donor.AppliedCount > replica.AppliedCount)
         {
+            // The donor's store acts as a snapshot: the replica's log is empty, and starts where the donor's log ends.
             (replica.AppliedCount, replica.LogStart, replica.LogEnd) = (donor.AppliedCount, donor.LogEnd, donor.LogEnd);
         }
     }
@@ -73,6 +74,7 @@ internal sealed partial class ShardGroup
     private IEnumerable<VectorWrite> GetEffectiveWrites(LogGap[] missing) =>
         latestPositionByKey.Keys.Select(key => FindLatestAppliedWrite(key, missing)).OfType<VectorWrite>().Where(entry => !entry.IsDeletion);
 
+    // Follows the key's writes from newest to oldest. Position -1 means that no write is left.
     private VectorWrite? FindLatestAppliedWrite(ulong key, LogGap[] missing)
     {
         var position = latestPositionByKey.GetValueOrDefault(key, -1);

@@ -11,6 +11,7 @@ internal sealed partial class ShardGroup
             return;
         }
 
+        // MaxValue means that no event is scheduled. The calls below schedule the next event, if there is one.
         nextEventAt = DateTimeOffset.MaxValue;
         UpdateLeader(now);
         UpdateReplicas(now);

@@ -161,10 +161,12 @@ internal sealed partial class ShardGroup(
 
         if (!CanCommit || Members.ContainsKey(workerId))
         {
-            return new(false);
+            return new(IsCommitted: false);
         }
 
         var requestedAt = epochFirstSeenAt.GetValueOrDefault(epoch, now);
+
+        // The driver must not add a member while another member is known to be down. Id 0 means that none is down.
         var downMember = memberIds.FirstOrDefault(member => WasKnownDown(member, requestedAt));
         Members = Members.Add(workerId, address);
         OnMembershipChanged(now);
@@ -179,7 +181,7 @@ internal sealed partial class ShardGroup(
     {
         if (!CanCommit || !Members.ContainsKey(workerId))
         {
-            return new(false);
+            return new(IsCommitted: false);
         }
 
         var requestedAt = epochFirstSeenAt.GetValueOrDefault(epoch, now);
@@ -200,6 +202,8 @@ internal sealed partial class ShardGroup(
         {
             // The next higher id wins. After the highest id, the lowest one follows.
             var candidates = memberIds.Where(id => id != workerId && IsLive(id));
+
+            // Without a candidate the target is 0, which is not a member, so the leader stays.
             TryTransferLeadership(candidates.OrderBy(id => id < workerId).FirstOrDefault(), now);
         }
     }
@@ -212,12 +216,12 @@ internal sealed partial class ShardGroup(
     {
         if (!CanCommit || !Members.ContainsKey(targetId) || !IsLive(targetId))
         {
-            return new(false);
+            return new(IsCommitted: false);
         }
 
         SetLeader(targetId, now);
         ApplyDueEvents(now);
-        return new(true);
+        return new(IsCommitted: true);
     }
 
     /// <summary>

@@ -222,6 +222,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
             return false;
         }
 
+        // A sealed epoch of 0 means that the group is open, so sealing with 0 reopens the group.
         var isAlreadyOpen = !isSealed && group.SealedEpoch == 0;
         if (isAlreadyOpen)
         {

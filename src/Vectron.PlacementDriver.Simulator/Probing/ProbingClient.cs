@@ -109,6 +109,7 @@ public sealed class ProbingClient : IDisposable
 
     private async Task<NodeConnection> ProbeAsync(CancellationToken cancellationToken)
     {
+        // A worker without a current node has just started. All its probes then share one deadline.
         DateTime? startDeadline = isWorker && current is null ? GetDeadline(WorkerStartTimeout) : null;
         foreach (var address in addresses)
         {

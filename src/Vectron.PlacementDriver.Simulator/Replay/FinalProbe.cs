@@ -49,6 +49,8 @@ internal sealed class FinalProbe(ReplayOptions options, ReplayCaller caller, Con
                 "GetCollectionStatus",
                 new GetCollectionStatusRequest { Name = collection.Name },
                 cancellationToken);
+
+            // For a deleted collection, one lookup is enough to check that the answer is NOT_FOUND.
             var lookupCount = collection.IsDeleted ? 1 : options.LookupsPerCollection;
             for (var i = 0; i < lookupCount; i++)
             {

@@ -68,6 +68,8 @@ internal sealed class RollingRestart(
         cluster.Timeline.Schedule(step.For, () =>
         {
             process.Start(getStartupTime(process));
+
+            // An end time of 0 ends the maintenance.
             SetMaintenance(process, untilUnixMs: 0, RestartNextWorker);
         });
     }

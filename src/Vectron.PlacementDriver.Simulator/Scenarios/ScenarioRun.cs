@@ -79,6 +79,7 @@ internal sealed class ScenarioRun
         WaitForCollections();
     }
 
+    // The steps may begin before the replicas are balanced, so this check allows any spread.
     private void WaitForCollections() => clusterCheck.Run(scenario.End with { Spread = int.MaxValue }, result =>
     {
         if (Cluster.Collections.Count < scenario.Collections || !result.Problems.IsEmpty)
@@ -105,6 +106,7 @@ internal sealed class ScenarioRun
 
     private void PlaySteps(ClusterCheckResult result)
     {
+        // Only the initial vectors are batched. Each later write gets its own log entry.
         Cluster.Groups.BatchSize = 1;
         readyAt = timeline.Elapsed;
         initialReplicas = result.ReplicaCountsByWorker;

@@ -46,6 +46,7 @@ public sealed class LiveWorkers : IAsyncDisposable
     {
         for (var i = 0; i < count; i++)
         {
+            // The two addresses are empty, because a worker gets its addresses when it first starts.
             await AddAsync(new WorkerProfile("", "") { Kind = kind }, cancellationToken);
         }
 

@@ -50,6 +50,7 @@ internal static class VectorSearch
         {
             "dot" => -dot,
             "euclidean" => leftNormSquared + rightNormSquared - (2 * dot),
+            // The cosine distance. The test for 0 avoids a division by zero if a vector is all zeros.
             _ => dot == 0 ? 1 : 1 - (dot / Math.Sqrt(leftNormSquared * rightNormSquared)),
         };
     }

@@ -88,6 +88,7 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
         Require(worker.IsListening, StatusCode.Unavailable, "the worker is not running");
     }
 
+    // Shard id 0 means all of the worker's shards. Such a request has no epoch to check.
     private void RequireEpoch(ulong shardId, ulong epoch) =>
         Require(shardId == 0 || worker.AcceptsEpoch(shardId, epoch), StatusCode.FailedPrecondition, $"this worker does not know shard {shardId} at epoch {epoch}");
 

@@ -31,6 +31,7 @@ internal sealed class LatencyHistogram
             cumulativeCount += buckets[i];
             if (cumulativeCount >= rank)
             {
+                // Return the bucket's upper bound.
                 return TimeSpan.FromMicroseconds(Math.Pow(BucketGrowthFactor, i + 1));
             }
         }

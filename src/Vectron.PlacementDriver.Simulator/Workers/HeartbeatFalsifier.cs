@@ -60,6 +60,8 @@ internal static class HeartbeatFalsifier
         foreach (var leaderInfo in heartbeat.ShardLeaderInfo)
         {
             leaderInfo.LeaderId = workerId;
+
+            // The high ConfigChangeId makes the false membership look newer than the real membership.
             heartbeat.ShardMembership.Add(
                 new ShardMembershipInfo { ShardId = leaderInfo.ShardId, ConfigChangeId = 1_000, NodeIds = { workerId } });
         }

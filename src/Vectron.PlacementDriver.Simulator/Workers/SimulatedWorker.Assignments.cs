@@ -101,6 +101,7 @@ internal sealed partial class SimulatedWorker
         disk.OwnerId = Id;
         replica = runningReplicas[assignment.ShardId] = new RunningReplica(assignment, indexOnDisk)
         {
+            // A replica with data must first rebuild its search index. Null means that the replica is open at once.
             OpensAt = indexOnDisk > 0 && Profile.OpenTime > TimeSpan.Zero ? lastHeartbeatAt + Profile.OpenTime : null,
         };
         UpdateParticipation(assignment.ShardId, replica);
@@ -155,6 +156,7 @@ internal sealed partial class SimulatedWorker
 
     private StartOutcome JoinGroup(Assignment assignment)
     {
+        // A replica's directory stores the initial members. A replica that joins later stores none.
         disk.Directories[assignment.ShardId] = ImmutableSortedDictionary<ulong, string>.Empty;
         tally.CountJoined();
         return StartOutcome.Running;

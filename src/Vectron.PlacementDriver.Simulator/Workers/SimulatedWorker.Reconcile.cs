@@ -72,6 +72,7 @@ internal sealed partial class SimulatedWorker
 
         if (!assignment.Replicas.Contains(Id))
         {
+            // Worker ids start at 1, so FirstOrDefault returns 0 only if no worker qualifies.
             var newLeader = assignment.Replicas.FirstOrDefault(id => group.Members.ContainsKey(id) && !failedTargets.Contains(id));
             return newLeader == 0 ? null : CreateChange(PendingChangeKind.Transfer, newLeader, "");
         }
