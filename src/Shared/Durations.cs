@@ -38,6 +38,7 @@ internal static class Durations
         }
     }
 
+    // Turns "1d12h" into "24h12h". An invalid or too large number of days stays in the text, so GoDuration rejects it.
     private static string ConvertDaysToHours(string text)
     {
         if (text.Split('d', 2) is not [var daysText, var rest])

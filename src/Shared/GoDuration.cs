@@ -33,6 +33,7 @@ internal static partial class GoDuration
             ticks += count * GetTicksPerUnit(match.Groups["unit"].Captures[i].Value);
         }
 
+        // Half of the maximum leaves a margin, so that rounding cannot overflow.
         if (ticks > TimeSpan.MaxValue.Ticks / 2.0)
         {
             return false;
@@ -49,6 +50,7 @@ internal static partial class GoDuration
         "s" => TimeSpan.TicksPerSecond,
         "m" => TimeSpan.TicksPerMinute,
         "h" => TimeSpan.TicksPerHour,
+        // The remaining units are the three spellings of microseconds.
         _ => TimeSpan.TicksPerMicrosecond,
     };
 

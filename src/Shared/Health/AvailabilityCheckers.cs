@@ -10,6 +10,7 @@ internal static class AvailabilityCheckers
     /// <summary>Reports that the answering node has no leader.</summary>
     public static IEnumerable<HealthFinding> CheckLeader(GetClusterStatusResponse status)
     {
+        // LeaderNodeId is 0 if the answering node knows no leader. Another node may still report that it leads.
         if (status.LeaderNodeId != 0)
         {
             yield break;

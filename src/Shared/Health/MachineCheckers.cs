@@ -41,6 +41,7 @@ internal static class MachineCheckers
 
     /// <summary>Reports certificates that have expired or will expire soon.</summary>
     public static IEnumerable<HealthFinding> CheckCertificates(GetClusterStatusResponse status) => status.GetAnsweringMembers()
+        // A node without a certificate reports 0.
         .Where(node => node.CertificateEndUnixMs != 0)
         .SelectMany(node => CertificateExpiry.Check(
             $"the certificate of {node.Describe()}",

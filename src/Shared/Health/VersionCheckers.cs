@@ -20,6 +20,9 @@ internal static class VersionCheckers
     public static IEnumerable<HealthFinding> CheckFeatureLevel(GetClusterStatusResponse status)
     {
         var (members, level) = (status.GetMembers(), status.FeatureLevel);
+
+        // A node that does not answer has MaxFeatureLevel 0, so it counts as limiting. The level of the cluster is 0 if
+        // the answering node is too old to report levels.
         var limitingNodes = members.Where(node => node.MaxFeatureLevel <= level).ToArray();
         if (limitingNodes.Length == 0)
         {

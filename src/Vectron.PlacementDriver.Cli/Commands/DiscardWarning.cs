@@ -51,6 +51,8 @@ internal static class DiscardWarning
     {
         var factor = change.Rules.ReplicationFactor;
         var shards = await TryListAsync(session, new DescribeCopiesRequest { Collection = change.Collection }, cancellationToken);
+
+        // Both `shards` and `surplus` are null if the driver is too old to list copies.
         var surplus = shards?.Sum(CountSurplus);
         if (surplus == 0 || await IsRefusedAsync(session, new DryRunRequest { SetPlacement = change }, cancellationToken))
         {

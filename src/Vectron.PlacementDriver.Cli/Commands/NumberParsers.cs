@@ -60,6 +60,7 @@ internal static class NumberParsers
         }
     }
 
+    // Returns null after reporting an error. The command then does not run, so the 0 in `?? 0` above is never used.
     private static T? ParseNumber<T>(ArgumentResult result, string name)
         where T : struct, IBinaryInteger<T>
     {

@@ -13,6 +13,8 @@ internal sealed class StallReporter(Func<CancellationToken, Task<IEnumerable<str
     private static readonly TimeSpan FetchInterval = TimeSpan.FromSeconds(30);
 
     private HashSet<string> shownReasons = [];
+
+    // The count starts at -1, so that the first update counts as a change.
     private int lastRemaining = -1;
     private long lastChangeTimestamp;
     private long? lastFetchTimestamp;

@@ -37,6 +37,8 @@ internal static class UsageError
         }
 
         var subcommands = $"{path} {string.Join('|', command.Subcommands.Select(subcommand => subcommand.Name))}";
+
+        // A command without an action only groups its subcommands, and cannot run by itself.
         return command.Action is null ? subcommands : $"{direct}, or {subcommands}";
     }
 

@@ -65,6 +65,7 @@ internal static class ReportedHealth
     /// <summary>Adds what an earlier release left out. The picture and the scheduling are null if they were not read.</summary>
     public static GetClusterStatusResponse Complete(GetClusterStatusResponse status, ClusterPicture? picture, GetSchedulingResponse? scheduling)
     {
+        // A node that sends an overall status has run all checks itself.
         if (status.Health is { Status.Length: > 0 })
         {
             return status;

@@ -53,6 +53,8 @@ internal static class ProgressDisplay
         return remaining =>
         {
             total = Math.Max(total, remaining);
+
+            // If there never was any work, show a full bar: 1 of 1.
             task.MaxValue = Math.Max(total, 1);
             task.Value = total == 0 ? 1 : total - remaining;
         };

@@ -69,6 +69,7 @@ internal sealed record ImportReport : Report
                 OldClusterState.IsSearchOnly(worker) ? "search_only" : "write",
                 worker.State.ToString().ToLowerInvariant(),
                 worker.Healthy,
+                // An invalid id is looked up as 0. Such an id also prevents the import.
                 replicaCountByWorker.GetValueOrDefault(ImportRequestBuilder.ParseId(worker.WorkerId) ?? 0),
                 leaderCountByWorker.GetValueOrDefault(ImportRequestBuilder.ParseId(worker.WorkerId) ?? 0)))],
             Collections = [.. cluster.Collections.Select(CreateCollectionRow)],

@@ -49,6 +49,7 @@ internal sealed record PlanReport(
                 table.AddTextRow(
                     Display.Format(move.ShardId),
                     move.Kind,
+                    // A worker id of 0 means that the move has no source, or no target.
                     move.SourceWorkerId == 0 ? "-" : Display.Format(move.SourceWorkerId),
                     move.TargetWorkerId == 0 ? "-" : Display.Format(move.TargetWorkerId),
                     move.Reason);

@@ -14,7 +14,7 @@ internal static class WatchUpdateFormatter
     public static IEnumerable<string> Describe(PictureUpdate update, ClusterPicture? before) => update.Step switch
     {
         // The update contains the full state, not only the changes.
-        WatchStep.Picture => [DescribeFullState(update.Picture, before is null)],
+        WatchStep.Picture => [DescribeFullState(update.Picture, isFirst: before is null)],
         WatchStep.Progress => ["up to date"],
         _ => DescribeChanges(update.Changes, before ?? update.Picture),
     };
@@ -34,6 +34,7 @@ internal static class WatchUpdateFormatter
             .Concat(changes.Nodes.Select(node => Escape($"node {node.NodeId} announced {node.GrpcAddress}, version {node.Version}")))
             .Concat(changes.Settings.Where(setting => before.Settings.GetValueOrDefault(setting.Key) != setting.Value)
                 .Select(setting => $"setting {setting.Key}: {before.Settings.GetValueOrDefault(setting.Key)} -> {setting.Value}"))
+            // Describe returns an empty line if none of the displayed fields has changed.
             .Where(line => line.Length > 0);
 
     private static string Describe(WorkerView after, WorkerView? before)
@@ -85,6 +86,7 @@ internal static class WatchUpdateFormatter
     private static string Describe(MoveView? move) => move switch
     {
         null => "no move",
+        // A worker id of 0 means that the move only removes a replica, or only adds a replica.
         { TargetWorkerId: 0 } => $"{move.Kind} from {move.SourceWorkerId} {move.Phase}",
         { SourceWorkerId: 0 } => $"{move.Kind} to {move.TargetWorkerId} {move.Phase}",
         _ => $"{move.Kind} from {move.SourceWorkerId} to {move.TargetWorkerId} {move.Phase}",

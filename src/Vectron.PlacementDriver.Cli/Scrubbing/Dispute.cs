@@ -24,7 +24,10 @@ internal sealed record Dispute(
     ImmutableArray<ulong> TiedIds,
     bool MayBeDeleted)
 {
-    /// <summary>Whether the workers that lack the vector are blamed only because their copies are empty.</summary>
+    /// <summary>
+    /// Whether the vote blames the workers that lack the vector, although the holders do not outnumber them. That
+    /// happens only if their copies are empty, so all vectors of the shard may have been deleted.
+    /// </summary>
     public bool MayBeEmptied => !MayBeDeleted && LackingIds.Length >= HolderIds.Length;
 
     /// <summary>

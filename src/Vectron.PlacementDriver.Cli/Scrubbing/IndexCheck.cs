@@ -91,14 +91,14 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
             return false;
         }
 
-        // The index missed the vector if the vector is nearer than the furthest result. If the possible metrics
-        // disagree about that, try to narrow `metrics` down first.
+        // If the possible metrics disagree, LearnMetricAsync tries to remove the wrong metric from `metrics`.
         var verdicts = Array.ConvertAll(metrics, metric => IsNearer(metric, query, expected, furthest));
         if (verdicts.Distinct().Count() > 1)
         {
             await LearnMetricAsync(query, results, cancellationToken);
         }
 
+        // The index missed the vector if the vector is nearer than the furthest result.
         return metrics.All(metric => IsNearer(metric, query, expected, furthest));
     }
 
@@ -136,6 +136,8 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
     private static double CosineDistance(Vector from, Vector to)
     {
         var dot = Dot(from, to);
+
+        // Orthogonal vectors have the distance 1. So does a zero vector, which would cause a division by zero.
         return dot == 0 ? 1 : 1 - (dot / Math.Sqrt(Dot(from, from) * Dot(to, to)));
     }
 

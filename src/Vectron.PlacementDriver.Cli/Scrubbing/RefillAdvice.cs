@@ -136,9 +136,12 @@ internal static class RefillAdvice
     // replaces all of the target's copies, including the good ones.
     private static IEnumerable<string> DescribeLosses(ScrubReport report)
     {
+        // A possible target has a marked copy, or a copy with missing, stale or differing vectors (its Examples).
         var targetIds = report.Copies.Where(copy => copy.Marked || !copy.Examples.IsEmpty)
             .Select(copy => copy.WorkerId)
             .ToHashSet();
+
+        // In each pair, HolderId is the target, which holds a vector. WorkerId is a donor that lacks the vector.
         return report.Differences.Where(loss => targetIds.Contains(loss.Pair.HolderId))
             .DistinctBy(loss => (loss.Pair.HolderId, loss.Pair.WorkerId))
             .Select(loss => $"Refilling worker {loss.Pair.HolderId} from worker {loss.Pair.WorkerId} "

@@ -70,10 +70,11 @@ internal sealed class RefillPlan
             return (RefillOutlook.NotCompared, 0);
         }
 
-        // Skip candidates with a value on which the vote was tied. Then choose the worker with the fewest unproven
-        // copies. The driver suspects that such copies lack vectors, and the sample may have missed the loss.
         var donor = candidates
+            // Skip workers with a value on which the vote of the replicas was tied.
             .Where(copies => !shards.Any(shard => tiedCopies.Contains((shard.ShardId, copies.Key))))
+            // Prefer the fewest unproven copies, then the lowest worker id. The driver suspects that an unproven copy
+            // lacks vectors, and the sample may have missed the loss.
             .MinBy(copies => (copies.Count(copy => !copy.Proven), copies.Key));
         return donor is null ? (RefillOutlook.Tied, 0) : (RefillOutlook.Possible, donor.Key);
     }

@@ -81,7 +81,7 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
 
         foreach (var copy in findings)
         {
-            // A worker that does not answer gets one line for all its shards.
+            // Unchecked copies share the shard id 0, so a worker that does not answer gets only one line.
             var shardId = copy.Status == CopyStatus.Unchecked ? 0 : copy.ShardId;
             var isNew = shownFindings.Add((shardId, copy.WorkerId, copy.Status));
             if (isNew)

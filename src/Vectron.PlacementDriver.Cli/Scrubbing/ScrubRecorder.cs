@@ -52,6 +52,7 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
         var isLast = false;
         while (!isLast)
         {
+            // Wait until the scrub ends or the interval has passed. The caller handles a failure of the scrub.
             await scrub.WaitAsync(CheckInterval, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
             isLast = scrub.IsCompleted;

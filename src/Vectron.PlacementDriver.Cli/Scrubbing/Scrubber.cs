@@ -48,6 +48,8 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         await FillInDistancesAsync(shards, cancellationToken);
         var recorder = new ScrubRecorder(client.Admin);
         using var gate = new SearchGate(time, cancellationToken) { NeededWorkers = NeededWorkers };
+
+        // The recorder sends outcomes to the driver while the comparison runs. A dry run gives it no outcomes.
         var comparison = CompareAsync(shards, options.DryRun ? null : recorder, gate, reportRemaining);
         await Task.WhenAll(comparison, recorder.RunAsync(comparison, time, cancellationToken));
 

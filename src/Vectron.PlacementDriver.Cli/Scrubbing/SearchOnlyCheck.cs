@@ -39,6 +39,8 @@ internal static class SearchOnlyCheck
                 // would miss the same vector again.
                 float[] query = [.. vector.Select(value => value * (1 + (QueryJitter * (Random.Shared.NextSingle() - 0.5f))))];
                 var resultIds = await copy.SearchAsync(query, ShardScrubber.MaxResults - round, cancellationToken);
+
+                // A failed search does not throw: it returns no ids, and sets the Failure that is checked below.
                 var isMissing = !resultIds.Contains(id)
                     && (await referenceReplica.SearchAsync(query, ReplicaTopK, cancellationToken)).Contains(id);
                 if (!isMissing)

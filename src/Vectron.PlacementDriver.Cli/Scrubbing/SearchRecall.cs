@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 internal readonly record struct SearchRecall(int Sought, int Found)
 {
     private const double Threshold = 0.8;
-    private const double StandardErrors = 1.645;
+    private const double OneSided95PercentZScore = 1.645;
     private const int MinSought = 25;
     private const int MaxSought = 500;
 
@@ -21,7 +21,7 @@ internal readonly record struct SearchRecall(int Sought, int Found)
 
     private double FoundAboveThreshold => Found - (Threshold * Sought);
 
-    private double MarginOfError => StandardErrors * Math.Sqrt(Threshold * (1 - Threshold) * Sought);
+    private double MarginOfError => OneSided95PercentZScore * Math.Sqrt(Threshold * (1 - Threshold) * Sought);
 
     /// <summary>
     /// Whether the index is poor. An index becomes poor when it is clearly below the threshold, and stays poor until it

@@ -12,7 +12,10 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     /// <summary>The ways in which the replicas disagree.</summary>
     public ImmutableArray<Dispute> Disputes { get; init; } = [];
 
-    /// <summary>Whether the driver stores the whole result. Below feature level 5, it takes only marks for lacking copies.</summary>
+    /// <summary>
+    /// Whether the driver stores the whole result. Below feature level 5, the driver sends no <c>ScrubStart</c>, and
+    /// takes only marks for lacking copies.
+    /// </summary>
     public bool IsStoredInFull => Shard.ScrubStart is not null;
 
     /// <summary>

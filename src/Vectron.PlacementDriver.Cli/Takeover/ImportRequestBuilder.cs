@@ -53,7 +53,7 @@ internal static class ImportRequestBuilder
         }
 
         // Even an empty cluster is sent as one part.
-        _ = GetPartWithRoomFor(0);
+        _ = GetPartWithRoomFor(itemCount: 0);
         for (var partIndex = 0; partIndex < parts.Count; partIndex++)
         {
             var part = parts[partIndex];

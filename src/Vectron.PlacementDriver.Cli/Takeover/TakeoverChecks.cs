@@ -213,6 +213,8 @@ internal sealed class TakeoverChecks
         foreach (var (id, worker) in workers.Where(worker => !OldClusterState.IsSearchOnly(worker.Value)))
         {
             var heldCollections = collectionsByWorker.GetValueOrDefault(id) ?? [];
+
+            // Compare only if the old driver lists collections for the worker.
             if (worker.Collections.Count > 0 && !heldCollections.SetEquals(worker.Collections))
             {
                 AddObstacle($"the old driver says that worker {id} has collections [{string.Join(", ", worker.Collections.Order(StringComparer.Ordinal))}], but the worker's shards belong to [{string.Join(", ", heldCollections)}]");

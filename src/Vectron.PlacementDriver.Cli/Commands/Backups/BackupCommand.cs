@@ -67,6 +67,7 @@ internal static class BackupCommand
                 await SaveAsync(session, output, cancellationToken);
             }
 
+            // Check throws if the file is damaged, so a damaged file never gets the final name.
             _ = BackupFile.Check(temporaryPath);
             File.Move(temporaryPath, path, overwrite: false);
         }

@@ -18,7 +18,7 @@ internal static class BackupFile
     /// <exception cref="IOException">The file cannot be read.</exception>
     public static BackupSummary Check(string path)
     {
-        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, 1 << 16);
+        using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 1 << 16);
         return Check(file, path);
     }
 
@@ -49,7 +49,7 @@ internal static class BackupFile
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         using var lines = BackupLineReader.Read(source, name).GetEnumerator();
-        var summary = new BackupSummary(name, 0);
+        var summary = new BackupSummary(name, Bytes: 0);
         var seenIds = new HashSet<(string Kind, ulong Id)>();
         for (var lineNumber = 1L; lines.MoveNext(); lineNumber++)
         {
@@ -135,6 +135,7 @@ internal static class BackupFile
             return;
         }
 
+        // A backup lists shards before their collection, so their ids must have been seen already.
         foreach (var shardId in collection.GetProperty("shardIds").EnumerateArray().Select(id => id.GetUInt64()))
         {
             if (!seenIds.Contains(("shard", shardId)))

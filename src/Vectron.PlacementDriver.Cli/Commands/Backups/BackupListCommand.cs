@@ -80,6 +80,7 @@ internal static class BackupListCommand
             }
         }
 
+        // Return to the ascending order of file names.
         backups.Reverse();
         unusableFiles.Reverse();
         return BackupListReport.Of(

@@ -52,6 +52,8 @@ internal static class RestoreCommand
         var compressedCopy = new MemoryStream();
         using var compressor = new GZipStream(compressedCopy, CompressionLevel.Fastest, leaveOpen: true);
         var backup = BackupFile.CheckInput(path, compressor);
+
+        // Disposing of the compressor writes its last bytes, which must happen before the copy is read.
         compressor.Dispose();
         compressedCopy.Position = 0;
         return (backup, new GZipStream(compressedCopy, CompressionMode.Decompress));

@@ -18,6 +18,8 @@ internal static class LeaderCommand
     {
         var response = await session.Admin.TransferLeadershipAsync(change.TransferLeadership, null, cancellationToken);
         var (targetId, leaderId) = (change.TransferLeadership.NodeId, response.Value.LeaderNodeId);
+
+        // The target is 0 if the operator named no node. Any leader is then a success.
         if (targetId == 0 || leaderId == targetId)
         {
             return new ChangeCommand.Result($"node {leaderId} leads");

@@ -102,6 +102,8 @@ internal static class SettingsCommand
     private static (string Name, long Value) ParseAssignment(string text)
     {
         var separatorIndex = text.IndexOf('=', StringComparison.Ordinal);
+
+        // A text without a name or without "=" gets an empty value, which leads to the error below.
         var (name, value) = separatorIndex < 1 ? ("", "") : (text[..separatorIndex].ToLowerInvariant(), text[(separatorIndex + 1)..]);
         if (long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number))
         {

@@ -92,8 +92,8 @@ internal static class VerifyCommand
         {
             var reason = failure.Detail.Length > 0 ? failure.Detail.Replace($"{node.GrpcAddress}: ", "", StringComparison.Ordinal) : "it did not answer in time";
 
-            // If the node is down, report only a warning, because it cannot serve wrong data. If it is running, report
-            // an error, because it may be serving a wrong state.
+            // A node that is down has a Problem. That is only a warning, because the node cannot serve wrong data. A
+            // running node gets an error, because it may be serving a wrong state.
             return (node, null, new DoctorFinding(
                 node.Problem.Length == 0 ? DoctorSeverity.Error : DoctorSeverity.Warning,
                 "node-silent",

@@ -49,10 +49,10 @@ internal static class CreateCollectionCommand
                 Name = session.GetRequired(Name),
                 Dimension = session.Get(Dimension),
                 Distance = session.Get(Distance),
-                Shards = GetNonZeroCount(session, Shards),
+                Shards = GetCountOrZero(session, Shards),
                 Rules = new PlacementRules
                 {
-                    ReplicationFactor = GetNonZeroCount(session, PlacementRuleOptions.ReplicationFactor),
+                    ReplicationFactor = GetCountOrZero(session, PlacementRuleOptions.ReplicationFactor),
                     RequiredCapabilities = { session.Get(PlacementRuleOptions.RequiredCapabilities) ?? [] },
                     UseZones = { session.Get(PlacementRuleOptions.AllowedZones) ?? [] },
                     AvoidZones = { session.Get(PlacementRuleOptions.ForbiddenZones) ?? [] },
@@ -62,8 +62,8 @@ internal static class CreateCollectionCommand
             },
         };
 
-    // Reject 0, because the driver would treat it as "not set".
-    private static int GetNonZeroCount(Session session, Option<int?> option) =>
+    // Returns 0 for a missing option, which makes the driver use its default. So an explicit 0 is rejected.
+    private static int GetCountOrZero(Session session, Option<int?> option) =>
         session.Get(option) is 0 ? throw new UsageException($"{option.Name} is 0, must be at least 1") : session.Get(option) ?? 0;
 
     private static async Task<ChangeCommand.Result> ExecuteAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
@@ -88,6 +88,7 @@ internal static class CreateCollectionCommand
         };
     }
 
+    // The lookup is the wait: a node delays its answer until the routes are ready. Returns false to ask for a retry.
     private static async Task<bool> TryWaitForRoutesAsync(Session session, string name, CancellationToken token)
     {
         try

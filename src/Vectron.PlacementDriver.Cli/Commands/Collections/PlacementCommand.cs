@@ -32,7 +32,8 @@ internal static class PlacementCommand
             new Command("show", "Shows the rules of a collection") { collection }.WithReport(async (session, cancellationToken) =>
             {
                 var name = session.GetRequired(collection);
-                return PlacementReport.Of(name, "", await GetRulesAsync(session, name, cancellationToken));
+                return PlacementReport.Of(
+                    name, changeSummary: "", await GetRulesAsync(session, name, cancellationToken));
             }),
         };
     }

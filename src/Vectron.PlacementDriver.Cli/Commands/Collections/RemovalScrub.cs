@@ -91,6 +91,8 @@ internal sealed class RemovalScrub(
         while (await ListSurplusAsync(cancellationToken) is [_, ..] shards)
         {
             reportRemaining(shards.Length);
+
+            // RemovalObstacle says why the removal in a shard is blocked. It is empty if nothing blocks the removal.
             var areAllBlocked = shards.All(shard => shard.RemovalObstacle != "");
             blockedRounds = areAllBlocked ? blockedRounds + 1 : 0;
             if (StopReason is not null

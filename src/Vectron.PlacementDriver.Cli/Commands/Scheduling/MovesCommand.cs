@@ -40,9 +40,11 @@ internal static class MovesCommand
                 return new ChangeCommand.Result(
                     $"shard {id} is moving from worker {source} to worker {target}{warning}",
                     "moves",
-                    picture => HasMoved(picture.Shards.GetValueOrDefault(id), source, target) ? 0 : 1,
+                    CountRemaining: picture =>
+                        HasMoved(picture.Shards.GetValueOrDefault(id), source, target) ? 0 : 1,
                     $"shard {id} has moved from worker {source} to worker {target}{warning}")
                 {
+                    // The wait calls this function only while the replica has not moved.
                     FindAbortReason = picture => FindMove(picture, id) is null ? $"the move of shard {id} ended without moving the replica: see 'vectron-pd history --shard {id}'" : null,
                 };
             },
@@ -63,8 +65,7 @@ internal static class MovesCommand
                 var id = session.GetRequired(shard);
                 var warning = (await session.Admin.CancelMoveAsync(change.CancelMove, null, cancellationToken)).Value.Warning;
 
-                // The driver warns only if the target has already joined the shard. It then rolls the move back: a move
-                // without a target removes the new replica.
+                // The driver warns only if the target has already joined the shard. It then rolls the move back.
                 if (warning.Length == 0)
                 {
                     return new ChangeCommand.Result($"the move of shard {id} is cancelled");
@@ -73,7 +74,8 @@ internal static class MovesCommand
                 return new ChangeCommand.Result(
                     $"the move of shard {id} is being rolled back{FormatWarningSuffix(warning)}",
                     "rollbacks",
-                    picture => FindMove(picture, id) is { TargetWorkerId: 0 } ? 1 : 0,
+                    // A rollback is a move without a target (id 0), which removes the new replica.
+                    CountRemaining: picture => FindMove(picture, id) is { TargetWorkerId: 0 } ? 1 : 0,
                     $"the move of shard {id} has been rolled back");
             },
             IsLongRunning = true,

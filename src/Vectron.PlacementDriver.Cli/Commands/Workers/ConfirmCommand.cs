@@ -49,6 +49,8 @@ internal static class ConfirmCommand
 
             CommandOutput.Show(scrubReport, session.IsJsonOutput);
             CommandOutput.WriteError($"worker {workerId} is not confirmed: {obstacle}");
+
+            // Break is set if a connection broke during a search, which stopped the scrub.
             return scrubReport.Break is null ? ExitCode.Refused : ExitCode.No;
         }
 

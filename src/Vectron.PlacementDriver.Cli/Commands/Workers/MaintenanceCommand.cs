@@ -39,6 +39,8 @@ internal static class MaintenanceCommand
             {
                 var (worker, untilUnixMs) = (change.SetMaintenance.WorkerId, change.SetMaintenance.UntilUnixMs);
                 var waiter = new MaintenanceWaiter(session.Admin, worker, TimeProvider.System);
+
+                // An end time of 0 ends the maintenance.
                 var waitsForStop = untilUnixMs != 0 && session.Get(ChangeWaiter.WaitOption);
                 if (waitsForStop && await waiter.FindRefusalAsync(cancellationToken) is { } refusal)
                 {
@@ -66,6 +68,7 @@ internal static class MaintenanceCommand
         TimeSpan GetRouteTtl(Session session) => Durations.Parse(session.Get(routeTtl))!.Value;
     }
 
+    // Returns 0 to end the maintenance. `routeWait` is the time that --wait spends on cached routes; zero without it.
     private static long ComputeEndUnixMs(string text, TimeSpan routeWait)
     {
         if (text == "0")

@@ -81,11 +81,12 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
         {
             var listing = await CopyListing.ReadAsync(admin, new DescribeCopiesRequest { WorkerId = workerId }, cancellationToken);
 
-            // MayBeStopped is set during the maintenance, and until the worker's first heartbeat after it.
             CopyDescription[] copies = [.. listing.GetCopiesOnWorker(workerId)];
 
-            // TakesPart says that the replica runs and knows its leader. Older drivers do not send that field.
-            var remaining = copies.Count(copy => copy.MayBeStopped || copy.Obstacle.Length > 0 || copy is { HasTakesPart: true, TakesPart: false });
+            // MayBeStopped is set during the maintenance, and until the worker's first heartbeat after it. TakesPart
+            // says that the replica runs and knows its leader. Older drivers do not send TakesPart.
+            var remaining = copies.Count(copy =>
+                copy.MayBeStopped || copy.Obstacle.Length > 0 || copy is { HasTakesPart: true, TakesPart: false });
             reportProgress(remaining);
             if (remaining == 0)
             {
@@ -121,11 +122,11 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
         return null;
     }
 
-    // If no shard would lose its quorum, LosingQuorum lists the shards that would lose their last complete copy.
     private static string? FindLoss(CanStopResponse stopImpact) => stopImpact switch
     {
         { ShardsLosingQuorum: > 0 and var count } =>
             $"{Plural.Of(count, "shard")} would have no majority, such as shard {stopImpact.LosingQuorum[0]}",
+        // If no shard would lose its quorum, LosingQuorum lists the shards that would lose their last complete copy.
         { CanStop: false } => $"it holds the last complete copy of shard {stopImpact.LosingQuorum[0]}",
         { ConflictingWorkerIds: [var otherId, ..], ShardsLosingQuorumWithMaintenance: var count } =>
             $"{Plural.Of(count, "shard")} would have no majority, because worker {otherId} is in maintenance",
