@@ -158,8 +158,8 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
             .Where(file => BelongsTo(file, state.Identity!) && !HasNewerIds(file, state)),
     ];
 
-    // Id counters never go back, so such a file shows that the cluster was reset to older data. The log index can catch
-    // up with the file's before any worker returns and freezes the cluster.
+    // Ids never go back, so a backup with newer ids shows that the cluster was reset to older data. Such a backup must
+    // be kept. Its log index alone does not reveal the reset, because the reset cluster may reach that index again.
     private static bool HasNewerIds(string file, PlacementSnapshot state) => MatchTotals(file, totals =>
         totals.GetProperty("nextWorkerId").GetUInt64() > state.NextWorkerId
         || totals.GetProperty("nextShardId").GetUInt64() > state.NextShardId);
@@ -186,6 +186,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
             remaining = input.Length - footer.Length - input.Position;
         }
 
+        // The last line ends with the quoted hash and two closing braces.
         return Encoding.UTF8.GetString(footer).Contains($"\"{Convert.ToHexStringLower(hash.GetCurrentHash())}\"}}}}", StringComparison.Ordinal);
     }
 
@@ -265,7 +266,10 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
             }
         }
 
-        return backups.OrderByDescending(backup => backup.Index).ThenBy(backup => backup.Time > now).ThenByDescending(backup => backup.Time);
+        // Among backups of the same index, those with a time in the future come last.
+        return backups.OrderByDescending(backup => backup.Index)
+            .ThenBy(backup => backup.Time > now)
+            .ThenByDescending(backup => backup.Time);
     }
 
     [GeneratedRegex(@"^(?<time>[0-9T]+Z)-(?<owner>.+)-index-(?<index>[0-9]+)(\.extra)?\.jsonl\z")]

@@ -95,7 +95,7 @@ internal sealed partial class BackupSchedule : BackgroundService
 
         try
         {
-            var state = await replication.ReadAsync(DateTime.MaxValue, cancellationToken);
+            var state = await replication.ReadAsync(deadline: DateTime.MaxValue, cancellationToken);
             var timeout = MinHangTimeout + TimeSpan.FromSeconds(state.Shards.Count / ShardsPerSecond);
             await RunAndReportHangAsync(() => SaveIfDue(folder, state, isExtra), timeout, cancellationToken);
         }

@@ -24,6 +24,8 @@ internal sealed partial class BackupService(
         // The state is immutable: even a slow reader gets a consistent state, as of one log index.
         var snapshot = await calls.ReadAsync(context);
         var cancellationToken = context.CancellationToken;
+
+        // MaxVersion is the newest format (a feature level) that the caller can read; 0 means 1.
         var formatLevel = (int)Math.Clamp(request.MaxVersion, 1, int.MaxValue);
         var description = CreateDescription(snapshot, formatLevel);
         if (description.Omissions.Count > 0)

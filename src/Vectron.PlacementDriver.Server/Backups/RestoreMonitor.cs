@@ -10,6 +10,7 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// </summary>
 internal sealed class RestoreMonitor(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
+    // The restore that this leader is watching; 0 for none.
     private ulong restoreId;
     private int partCount;
     private long lastProgressTimestamp;

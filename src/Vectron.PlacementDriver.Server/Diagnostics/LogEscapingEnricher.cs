@@ -21,6 +21,7 @@ internal sealed class LogEscapingEnricher : ILogEventEnricher
                 continue;
             }
 
+            // VisibleText returns the same string instance if nothing needs escaping.
             var escaped = VisibleText.Of(text);
             if (!ReferenceEquals(escaped, text))
             {

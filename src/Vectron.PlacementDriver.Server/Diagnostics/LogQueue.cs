@@ -29,6 +29,7 @@ internal sealed class LogQueue : ILogEventSink, ILoggingFailureListener, IAsyncL
     /// <param name="capacity">The number of lines that may wait.</param>
     public LogQueue(Action<LoggerSinkConfiguration> writeTo, int capacity = 10_000) => output = new LoggerConfiguration()
         .MinimumLevel.Verbose()
+        // This object is both the monitor of the queue and the listener that is told of dropped lines.
         .WriteTo.Fallible(sink => sink.Async(writeTo, capacity, blockWhenFull: false, monitor: this), this)
         .CreateLogger();
 

@@ -14,6 +14,8 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 /// <param name="console">The console's stream for the same output.</param>
 internal sealed class PipeSink(ITextFormatter formatter, Stream pipe, Stream console) : ILogEventSink
 {
+    private const int StandardOutput = 1;
+
     // EPIPE. .NET reports the error number as the exception's HResult.
     private const int BrokenPipe = 32;
 
@@ -32,7 +34,8 @@ internal sealed class PipeSink(ITextFormatter formatter, Stream pipe, Stream con
 
         // Do not use this sink if standard output is a regular (seekable) file. The stream would keep its own offset,
         // and overwrite what standard error has written to the same file.
-        var output = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, bufferSize: 0);
+        var output = new FileStream(
+            new SafeFileHandle(StandardOutput, ownsHandle: false), FileAccess.Write, bufferSize: 0);
         if (output.CanSeek)
         {
             output.Dispose();

@@ -34,10 +34,11 @@ internal sealed class WorkerHealthMonitor(IReplicationHost replication, TimeProv
         {
             try
             {
-                // Without a leader the read would block, which would delay a shutdown.
+                // Read only while the node is serving (WaitingFor is empty). Without a leader the read would block,
+                // which would delay a shutdown.
                 if (replication.Status.WaitingFor.Length == 0)
                 {
-                    return await replication.ReadAsync(DateTime.MaxValue, stoppingToken);
+                    return await replication.ReadAsync(deadline: DateTime.MaxValue, stoppingToken);
                 }
             }
             catch (ReplicationException)

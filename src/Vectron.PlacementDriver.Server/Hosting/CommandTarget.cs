@@ -21,6 +21,7 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
     /// <summary>Reads the connection settings from the flags and the environment. Errors in other settings are ignored.</summary>
     public static CommandTarget Read(CommandLine commandLine, SettingErrors errors, Func<string, string?> getVariable)
     {
+        // An empty configuration takes the place of appsettings.json, which is not read here.
         var values = SettingValues.Merge(
             commandLine.Values,
             getVariable,

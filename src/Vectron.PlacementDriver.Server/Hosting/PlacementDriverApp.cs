@@ -53,7 +53,7 @@ internal static class PlacementDriverApp
             .AddHostedService<BackupSchedule>()
             .AddHostedService<StartupAnnouncement>()
             .AddHostedService<CallDrain>()
-            .AddHostedService<FailedLoopCheck>(); // Registered last, so that it runs before anything is stopped.
+            .AddHostedService<FailedLoopCheck>(); // Services stop in reverse order, so this check runs first.
 
         var app = builder.Build();
         MapListeners(app, options, mapPeers);

@@ -52,13 +52,13 @@ internal static class OfflineCommands
             switch (args)
             {
                 case [InspectCommand, var path]:
-                    await InspectAsync(path, null, output, cancellationToken);
+                    await InspectAsync(path, index: null, output, cancellationToken);
                     return ServerExitCode.Ok;
                 case [InspectCommand, var path, var index]:
                     await InspectAsync(path, ParseIndex(index), output, cancellationToken);
                     return ServerExitCode.Ok;
                 case [DumpCommand, var path]:
-                    SnapshotCodec.Write((await ReadStateAsync(path, null, cancellationToken)).State, output);
+                    SnapshotCodec.Write((await ReadStateAsync(path, index: null, cancellationToken)).State, output);
                     return ServerExitCode.Ok;
                 case [DumpCommand, var path, var index]:
                     SnapshotCodec.Write((await ReadStateAsync(path, ParseIndex(index), cancellationToken)).State, output);
@@ -188,7 +188,14 @@ internal static class OfflineCommands
 
         // A backup has no node identity and no log, so its ids are empty and all its log indexes are the state's index.
         return index is null || index == state.AppliedIndex
-            ? new OfflineState(0, 0, "", state.AppliedIndex, state.AppliedIndex, state.AppliedIndex, state)
+            ? new OfflineState(
+                NodeId: 0,
+                ClusterNumber: 0,
+                ClusterUid: "",
+                OldestIndex: state.AppliedIndex,
+                CommitIndex: state.AppliedIndex,
+                LastIndex: state.AppliedIndex,
+                State: state)
             : throw new DataDirectoryException($"{path} is a backup and has only the state at index {state.AppliedIndex}");
     }
 

@@ -34,6 +34,7 @@ internal sealed record PageMove(
         MoveProgress.DescribeWait(state, shard),
         move.Reason);
 
+    // Returns 0 if the lag is unknown: the target is not catching up, or has not reported an applied index.
     private static ulong GetTargetLag(ShardMove move)
     {
         var appliedIndex = move.Phase == MovePhase.CatchingUp ? move.GetEvidence(move.TargetId).AppliedIndex : 0;

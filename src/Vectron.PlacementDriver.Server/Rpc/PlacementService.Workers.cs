@@ -44,18 +44,18 @@ internal sealed partial class PlacementService
             return RefuseHeartbeat(WorkerRule.NotFound(command.WorkerId), snapshot);
         }
 
+        // A heartbeat that needed no log entry is not in the state yet, so its time comes with the outcome.
         context.GetHttpContext().Features.Get<HeartbeatConnection>()?.RecordAnswer(worker.Id, outcome.HeartbeatUnixMs ?? worker.LastHeartbeatUnixMs);
 
-        // A worker that runs a shard that was never assigned to it is refused, unless the driver's own state may be
-        // outdated. That is so if the cluster is frozen, or if the worker reports ids or epochs newer than the
-        // driver's (ShowsLaterState). Such a worker gets the normal response below, with an empty assignment list.
+        // A worker that reports ids or epochs newer than the driver's is not refused, because the driver's own state
+        // may be outdated. The same holds in a frozen cluster. The worker then gets an empty assignment list below.
         if (worker.ShowsLaterState == true && snapshot.Freeze is null)
         {
             Log.LaterState(logger, worker.Id, worker.RaftAddress);
         }
         else if (worker.StrangeShardId != 0 && snapshot.Freeze is null)
         {
-            // StrangeShardId is a shard that the worker runs but that was never assigned to it.
+            // Refuse a worker that runs a shard that was never assigned to it.
             Log.StrangeShard(logger, worker.Id, worker.RaftAddress, worker.StrangeShardId);
             return RefuseHeartbeat(
                 $"worker '{worker.Id}' runs shard {worker.StrangeShardId}, which was never assigned to it: its data directory belongs to another worker or cluster",

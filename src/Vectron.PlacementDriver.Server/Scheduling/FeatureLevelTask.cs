@@ -49,8 +49,10 @@ internal sealed class FeatureLevelTask(IReplicationHost replication, PlacementDr
         return level > state.FeatureLevel ? new RaiseFeatureLevel(level) : null;
     }
 
+    // The timestamp is 0 until the first query.
     private bool IsQueryDue() => lastQueryTimestamp == 0 || time.GetElapsedTime(lastQueryTimestamp) >= QueryInterval;
 
+    // A member that did not answer has level 0, which prevents a raise. An empty list also gives 0.
     private static int GetHighestCommonLevel(ImmutableArray<MemberReport> members) =>
         members.Select(member => member.MaxFeatureLevel).DefaultIfEmpty().Min();
 }

@@ -18,7 +18,8 @@ internal sealed partial class FreezeMonitor(IReplicationHost replication, TimePr
     /// <inheritdoc/>
     public Command? GetNextCommand()
     {
-        // Wait until the node has replayed its log: a freeze in the log may have ended long ago.
+        // Wait until the node is serving (WaitingFor is empty) and has replayed its log, because a freeze in the log
+        // may have ended long ago.
         var status = replication.Status;
         if (status.WaitingFor.Length > 0 || status.AppliedIndex < status.CommitIndex)
         {

@@ -23,6 +23,7 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
     // Loads change slowly, and computing them scans every replica.
     private static readonly TimeSpan LoadRefreshInterval = TimeSpan.FromSeconds(10);
 
+    // The Raft term in which this node leads; 0 while it is not the leader.
     private long term;
     private long leaderSinceTimestamp;
     private long lastCheckTimestamp;

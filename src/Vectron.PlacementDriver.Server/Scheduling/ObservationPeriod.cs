@@ -12,6 +12,7 @@ internal sealed class ObservationPeriod(IReplicationHost replication, TimeProvid
     private static readonly TimeSpan MaxCheckGap = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan MaxClockDrift = TimeSpan.FromSeconds(1);
 
+    // The Raft term in which this node leads; 0 while it is not the leader.
     private long term;
     private long lastCheckTimestamp;
 

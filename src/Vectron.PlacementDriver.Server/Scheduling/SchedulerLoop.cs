@@ -93,13 +93,14 @@ internal sealed partial class SchedulerLoop(
         using var timeout = new CancellationTokenSource(ProposalTimeout, time);
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stoppingToken);
         var (outcome, _) = await replication.ProposeAsync(command, key: null, DateTime.MaxValue, linkedSource.Token);
+
+        // Log each outcome, except the success of the two commands that are proposed very often.
         if (!outcome.IsAccepted)
         {
             Log.Refused(logger, command.GetType().Name, outcome.Message);
         }
         else if (command is not (RecordSteadyBeats or MarkWorkersSuspect))
         {
-            // These two commands can be proposed too often to be logged.
             Log.CarriedOut(logger, command.GetType().Name);
         }
     }

@@ -50,6 +50,7 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
 
         lock (sync)
         {
+            // If no state matches, the default tuple has a null State.
             return states.LastOrDefault(archived => archived.State.Revision <= revision).State;
         }
     }

@@ -93,6 +93,7 @@ internal sealed class AccessControl(
     private static string GetMethodName(HttpContext context, Endpoint endpoint) =>
         endpoint.Metadata.GetMetadata<GrpcMethodMetadata>()?.Method.FullName ?? context.Request.Path;
 
+    // On a gRPC listener, an endpoint without a gRPC method is the framework's placeholder for unknown methods.
     private static bool IsPlaceholder(HttpContext context, Endpoint endpoint) =>
         context.Features.Get<ListenerFeature>()?.ListenerKind != ListenerKind.Http && endpoint.Metadata.GetMetadata<GrpcMethodMetadata>() is null;
 }

@@ -13,13 +13,15 @@ internal static class PlainTextRefusal
 {
     private const int Http2PrefaceLength = 24;
     private const int FrameHeaderLength = 9;
+    private const int LengthLowByteOffset = 2;
+    private const int FrameTypeOffset = 3;
     private const byte HeadersFrameType = 1;
     private const byte SettingsFrameType = 4;
     private const byte GoAwayFrameType = 7;
     private const int InadequateSecurityErrorCode = 0xc;
 
     // The first bytes of every HTTP/2 connection.
-    private static readonly byte[] Http2Preface = "PRI"u8.ToArray();
+    private static readonly byte[] PrefaceStart = "PRI"u8.ToArray();
 
     private static readonly byte[] Http1Response =
         "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Type: text/plain\r\n\r\nthis address speaks TLS: use https\n"u8.ToArray();
@@ -72,9 +74,9 @@ internal static class PlainTextRefusal
     private static async Task WriteErrorResponseAsync(ConnectionContext connection, CancellationToken cancellationToken)
     {
         var (input, output) = (connection.Transport.Input, connection.Transport.Output);
-        var read = await input.ReadAtLeastAsync(Http2Preface.Length, cancellationToken);
-        var isHttp2 = read.Buffer.Length >= Http2Preface.Length
-            && read.Buffer.Slice(0, Http2Preface.Length).ToArray().SequenceEqual(Http2Preface);
+        var read = await input.ReadAtLeastAsync(PrefaceStart.Length, cancellationToken);
+        var isHttp2 = read.Buffer.Length >= PrefaceStart.Length
+            && read.Buffer.Slice(0, PrefaceStart.Length).ToArray().SequenceEqual(PrefaceStart);
         if (isHttp2)
         {
             input.AdvanceTo(read.Buffer.Start);
@@ -114,7 +116,7 @@ internal static class PlainTextRefusal
 
             var header = buffer.Slice(bytesToSkip, FrameHeaderLength).ToArray();
             input.AdvanceTo(buffer.GetPosition(bytesToSkip + FrameHeaderLength));
-            if (header[3] == HeadersFrameType)
+            if (header[FrameTypeOffset] == HeadersFrameType)
             {
                 return;
             }
@@ -129,8 +131,8 @@ internal static class PlainTextRefusal
     private static byte[] CreateGoAwayFrame(ReadOnlySpan<byte> reason)
     {
         var frame = new byte[FrameHeaderLength + 8 + reason.Length];
-        frame[2] = (byte)(8 + reason.Length);
-        frame[3] = GoAwayFrameType;
+        frame[LengthLowByteOffset] = (byte)(8 + reason.Length);
+        frame[FrameTypeOffset] = GoAwayFrameType;
         BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(FrameHeaderLength + 4), InadequateSecurityErrorCode);
         reason.CopyTo(frame.AsSpan(FrameHeaderLength + 8));
         return frame;

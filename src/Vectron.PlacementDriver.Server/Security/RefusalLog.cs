@@ -56,7 +56,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void Flood(EndPoint? from)
     {
         var address = FormatAddress(from);
-        if (ShouldLog($"{address} floods", ""))
+        if (ShouldLog($"{address} floods", entryKey: ""))
         {
             Log.Flood(logger, address);
         }
@@ -69,7 +69,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void Tarpit(EndPoint? from)
     {
         var address = FormatAddress(from);
-        if (ShouldLog($"{address} waits", ""))
+        if (ShouldLog($"{address} waits", entryKey: ""))
         {
             Log.Tarpit(logger, address);
         }
@@ -79,7 +79,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void Handshake(EndPoint? from, ListenerKind kind)
     {
         var address = FormatAddress(from);
-        if (ShouldLog($"{address} {kind} handshake", ""))
+        if (ShouldLog($"{address} {kind} handshake", entryKey: ""))
         {
             Log.Handshake(logger, address, GetFlagName(kind));
         }
@@ -89,7 +89,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void PlainText(EndPoint? from, ListenerKind kind)
     {
         var address = FormatAddress(from);
-        if (ShouldLog($"{address} {kind} plain text", ""))
+        if (ShouldLog($"{address} {kind} plain text", entryKey: ""))
         {
             Log.PlainText(logger, address, GetFlagName(kind));
         }
@@ -98,7 +98,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     /// <summary>Logs that a connection was closed because too many connections are open.</summary>
     public void TooMany(int limit)
     {
-        if (ShouldLog("too many connections", "", isSubjectToMaxSources: false))
+        if (ShouldLog("too many connections", entryKey: "", isSubjectToMaxSources: false))
         {
             Log.TooMany(logger, limit);
         }

@@ -43,6 +43,7 @@ internal sealed class TlsMaterial
     /// </exception>
     public static SslStreamCertificateContext ReadContext(string certificatePath, string keyPath, X509Certificate2Collection otherIssuers)
     {
+        // The file's first entry is the certificate itself; the rest are its issuers.
         X509Certificate2Collection issuers = [.. TrustedAuthorities.ReadCertificates(certificatePath).Skip(1), .. otherIssuers];
 
         // Build the chain offline, so that a URL in a certificate cannot trigger a download.

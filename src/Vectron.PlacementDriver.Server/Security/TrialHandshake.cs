@@ -18,6 +18,7 @@ internal static class TrialHandshake
     // The pipes run their readers inline, so the whole handshake runs on the caller's thread.
     private static async Task<string?> RunHandshakeAsync(TlsMaterial tls)
     {
+        // A threshold of 0 means that a writer never pauses.
         var inlineOptions = new PipeOptions(readerScheduler: PipeScheduler.Inline, pauseWriterThreshold: 0, useSynchronizationContext: false);
         var (toServer, toClient) = (new Pipe(inlineOptions), new Pipe(inlineOptions));
         using var server = new SslStream(new DuplexPipeStream(toServer.Reader, toClient.Writer));

@@ -72,7 +72,8 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
             return duration;
         }
 
-        errors.Add(values[setting], $"must be a duration from {GetText(min)} to {GetText(max)} ({DurationFormatDescription})");
+        errors.Add(
+            values[setting], $"must be a duration from {Format(min)} to {Format(max)} ({DurationFormatDescription})");
         return min;
     }
 
@@ -208,7 +209,7 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
     // not trimmed.
     private string GetText(Setting setting) => values[setting] is { Source: SettingSource.CommandLine } flag ? flag.Text : values[setting].Text.Trim();
 
-    private static string GetText(TimeSpan duration) => duration.TotalSeconds >= 1
+    private static string Format(TimeSpan duration) => duration.TotalSeconds >= 1
         ? string.Create(CultureInfo.InvariantCulture, $"{duration.TotalSeconds}s")
         : string.Create(CultureInfo.InvariantCulture, $"{duration.TotalMilliseconds}ms");
 }

@@ -30,6 +30,7 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
 
     private const double SmoothingFactor = 0.25;
     private const int MaxIdleWindows = 4;
+    private const int NoLimit = int.MaxValue;
 
     private static readonly TimeSpan Window = TimeSpan.FromMilliseconds(50);
 
@@ -38,8 +39,8 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
     private int finishedInWindow;
     private long refusedCount;
     private long refusedCountAtWindowStart;
-    private volatile int limit = int.MaxValue;
-    private volatile EncodedStatus refusal = EncodedStatus.Of(Status.DefaultSuccess);
+    private volatile int limit = NoLimit;
+    private volatile EncodedStatus refusal = EncodedStatus.Of(Status.DefaultSuccess); // Replaced by UpdateLimit.
     private long windowStartTimestamp = time.GetTimestamp();
     private TimeSpan overloadDuration;
     private TimeSpan timeWithoutRefusals;
@@ -52,7 +53,7 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
     public long RefusedCount => Volatile.Read(ref refusedCount);
 
     /// <summary>Whether the limiter is shedding load.</summary>
-    public bool IsShedding => limit != int.MaxValue;
+    public bool IsShedding => limit != NoLimit;
 
     /// <summary>
     /// Returns the status with which to refuse a new call, or null if the call is admitted. Bulk calls can be retried
@@ -142,7 +143,7 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
 
     private void StopShedding()
     {
-        limit = int.MaxValue;
+        limit = NoLimit;
         overloadDuration = timeWithoutRefusals = TimeSpan.Zero;
     }
 

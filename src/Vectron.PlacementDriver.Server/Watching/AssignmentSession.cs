@@ -26,7 +26,8 @@ internal sealed class AssignmentSession(
     /// <exception cref="OperationCanceledException">The watch was cancelled.</exception>
     public async Task RunAsync(long? afterRevision, CancellationToken cancellationToken)
     {
-        var sentRevision = afterRevision ?? -1;
+        const long noRevision = -1;
+        var sentRevision = afterRevision ?? noRevision;
         var needsSnapshot = afterRevision is null;
         var confirmation = confirmer.ConfirmAsync(cancellationToken);
         while (true)
@@ -67,6 +68,8 @@ internal sealed class AssignmentSession(
         var response = CreateProgressResponse(snapshot, TimeSpan.Zero);
         // Picture is the protocol's name for a full snapshot.
         response.Step = needsSnapshot ? WatchStep.Picture : WatchStep.Changes;
+
+        // The snapshot of a list has only one part, which is both the first and the last.
         (response.First, response.Last) = (needsSnapshot, needsSnapshot);
         response.FromRevision = needsSnapshot ? 0 : sentRevision;
         response.State = new StateView

@@ -13,7 +13,7 @@ internal sealed class ProgressConfirmer(IReplicationHost replication, TimeProvid
         var startTimestamp = time.GetTimestamp();
         try
         {
-            _ = await replication.ReadAsync(DateTime.MaxValue, cancellationToken);
+            _ = await replication.ReadAsync(deadline: DateTime.MaxValue, cancellationToken);
             return time.GetElapsedTime(startTimestamp);
         }
         catch (ReplicationException)

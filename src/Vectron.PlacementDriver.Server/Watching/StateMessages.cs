@@ -88,6 +88,7 @@ internal static class StateMessages
     /// <summary>Converts a shard, using its current epoch instead of the published epoch.</summary>
     public static ShardView Of(Shard shard)
     {
+        // Without Published, the RouteEpoch and RouteReplicas that CreateBaseView reads are the current values.
         var view = CreateBaseView(shard with { Published = null });
         view.Bootstrapped = shard.Bootstrapped;
         view.Retiring = shard.Retiring;

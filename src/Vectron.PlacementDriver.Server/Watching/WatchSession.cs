@@ -22,6 +22,7 @@ internal sealed class WatchSession(
     /// <exception cref="OperationCanceledException">The watch was cancelled.</exception>
     public async Task RunAsync(long? afterRevision, CancellationToken cancellationToken)
     {
+        // This revision is older than any in the feed, so a new watcher first gets a snapshot.
         const long noRevision = -1;
         var revision = sentRevision = afterRevision ?? noRevision;
         var confirmation = confirmer.ConfirmAsync(cancellationToken);

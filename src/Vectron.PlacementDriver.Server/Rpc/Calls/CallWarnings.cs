@@ -61,15 +61,17 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
     /// <param name="call">The call.</param>
     public void Record(Command command, ImmutableArray<string> forecast, PlacementSnapshot after, ServerCallContext call)
     {
-        // The warnings about a lost disk or a creation need no forecast, only the state after the command. A creation
-        // with options comes from an operator and is always checked. Other creations are sampled, except in dry runs.
+        // A lost disk and a creation need no forecast, so they are checked here. A creation with options comes from an
+        // operator and is always checked. Other creations are sampled, except in dry runs.
         var isCheckedNow = command switch
         {
             DeclareDiskLost or CreateCollection { Options: not null } => true,
             CreateCollection => DryRunContext.Of(call) is not null || ShouldSampleCreation(),
             _ => false,
         };
-        var warnings = isCheckedNow ? ChangeWarnings.Of(command, after, after) : forecast;
+
+        // The checks of these two commands never read the earlier state, so the later state fills both parameters.
+        var warnings = isCheckedNow ? ChangeWarnings.Of(command, before: after, after: after) : forecast;
         if (warnings.IsEmpty)
         {
             return;

@@ -44,6 +44,8 @@ internal sealed class DryRunContext(bool includePlan)
     {
         var copy = new PlacementStateMachine();
         copy.Restore(state);
+
+        // CheckFeatureLevel returns a refusal, or null if the cluster's feature level allows the command.
         var outcome = command.CheckFeatureLevel(state)
             ?? copy.Apply(new CommandBatch(nowUnixMs, [new Proposal(Guid.Empty, command)]), state.AppliedIndex + 1).Single();
         return (outcome, copy);

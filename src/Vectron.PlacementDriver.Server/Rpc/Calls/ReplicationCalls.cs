@@ -161,6 +161,7 @@ internal sealed class ReplicationCalls(
     /// </exception>
     public CancellationToken GetDeadlineToken(ServerCallContext call)
     {
+        // gRPC reports a missing deadline as DateTime.MaxValue.
         if (call.Deadline != DateTime.MaxValue)
         {
             return call.CancellationToken;

@@ -39,7 +39,8 @@ internal static class ClusterDescription
         };
         response.Nodes.AddRange(DescribeNodes(snapshot, members).OrderBy(node => node.NodeId));
 
-        // This node's status is newer than its report, which may date from before an election.
+        // If this node answered the survey (Problem is empty), use its current reason for not serving. Its report may
+        // date from before an election.
         if (response.Nodes.FirstOrDefault(node => node.NodeId == localNode.NodeId) is { Problem: "" } self)
         {
             self.WaitingFor = localNode.WaitingFor;

@@ -52,6 +52,7 @@ internal sealed record HistoryFilter(
         return response;
     }
 
+    // A criterion that is 0, empty or null matches every entry.
     private bool Matches(HistoryEntry entry) =>
         entry.Revision > AfterRevision
         && (WorkerId == 0 || entry.WorkerId == WorkerId)

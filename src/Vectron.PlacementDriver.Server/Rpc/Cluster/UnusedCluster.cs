@@ -34,6 +34,8 @@ internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost rep
 
         var members = await calls.WithDeadlineAsync(
             context, token => new ValueTask<ImmutableArray<MemberReport>>(replication.DescribeMembersAsync(token)));
+
+        // A member that did not answer has level 0, which prevents a raise. An empty list also gives 0.
         var commonLevel = members.Select(member => member.MaxFeatureLevel).DefaultIfEmpty().Min();
         var raised = state with { FeatureLevel = Math.Max(state.FeatureLevel, commonLevel) };
         EnsureLevelSuffices(raised, backupLevel, members);

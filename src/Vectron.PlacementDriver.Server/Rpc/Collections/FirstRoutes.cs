@@ -32,7 +32,7 @@ internal sealed class FirstRoutes
     private static readonly TimeSpan DeadlineMargin = TimeSpan.FromMilliseconds(400);
 
     // If a collection reuses a deleted collection's name, its routes are held back for up to 12 s. Vectron's clients
-    // allow a call only 10 s, so CreateCollection takes over this part of the wait.
+    // allow a call only 10 s, so the first 3 s of the wait are spent in CreateCollection.
     private static readonly TimeSpan CreationPause = TimeSpan.FromSeconds(3);
 
     private readonly NewCollections newCollections;
@@ -92,7 +92,7 @@ internal sealed class FirstRoutes
     {
         // Each poll (IsHeld) updates hold and snapshot. If a hold remains after the wait, the call's deadline is near.
         var hold = RouteHold.None;
-        if (!await TryWaitWhileAsync(IsHeld, TimeSpan.MaxValue, call))
+        if (!await TryWaitWhileAsync(IsHeld, limit: TimeSpan.MaxValue, call))
         {
             call.CancellationToken.ThrowIfCancellationRequested();
             throw gate.IsClosed

@@ -123,6 +123,7 @@ internal sealed class NewCollections
             collection.Routes.LowestShardId, static (_, end) => new Progress(end), endUnixMs);
     }
 
+    // Called for each new state. The changes are null if the whole state was replaced.
     private void Record(PlacementSnapshot state, StateChanges? changes)
     {
         // Always overwrite the offset, even with a lower value. After a wall clock was set back, the cluster clock runs
@@ -166,7 +167,7 @@ internal sealed class NewCollections
         // When the hold ends at the latest.
         public long EndUnixMs => endUnixMs;
 
-        // The revision of the last state that was examined.
+        // The revision of the last state that was examined; -1 for none.
         public long Revision { get; set; } = -1;
 
         // When the last of the collection's workers got the new shards in the answer to a heartbeat. Null while a

@@ -66,6 +66,8 @@ internal sealed partial class WorkerAddressChecker(RaftAddressIndex addressIndex
 
         string[] addresses = [worker.GrpcAddress, newGrpcAddress];
         var bothAddresses = string.Join(" and ", addresses.Order(StringComparer.OrdinalIgnoreCase));
+
+        // Add returns true only for a new notice, so a repeated conflict is not logged again.
         if (notices.Add($"two workers, {bothAddresses}, register with the same raft address {worker.RaftAddress} and are both treated as worker {worker.Id}: give each its own address"))
         {
             Log.SameAddress(logger, worker.RaftAddress, bothAddresses, worker.Id);

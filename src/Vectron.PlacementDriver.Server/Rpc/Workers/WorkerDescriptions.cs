@@ -26,6 +26,8 @@ internal static class WorkerDescriptions
         var descriptions = listAbsent
             ? snapshot.AbsentWorkers.Values.Where(absentWorker => absentWorker.Worker.Id > afterWorkerId).Select(absentWorker => Describe(snapshot, absentWorker))
             : snapshot.Workers.Values.Where(worker => worker.Id > afterWorkerId).Select(worker => Describe(snapshot, worker));
+
+        // One extra worker is read to learn whether another page follows.
         foreach (var worker in descriptions.Take(pageSize + 1))
         {
             if (response.Workers.Count == pageSize)
