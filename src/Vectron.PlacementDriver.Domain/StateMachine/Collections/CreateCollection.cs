@@ -98,6 +98,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         return CommandOutcome.Accepted();
     }
 
+    // In the options, a shard count or replication factor of 0 stands for the cluster's setting.
     private int GetShardCount(PlacementDraft draft) => Options?.Shards > 0 ? Options.Shards : draft.Settings.ShardsPerCollection;
 
     private int GetReplicationFactor(PlacementDraft draft) => Options?.ReplicationFactor > 0 ? Options.ReplicationFactor : draft.Settings.ReplicationFactor;

@@ -49,6 +49,7 @@ public sealed record DeleteCollection(string Name) : Command
         {
             if (draft.FindShard(id) is { } shard)
             {
+                // The collection's splits and merges were ended above, so the shard takes part in none (id 0).
                 ShardRetirement.Start(draft, shard with { ReshapeId = 0 });
             }
         }

@@ -205,6 +205,7 @@ internal static class CopyProof
             return false;
         }
 
+        // An index of 0 is unknown.
         return other.AppliedIndex == replica.AppliedIndex || other.AppliedIndex == 0 || replica.AppliedIndex == 0;
     }
 

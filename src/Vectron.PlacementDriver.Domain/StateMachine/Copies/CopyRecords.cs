@@ -60,7 +60,8 @@ public static class CopyRecords
     internal static Shard WithReason(this Shard shard, PlacementDraft draft, ulong workerId, CopyReason reason)
     {
         var earlier = shard.FindRecord(workerId);
-        var record = earlier?.Reason >= reason ? earlier.Value : new CopyRecord(workerId, reason, 0);
+        var record = earlier?.Reason >= reason ? earlier.Value : new CopyRecord(workerId, reason, Revision: 0);
+        // Every scrub so far began at or before the current revision, so the next revision outdates them all.
         var updated = shard.WithRecord(workerId, record with { Revision = draft.CurrentRevision + 1 });
 
         // The leader fills a move's target. If the leader's copy is distrusted, the target may not get all vectors.
@@ -98,7 +99,9 @@ public static class CopyRecords
     /// call to <see cref="WithProof"/> as well.
     /// </summary>
     internal static Shard WithoutMark(this Shard shard, ulong workerId) =>
-        shard.WithRecord(workerId, null).WithListedMark(workerId, isMarked: false).WithMissingVector(workerId, null);
+        shard.WithRecord(workerId, record: null)
+            .WithListedMark(workerId, isMarked: false)
+            .WithMissingVector(workerId, vectorId: null);
 
     /// <summary>Returns the shard with a replica recorded as proven.</summary>
     internal static Shard WithProof(this Shard shard, IPlacementState state, ulong workerId) => state.FeatureLevel < FeatureLevels.CopyReasons

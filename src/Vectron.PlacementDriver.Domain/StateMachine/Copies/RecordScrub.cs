@@ -187,7 +187,7 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
             Scrub = record with
             {
                 WasEmpty = true,
-                ComparedRevision = 0,
+                ComparedRevision = 0, // No comparison.
                 ComparedIds = shard.Replicas,
                 AppliedIndex = result.AppliedIndex,
                 CleanUnixMs = isClean ? draft.ClockUnixMs : record.CleanUnixMs,
@@ -216,6 +216,7 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         return record with
         {
             Differences = differences,
+            // A new difference gets the next revision, so that no scrub that has already begun can drop it.
             DifferencesRevision = result.Differences.IsEmpty ? record.DifferencesRevision : draft.CurrentRevision + 1,
         };
 

@@ -22,6 +22,7 @@ internal static class SearchCopies
     /// <summary>Whether a search-only worker can have received all writes to a shard.</summary>
     public static bool CanBeComplete(IPlacementState state, Shard shard, Worker worker)
     {
+        // A worker with the Backfill capability also fetches the vectors that were written before it connected.
         if (state.FeatureLevel < FeatureLevels.SearchCopies || worker.Capabilities.Contains(WorkerCapability.Backfill))
         {
             return true;

@@ -31,6 +31,7 @@ internal static class SurplusRule
     /// <see cref="Surplus.Revision"/>.
     /// </summary>
     public static bool WasCompared(IPlacementState state, Shard shard) =>
+        // Without a Surplus record, a comparison that began at any revision counts.
         shard.Scrub?.Covers(shard.Surplus?.Revision ?? 0, shard.Replicas.Where(id => !state.GetReplica(shard, id).IsDiskLost)) == true;
 
     /// <summary>

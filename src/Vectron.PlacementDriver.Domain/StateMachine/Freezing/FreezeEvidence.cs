@@ -135,6 +135,7 @@ internal static class FreezeEvidence
             ? id
             : GetIdIfNeverIssued(id, draft.NextShardId);
 
+    // workerId, shardId and epoch are the highest reported values that this state has not issued; 0 for none.
     private static void Freeze(PlacementDraft draft, ulong senderId, ulong workerId, ulong shardId, ulong epoch)
     {
         var existingFreeze = draft.Freeze;

@@ -100,6 +100,7 @@ internal static class ReportedMembers
                 continue;
             }
 
+            // Record the leader only if the sender is a known member and the leader is not.
             var memberNamesStranger = shard.IndexOfMember(heartbeat.WorkerId) >= 0 && shard.IndexOfMember(leaderId) < 0;
             if (memberNamesStranger && shard.NamedLeaderId != leaderId)
             {

@@ -31,6 +31,7 @@ internal static class GracePeriod
         var endUnixMs = shard.Replicas.Select(GetGraceEndUnixMs).Order().ElementAt(shard.Replicas.Length / 2);
         return endUnixMs > state.ClockUnixMs ? endUnixMs : 0;
 
+        // When a replica will have been back long enough: 0 if it causes no delay, long.MaxValue if it is not live.
         long GetGraceEndUnixMs(ulong workerId)
         {
             if (!state.IsLive(shard, workerId))

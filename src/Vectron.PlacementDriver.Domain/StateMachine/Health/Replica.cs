@@ -204,7 +204,10 @@ public readonly struct Replica
     /// the first leader several seconds before the others report that they run.
     /// </summary>
     internal bool IsStarting =>
-        this is { Health: ReplicaHealth.Stopped, IsInitialMember: true, HighestAppliedIndex: 0 } && State.IsNew(Shard) && !RunsNeighbour(-1) && !RunsNeighbour(1);
+        this is { Health: ReplicaHealth.Stopped, IsInitialMember: true, HighestAppliedIndex: 0 }
+        && State.IsNew(Shard)
+        && !RunsNeighbour(offset: -1)
+        && !RunsNeighbour(offset: 1);
 
     /// <summary>
     /// Whether the worker has run without a restart since the shard was created. After a restore or import, which the

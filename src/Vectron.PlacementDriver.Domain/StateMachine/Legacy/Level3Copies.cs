@@ -50,6 +50,7 @@ internal static class Level3Copies
         {
             var formerIds = shard.FormerHosts.Where(former => former.WasMember).Select(former => former.WorkerId);
             var memberIds = shard.Replicas.Concat(formerIds).Append(shard.LeavingWorkerId);
+            // The id 0 comes from LeavingWorkerId when no member is leaving.
             if (memberIds.All(id => id == 0 || AlwaysHadFullSnapshots(shard, id)))
             {
                 var complete = draft.GetReplicas(shard).Where(replica => replica.IsRecordedAsComplete);

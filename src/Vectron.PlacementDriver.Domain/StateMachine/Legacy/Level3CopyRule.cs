@@ -52,6 +52,7 @@ internal static class Level3CopyRule
 
     /// <summary>Whether a replica may be replaced by one on another worker.</summary>
     public static bool MayReplace(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target) =>
+        // A source id of 0 means that the move removes no replica.
         sourceId == 0 || (DoMarksAllowRemoval(state, shard, sourceId) && IsReplaceable(state, shard, kind, sourceId, target));
 
     /// <summary>

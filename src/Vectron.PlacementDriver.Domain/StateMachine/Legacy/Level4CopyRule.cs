@@ -38,6 +38,7 @@ internal static class Level4CopyRule
             return true;
         }
 
+        // A later vector count may still prove the replica, so the move waits until it runs out of attempts.
         return target.VectorCount is not null && target.Shard.Move!.Attempts < maxAttempts;
     }
 

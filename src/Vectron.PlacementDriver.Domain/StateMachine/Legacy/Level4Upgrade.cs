@@ -27,6 +27,7 @@ internal static class Level4Upgrade
             ImmutableArray<CopyRecord> records =
             [
                 .. shard.Replicas.Union(shard.MarkedCopies ?? []).Order()
+                    // Revision 0 means that no scrub is too old to clear the reason.
                     .Select(id => new CopyRecord(id, draft.GetReplica(shard, id).DerivedReason, Revision: 0))
                     .Where(record => record.Reason != CopyReason.None),
             ];
@@ -41,6 +42,7 @@ internal static class Level4Upgrade
     /// <summary>Returns a shard with its reasons as lists, for a backup that an older release can read.</summary>
     public static Shard ConvertToLists(Shard shard)
     {
+        // Without lists, exactly the initial members count as complete and proven. Such a shard needs no lists.
         if (shard.CopyRecords is null && shard.Replicas.All(shard.BootstrapMembers.Contains))
         {
             return shard;

@@ -83,6 +83,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     internal string? Validate(string field, int maxBytes) => Code is null ? TextRule.Validate(field, Text, maxBytes) : null;
 
     /// <summary>Whether the message has this code, or is the text that a cluster at feature level 1 stored instead.</summary>
+    /// <remarks>Stored text is recognized only for a code without arguments.</remarks>
     internal bool HasCode(MessageCode code) => Code is null ? Text == Level1Messages.Table.FindTemplate(code) : Code == code;
 
     /// <summary>

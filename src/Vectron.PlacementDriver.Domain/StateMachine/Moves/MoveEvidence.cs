@@ -46,7 +46,8 @@ internal static class MoveEvidence
             {
                 draft.Put(shard with
                 {
-                    Move = move.WithEvidence(new ReplicaEvidence(worker.Id, 0, 0, 0)) with
+                    Move = move.WithEvidence(
+                        new ReplicaEvidence(worker.Id, ShownEpoch: 0, AppliedIndex: 0, RunningSinceUnixMs: 0)) with
                     {
                         ServedLeaderId = move.ServedLeaderId == worker.Id ? 0 : move.ServedLeaderId,
                     },
@@ -121,6 +122,7 @@ internal static class MoveEvidence
             return;
         }
 
+        // A RunningSinceUnixMs of 0 means that the replica does not run. An index of 0 means that none was reported.
         var previous = move.GetEvidence(workerId);
         var runningSinceUnixMs = previous.RunningSinceUnixMs == 0 ? draft.ClockUnixMs : previous.RunningSinceUnixMs;
         var updated = shard with
@@ -146,6 +148,7 @@ internal static class MoveEvidence
             return shard with { Published = null, Move = move with { ServedLeaderId = leaderId } };
         }
 
+        // A heartbeat without an epoch does not show whether the response arrived.
         if (reportedEpoch == 0)
         {
             return shard;

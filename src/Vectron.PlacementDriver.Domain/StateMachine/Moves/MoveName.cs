@@ -21,7 +21,7 @@ public static class MoveName
     /// <summary>Names a move, such as "repair of shard 3 from worker 1 to worker 4".</summary>
     public static CodedMessage Of(ulong shardId, ShardMove move) => Of(shardId, move.Kind, move.SourceId, move.TargetId);
 
-    /// <summary>Names a move.</summary>
+    /// <summary>Names a move. A source or target id of 0 means that the move has no such worker.</summary>
     public static CodedMessage Of(ulong shardId, MoveKind kind, ulong sourceId, ulong targetId)
     {
         var name = ToMessageCode(kind).With();

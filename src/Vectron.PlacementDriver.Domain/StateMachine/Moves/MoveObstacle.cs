@@ -131,6 +131,7 @@ public static class MoveObstacle
             return MessageCode.TargetSilent.With(move.TargetId);
         }
 
+        // RunningSinceUnixMs is 0 until a heartbeat during this move reports the shard as running.
         if (move.GetEvidence(move.TargetId).RunningSinceUnixMs == 0)
         {
             return MessageCode.TargetNotRunning.With(move.TargetId);
@@ -190,6 +191,7 @@ public static class MoveObstacle
     // removed until that worker has caught up or enough time has passed.
     private static CodedMessage? FindRecentRestartObstacle(IPlacementState state, Shard shard, ShardMove move)
     {
+        // The highest index is 0 if no member reports its progress. The fixed catch-up time then applies.
         var requiredUptimeMs = move.GetHighestMemberIndex() == 0 ? state.Settings.CatchUpWaitMs : state.Settings.CatchUpIdleMs;
         foreach (var id in shard.Replicas)
         {

@@ -15,6 +15,7 @@ internal static class MoveSteps
     /// <summary>Begins a move.</summary>
     public static void Begin(PlacementDraft draft, Shard shard, MoveStart start)
     {
+        // A move that only adds a replica has source id 0. A move that only removes a replica has target id 0.
         var removesFirst = start.SourceId != 0 && !draft.IsLive(shard, start.SourceId);
         var phase = removesFirst || start.TargetId == 0 ? MovePhase.RemovalDue : MovePhase.Starting;
         draft.Put(shard with
@@ -30,7 +31,7 @@ internal static class MoveSteps
                 LiveAtStart = draft.CountLiveReplicas(shard),
                 StartedUnixMs = draft.ClockUnixMs,
                 PhaseSinceUnixMs = draft.ClockUnixMs,
-                DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.GetPhaseTimeoutMs(draft, 0),
+                DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.GetPhaseTimeoutMs(draft, attempts: 0),
             },
         });
         if (phase == MovePhase.Starting)
@@ -216,7 +217,7 @@ internal static class MoveSteps
 
     private static Shard WithPhase(PlacementDraft draft, Shard shard, MovePhase phase) => shard with
     {
-        Move = shard.Move!.WithPhase(phase, draft.ClockUnixMs, MoveLimits.GetPhaseTimeoutMs(draft, 0)),
+        Move = shard.Move!.WithPhase(phase, draft.ClockUnixMs, MoveLimits.GetPhaseTimeoutMs(draft, attempts: 0)),
     };
 
     private static void ChangeMembership(PlacementDraft draft, Shard shard, ImmutableArray<ulong> replicas, MovePhase phase)
@@ -240,6 +241,7 @@ internal static class MoveSteps
         draft.MarkListsChanged(changed, requiresAction: true);
     }
 
+    // Records a failed start against a target that does not run the shard. A completed move clears that record.
     private static void RecordStartResult(PlacementDraft draft, ShardMove move, bool isCompleted)
     {
         var hasFailedToStart = move.Phase == MovePhase.Starting && move.GetEvidence(move.TargetId).RunningSinceUnixMs == 0;

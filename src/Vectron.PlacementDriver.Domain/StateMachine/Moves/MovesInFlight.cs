@@ -209,6 +209,7 @@ public sealed class MovesInFlight
             {
                 Moves = counts.Moves + 1,
                 Arriving = counts.Arriving + (isArriving ? 1 : 0),
+                // Sizes are added up only for a target that has reported the size of its disk.
                 IncomingSize = target.Resources.DiskBytes > 0 ? counts.IncomingSize.Add(ReplicaSize.Of(state, shard)) : default,
             };
             movesByTargetZone[target.Location] = CountIntoZone(target.Location) + 1;

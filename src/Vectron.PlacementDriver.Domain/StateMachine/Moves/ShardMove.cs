@@ -106,7 +106,7 @@ public sealed record ShardMove
             }
         }
 
-        return new ReplicaEvidence(workerId, 0, 0, 0);
+        return new ReplicaEvidence(workerId, ShownEpoch: 0, AppliedIndex: 0, RunningSinceUnixMs: 0);
     }
 
     /// <summary>Returns a copy of the move with new evidence about a worker.</summary>

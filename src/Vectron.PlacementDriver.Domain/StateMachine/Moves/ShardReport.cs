@@ -24,7 +24,7 @@ internal readonly record struct ShardReport(
     /// </summary>
     public static ShardReport Of(RecordHeartbeat heartbeat, ulong shardId)
     {
-        var progress = new ShardProgressReport(shardId, 0, 0);
+        var progress = new ShardProgressReport(shardId, AppliedIndex: 0, ShardEpoch: 0);
         foreach (var report in heartbeat.Progress)
         {
             if (report.ShardId == shardId)

@@ -29,6 +29,7 @@ internal static class StalledMoves
             return false;
         }
 
+        // RunningSinceUnixMs is 0 while the target does not report the shard as running.
         var awaitsStart = move.Phase == MovePhase.Starting && move.GetEvidence(move.TargetId).RunningSinceUnixMs == 0;
         var awaitsTarget = move.Phase == MovePhase.CatchingUp || awaitsStart;
         return awaitsTarget && IsStalled(state, move);

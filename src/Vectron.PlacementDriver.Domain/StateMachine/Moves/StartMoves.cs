@@ -103,6 +103,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
             return obstacle;
         }
 
+        // A move without a target (id 0) only removes a replica.
         return start.TargetId == 0
             ? FindRemovalRefusal(context, shard, start)
             : FindTargetRefusal(draft, context, shard, start);

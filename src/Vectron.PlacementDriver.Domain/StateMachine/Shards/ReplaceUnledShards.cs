@@ -41,7 +41,7 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
             if (draft.FindShard(id) is { } shard
                 && ShardBootstrap.FindObstacle(draft, shard) is null
                 && draft.FindCollection(shard.Collection) is { } collection
-                && draft.NextShardId <= uint.MaxValue)
+                && draft.NextShardId <= uint.MaxValue) // Shard ids must fit in 32 bits.
             {
                 Replace(draft, shard, collection, eligible);
             }
@@ -55,6 +55,7 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
         var allowedWorkers = draft.FeatureLevel >= FeatureLevels.CollectionOptions
             ? collection.Placement.Filter(eligible.Workers)
             : eligible.Workers;
+        // If the collection's rules allow no eligible worker, all eligible workers are candidates.
         var suitableWorkers = allowedWorkers.IsEmpty ? eligible.Workers : allowedWorkers;
 
         // Avoid workers that failed to start the old shard. They hold few shards and would be chosen first, but might

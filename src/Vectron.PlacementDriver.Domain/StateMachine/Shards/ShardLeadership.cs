@@ -100,6 +100,7 @@ internal static class ShardLeadership
                     : shard.Move,
             });
 
+            // The variable shard still holds the values from before the new leader was accepted.
             var endsBootstrapOrTransfer = !shard.Bootstrapped || shard.PreferredLeaderId != 0;
             draft.MarkListsChanged(shard, requiresAction: endsBootstrapOrTransfer);
         }

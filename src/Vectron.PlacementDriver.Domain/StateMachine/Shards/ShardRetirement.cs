@@ -62,6 +62,7 @@ internal static class ShardRetirement
         foreach (var worker in draft.AllWorkers.Where(worker => worker.IsSearchOnly || !worker.RetiringShards.IsEmpty).ToArray())
         {
             draft.MarkListChanged(worker.Id);
+            // If the list would become empty, the retiring shard with the highest id stays in it.
             if (draft.FindShard(worker.RetiringShards.Max) is { } shard)
             {
                 RetainIfLastListed(draft, shard, worker.Id);
@@ -97,6 +98,7 @@ internal static class ShardRetirement
         {
             if (!runningShardIds.Contains(id) && draft.FindShard(id) is { } shard && HadTimeToStart(draft, worker, shard))
             {
+                // A worker that does not run the shard leaves its folder on disk. A basic worker may still run it.
                 LeftFolders.Record(draft, shard, worker.IsBasic ? [] : [worker.Id]);
                 Release(draft, shard, worker.Id);
             }

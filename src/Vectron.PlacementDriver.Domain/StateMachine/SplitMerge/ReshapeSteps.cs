@@ -49,7 +49,7 @@ internal static class ReshapeSteps
         {
             Phase = ReshapePhase.Sealing,
             PhaseSinceUnixMs = draft.ClockUnixMs,
-            DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.GetPhaseTimeoutMs(draft, 0),
+            DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.GetPhaseTimeoutMs(draft, attempts: 0),
             Ready = [],
         });
         foreach (var id in reshape.Origins)
@@ -101,6 +101,7 @@ internal static class ReshapeSteps
             var origin = draft.FindShard(id)!;
             PutAndNotify(draft, origin with
             {
+                // Unsealing raises the epoch, as sealing did.
                 Epoch = origin.Epoch + (origin.Sealed ? 1UL : 0),
                 Sealed = false,
                 Published = null,
@@ -160,6 +161,7 @@ internal static class ReshapeSteps
             BootstrapMembers = hosts,
             PlacementReason = draft.ToStoredForm(reason),
             Origins = origins,
+            // A reshape has the id of its first origin.
             ReshapeId = origins[0],
         };
         PutAndNotify(draft, shard);
