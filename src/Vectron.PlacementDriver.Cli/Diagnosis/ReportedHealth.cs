@@ -31,8 +31,8 @@ internal static class ReportedHealth
     /// <param name="session">The session.</param>
     /// <param name="status">The response.</param>
     /// <param name="isThorough">
-    /// Whether to check the workers' addresses if the node has checked everything else about workers and shards. That
-    /// check fetches the whole state, which is slow in a large cluster.
+    /// Whether to fetch the whole state just to check the workers' addresses, which is slow in a large cluster. This
+    /// matters only if the node sends findings but no overall status, because such a node lacks that check.
     /// </param>
     /// <param name="cancellationToken">Cancels the calls.</param>
     public static async Task<GetClusterStatusResponse> CompleteAsync(

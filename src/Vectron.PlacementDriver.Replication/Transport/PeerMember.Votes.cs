@@ -4,8 +4,9 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Sends a candidate's pre-vote and vote requests to this member. If the candidate stops waiting for the response, the
-/// request counts as rejected. A member without a channel is the candidate itself, and always grants the request.
+/// Sends a candidate's pre-vote and vote requests to this member. If a majority agrees before this member answers,
+/// the response is null and counts as a rejection. The caller's token ends only the wait, and the call keeps running.
+/// A member without a channel is the candidate itself, and always grants the request.
 /// </summary>
 internal sealed partial class PeerMember
 {

@@ -249,6 +249,7 @@ internal sealed class PeerServer(
         gate.RequireNoConflict();
     }
 
+    // CopyReason is set if this process stays out of Raft because it runs on a copy of a running node's data directory.
     private RpcException CreateNotServingError() => new(new Status(
         StatusCode.Unavailable, local.CopyReason ?? $"node {local.Identity.NodeId} is starting or stopping"));
 }

@@ -18,6 +18,7 @@ internal sealed partial class SegmentLog
         pendingEntries.Add((entry, pendingFrame.WrittenCount - entry.Length));
     }
 
+    // Adds entries that this node received as a follower.
     private void AddPendingEntries(List<LogEntry> entries, long startIndex, bool skipCommitted)
     {
         lock (sync)
@@ -95,6 +96,7 @@ internal sealed partial class SegmentLog
             }
         }
 
+        // Signal applies entries on the calling thread, so large entries or several entries go to the thread pool.
         if (shouldApplyInline)
         {
             applier.Signal();

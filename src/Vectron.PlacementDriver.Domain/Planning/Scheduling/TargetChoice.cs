@@ -176,12 +176,14 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
         return verdict;
     }
 
-    private Candidate? Find(Func<Candidate, bool> canReceive, (int InZone, int InRack)? maxNeighbours = null)
+    // Returns the best worker that canReceive accepts. neighboursToMatch only narrows the search, so canReceive must
+    // compare the neighbours itself.
+    private Candidate? Find(Func<Candidate, bool> canReceive, (int InZone, int InRack)? neighboursToMatch = null)
     {
         // Search only zones without another replica in two cases. The limit (1, 0) is exclusive, so it allows no
-        // neighbour in the zone. The maximum (0, 0) asks for a target as good as one that has no neighbours.
+        // neighbour in the zone. To match (0, 0), a target must have no neighbours either.
         var needsOwnZone = neighbourLimit is (InZone: 1, InRack: 0);
-        var competesWithOwnZone = maxNeighbours is (InZone: 0, InRack: 0) && !hasChangedReplica;
+        var competesWithOwnZone = neighboursToMatch is (InZone: 0, InRack: 0) && !hasChangedReplica;
         var minSeparation = needsOwnZone || competesWithOwnZone ? Separation.Zone : Separation.Worker;
         return planning.Targets.Find(
             shard,
@@ -189,6 +191,7 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
             sourceId,
             neighbourLimit,
             canReceive,
-            isAcceptable => planning.GetPool(shard).FindBest(planning.Targets.GetOtherReplicaLocations(shard, sourceId), minSeparation, donor: null, isAcceptable));
+            search: isAcceptable => planning.GetPool(shard).FindBest(
+                planning.Targets.GetOtherReplicaLocations(shard, sourceId), minSeparation, donor: null, isAcceptable));
     }
 }

@@ -13,8 +13,8 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.FailedPrecondition"/> if the cluster is not frozen, a backup is being
-/// restored, or an id or epoch would overflow. Unless forced, also rejected if data may be lost: see
-/// <see cref="FreezeReview.Obstacles"/>.
+/// restored, the freeze belongs to an import, or an id or epoch would overflow. Unless forced, also rejected if data
+/// may be lost: see <see cref="FreezeReview.Obstacles"/>.
 /// </remarks>
 /// <param name="Force">Ends the freeze even if data may be lost.</param>
 public sealed record LeaveFreeze(bool Force) : Command
@@ -54,6 +54,7 @@ public sealed record LeaveFreeze(bool Force) : Command
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.ClusterStaysFrozen.With(overflow));
         }
 
+        // A restored state may show splits and merges as unfinished that the workers completed after the backup.
         var completedReshapes = CompletedReshapes.Find(draft, freeze);
         draft.LeaveFreeze(nextWorkerId + SafetyMargin, nextShardId + SafetyMargin, AssignmentsEpochMargin, Force);
         UpdateShards(draft, freeze);

@@ -8,9 +8,10 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
 /// <summary>Advances splits and merges based on what workers report in heartbeats.</summary>
 /// <remarks>
-/// A successor's progress is accepted only from its leader. When the leader reports that copying is complete, it must
-/// include the epoch at which each origin was last sealed. If it gives the epoch of an earlier seal, the report is
-/// outdated, because the origin may have accepted writes since then.
+/// A successor's progress is accepted only from its leader. In the Copying phase, a successor is ready once it
+/// follows each origin: it has caught up and keeps copying new writes. In the Sealing phase, it is ready once it
+/// reports the epoch at which each origin was last sealed. The epoch of an earlier seal does not count, because the
+/// origin may have accepted writes since then.
 /// </remarks>
 internal static class ReshapeEvidence
 {

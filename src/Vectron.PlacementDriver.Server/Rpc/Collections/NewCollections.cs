@@ -91,6 +91,7 @@ internal sealed class NewCollections
         }
     }
 
+    // The wait for deleted shards needs no time limit here, because FindProgress returns null after deletionLimitMs.
     private RouteHold DecideHold(Collection collection, Progress progress)
     {
         var now = NowUnixMs;
