@@ -28,8 +28,8 @@ internal static class HaproxyConfig
     public static string Write(
         IReadOnlyList<ProxyTarget> targets, string listenAddress, bool usesTls, string? user = null)
     {
-        // If DNS does not know a node's name, the node gets a second, "-fixed" entry. That entry keeps the IP address
-        // that HAProxy resolved at its start.
+        // A node whose name resolves only through a hosts file or a search domain gets a second, "-fixed" entry.
+        // HAProxy can resolve such a name only at its start, so that entry keeps the IP address from then.
         var servers = targets.Select(target => new Server($"pd{target.NodeId}", target, target.HasDnsName))
             .Concat(targets.Where(target => target.IsUnknownToDns).Select(target => new Server($"pd{target.NodeId}-fixed", target, FollowsDns: false)))
             .ToArray();

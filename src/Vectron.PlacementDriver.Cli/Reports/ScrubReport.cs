@@ -154,7 +154,8 @@ internal sealed record ScrubReport(
             yield return $"Every copy is empty in {DescribeEmptyShards()}. That is normal after deletes. "
                 + "If there should be vectors, every replica has lost them or its index.";
 
-            // GetProblems omits empty shards, so any further copy that is not ok belongs to an empty shard.
+            // The copies of an empty shard are either ok or unchecked. GetProblems omits them, so the two counts differ
+            // by the unchecked ones.
             var hasUncheckedEmptyShard = Copies.Count(copy => copy.Status != CopyStatus.Ok) > GetProblems().Count();
             if (hasUncheckedEmptyShard)
             {

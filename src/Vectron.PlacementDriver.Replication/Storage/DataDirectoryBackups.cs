@@ -62,7 +62,8 @@ internal static class DataDirectoryBackups
             .Order(StringComparer.Ordinal)
             .ToList();
 
-        // The latest MinBackups backups never expire. Both limits are reduced by one, for the newest backup.
+        // The latest MinBackups backups are not deleted for their age, but all except the newest can still be beyond
+        // the allowed number. Each "- 1" stands for the newest backup, which is not in the list.
         var expired = older.SkipLast(MinBackups - 1)
             .Where(path => now - Directory.GetLastWriteTimeUtc(path) > RetentionTime)
             .ToList();

@@ -201,6 +201,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
             return true;
         }
 
+        // This is only a shortcut: the two checks below would give the same answer.
         if (bytesSinceCapture < LogSizeThresholdBytes && index - captureIndex < snapshotInterval)
         {
             return false;

@@ -110,8 +110,8 @@ internal static class VerifyCommand
             + "for example from a container; see also 'vectron-pd doctor'",
     };
 
-    // A node that has never served requests has no gRPC address in the state. It cannot be compared, but must still be
-    // reported.
+    // A node that has never served requests has no gRPC address in the state. It cannot be compared. It is reported if
+    // it did not answer the driver (Problem), or says that it does not serve (WaitingFor).
     private static IEnumerable<DoctorFinding> FindNodesWithoutAddress(GetClusterStatusResponse status) => status.Nodes
         .Where(node => node.Member && node.GrpcAddress.Length == 0)
         .Where(node => node.Problem.Length > 0 || node.WaitingFor.Length > 0)

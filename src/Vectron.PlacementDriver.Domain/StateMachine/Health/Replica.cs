@@ -40,8 +40,8 @@ public readonly struct Replica
     };
 
     /// <summary>
-    /// Like <see cref="Health"/>, but assumes that a replica runs if its shard is new or it claims to lead. Routes and
-    /// reports may rely on that. Membership changes may not.
+    /// Like <see cref="Health"/>, but assumes that a replica runs if it claims to lead, or if its shard is so new that
+    /// no leader was ever reported. Routes and reports may rely on that. Membership changes may not.
     /// </summary>
     public ReplicaHealth ExpectedHealth => Worker is { IsServing: true } && IsAssumedToRun ? RunningHealth : Health;
 
@@ -122,7 +122,7 @@ public readonly struct Replica
 
     /// <summary>
     /// The number of vectors that the replica reported; null if it reports none. Protocol buffers send a missing count
-    /// as 0, so 0 proves nothing.
+    /// as 0, so 0 proves nothing. From feature level 4 on, a count of 0 is therefore returned as null.
     /// </summary>
     public long? VectorCount
     {

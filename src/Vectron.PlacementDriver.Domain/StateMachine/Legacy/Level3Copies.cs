@@ -22,7 +22,8 @@ internal static class Level3Copies
         }
     }
 
-    // Any other member may have filled the move's target, so the target is proven only if all of them are.
+    // SentVectors claims that every snapshot sent to the move's target had all vectors. Any other member may have sent
+    // one, so the claim is kept only if all of them are proven.
     private static Shard ReviewMove(PlacementDraft draft, Shard shard)
     {
         var target = draft.GetReplica(shard, shard.Move!.TargetId);
@@ -36,6 +37,7 @@ internal static class Level3Copies
             return shard with { Move = shard.Move with { SentVectors = false } };
         }
 
+        // If the target has caught up and was complete at level 3, the rules of level 4 now decide on its proof.
         return target is { IsCatchingUp: false, IsRecordedAsComplete: true } ? Level4Proof.Evaluate(target) : shard;
     }
 

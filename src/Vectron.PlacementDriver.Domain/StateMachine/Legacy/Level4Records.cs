@@ -10,6 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// <summary>
 /// Reads and updates the three lists in which a shard records its copies below feature level 5. A <em>complete</em>
 /// copy probably holds all vectors, a <em>proven</em> copy is known to, and a <em>marked</em> copy failed a scrub.
+/// While the list of complete copies is null, the initial members count as complete and proven.
 /// </summary>
 internal static class Level4Records
 {
