@@ -5,6 +5,7 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// a snapshot instead. If that snapshot contains no vectors, the replica never gets the vectors from those entries. It
 /// still reports the same log index as a complete replica, and may become leader.
 /// </summary>
+/// <remarks>A replica's <c>IsComplete</c> means only that it caught up once and still has its disk.</remarks>
 internal sealed partial class ShardGroup
 {
     // The group's writes, in order. A "position" is an offset in this list, and an "index" is a Raft index.

@@ -131,6 +131,7 @@ public static class ShardExplainer
     {
         if (snapshot.Freeze is not null)
         {
+            // A freeze affects all workers, so ShardOutlook reports it once for the whole shard.
             return null;
         }
 

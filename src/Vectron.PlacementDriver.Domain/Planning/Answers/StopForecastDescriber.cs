@@ -19,6 +19,7 @@ internal static class StopForecastDescriber
         sentences.Add(forecast.ShardsLosingQuorum.IsEmpty
             ? "No shard would lose its quorum."
             : Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsLosingQuorum, "would lose its", "would lose their")} majority and stop serving until one of the workers is back"));
+        // These workers are not absent in the sense of the glossary: they are still listed as up.
         if (FindWorkersTakingNoPart(snapshot, forecast) is [_, ..] absentIds)
         {
             sentences.Add($"The replicas on {Wording.FormatWorkers(absentIds)} do not count: their worker may have crashed, or they name no leader, as while they open after a restart.");
@@ -80,6 +81,7 @@ internal static class StopForecastDescriber
             yield break;
         }
 
+        // These shards keep their replicas on the stopped workers, because a replacement might be empty.
         if (!forecast.ShardsKeepingReplicas.IsEmpty)
         {
             yield return Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsKeepingReplicas)} would never be repaired, because new replicas might be empty; run 'vectron-pd doctor' for details");

@@ -208,6 +208,7 @@ internal sealed class MovePlanning
             return RecordThrottledMove(shard);
         }
 
+        // A held worker could be the target if it had not just changed its location or size.
         if (choice.HeldWorkerId != 0)
         {
             return new Wait(WaitReason.WorkerChanged, shard, choice.HeldWorkerId);
@@ -272,6 +273,7 @@ internal sealed class MovePlanning
             moves.CountForWorker(firstWorker.Id) + 2 <= settings.MaxMovesPerWorker
             && moves.CountForWorker(secondWorker.Id) + 2 <= settings.MaxMovesPerWorker;
 
+        // Each zone needs room for both moves, even if the zones differ and each receives only one.
         bool ZonesHaveRoom() =>
             moves.CountIntoZone(firstWorker.Location) + 2 <= settings.MaxMovesPerZone
             && moves.CountIntoZone(secondWorker.Location) + 2 <= settings.MaxMovesPerZone;

@@ -77,9 +77,9 @@ public static class RouteChanges
         return affectedIds;
     }
 
-    // Compares all properties except heartbeat data and those listed here, so a property that is added to Worker is
-    // assumed to affect routes. The sets of shard ids can be ignored, because they change only together with the
-    // shards, which the caller checks anyway.
+    // The properties below are copied from current so that the comparison ignores them, as it ignores heartbeat data.
+    // The three sets of shard ids change only together with the shards, which the caller checks anyway. Routes do not
+    // use the other three. Every other property, including any that is added to Worker, is assumed to affect routes.
     private static bool HasSameRoutingFields(Worker? previous, Worker? current) =>
         previous is not null
         && current is not null

@@ -101,7 +101,8 @@ public static class AssignmentListSize
         return null;
     }
 
-    // The estimate is an upper bound, so a list is serialized and measured only if its estimate exceeds the limit.
+    // Returns a size that is only good for comparing with ClientLimitBytes. The estimate is an upper bound, or 0 for a
+    // list that always fits. So a list is serialized and measured only if its estimate exceeds the limit.
     private static long Measure(PlacementSnapshot snapshot, Worker worker)
     {
         var estimate = worker.IsSearchOnly ? snapshot.Shards.Values.Sum(shard => Estimate(snapshot, shard)) : Estimate(snapshot, worker);

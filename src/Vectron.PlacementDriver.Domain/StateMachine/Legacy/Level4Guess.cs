@@ -44,8 +44,9 @@ internal static class Level4Guess
         replica.AppliedIndex is > 0 and < CopyEvidence.CompactionStartIndex
         && (replica.State.FeatureLevel < FeatureLevels.ProvenRemovals || replica.Shard.ConfigChangeId <= CopyEvidence.CompactionStartIndex);
 
-    // Compares the replica's vector count with the counts of the complete replicas. If no replica is complete, every
-    // replica must report a count, and this one must be the highest. The count of an offline or hung replica is stale.
+    // Whether no other complete replica has reported more vectors, and at least one of them has a current count. If no
+    // replica is even recorded as complete, all other replicas are compared, and each needs a current count.
+    // The count of an offline or hung replica may be outdated, so it can speak against this replica, but not for it.
     private static bool HasHighestVectorCount(in Replica replica)
     {
         if (replica.VectorCount is not { } vectorCount)
@@ -54,11 +55,11 @@ internal static class Level4Guess
         }
 
         var replicas = replica.State.GetReplicas(replica.Shard);
-        var hasNoCompleteReplica = !replicas.Any(other => other.IsRecordedAsComplete);
-        var (comparedReplicas, replicasWithCount) = (0, 0);
+        var mustCompareAll = !replicas.Any(other => other.IsRecordedAsComplete);
+        var (comparedReplicas, replicasWithCurrentCount) = (0, 0);
         foreach (var other in replicas)
         {
-            if (other.WorkerId != replica.WorkerId && (hasNoCompleteReplica || other.IsComplete))
+            if (other.WorkerId != replica.WorkerId && (mustCompareAll || other.IsComplete))
             {
                 if (other.VectorCount > vectorCount)
                 {
@@ -66,11 +67,11 @@ internal static class Level4Guess
                 }
 
                 comparedReplicas++;
-                replicasWithCount += other is { VectorCount: not null, IsLive: true, IsHung: false } ? 1 : 0;
+                replicasWithCurrentCount += other is { VectorCount: not null, IsLive: true, IsHung: false } ? 1 : 0;
             }
         }
 
-        var lacksRequiredCount = hasNoCompleteReplica && replicasWithCount != comparedReplicas;
-        return replicasWithCount > 0 && !lacksRequiredCount;
+        var lacksRequiredCount = mustCompareAll && replicasWithCurrentCount != comparedReplicas;
+        return replicasWithCurrentCount > 0 && !lacksRequiredCount;
     }
 }

@@ -85,6 +85,7 @@ internal sealed class CollectionStatusCheck : IContractCheck
 
         if (hasLeader)
         {
+            // Any listed address is accepted too, because another replica stands in for a leader that the route omits.
             var address = GetGrpcAddress(shard.LeaderId, cluster);
             if (address != shard.LeaderGrpcAddress && !shard.ReplicaGrpcAddresses.Contains(shard.LeaderGrpcAddress))
             {
