@@ -69,8 +69,9 @@ internal sealed partial class DurableLog
         }
     }
 
-    // Finishes a replacement, including one that was abandoned or interrupted by a power failure. Until the replacement
-    // is finished, a restart would discard the appended entries, so they must not be acknowledged yet.
+    // Until a replacement is finished, a restart would discard the appended entries, so they must not be acknowledged.
+    // An append that may replace entries calls this twice. The first call finishes an earlier replacement that was
+    // abandoned or interrupted by a power failure. The second call finishes the append's own replacement.
     private async ValueTask FinishReplacementAsync(CancellationToken cancellationToken)
     {
         if (seal.Current.IsReplacing)

@@ -185,11 +185,11 @@ internal sealed partial class ShardGroup(
         }
 
         var requestedAt = epochFirstSeenAt.GetValueOrDefault(epoch, now);
-        var wasComplete = IsLiveWithoutGaps(workerId) && replicas[workerId].StartedAt <= requestedAt;
+        var removesCompleteCopy = IsLiveWithoutGaps(workerId) && replicas[workerId].StartedAt <= requestedAt;
         formerMemberIds.Add(workerId);
         Members = Members.Remove(workerId);
         var remainingComplete = memberIds.Count(member => WasPresumedComplete(member, requestedAt));
-        var problem = FindRemovalProblem(workerId, wasComplete, remainingComplete);
+        var problem = FindRemovalProblem(workerId, removesCompleteCopy, remainingComplete);
         redundancyFloor.RecordReplicaLoss(memberIds.Count(IsLiveWithoutGaps));
         OnMembershipChanged(now);
         return new(true, problem);
@@ -241,9 +241,9 @@ internal sealed partial class ShardGroup(
     }
 
     // Explains why the driver should not have requested a removal; null if the removal was safe.
-    private string? FindRemovalProblem(ulong workerId, bool wasComplete, int remainingComplete)
+    private string? FindRemovalProblem(ulong workerId, bool removesCompleteCopy, int remainingComplete)
     {
-        if (wasComplete && remainingComplete < redundancyFloor.MinCompleteReplicas)
+        if (removesCompleteCopy && remainingComplete < redundancyFloor.MinCompleteReplicas)
         {
             var remaining = Plural.Of(remainingComplete, "complete replica");
             return $"shard {shardId} lost its replica on worker {workerId} "

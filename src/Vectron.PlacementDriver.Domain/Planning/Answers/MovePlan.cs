@@ -23,7 +23,8 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     /// <summary>Whether planning stopped early to limit its cost, so that more moves may be needed.</summary>
     public bool IsPartial { get; init; }
 
-    // Whether planning used up its PlanBudget. Only a plan of all moves stops at that point and becomes partial.
+    // Whether planning used up its PlanBudget. CreateForAllMoves then stops, and its plan is partial.
+    // CreateForNextMoves goes on, so its plan can be over budget without being partial.
     private bool IsOverBudget { get; init; }
 
     /// <summary>Plans the moves that could start now, ignoring any pauses that operators have set.</summary>
@@ -52,7 +53,7 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
 
-        // A complete plan that has used up its budget skips the costly findings, and assumes that moves are needed.
+        // A plan of the next moves that is over budget skips the costly findings, and assumes that moves are needed.
         var (findings, needsMoves) = IsOverBudget && !IsPartial
             ? ([MoveFindings.OmittedFindingsNote], true)
             : MoveFindings.Describe(hypothetical ?? snapshot, IsPartial, isHypothetical: hypothetical is not null);

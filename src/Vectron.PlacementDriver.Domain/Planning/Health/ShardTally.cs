@@ -79,7 +79,8 @@ public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableC
 
     private static bool IsRoutableButUnproven(in Replica replica) => replica is { IsProven: false, IsComplete: true };
 
-    // A replica that is about to run does not count as stopped.
+    // A replica that is about to run does not count as stopped. ExpectedHealth assumes that a replica runs until its
+    // shard has a first leader. IsStarting covers the seconds after that, until the replica's own worker reports.
     private static ReplicaHealth GetCountedHealth(in Replica replica)
     {
         var health = replica.Health;

@@ -33,7 +33,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
             return null;
         }
 
-        if (best.IsBusy)
+        if (best.MustWait)
         {
             IsThrottled = true;
             return null;
@@ -72,7 +72,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
 
             // The limit per collection applies only to evening out totals. Otherwise all shards are of one collection.
             optionsInCollection = evensTotals && isSameCollection ? optionsInCollection + 1 : 1;
-            var isIdeal = option is { NeedsReplica: true, UsesLastSpare: false, IsBusy: false, MovesLeader: false };
+            var isIdeal = option is { NeedsReplica: true, UsesLastSpare: false, MustWait: false, MovesLeader: false };
             if (optionCount == MaxOptions || isIdeal)
             {
                 break;
@@ -133,7 +133,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
             GetRank(target),
             NeedsReplica(target),
             UsesLastSpare: !keepsSpare,
-            IsBusy: planning.Evaluate(target.Worker, shard, MoveKind.Rebalance, donor.Id) == Verdict.Throttle,
+            MustWait: planning.Evaluate(target.Worker, shard, MoveKind.Rebalance, donor.Id) == Verdict.Throttle,
             MovesLeader: shard.LeaderId == donor.Id);
 
         bool CanReceive(Candidate candidate) => spread.GetExcess(candidate.Id) <= maxExcess
@@ -173,13 +173,14 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
     }
 
     // A possible move. NeedsReplica means that the target must get a replica whatever other moves are made.
+    // MustWait means that other moves use up a concurrency limit or the target's disk space. IsBusy covers only limits.
     private sealed record Option(
         Shard Shard,
         Candidate Target,
         (int Excess, UInt128 Load, bool IsBusy) TargetRank,
         bool NeedsReplica,
         bool UsesLastSpare,
-        bool IsBusy,
+        bool MustWait,
         bool MovesLeader)
     {
         // The option with the lowest rank wins. On a tie, a follower moves, because that avoids an election.

@@ -98,6 +98,7 @@ internal static class Level4Proof
             return shard;
         }
 
+        // WithGuess removes the proof. The copy stays recorded as complete, so routes may still use it.
         var hasMissedWrites = CopyProof.GetHighestAppliedIndex(state, shard) > before.HighestAppliedIndex;
         return hasMissedWrites && !CopyProof.ReceivesFullSnapshots(before, IsProvenSender)
             ? shard.WithGuess(state, before.WorkerId, isComplete: true)
@@ -159,6 +160,7 @@ internal static class Level4Proof
         var replicas = replica.State.GetReplicas(replica.Shard);
         if (replicas.Any(other => other.HasProof))
         {
+            // HasProof is only the record. IsProven also rules out a mark, a lost disk and a recent restart.
             return replicas.Any(other => other.IsProven && CopyProof.HaveEqualCounts(replica, other));
         }
 

@@ -59,6 +59,7 @@ internal static class CopyRule
         var replacement = Replacement.None;
         if (!source.IsLive)
         {
+            // Such a source is removed before its replacement is added, so the move cannot wait for a proof.
             replacement = ForecastReplacement(state, shard, target);
         }
         else if (kind != MoveKind.Trim && !NewReplicaMayBeEmpty(state, shard, target))

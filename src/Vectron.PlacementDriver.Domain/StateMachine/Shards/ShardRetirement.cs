@@ -44,11 +44,16 @@ internal static class ShardRetirement
 
     /// <summary>
     /// Whether a worker's assignment list includes any of its <see cref="Worker.Shards"/> other than the given shard.
+    /// The search starts at the newest shard. An id that has no shard in the state counts as listed.
     /// </summary>
     public static bool HasListedShard(IPlacementState state, Worker worker, ulong exceptShardId = 0) =>
         worker.Shards.Reverse().Any(id => id != exceptShardId && (state.FindShard(id) is not { } shard || IsListed(state, shard, worker.Id)));
 
     /// <summary>Whether a shard belongs to a deleted collection whose name another collection has taken since.</summary>
+    /// <remarks>
+    /// The current collection's own shards can retire too, for example after a split. To rule them out, the shard must
+    /// predate that collection both by its time of retirement and by its id.
+    /// </remarks>
     public static bool IsSuperseded(IPlacementState state, Shard shard) =>
         shard.Retiring && state.FindCollection(shard.Collection) is { } collection
         && shard.RetiringSinceUnixMs <= collection.CreatedUnixMs && shard.Id < collection.Routes.LowestShardId;
