@@ -35,7 +35,9 @@ internal sealed class EntryWriter(IRaftEngine engine)
         }
         catch (Exception e) when (e is StaleTermException or NotLeaderException { InnerException: null })
         {
-            return ReplicationOutcome.NotLeader; // Thrown before the entry reached the log.
+            // Both are thrown before the entry reaches the log. If leadership is lost later, the NotLeaderException
+            // wraps the cancellation.
+            return ReplicationOutcome.NotLeader;
         }
         catch (Exception e) when (e is NotLeaderException or OperationCanceledException || IsLogFailure(e))
         {

@@ -216,6 +216,8 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         }
         else
         {
+            // The last entry is the empty one that DotNext has just appended for the new term. The first round also
+            // sends the uncommitted entries before it, because a follower that lacks them would reject the round.
             var lastIndex = AuditTrail.LastEntryIndex;
             var firstUncommittedIndex = AuditTrail.LastCommittedEntryIndex + 1;
             var startIndex = Math.Max(firstUncommittedIndex, lastIndex - MaxResentEntries);

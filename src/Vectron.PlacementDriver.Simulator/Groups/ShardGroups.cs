@@ -19,6 +19,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
 
     /// <summary>
     /// The shards that have lost data: their group has formed, but some of its data is not on any member's disk.
+    /// Deleted shards are left out. So are redundant groups, whose data a split or merge keeps in other groups.
     /// </summary>
     public ImmutableArray<ulong> ShardsWithDataLoss
     {
@@ -217,6 +218,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     /// </summary>
     public void SetSealed(ulong shardId, ulong leader, ulong epoch, bool isSealed) => WithGroup(shardId, (group, _) =>
     {
+        // The result of this lambda is discarded.
         if (group.Leader != leader || epoch <= group.SealedEpoch)
         {
             return false;

@@ -39,7 +39,8 @@ public static class StopForecaster
     }
 
     // Finds the other workers in maintenance that would cost a shard its majority if they stopped too. A worker whose
-    // maintenance has ended is left out even before its next heartbeat, which may be only seconds away.
+    // maintenance has ended counts as MayBeStoppedForMaintenance until its next heartbeat. It is left out here, because
+    // that heartbeat may be only seconds away.
     private static ImmutableArray<ulong> FindConflictingWorkers(
         PlacementSnapshot snapshot, IEnumerable<ulong> shardIds, Func<ulong, bool> isStopping)
     {
@@ -109,7 +110,7 @@ public static class StopForecaster
         private readonly List<ulong> losingWithMaintenance = [];
         private readonly List<ulong> losingLastCopy = [];
         private readonly List<ulong> keepingOneCopy = [];
-        private readonly List<ulong> keepingReplicas = [];
+        private readonly List<ulong> keepingSilentReplicas = [];
         private readonly List<ulong> unrepairable = [];
         private int shardCount;
         private int routedCount;
@@ -145,7 +146,7 @@ public static class StopForecaster
             ShardsLosingRedundancy = [.. losingRedundancy],
             ShardsWithoutQuorum = [.. withoutQuorum],
             UnrepairableShards = [.. unrepairable],
-            ShardsKeepingReplicas = [.. keepingReplicas],
+            ShardsKeepingReplicas = [.. keepingSilentReplicas],
             RoutedShardCount = routedCount,
             LosingQuorumWithMaintenanceCount = losingWithMaintenance.Count,
             ConflictingWorkerIds = FindConflictingWorkers(snapshot, losingWithMaintenance, isStopping),
@@ -196,7 +197,7 @@ public static class StopForecaster
             var sourceIds = shard.Replicas.RemoveAll(keepsRunning);
             if (sourceIds.Any(id => CopyRule.IsKeptWhileSilent(snapshot, shard, id)))
             {
-                keepingReplicas.Add(shard.Id);
+                keepingSilentReplicas.Add(shard.Id);
             }
             else if (!HasEnoughTargets(shard, sourceIds))
             {

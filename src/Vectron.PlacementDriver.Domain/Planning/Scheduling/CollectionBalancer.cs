@@ -58,9 +58,9 @@ internal static class CollectionBalancer
         {
             var next = donors.Max;
             var isBalanced = next.Excess - MinExcessGap < lowestExcess;
-            // A donor with an excess below 2 waits while a higher-ranked donor is throttled by the limits on moves.
             var isBetterDonorWaiting = throttled.Count > 0
                 && (throttled[0].Excess, throttled[0].Load) != (next.Excess, next.Load);
+            // Shares are rounded down, so an excess of 1 is fair. Such a donor leaves the targets to a better one.
             var mustWait = next.Excess < 2 && isBetterDonorWaiting;
             if (isBalanced || mustWait)
             {

@@ -78,13 +78,13 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
 
             // After a restore, an import or a freeze, a shard needs one comparison. ScrubbedEpoch records it.
             var updated = isComparison && shard.NeedsScrub ? shard with { ScrubbedEpoch = shard.Epoch } : shard;
-            updated = ApplyIndexes(draft, updated, scrubbed, events);
+            updated = UpdatePoorIndexes(draft, updated, scrubbed, events);
 
             // Ignore a result with a revision that this cluster has not reached: it comes from another cluster.
             if (scrubbed.Result is { } result && result.Revision <= draft.CurrentRevision)
             {
                 updated = ApplyFindings(draft, updated, result, events);
-                updated = ApplyResult(draft, updated, scrubbed, result, isComparison);
+                updated = RecordVisit(draft, updated, scrubbed, result, isComparison);
             }
 
             if (!ReferenceEquals(updated, shard))
@@ -114,7 +114,8 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         return CommandOutcome.Accepted();
     }
 
-    private static Shard ApplyIndexes(PlacementDraft draft, Shard shard, ScrubbedShard scrubbed, List<CopyEvent> events)
+    private static Shard UpdatePoorIndexes(
+        PlacementDraft draft, Shard shard, ScrubbedShard scrubbed, List<CopyEvent> events)
     {
         foreach (var id in shard.Replicas.Where(scrubbed.CheckedWorkerIds.Contains))
         {
@@ -145,7 +146,8 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         return shard;
     }
 
-    private static Shard ApplyResult(PlacementDraft draft, Shard shard, ScrubbedShard scrubbed, ScrubResult result, bool isComparison)
+    private static Shard RecordVisit(
+        PlacementDraft draft, Shard shard, ScrubbedShard scrubbed, ScrubResult result, bool isComparison)
     {
         var record = shard.Scrub ?? new ScrubRecord { ComparedIds = [] };
         record = WithDifferences(draft, record, shard, scrubbed, result) with
@@ -187,7 +189,7 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
             Scrub = record with
             {
                 WasEmpty = true,
-                ComparedRevision = 0, // No comparison.
+                ComparedRevision = 0, // No comparison. The next two values are needed to schedule the next scrub.
                 ComparedIds = shard.Replicas,
                 AppliedIndex = result.AppliedIndex,
                 CleanUnixMs = isClean ? draft.ClockUnixMs : record.CleanUnixMs,

@@ -62,6 +62,7 @@ internal static class Level4Evidence
             }
         }
 
+        // HasJustRestarted means that EarlierIndexes is set, so it stays true until this check has run.
         if (worker.HasJustRestarted && draft.ClockUnixMs - worker.RegisteredUnixMs >= RestartCheckDelayMs)
         {
             FinishRestartCheck(draft, worker);
@@ -239,7 +240,7 @@ internal static class Level4Evidence
     }
 
     // A restarted worker reports no index for a shard until the next write. Until then, keep the index from before the
-    // restart.
+    // restart, unless the replica was so far behind that a snapshot has probably replaced its data.
     private static ImmutableArray<ReplicaIndex> MergeIndexes(
         PlacementDraft draft, Worker worker, ImmutableArray<ReplicaIndex> earlierIndexes)
     {
@@ -295,6 +296,7 @@ internal static class Level4Evidence
             && Level4Guess.MayNeedSnapshot(draft, shard, workerId, appliedIndex)
             && !ReceivesFullSnapshots(draft.GetReplica(shard, workerId)))
         {
+            // The leader sends its copy to a move's target, so the target may now lack vectors too.
             var isSender = shard.LeaderId == workerId && shard.Move is { SentVectors: true };
             draft.Put(shard.WithGuess(draft, workerId, isComplete: false) with
             {
