@@ -68,9 +68,9 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
                 return quarantineReason;
             }
 
-            if (node.Local.CopyReason is { } copyReason)
+            if (node.Local.CopyReason is { } copiedDirectoryReason)
             {
-                return copyReason;
+                return copiedDirectoryReason;
             }
 
             if (node.Engine.WasRemoved)

@@ -41,6 +41,8 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     private readonly string location;
     private readonly string sealPath;
     private readonly Func<string?> findLostSnapshot;
+
+    // The term of the last entry. A leader may not append an entry of an older term (guarantee 2).
     private long lastTerm;
 
     private DurableLog(
@@ -183,6 +185,9 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         }
     }
 
+    // A replacement overwrites the end of the log. Until it is finished, a restart would discard the new entries. So
+    // every append first finishes any replacement that a cancelled call or a power failure left open. The overloads
+    // with a start index may begin a replacement of their own, so they call FinishReplacementAsync again at the end.
     async ValueTask<long> IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
     {
         await appendLock.WaitAsync(cancellationToken);
@@ -267,6 +272,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         ReplicationMetrics.WalFlushWaitTime.Record(Stopwatch.GetElapsedTime(flushStart).TotalSeconds);
     }
 
+    // A commit takes the lock because DotNext's commit also waits for the disk (guarantee 6).
     async ValueTask<long> IAuditTrail.CommitAsync(long endIndex, CancellationToken cancellationToken)
     {
         await diskWaitLock.WaitAsync(cancellationToken);

@@ -7,6 +7,10 @@ using Vectron.PlacementDriver.Server.Health;
 namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>A cluster state with the health of each shard. All connected browsers share one instance.</summary>
+/// <remarks>
+/// Here a copy is incomplete if it is marked, or if routes avoid it because of other evidence that it lacks vectors.
+/// Unlike in the glossary, a lost disk does not count.
+/// </remarks>
 internal sealed class PageState
 {
     // Holds only the unhealthy shards, because most shards are healthy.
@@ -62,7 +66,7 @@ internal sealed class PageState
             .OfType<Shard>();
     }
 
-    /// <summary>Counts a worker's copies that are marked, or have probably missed writes.</summary>
+    /// <summary>Counts a worker's incomplete copies.</summary>
     public int CountIncompleteCopies(ulong workerId) => incompleteCopiesByWorker.GetValueOrDefault(workerId);
 
     /// <summary>Finds the workers whose number of incomplete copies has changed since an earlier state.</summary>

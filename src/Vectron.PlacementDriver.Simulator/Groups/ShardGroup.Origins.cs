@@ -23,6 +23,9 @@ internal sealed partial class ShardGroup
     private int directWriteCount;
 
     private bool wasDeletedAsSuperseded;
+
+    // A member deleted its replica while the group held only copies. The group then stays redundant, even if a later
+    // split or merge supersedes its origins.
     private bool wasAbandoned;
 
     /// <summary>The epoch at which the group stopped accepting writes; 0 while it accepts them.</summary>

@@ -13,8 +13,8 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// </summary>
 /// <remarks>
 /// After each move, the source is still at least as loaded as the target. So every move lowers the sum of the squared
-/// loads, and balancing never oscillates or makes things worse. To keep the number of moves low, the planner moves only
-/// the surplus replicas of the most loaded workers.
+/// loads, and balancing never oscillates or makes things worse. To keep the number of moves low, the planner always
+/// takes replicas from the most loaded workers first.
 /// </remarks>
 internal static class RebalancePlanner
 {
@@ -29,6 +29,8 @@ internal static class RebalancePlanner
         var donors = new SortedSet<Candidate>(planning.Pool.All, LoadComparer.Instance);
         while (donors.Max is { } donor && !planning.IsBalancingLimitReached)
         {
+            // Once a donor is throttled, less loaded donors wait too. Moving one of their replicas now could cause an
+            // unnecessary move later.
             var isHeavierDonorWaiting = throttledDonor is not null && throttledDonor.CompareLoad(donor) > 0;
             if (isHeavierDonorWaiting)
             {
@@ -61,8 +63,6 @@ internal static class RebalancePlanner
             }
             else if (isThrottled)
             {
-                // Do not continue with less loaded workers. Moving a replica off a less loaded worker now could cause
-                // an unnecessary move later.
                 throttledDonor ??= donor;
             }
         }

@@ -23,6 +23,7 @@ internal static class ReportedMembers
             RecordLeaders(draft, heartbeat);
         }
 
+        // Epochs are recorded only after a restore, because routes then use the workers' epochs (see RestoredRoute).
         if (draft.Freeze?.EpochsRaisedBy is not null)
         {
             RecordEpochs(draft, heartbeat);

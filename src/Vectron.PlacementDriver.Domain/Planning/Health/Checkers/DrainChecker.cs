@@ -43,6 +43,7 @@ internal sealed class DrainChecker : WorkerChecker
             return wait;
         }
 
+        // The drain waits until a repair has trimmed the surplus replicas.
         if (shard.Replicas.Length > shard.ReplicationFactor)
         {
             return new Wait(WaitReason.NotIntact, shard);

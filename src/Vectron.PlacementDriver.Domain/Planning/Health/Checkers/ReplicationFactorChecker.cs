@@ -39,6 +39,7 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
 
         if (workerCount == 0 || snapshot.Workers.Values.Any(worker => worker is { Healthy: false, IsRetired: false, Shards.IsEmpty: false }))
         {
+            // More workers help only if nothing keeps the shards from getting complete new replicas.
             return advice.FindLimit(snapshot.Shards.Keys) is null
                 ? "bring the missing workers back, or start more"
                 : "bring the missing workers back";
@@ -48,7 +49,7 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
         var isBasic = advice.IsBasic(snapshot.Shards.Keys);
         var largestOddCount = int.IsOddInteger(workerCount) ? workerCount : workerCount - 1;
 
-        // Basic workers, which report only shard leaders, are advised to use a single replica.
+        // Basic workers should use a single replica, because they crash when they must send a snapshot to another.
         var oddFactor = isBasic ? 1 : largestOddCount;
         var steps = new List<string>();
         if (snapshot.Settings.ReplicationFactor > workerCount)
