@@ -48,6 +48,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
             {
                 if (!position.TryAdvance(response))
                 {
+                    // The message does not follow the previous one, so the next node is asked for a full snapshot.
                     break;
                 }
 

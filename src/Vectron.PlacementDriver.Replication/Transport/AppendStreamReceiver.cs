@@ -59,8 +59,8 @@ internal static class AppendStreamReceiver
     }
 
     /// <summary>
-    /// Merges the next request into the first. Returns false if they are not consecutive or would be too large
-    /// together.
+    /// Merges the next request into the first. Returns false if they are not consecutive, if they have too many entries
+    /// together, or if the first is already larger than a chunk.
     /// </summary>
     public static bool TryMerge(AppendEntriesRequest request, AppendEntriesRequest next)
     {

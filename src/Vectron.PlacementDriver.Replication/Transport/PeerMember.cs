@@ -23,7 +23,8 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     // In each replication round, DotNext waits until a majority has responded, and commits the median index of those
     // responses. A response is partial if it acknowledges only some of the round's entries. This happens when the
     // member was sent a snapshot, or only part of a long list of entries. If the cluster has more members than this
-    // limit, it is not safe to count partial responses towards a commit.
+    // limit, it is not safe to count partial responses towards a commit. Of the two successful results, only
+    // ReplicatedWithLeaderTerm counts towards a commit; Replicated does not.
     private const int MaxMembersForPartialResponses = 3;
 
     private readonly RaftEngine engine;
@@ -121,10 +122,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
 
     ulong IVotingMember.NodeId => Identity.NodeId;
 
-    // Tells DotNext where to start its next replication round. If a follower is far behind, a round sends only part of
-    // the missing entries. Our own ReplicationPipeline sends the rest, so the next round must skip the entries that the
-    // pipeline has delivered. Otherwise the follower's response would be partial in every round. It would not count
-    // towards a commit, so the round would have to wait for other nodes, even unresponsive ones.
+    // Tells DotNext where to start its next replication round.
     ref IRaftClusterMember.ReplicationState IRaftClusterMember.State
     {
         get
@@ -139,8 +137,11 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
                 replicationState.NextIndex = startIndex;
             }
 
-            // Skip the entries that were already delivered. After the member refuses an append, GetSentIndex returns
-            // null. Nothing is skipped then, so DotNext can go back in the log as far as it needs to.
+            // Skip the entries that were already delivered. If a follower is far behind, a round sends only part of the
+            // missing entries, and our own ReplicationPipeline sends the rest. Without the skip, the follower's
+            // response would be partial in every round, so the round would wait for other nodes, even unresponsive
+            // ones. After the member refuses an append, GetSentIndex returns null. Nothing is skipped then, so DotNext
+            // can go back in the log as far as it needs to.
             if (engine.Members.Count > MaxMembersForPartialResponses && appendSender?.GetSentIndex(term) is { } sentIndex)
             {
                 replicationState.NextIndex = Math.Max(

@@ -85,6 +85,8 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
         }
     }
 
+    // Shards are not compared. Placement counts as changed when assignments change, the history records an event, or a
+    // move starts or ends.
     private static bool HasSamePlacement(PlacementSnapshot before, PlacementSnapshot after) =>
         before.AssignmentsEpoch == after.AssignmentsEpoch
         && ReferenceEquals(before.History, after.History)

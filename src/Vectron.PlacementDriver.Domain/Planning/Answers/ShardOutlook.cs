@@ -70,10 +70,12 @@ internal static class ShardOutlook
 
     private static string[]? DescribePlannedMove(PlacementSnapshot snapshot, Shard shard, CancellationToken cancellationToken)
     {
+        // This plan ignores pauses and limits, so it shows whether a move is due. DescribeStart says if it must wait.
         var plan = MovePlan.CreateForAllMoves(snapshot, cancellationToken);
         var planned = plan.Moves.FirstOrDefault(start => start.ShardId == shard.Id);
         if (planned is null && plan.IsPartial)
         {
+            // Planning stopped early to limit its cost, so it may not have reached this shard.
             planned = MovePlanner.PlanFixes(snapshot, [shard.Id], cancellationToken).FirstOrDefault();
         }
 

@@ -41,7 +41,7 @@ public static class LeaderPlanner
         var shardLoads = loads ?? LoadMap.Of(snapshot);
         var leaderLoads = SumLeaderLoads(snapshot, shardLoads);
 
-        // The margin is half of the tolerance, as a percentage of the mean leader load.
+        // The tolerance is a percentage of the mean leader load. The margin is half of it, so the divisor is 200.
         var margin = shardLoads.HasAnyReports && leaderLoads.Count > 0
             ? leaderLoads.Values.Sum() / leaderLoads.Count * snapshot.Settings.LoadTolerancePercent / 200
             : 0;
@@ -124,6 +124,7 @@ public static class LeaderPlanner
         CanLead(snapshot, shard, workerId)
         && snapshot.Workers[workerId] is { IsDraining: false, IsInMaintenance: false, HasJustRestarted: false };
 
+    // An outsider, whose last report named no leader, cannot lead, because it takes no part in the shard's group.
     private static bool CanLead(PlacementSnapshot snapshot, Shard shard, ulong workerId)
     {
         var replica = snapshot.GetReplica(shard, workerId);

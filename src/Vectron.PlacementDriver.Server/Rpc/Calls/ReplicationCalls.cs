@@ -51,8 +51,9 @@ internal sealed class ReplicationCalls(
     public async Task<TResponse> ReadRoutesAsync<TResponse>(ServerCallContext call, Func<PlacementSnapshot, TResponse> answer, string? collection = null)
         where TResponse : class
     {
-        // If a stale answer is allowed, first try a read that does not wait for an election. Without a leader, answer
-        // from this node's own state. If that fails too, the normal read below waits for a leader.
+        // Only a call that asks for no particular consistency may get a stale answer. TryConfirmAsync first tries a
+        // linearizable read that does not wait for an election. Without a leader, answer from this node's own state.
+        // If that fails too, the normal read below waits for a leader.
         PlacementSnapshot? snapshot = null;
         if (staleReads.IsEnabled && !RpcMetadata.HasConsistency(call))
         {

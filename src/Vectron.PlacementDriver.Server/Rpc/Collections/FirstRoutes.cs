@@ -100,6 +100,8 @@ internal sealed class FirstRoutes
                 : NotReady(", and too many calls are waiting for routes");
         }
 
+        // Routes to shards that are still starting are returned with a trailer, although writes may fail. Routes are
+        // refused while deleted shards run, because searches would find the deleted vectors.
         if (hold == RouteHold.Starting)
         {
             call.ResponseTrailers.Add(RpcMetadata.Starting, "true");
@@ -121,7 +123,7 @@ internal sealed class FirstRoutes
     }
 
     // Waits until the hold ends or the time is up, and returns true in both cases. Returns false if too many calls
-    // wait, the caller cancels, or the node stops. Load shedding does not count the call while it waits.
+    // wait, the caller cancels, or the node stops. Load shedding does not count the call between Suspend and Enter.
     private async Task<bool> TryWaitWhileAsync(Func<bool> isHeld, TimeSpan limit, ServerCallContext call)
     {
         var startTimestamp = time.GetTimestamp();
