@@ -18,7 +18,7 @@ internal sealed record StateSummary
     /// <summary>The number of workers that have probably crashed.</summary>
     public int SuspectWorkerCount { get; private set; }
 
-    /// <summary>The number of shards that belong to deleted collections.</summary>
+    /// <summary>The number of shards that were deleted or replaced, but that some workers still have.</summary>
     public int RetiringShardCount { get; private set; }
 
     /// <summary>The total number of replicas of the shards that serve requests.</summary>

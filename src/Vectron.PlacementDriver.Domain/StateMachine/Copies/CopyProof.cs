@@ -112,8 +112,9 @@ internal static class CopyProof
         state.GetReplica(shard, leaderId) is { Worker.HasFullSnapshots: true, Reason: CopyReason.None, IsDiskLost: false };
 
     /// <summary>
-    /// Whether any snapshot that a replica may have received had all vectors. The sender is normally the leader. If the
-    /// replica is now the leader itself, any other replica may have been the sender.
+    /// Whether any snapshot that a replica may have received had all vectors. All workers of the shard must announce
+    /// full snapshots, and every possible sender must be unmarked and have all vectors. The sender is normally the
+    /// leader. If the replica is now the leader itself, any other replica may have been the sender.
     /// </summary>
     public static bool ReceivesFullSnapshots(in Replica receiver, Func<Replica, bool> hasAllVectors)
     {

@@ -45,6 +45,7 @@ public sealed record CancelMove(ulong ShardId) : Command
             return CommandOutcome.Accepted(targetId);
         }
 
+        // The target is barred for a while, so that the same move is not planned again at once.
         MoveSteps.Cancel(draft, shard, MessageCode.CancelledByOperator.With(), barsTarget: true);
         return CommandOutcome.Accepted();
     }

@@ -49,6 +49,7 @@ internal static class MoveEvidence
                     Move = move.WithEvidence(
                         new ReplicaEvidence(worker.Id, ShownEpoch: 0, AppliedIndex: 0, RunningSinceUnixMs: 0)) with
                     {
+                        // If the move's newest epoch was sent to the previous process, it counts as unsent again.
                         ServedLeaderId = move.ServedLeaderId == worker.Id ? 0 : move.ServedLeaderId,
                     },
                 });

@@ -32,8 +32,9 @@ internal sealed class SurplusChecker : ShardChecker
                 + $"workers that report only shard leaders cannot give up a replica; {ReplicaAdvice.BasicManual}");
         }
 
-        var shards = shardIds.Select(id => snapshot.Shards[id]).ToLookup(shard => ScrubNeeds.GetSurplusCheck(snapshot, shard));
-        if (shards[SurplusCheck.Due].FirstOrDefault() is { } unscrubbed)
+        var shardsByCheck = shardIds.Select(id => snapshot.Shards[id])
+            .ToLookup(shard => ScrubNeeds.GetSurplusCheck(snapshot, shard));
+        if (shardsByCheck[SurplusCheck.Due].FirstOrDefault() is { } unscrubbed)
         {
             return new(
                 Severity.Warning,
@@ -45,21 +46,21 @@ internal sealed class SurplusChecker : ShardChecker
                             + "so keep 'vectron-pd scrub --all --follow' running"));
         }
 
-        var kept = shards[SurplusCheck.Done]
+        var scrubbedButWaiting = shardsByCheck[SurplusCheck.Done]
             .FirstOrDefault(shard => ScrubNeeds.ExplainWaitingRemoval(snapshot, shard) is not null);
-        if (kept is not null)
+        if (scrubbedButWaiting is not null)
         {
             return new(
                 Severity.Warning,
                 problem + ", and the removal waits because it might lose vectors",
-                (CopyRule.AreAllMarked(snapshot, kept)
+                (CopyRule.AreAllMarked(snapshot, scrubbedButWaiting)
                     ? "load a new collection in place of"
                     : "repair and confirm the workers that should keep")
-                    + $" collection {QuotedText.Of(kept.Collection)}, "
+                    + $" collection {QuotedText.Of(scrubbedButWaiting.Collection)}, "
                     + "or repeat 'vectron-pd placement set' with --accept-loss");
         }
 
-        if (shards[SurplusCheck.Waived].FirstOrDefault() is { } waived)
+        if (shardsByCheck[SurplusCheck.Waived].FirstOrDefault() is { } waived)
         {
             return new(
                 Severity.Warning,

@@ -29,7 +29,7 @@ public sealed record DrainWorker(ulong WorkerId) : Command
 
         if (DrainCheck.FindObstacle(draft, worker) is { } obstacle)
         {
-            // If the cluster is frozen, give the freeze as the reason that the worker cannot be drained.
+            // A freeze alone does not prevent a drain. It only replaces the obstacle as the reason for the rejection.
             return draft is { Freeze: { } freeze, FeatureLevel: >= FeatureLevels.CodedMessages }
                 ? freeze.Reject(MessageCode.WorkerNotDrained.With(WorkerId))
                 : CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle);
