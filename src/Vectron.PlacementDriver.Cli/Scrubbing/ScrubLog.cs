@@ -47,7 +47,10 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
         }
     }
 
-    /// <summary>Takes the pauses that are in force, and writes what has changed.</summary>
+    /// <summary>
+    /// Takes the pauses that are in force, and writes what has changed. During a pause, the scrub skips some workers or
+    /// a collection, because a search may have crashed a worker.
+    /// </summary>
     public void WritePauses(IEnumerable<string> current)
     {
         var earlier = pauses;

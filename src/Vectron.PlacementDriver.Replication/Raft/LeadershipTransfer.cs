@@ -25,7 +25,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
     /// <summary>
     /// Transfers leadership and waits until another node is the leader. Entries in flight finish first, and new entries
     /// are held back. Returns false if this node is not the leader or is the only member, if no leader is elected in
-    /// time, or on cancellation.
+    /// time, or on cancellation. Once this node has given up leadership, it stays out of elections.
     /// </summary>
     public Task<bool> TransferBeforeShutdownAsync(CancellationToken cancellationToken) =>
         RunOrJoinTransferAsync(() => HandOverAsync(AnyNode, cancellationToken), cancellationToken);
@@ -184,6 +184,8 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
         }
     }
 
+    // Repeats replication rounds until a wanted follower is up to date. Returns null only if there is no other member.
+    // Cancellation or the loss of leadership ends the search with an exception.
     private async Task<PeerMember?> FindSuccessorAsync(ulong targetId, CancellationToken cancellationToken)
     {
         // A successor must answer a request that was sent after this time, because a follower may have died or lost its

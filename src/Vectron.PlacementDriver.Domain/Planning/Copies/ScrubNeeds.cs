@@ -110,7 +110,8 @@ public static class ScrubNeeds
             return null;
         }
 
-        // If a replica was removed since the last scrub, the next removal needs a newer scrub.
+        // A scrub is due, so an earlier comparison no longer counts. If a replica has left since that comparison, the
+        // removals are making progress, so ask for a newer revision.
         var lostReplicaSinceScrub = SurplusRule.WasCompared(state, shard)
             && !shard.Scrub!.ComparedIds.All(shard.Replicas.Contains);
         if (lostReplicaSinceScrub)
@@ -118,9 +119,9 @@ public static class ScrubNeeds
             return shard.Scrub!.ComparedRevision + 1;
         }
 
-        // The revision does not grow when a scrub merely becomes too old. ScrubSchedule gives a shard priority for each
-        // new revision, so a paused removal would get priority again and again. If the surplus has no recorded
-        // revision, any scrub is new enough, so the result is 1, the first revision.
+        // Otherwise ask for the surplus's revision, or for the first revision (1) if none is recorded. Ask for the same
+        // revision even if a scrub has met it and then expired. ScrubSchedule gives priority once for each revision, so
+        // asking for a newer one would give a paused removal priority again and again.
         return Math.Max(1, shard.Surplus?.Revision ?? 0);
     }
 }

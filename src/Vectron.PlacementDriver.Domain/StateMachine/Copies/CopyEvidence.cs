@@ -92,6 +92,7 @@ internal static class CopyEvidence
         List<ulong>? outdatedShardIds = null;
         foreach (var replica in GetReplicas(draft, worker))
         {
+            // A move's target keeps its reason while it catches up, because it is expected to be behind.
             if (replica is { IsCatchingUp: true, Reason: not CopyReason.None })
             {
                 continue;
@@ -101,6 +102,8 @@ internal static class CopyEvidence
             // lag if the replica has caught up through a snapshot.
             var earlier = draft.GetReplica(replica.Shard, before);
             var wasAway = (!earlier.TakesPart || earlier.IsHung) && !HasStartedInTime(earlier);
+
+            // A stopped replica that has reported no write counts as never having run, so a lag makes it late.
             var reason = replica is { IsStopped: true, AppliedIndex: 0 } ? CopyReason.Late : CopyReason.Doubt;
             var shard = WithLag(draft, replica, wasAway ? earlier.AppliedIndex : replica.AppliedIndex, reason);
 

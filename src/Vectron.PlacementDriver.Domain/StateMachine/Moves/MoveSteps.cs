@@ -67,6 +67,8 @@ internal static class MoveSteps
     public static void RemoveSource(PlacementDraft draft, Shard shard)
     {
         var sourceId = shard.Move!.SourceId;
+
+        // LeaderViews is in the order of Replicas. The view of a leaving member comes last, until ReleaseSource.
         var updated = ShardLeadership.MoveViewToEnd(shard, sourceId).WithoutCopy(sourceId);
         ChangeMembership(draft, updated, shard.Replicas.Remove(sourceId), MovePhase.Removing);
     }
@@ -228,7 +230,7 @@ internal static class MoveSteps
             Epoch = shard.Epoch + 1,
             PreferredLeaderId = 0,
             Replicas = replicas,
-            Published = null,
+            Published = null, // Null means that gateways get the new epoch and replicas at once.
             Move = shardInNewPhase.Move! with
             {
                 // The driver sends the new epoch to the shard's current leader. Remember that leader. Also remember the

@@ -77,7 +77,7 @@ public sealed record ShardMove
 
     /// <summary>
     /// When the source was taken out of the routes, by the cluster clock; otherwise null. It is set only while the
-    /// removal is safe, and waits just for cached routes to expire or for the shard's leader. See
+    /// removal is safe. The move then waits only for cached routes to expire, or for the shard's leader. See
     /// <see cref="RouteGrace"/>.
     /// </summary>
     [SinceLevel(FeatureLevels.Participation)]
