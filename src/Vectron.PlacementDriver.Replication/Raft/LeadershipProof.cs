@@ -21,8 +21,8 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
     /// linearizable. Returns null if this node is not the leader or loses leadership.
     /// </summary>
     /// <param name="witness">
-    /// A member that reported its term after the pending reads arrived, and so need not be asked again. Pass
-    /// <c>default</c> if there is none.
+    /// A member that reported this leader's term after the pending reads arrived, and so need not be asked again. Pass
+    /// <c>default</c> if there is none. Do not pass a member with another term: it would be neither counted nor asked.
     /// </param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     public async ValueTask<long?> GetReadIndexAsync(TermWitness witness, CancellationToken cancellationToken)

@@ -15,6 +15,8 @@ internal sealed partial class ShardGroup
         nextEventAt = DateTimeOffset.MaxValue;
         UpdateLeader(now);
         UpdateReplicas(now);
+
+        // The floor is the minimum number of complete replicas. RaiseIfStable returns when to call it again.
         ScheduleAt(redundancyFloor.RaiseIfStable(Members.Count, memberIds.Count(IsLiveWithoutGaps), now));
     }
 
@@ -65,6 +67,8 @@ internal sealed partial class ShardGroup
         }
     }
 
+    // A replica's first catch-up takes CatchUpTime, and IsComplete says that this time has passed. From then on, a
+    // replica that does not follow the log (IsInSync is false) catches up as soon as there is a leader.
     private void UpdateReplicas(DateTimeOffset now)
     {
         foreach (var workerId in memberIds)

@@ -107,6 +107,8 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
             return loss;
         }
 
+        // FindLoss covers the workers that are still in maintenance. This count also covers those whose maintenance
+        // has ended, but that have sent no heartbeat since.
         if (stopImpact.ShardsLosingQuorumWithMaintenance > 0)
         {
             return $"{Plural.Of(stopImpact.ShardsLosingQuorumWithMaintenance, "shard")} would have no majority, "

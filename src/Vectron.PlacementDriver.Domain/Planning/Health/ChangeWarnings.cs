@@ -62,6 +62,7 @@ public static class ChangeWarnings
             : null;
     }
 
+    // FindLimit says why replicas would get no complete replacements. It returns null if they would get them.
     private static string[] WarnAboutLostDisk(PlacementSnapshot snapshot, Worker worker) =>
         new ReplicaAdvice(snapshot).FindLimit(worker) is { } limit ? [Wording.ToSentence(limit)] : [];
 
@@ -130,7 +131,7 @@ public static class ChangeWarnings
     private static IEnumerable<string> WarnAboutMoves(
         PlacementSnapshot before,
         PlacementSnapshot after,
-        SchedulingKind kind,
+        SchedulingKind kindOfNeededMoves,
         IReadOnlyCollection<ulong> affectedShardIds,
         Func<MovePlanning, IEnumerable<Finding>> findRemainingViolations,
         CancellationToken cancellationToken)
@@ -157,7 +158,7 @@ public static class ChangeWarnings
             : findRemainingViolations(new MovePlanning(newContext.Snapshot, enforcesMoveLimits: false, cancellationToken))
                 .Select(finding => $"Moves cannot fix this yet: {finding.Problem}. {finding.Outlook}".TrimEnd());
         var needsMoves = shards.Any(pair => !pair.New.Replicas.SequenceEqual(pair.Old.Replicas));
-        var freezeOrPause = needsMoves ? WaitExplainer.DescribeFreezeOrPause(after, kind) : null;
+        var freezeOrPause = needsMoves ? WaitExplainer.DescribeFreezeOrPause(after, kindOfNeededMoves) : null;
         return Describe(
                 newContext.Advice,
                 shards.Where(pair => pair.New.Replicas.Length < pair.Old.Replicas.Length).Select(pair => pair.New),

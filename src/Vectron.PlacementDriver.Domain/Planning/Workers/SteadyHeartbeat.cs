@@ -92,7 +92,7 @@ public static class SteadyHeartbeat
             }
 
             var isOutsideGroup = state.GetReplica(shard, worker).OutsideSinceUnixMs is not null;
-            if (isOutsideGroup || !AreReplicasComplete(state, shard))
+            if (isOutsideGroup || !AreReplicasSettled(state, shard))
             {
                 return false;
             }
@@ -101,7 +101,7 @@ public static class SteadyHeartbeat
         return true;
     }
 
-    private static bool AreReplicasComplete(PlacementSnapshot state, Shard shard)
+    private static bool AreReplicasSettled(PlacementSnapshot state, Shard shard)
     {
         foreach (var replica in state.GetReplicas(shard))
         {

@@ -12,8 +12,9 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <summary>
 /// Starts planned moves. Each move is checked again against the current state, and skipped if it is no longer allowed.
 /// The command returns the number of moves started. If all moves are skipped, it is rejected with
-/// <see cref="RejectionReason.Outdated"/> and the reason why the first move was skipped. It is rejected with
-/// <see cref="RejectionReason.FailedPrecondition"/> while the cluster is frozen.
+/// <see cref="RejectionReason.Outdated"/> and the reason why the first move was skipped, unless it also ends the
+/// wait for newcomers. It is rejected with <see cref="RejectionReason.FailedPrecondition"/> while the cluster is
+/// frozen.
 /// </summary>
 /// <param name="Moves">The requested moves, the most urgent first.</param>
 public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command

@@ -258,7 +258,10 @@ public sealed partial record Worker
     [JsonIgnore]
     public bool HasHungReplicas => HungShards is not null;
 
-    /// <summary>Whether the worker has restarted, and the driver does not know yet which writes it missed.</summary>
+    /// <summary>
+    /// Whether the worker has restarted, and the driver does not know yet which writes it missed. Only feature levels
+    /// below <c>CopyReasons</c> record this.
+    /// </summary>
     [JsonIgnore]
     public bool HasJustRestarted => EarlierIndexes is not null;
 
