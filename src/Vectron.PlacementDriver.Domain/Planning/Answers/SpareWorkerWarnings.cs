@@ -20,6 +20,8 @@ public static class SpareWorkerWarnings
     public static string? DescribeAfterMoves(PlacementSnapshot snapshot, IEnumerable<MoveStart> moves)
     {
         var context = new HealthContext(snapshot);
+
+        // The snapshot is from before the moves. KeepsSpareWorker allows for the spare worker that a move will use.
         ulong[] shardIds =
         [
             .. moves.Where(move => move.Kind == MoveKind.Rebalance)

@@ -133,9 +133,9 @@ public sealed class MovesInFlight
     }
 
     // The limit per leader has extra slots, because one worker often leads all shards of a collection, and a move
-    // spends most of its time waiting for reports. An optional move that has added its target makes room for another
-    // optional move, up to twice the setting. Repairs and drains always have a quarter of the setting, rounded up,
-    // beyond the slots that optional moves hold.
+    // spends most of its time waiting for reports. Optional moves get the whole setting here, not three quarters. Each
+    // one that has added its target and is not stalled makes room for another, up to twice the setting. Repairs and
+    // drains always have a quarter of the setting, rounded up, beyond the slots that optional moves hold.
     private CodedMessage? CheckLeaderLimit(MoveKind? kind, ulong leaderId, MovesInFlight? bypassed)
     {
         var setting = state.Settings.MaxMovesPerLeader;

@@ -13,6 +13,10 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 internal static class RemovalTable
 {
     /// <summary>Finds the first row that applies.</summary>
+    /// <remarks>
+    /// A proven replacement holds all vectors by the time of the removal. An assured replacement is added only after
+    /// the removal, but is certain to get all vectors.
+    /// </remarks>
     public static RemovalVerdict Decide(in Replica replica, Replacement replacement) => replica switch
     {
         { IsDiskLost: true } => RemovalVerdict.DiskLost,

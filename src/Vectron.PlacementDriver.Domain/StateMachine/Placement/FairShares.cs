@@ -41,6 +41,8 @@ internal sealed class FairShares
         var maxPerDomain = (uint)((replicationFactor + namedDomainCount - 1) / namedDomainCount);
         var replicasLeft = (uint)replicationFactor;
         var capacityLeft = domains.Aggregate(UInt128.Zero, (sum, domain) => sum + domain.Capacity);
+
+        // The largest domains come first, because capping one domain raises the shares of those that follow it.
         foreach (var (positions, isNamed, capacity) in domains)
         {
             // A domain's proportional share is replicasLeft * capacity / capacityLeft. If that exceeds the maximum, the

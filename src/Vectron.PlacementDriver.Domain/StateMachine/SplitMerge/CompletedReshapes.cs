@@ -15,6 +15,7 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 /// <remarks>
 /// Workers drop an origin only after the split or merge has completed. Also, a worker starts all its assigned shards
 /// at the same time. So if a worker runs other shards but not the origin, it has dropped the origin.
+/// <c>Shard.Reported</c> is set if the shard's leader has reported its members since the cluster was frozen.
 /// </remarks>
 internal static class CompletedReshapes
 {
@@ -30,7 +31,6 @@ internal static class CompletedReshapes
         && shard.IsForming
         && shard.Origins.All(id => state.FindShard(id) is { Reported: not null });
 
-    // Shard.Reported is set if the shard's leader has reported its members since the cluster was frozen.
     private static bool WasCompleted(IPlacementState state, ClusterFreeze freeze, ShardReshape reshape) =>
         reshape.Successors.All(id => state.FindShard(id) is { Reported: not null })
         && reshape.Origins.All(id => state.FindShard(id) is { Reported: null } origin

@@ -85,7 +85,7 @@ internal sealed class CollectionStatusCheck : IContractCheck
 
         if (hasLeader)
         {
-            // Any listed address is accepted too, because another replica stands in for a leader that the route omits.
+            // The address need not be the leader's own: this check accepts any address that the route lists.
             var address = GetGrpcAddress(shard.LeaderId, cluster);
             if (address != shard.LeaderGrpcAddress && !shard.ReplicaGrpcAddresses.Contains(shard.LeaderGrpcAddress))
             {
