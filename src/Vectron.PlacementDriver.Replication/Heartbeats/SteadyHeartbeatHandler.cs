@@ -57,6 +57,7 @@ internal sealed class SteadyHeartbeatHandler
         }
 
         // Check the local state first, so that a heartbeat that needs a log entry skips the leadership check.
+        // Evaluate returns null for such a heartbeat, and the updated worker for a steady one.
         var (current, term) = (getState(), node.LeadershipTerm);
         if (buffer.Evaluate(current, command, key, clock.NowUnixMs) is not { } worker)
         {

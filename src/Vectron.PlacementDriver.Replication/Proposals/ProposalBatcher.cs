@@ -11,7 +11,8 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// </summary>
 /// <remarks>
 /// A follower keeps only one batch of heartbeats in flight, because each batch adds overhead on the leader: as much
-/// work as processing several heartbeats. Any other proposal is sent at once, together with the waiting heartbeats.
+/// work as processing several heartbeats. Any other proposal is urgent: it is sent at once, together with the waiting
+/// heartbeats.
 /// </remarks>
 internal sealed partial class ProposalBatcher(
     ProposalQueue queue, ProposalRouter router, LeaderMonitor leaderMonitor, TimeProvider time, ILogger logger) : IAsyncDisposable

@@ -69,7 +69,7 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
     /// <summary>
     /// Middleware that increases a connection's frame budget for each answered call. It skips calls to the placement
     /// service. For those, <see cref="RpcInterceptor"/> increases the budget, because it already runs code at the end
-    /// of each call.
+    /// of each call. That interceptor also wraps the admin service, so a unary admin call counts twice.
     /// </summary>
     public static Task AddFrameBudgetForCallAsync(HttpContext context, RequestDelegate next) =>
         context.Request.Path.StartsWithSegments(PlacementPath, StringComparison.Ordinal) ? next(context) : InvokeAndAddBudgetAsync(context, next);

@@ -146,6 +146,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
                 return MessageCode.ConfirmedShardStopped.With(WorkerId, shard.Id);
             }
 
+            // A scrub cannot clear a reason that arose after it began. The record has the revision of the latest one.
             if (shard.FindRecord(WorkerId)?.Revision > Revision)
             {
                 return MessageCode.ConfirmedCopyOutdated.With(WorkerId, shard.Id);

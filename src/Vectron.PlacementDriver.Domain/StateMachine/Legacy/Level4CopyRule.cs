@@ -3,6 +3,10 @@ using Vectron.PlacementDriver.Domain.Health;
 namespace Vectron.PlacementDriver.Domain.Legacy;
 
 /// <summary>The rules about a move's new replica that differ below feature level 5. Never change them.</summary>
+/// <remarks>
+/// At these levels, a shard lists its proven copies (<c>HasProof</c>) and its complete copies
+/// (<c>IsRecordedAsComplete</c>). <c>WasComplete</c> means that a copy is listed as complete and still has its disk.
+/// </remarks>
 internal static class Level4CopyRule
 {
     /// <summary>

@@ -179,7 +179,8 @@ internal sealed class CandidatePool
     public Candidate? FindBest(
         IReadOnlyList<Candidate> others, Separation minSeparation, Candidate? donor, Func<Candidate, bool> isAcceptable)
     {
-        // Try the widest separation first: another zone, then another rack, then just another worker.
+        // Try the widest separation first: another zone, then another rack, then just another worker. The enum has
+        // this order, so a wider separation has a lower value.
         for (var separation = Separation.Zone; separation <= minSeparation; separation++)
         {
             if (FindBestWithSeparation(others, separation, donor, isAcceptable) is { } best)
@@ -196,7 +197,7 @@ internal sealed class CandidatePool
     /// <param name="skipsTheirZones">Whether to leave out the zones of these replicas.</param>
     public IEnumerable<Candidate> Sample(IReadOnlyList<Candidate> others, bool skipsTheirZones) => Count <= MaxSampleSize
         ? candidatesById
-        : zones.Where(zone => !skipsTheirZones || HasNoChosenCandidate(zone, others))
+        : zones.Where(zone => !skipsTheirZones || IsFreeOfReplicas(zone, others))
             .SelectMany(zone => zone.Racks.SelectMany(rack => rack.Candidates).Take(MaxSampleSizePerZone))
             .Take(MaxSampleSize);
 
@@ -213,7 +214,7 @@ internal sealed class CandidatePool
                 break;
             }
 
-            if (separation == Separation.Zone && !HasNoChosenCandidate(zone, chosen))
+            if (separation == Separation.Zone && !IsFreeOfReplicas(zone, chosen))
             {
                 continue;
             }
@@ -243,7 +244,7 @@ internal sealed class CandidatePool
                 break;
             }
 
-            if (separation == Separation.Rack && !HasNoChosenCandidate(rack, chosen))
+            if (separation == Separation.Rack && !IsFreeOfReplicas(rack, chosen))
             {
                 continue;
             }
@@ -283,7 +284,7 @@ internal sealed class CandidatePool
                 yield break;
             }
 
-            if (separation == Separation.Zone && !HasNoChosenCandidate(zone, chosen))
+            if (separation == Separation.Zone && !IsFreeOfReplicas(zone, chosen))
             {
                 continue;
             }
@@ -295,7 +296,7 @@ internal sealed class CandidatePool
                     break;
                 }
 
-                if (separation == Separation.Rack && !HasNoChosenCandidate(rack, chosen))
+                if (separation == Separation.Rack && !IsFreeOfReplicas(rack, chosen))
                 {
                     continue;
                 }
@@ -316,9 +317,9 @@ internal sealed class CandidatePool
         }
     }
 
-    private static bool HasNoChosenCandidate(Zone zone, IReadOnlyList<Candidate> chosen) =>
+    private static bool IsFreeOfReplicas(Zone zone, IReadOnlyList<Candidate> chosen) =>
         !chosen.Any(candidate => candidate.Rack.Zone == zone);
 
-    private static bool HasNoChosenCandidate(Rack rack, IReadOnlyList<Candidate> chosen) =>
+    private static bool IsFreeOfReplicas(Rack rack, IReadOnlyList<Candidate> chosen) =>
         !chosen.Any(candidate => candidate.Rack == rack);
 }

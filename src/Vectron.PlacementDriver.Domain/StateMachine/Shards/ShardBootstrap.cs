@@ -80,7 +80,10 @@ public static class ShardBootstrap
         return null;
     }
 
-    /// <summary>Whether a worker has run out of time to start a shard.</summary>
+    /// <summary>
+    /// Whether a worker has run out of time to start a shard. A replica that has never started counts as stopped since
+    /// the first heartbeat that lacked it.
+    /// </summary>
     internal static bool HasMissedStartDeadline(IPlacementState state, Shard shard, Worker worker) =>
         state.FeatureLevel >= FeatureLevels.InitialMemberStartDeadline
         && state.GetReplica(shard, worker).StoppedSinceUnixMs is var stoppedSinceUnixMs and not 0

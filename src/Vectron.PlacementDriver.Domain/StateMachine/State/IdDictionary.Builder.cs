@@ -10,6 +10,8 @@ public sealed partial class IdDictionary<T>
     {
         private IdDictionary<T> lastImmutable;
         private Node? root;
+
+        // An id is shifted right by this many bits to find its slot in the root.
         private int shift;
 
         // This token marks the nodes that the builder may change in place. ToImmutable replaces the token, so that the
@@ -129,6 +131,7 @@ public sealed partial class IdDictionary<T>
                 return new Node(owner);
             }
 
+            // Slots is an inline array, so assigning it copies the slots.
             return ReferenceEquals(node.Owner, owner)
                 ? node
                 : new Node(owner) { Slots = node.Slots, UsedSlotCount = node.UsedSlotCount };

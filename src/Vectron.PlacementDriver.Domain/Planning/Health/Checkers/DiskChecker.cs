@@ -49,9 +49,10 @@ internal sealed class DiskChecker : WorkerChecker
             return [];
         }
 
-        // Large replicas come first, so that fewer have to move. Shards that would lose their last spare worker come
-        // last. The caller plans each move before it takes the next shard, and each move lowers the expected disk
-        // usage. So TakeWhile ends the sequence once enough moves are planned.
+        // Shards that would lose their last spare worker come last. Otherwise large replicas come first, so that fewer
+        // have to move. Their sizes are estimated from vector counts. The caller plans each move before it takes the
+        // next shard, and each move lowers the expected disk usage.
+        // So TakeWhile ends the sequence once enough moves are planned.
         return WorkerCopies.GetShards(planning.Snapshot, worker)
             .OrderBy(shard => WouldLeaveNoSpareWorker(planning, shard))
             .ThenByDescending(shard => ReplicaSize.GetReportedBytes(planning.Snapshot, shard))
@@ -71,6 +72,7 @@ internal sealed class DiskChecker : WorkerChecker
         !worker.IsDown && worker.Load.DiskMilliPercent >= snapshot.Settings.DiskHighWaterMilliPercent;
 
     // Workers report no disk usage per replica, so each replica is assumed to free an equal share of the disk.
+    // Recently removed replicas count as measured, because heartbeats might not show their freed space yet.
     private static bool WillStayAboveHighWaterMark(MovePlanning planning, Worker worker)
     {
         long futureCount = planning.Context.InFlight.GetProjectedReplicaCount(worker);

@@ -5,7 +5,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
-/// <summary>Rejects workers on which a shard recently failed to start.</summary>
+/// <summary>
+/// Rejects workers on which a shard recently failed to start. Such a worker cannot get the same shard for
+/// <c>FailureCooldownMs</c>. Balancing gives it no shard at all for the longer <c>BalancingCooldownMs</c>.
+/// </summary>
 internal sealed class FailedStartDecider : IDecider
 {
     /// <inheritdoc/>
