@@ -76,6 +76,8 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
             return;
         }
 
+        // GetMatchIndex returns 0 unless the follower's matched entry is of this term, because only such entries may be
+        // committed by counting members (Raft, section 5.4.2).
         Span<long> matchIndexes = stackalloc long[MaxMembers];
         var count = 0;
         foreach (var member in members)

@@ -34,6 +34,7 @@ internal sealed partial class LogSegments
     /// <param name="entries">The entries. Their payloads must be in memory.</param>
     public void ReplaceAll(SegmentStart start, LogEntry[] entries)
     {
+        // The new segment has two frames: the start frame, which is EmptySegmentBytes long, and then the entries.
         var (position, startFrame, entryFrame) = (EndPosition, LogFrame.Create(), LogFrame.Create());
         LogRecords.Write(startFrame, start);
         var payloadOffsets = new int[entries.Length];

@@ -99,7 +99,9 @@ public static class CollectionStart
             return Math.Max(replica.StoppedSinceUnixMs, worker.RegisteredUnixMs);
         }
 
-        if (!HasReported(replica, collection))
+        // Only a heartbeat can show that a replica is stopped. So "not stopped" proves nothing until the worker has
+        // sent one since the creation.
+        if (!HasReportedSinceCreation(replica, collection))
         {
             return null;
         }
@@ -108,7 +110,7 @@ public static class CollectionStart
         return replica.Shard.Bootstrapped ? 0 : worker.LastHeartbeatUnixMs;
     }
 
-    private static bool HasReported(in Replica replica, Collection collection) =>
+    private static bool HasReportedSinceCreation(in Replica replica, Collection collection) =>
         replica.LeaderView != 0
         || replica.Shard.StartedBy.Contains(replica.WorkerId)
         || replica.Worker!.LastHeartbeatUnixMs >= collection.CreatedUnixMs + MaxCommitTimeMs;

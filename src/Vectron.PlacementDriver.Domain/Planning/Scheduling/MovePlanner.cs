@@ -116,7 +116,8 @@ public static class MovePlanner
 
     /// <summary>
     /// Spreads the collections, then evens out the replica counts, then the loads. A step waits while the one before it
-    /// has work, so that they do not interfere with each other. In a forecast, all steps run.
+    /// has work, so that they do not interfere with each other. A forecast is a plan that enforces no move limits. In
+    /// a forecast all steps run, unless it has already used up its budget (<c>IsPartial</c>).
     /// </summary>
     internal static void Balance(MovePlanning planning, LoadMap? loads)
     {
@@ -129,8 +130,9 @@ public static class MovePlanner
             return;
         }
 
-        var isWaiting = snapshot.FeatureLevel >= FeatureLevels.CollectionSpread && CollectionBalancer.Plan(planning);
-        if (isWaiting && planning.Context.EnforcesMoveLimits)
+        var isSpreadingThrottled =
+            snapshot.FeatureLevel >= FeatureLevels.CollectionSpread && CollectionBalancer.Plan(planning);
+        if (isSpreadingThrottled && planning.Context.EnforcesMoveLimits)
         {
             return;
         }

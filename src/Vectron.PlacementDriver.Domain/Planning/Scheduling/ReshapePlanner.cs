@@ -75,7 +75,7 @@ public static class ReshapePlanner
         }
 
         return shardsToSplit.OrderByDescending(entry => entry.Vectors).ThenBy(entry => entry.Shard.Id).Select(entry => new ReshapeStart(
-            ReshapeKind.Split, [entry.Shard.Id], [entry.Shard.Epoch], entry.Shard.Id, entry.Reason));
+            ReshapeKind.Split, [entry.Shard.Id], [entry.Shard.Epoch], HostsOfId: entry.Shard.Id, entry.Reason));
     }
 
     private static IEnumerable<ReshapeStart> FindMerges(
@@ -100,7 +100,7 @@ public static class ReshapePlanner
                     ReshapeKind.Merge,
                     [left.Id, right.Id],
                     [left.Epoch, right.Epoch],
-                    largerShard.Id,
+                    HostsOfId: largerShard.Id,
                     MessageCode.PlanMerge.With(left.Id, right.Id, combinedVectors, snapshot.Settings.MergeVectors, collection.Name, ids.Length, minShards));
 
                 // Skip the right shard, because a shard can be part of only one merge.

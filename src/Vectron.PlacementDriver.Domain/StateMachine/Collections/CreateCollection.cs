@@ -61,6 +61,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             return CommandOutcome.Rejected(RejectionReason.LimitReached, limit);
         }
 
+        // A worker in maintenance is not eligible, but may still be chosen as suitable if there are too few others.
         var eligible = EligibleWorkers.Of(draft);
         var rules = Options?.Placement ?? CollectionPlacement.Anywhere;
         var suitable = InitialWorkers.Choose(draft, rules.Filter(eligible.Workers), rules, GetReplicationFactor(draft));

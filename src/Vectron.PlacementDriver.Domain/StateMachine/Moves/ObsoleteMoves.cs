@@ -45,6 +45,8 @@ internal static class ObsoleteMoves
             return null;
         }
 
+        // The source is not draining, and the rules allow it. So a move is obsolete if its cause was a drain, or a
+        // rule that the source did not meet (PlanLack).
         var hasRoom = source.Load.DiskMilliPercent < state.Settings.DiskHighWaterMilliPercent;
         return cause switch
         {

@@ -195,7 +195,8 @@ public sealed record ImportCluster(
 
     private void Finish(PlacementDraft draft)
     {
-        draft.RaiseCountersAfterImport(IdAndEpochMargin, AssignmentsEpochMargin);
+        draft.RaiseCountersAfterImport(IdAndEpochMargin, AssignmentsEpochMargin); // This also ends the freeze.
+
         // Pause all scheduling. The stored reason tells the operator to resume it once all workers use this driver.
         var pauses = Enum.GetValues<SchedulingKind>().Select(kind =>
             draft.Pauses.FirstOrDefault(pause => pause.Kind == kind)
