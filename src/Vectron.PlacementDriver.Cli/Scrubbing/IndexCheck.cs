@@ -19,7 +19,7 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
     private const double TieTolerance = 1e-5;
 
     private readonly CopyProbe[] others = [.. replicas.Where(other => other != replica)];
-    private readonly HashSet<string> soughtIds = new(StringComparer.Ordinal);
+    private readonly HashSet<string> countedIds = new(StringComparer.Ordinal);
 
     // The metrics by which the replica may rank. Vectron's workers rank "dot" by Euclidean distance.
     private string[] metrics = distance == "dot" ? ["dot", "euclidean"] : [distance];
@@ -44,7 +44,7 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
             var results = await replica.SearchAsync(query.Vector_, ShardScrubber.MaxResults, cancellationToken);
             foreach (var id in expectedIds)
             {
-                if (soughtIds.Contains(id))
+                if (countedIds.Contains(id))
                 {
                     continue;
                 }
@@ -52,7 +52,7 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
                 var wasFound = results.Contains(id);
                 if (wasFound || await WasMissedAsync(id, query, results, cancellationToken))
                 {
-                    soughtIds.Add(id);
+                    countedIds.Add(id);
                     replica.Recall = replica.Recall.Add(wasFound);
                 }
             }

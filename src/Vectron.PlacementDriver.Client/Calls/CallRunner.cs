@@ -117,9 +117,10 @@ internal sealed class CallRunner : IDisposable
                 var response = await call.ResponseAsync.ConfigureAwait(false);
 
                 // If the answer says that workers are still starting a new collection, ask again while there is time.
-                // The node has not failed, so the same node is asked.
-                var isOutOfTime = attemptDeadline + options.InitialBackoff >= callDeadline;
-                if (!CallMetadata.IsStarting(call.GetTrailers()) || isOutOfTime)
+                // The node has not failed, so the same node is asked. It may hold each answer back, so the last attempt
+                // is the one whose deadline leaves no room for another.
+                var isLastAttempt = attemptDeadline + options.InitialBackoff >= callDeadline;
+                if (!CallMetadata.IsStarting(call.GetTrailers()) || isLastAttempt)
                 {
                     return CallMetadata.CreateAnswer(response, node.Address, pending.Attempts, call.GetTrailers());
                 }

@@ -49,6 +49,8 @@ internal sealed class Quarantine(
         // state that is read afterwards contains every write up to that index.
         var isApplied = index > 0 && index <= node.AppliedIndex;
         var current = placement.Current;
+
+        // The state's AppliedIndex is that of its last write. The node's also counts entries without commands.
         return isApplied ? digests.HashAsync(current, Math.Max(index, current.AppliedIndex)) : Task.CompletedTask;
     }
 

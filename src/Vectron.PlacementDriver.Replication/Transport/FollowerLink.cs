@@ -26,7 +26,10 @@ internal sealed class FollowerLink
     /// </summary>
     public bool IsAlive => (isConnected || isSlow) && Stopwatch.GetElapsedTime(Volatile.Read(ref lastAnswerTimestamp)) < MaxSilence;
 
-    /// <summary>If the link is slow, removes the entries that exceed <see cref="SmallRequestBytes"/>. One entry always stays.</summary>
+    /// <summary>
+    /// If the link is slow, ends the request with the entry that brings its size to <see cref="SmallRequestBytes"/> or
+    /// more. So the first entry always stays.
+    /// </summary>
     public void Trim(AppendEntriesRequest request)
     {
         if (!isSlow)

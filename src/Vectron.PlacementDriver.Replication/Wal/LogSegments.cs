@@ -84,7 +84,7 @@ internal sealed partial class LogSegments : IDisposable
         var positions = Array.ConvertAll(files, ParsePosition);
         for (var i = 0; i < files.Length; i++)
         {
-            opened.Read(files[i], positions[i], i == files.Length - 1, knownEndPosition, log, logger);
+            opened.LoadAndRepair(files[i], positions[i], isLast: i == files.Length - 1, knownEndPosition, log, logger);
         }
 
         if (opened.segments.Count == 0)
@@ -226,7 +226,8 @@ internal sealed partial class LogSegments : IDisposable
 
     private string GetSegmentPath(long position) => Path.Combine(folder, position.ToString($"D{NameDigits}", CultureInfo.InvariantCulture) + Extension);
 
-    private void Read(string path, long position, bool isLast, long? knownEndPosition, LogContent log, ILogger logger)
+    private void LoadAndRepair(
+        string path, long position, bool isLast, long? knownEndPosition, LogContent log, ILogger logger)
     {
         if (segments.Count > 0 && position != EndPosition)
         {

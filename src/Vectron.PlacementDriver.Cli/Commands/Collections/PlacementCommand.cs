@@ -100,7 +100,8 @@ internal static class PlacementCommand
         }
 
         var removalScrub = new RemovalScrub(session.Client, name, scrubOptions, TimeProvider.System);
-        var withdrawsLoss = !request.AcceptLoss && await removalScrub.IsWaivedAsync(cancellationToken);
+        // An earlier --accept-loss waived the scrubs before removals. A request without it ends that waiver.
+        var endsWaiver = !request.AcceptLoss && await removalScrub.IsWaivedAsync(cancellationToken);
         var response = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
         var removals = new ChangeCommand.Result("the rules are set", "shards with surplus replicas")
         {
@@ -118,8 +119,8 @@ internal static class PlacementCommand
             code = await removalScrub.RunAsync(session.Get(Wait) ? WaitAsync : null, cancellationToken);
         }
 
-        var summary = DescribeChange(request, oldRules, withdrawsLoss);
-        summary += withdrawsLoss ? ". The earlier --accept-loss is withdrawn" : "";
+        var summary = DescribeChange(request, oldRules, endsWaiver);
+        summary += endsWaiver ? ". The earlier --accept-loss is withdrawn" : "";
         summary += session.Get(Wait) && code == ExitCode.Done ? ". No surplus replica is left" : "";
         return PlacementReport.Of(name, summary, rules) with
         {
@@ -130,7 +131,7 @@ internal static class PlacementCommand
         };
     }
 
-    private static string DescribeChange(SetPlacementRequest request, PlacementRules oldRules, bool withdrawsLoss)
+    private static string DescribeChange(SetPlacementRequest request, PlacementRules oldRules, bool endsWaiver)
     {
         if (!oldRules.Equals(request.Rules))
         {
@@ -142,7 +143,7 @@ internal static class PlacementCommand
             return "it already has these rules; surplus replicas no longer wait for a scrub";
         }
 
-        return withdrawsLoss ? "it already has these rules" : "nothing was changed: it already has these rules";
+        return endsWaiver ? "it already has these rules" : "nothing was changed: it already has these rules";
     }
 
     private static async Task<PlacementRules> GetRulesAsync(Session session, string collection, CancellationToken cancellationToken) =>

@@ -81,8 +81,8 @@ public static class AssignmentList
         }
 
         // A deleted shard leaves the list as soon as a new collection takes its collection's name. Otherwise searches
-        // in the new collection would reach the deleted shard. The driver cannot wait for a search-only worker to
-        // acknowledge the deletion, because such a worker reports no epochs.
+        // in the new collection would reach the deleted shard. Other workers drop a deleted shard once they have
+        // released it. A search-only worker never releases a shard, because it reports no epochs.
         return snapshot.FeatureLevel < FeatureLevels.PromptDeletion || !ShardRetirement.IsSuperseded(snapshot, shard);
     }
 

@@ -28,6 +28,8 @@ internal static class SearchCopies
             return true;
         }
 
+        // A shard stores a list only once the default no longer holds, which is that a copy counts if its worker has
+        // run since the shard was created. So an empty list, unlike null, means that no copy counts.
         return shard.SearchCopies is { } workerIds
             ? workerIds.Contains(worker.Id)
             : state.GetReplica(shard, worker).HasRunSinceCreation;

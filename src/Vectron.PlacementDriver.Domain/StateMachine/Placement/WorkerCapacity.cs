@@ -19,7 +19,9 @@ internal static class WorkerCapacity
     /// <param name="featureLevel">The cluster's feature level.</param>
     /// <returns>A function that returns the capacity of a worker, at least 1.</returns>
     public static Func<Worker, ulong> ChooseCapacityFunction(ImmutableArray<Worker> eligibleWorkers, IEnumerable<Worker> allWorkers, int featureLevel) =>
-        featureLevel >= FeatureLevels.CollectionSpread ? EstimateMissingSizes(allWorkers) : ChooseCommonMeasure(eligibleWorkers, featureLevel);
+        featureLevel >= FeatureLevels.CollectionSpread
+            ? CreateEstimatingMeasure(allWorkers)
+            : ChooseCommonMeasure(eligibleWorkers, featureLevel);
 
     /// <summary>The rounded sizes of a worker; 0 for a size that is missing or implausible.</summary>
     public static (ulong Memory, ulong Disk) Measure(WorkerResources resources) => (
@@ -29,7 +31,7 @@ internal static class WorkerCapacity
     // A worker's capacity is its memory size. If a worker reports only its disk size, its memory is estimated from the
     // ratio of memory to disk of a typical (median) worker. A worker that reports neither size gets the typical
     // capacity. The medians include workers that are not eligible now, so that maintenance changes no capacity.
-    private static Func<Worker, ulong> EstimateMissingSizes(IEnumerable<Worker> workers)
+    private static Func<Worker, ulong> CreateEstimatingMeasure(IEnumerable<Worker> workers)
     {
         (ulong Memory, ulong Disk)[] sizes = [.. workers.Where(worker => worker is { IsRetired: false, IsSearchOnly: false }).Select(worker => Measure(worker.Resources))];
         if (Array.TrueForAll(sizes, size => size.Memory > 0))

@@ -66,8 +66,8 @@ internal sealed class ClusterService(IReplicationHost replication, ReplicationCa
     }
 
     // A silent worker first becomes unhealthy, then down, then forgotten, so each timeout must be at least as long as
-    // the one before it in this sequence. Only the timeouts that the request changes are checked against this rule.
-    // So an operator can raise the first timeout without having to raise the other two.
+    // the one before it in this sequence. A changed timeout is compared only with the one before it. So an operator can
+    // raise the first timeout alone; ClusterSettings then treats the other two as at least that long.
     private static void ValidateTimeoutOrder(ClusterSettings settings, ImmutableArray<Domain.Settings.SettingChange> changes)
     {
         string[] timeoutNames = ["unhealthy_after_ms", "down_after_ms", "forgotten_after_ms"];
