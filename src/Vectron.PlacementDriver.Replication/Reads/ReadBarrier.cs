@@ -40,6 +40,7 @@ internal sealed class ReadBarrier
         this.getUnavailableReason = getUnavailableReason;
         this.time = time;
 
+        // A pause follows a round with many callers, so that more reads share the next round.
         rounds = new RequestCoalescer<Task<PlacementSnapshot>?>(
             RunRoundAsync, callerCount => callerCount > BusyCallerThreshold ? PauseWhenBusy : TimeSpan.Zero, time, RequesterTag);
     }
@@ -59,7 +60,8 @@ internal sealed class ReadBarrier
         var startTimestamp = time.GetTimestamp();
 
         // In a single-node cluster, a read joins no round. The node proves its leadership without a message, so waiting
-        // for a shared round would cost more than the proof.
+        // for a shared round would cost more than the proof. There is no witness: that would be another member that has
+        // just reported its term.
         if (node.HasOneMember && await node.ProveLeadershipAsync(witness: default, node.Lifetime) is { } index)
         {
             RecordUnsharedRead(startTimestamp);

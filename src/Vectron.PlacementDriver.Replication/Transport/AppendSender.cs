@@ -89,7 +89,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
                     CommitIndex = commitIndex,
                 };
                 await CopyAsync<TEntry, TList>(entries, nextOffset, request, cancellationToken);
-                Link.Trim(request);
+                Link.Trim(request); // A slow link gets fewer entries. The next pass sends the rest.
                 nextOffset += request.Entries.Count;
                 sendTask = StartRequestAsync(request, cancellationToken);
             }

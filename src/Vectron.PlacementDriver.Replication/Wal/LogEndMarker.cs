@@ -67,7 +67,7 @@ internal sealed class LogEndMarker : IDisposable
     /// <summary>Returns the file's path if it was deleted or emptied; otherwise null.</summary>
     public string? FindLostFile() => DataDirectory.IsLost(path) ? path : null;
 
-    /// <summary>Writes the file again, with a later position.</summary>
+    /// <summary>Writes the file again. The position must exceed the recorded one, or nothing is written.</summary>
     public void Recreate(long position)
     {
         lock (sync)

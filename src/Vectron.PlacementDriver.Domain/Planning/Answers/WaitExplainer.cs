@@ -124,6 +124,7 @@ internal static class WaitExplainer
             return explanation;
         }
 
+        // The text of CopyUnproven already says that a new replica might be empty.
         var caveat = reason.Code == MessageCode.CopyUnproven ? "" : ", but its replacement might be empty";
         return InvariantText.Of($"{explanation} Start worker {workerId} again. ")
             + InvariantText.Of($"If its disk is lost, run 'vectron-pd worker disk-lost {workerId}'{caveat}.");

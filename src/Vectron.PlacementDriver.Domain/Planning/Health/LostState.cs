@@ -22,6 +22,7 @@ public static class LostState
         return hasNeverRegisteredWorker && hasSeenUnknownWorker;
     }
 
+    // False while a backup is being received, because the restore that the advice asks for has already begun.
     internal static bool IsCauseOfFreeze(PlacementSnapshot state) =>
         state is { Freeze: not null, IncomingBackup: null } && IsEvident(state);
 }

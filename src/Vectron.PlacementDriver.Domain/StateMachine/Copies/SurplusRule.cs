@@ -52,6 +52,7 @@ internal static class SurplusRule
             return true;
         }
 
+        // A removal also waits for the gateways' cached routes to expire, so that wait is added.
         return state.ClockUnixMs - scrub.ComparedUnixMs <= ScrubLifetimeMs + RouteGrace.GetDurationMs(state);
     }
 

@@ -40,6 +40,7 @@ internal static class Level4Upgrade
     }
 
     /// <summary>Returns a shard with its reasons as lists, for a backup that an older release can read.</summary>
+    /// <remarks>The result keeps its <c>CopyRecords</c>, because the writer omits properties of later levels.</remarks>
     public static Shard ConvertToLists(Shard shard)
     {
         // Without lists, exactly the initial members count as complete and proven. Such a shard needs no lists.

@@ -99,6 +99,7 @@ public sealed record RegisterWorker(
         };
         if (worker.HasFullSnapshots && !before.HasFullSnapshots && !before.Shards.IsEmpty)
         {
+            // The worker was upgraded. Its old process may have sent an empty snapshot to another member.
             CopyEvidence.HandleUpgrade(draft, before);
         }
 
