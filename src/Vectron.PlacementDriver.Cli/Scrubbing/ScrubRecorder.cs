@@ -22,6 +22,8 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
 
     private readonly ConcurrentQueue<ShardOutcome> pending = new();
     private readonly HashSet<(ulong ShardId, ulong WorkerId)> marked = [];
+
+    // An operator confirmed these workers' copies during the scrub, so the driver dropped the results for them.
     private readonly HashSet<ulong> confirmedWorkerIds = [];
 
     /// <summary>Why the driver failed to mark some copies; null if it did not.</summary>

@@ -63,6 +63,7 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     public ScrubbedShard ToRecord()
     {
         // A scrub is "blind" if it found no vector in a shard that has been written to. The search indexes may be lost.
+        // Unlike IsEmpty, this requires a write that the driver knows of, not just a possible one.
         var isBlind = Shard.ScrubStart?.AppliedIndex > 0 && Copies.All(copy => copy.Sampled == 0);
         var checkedCopies = Copies.Where(copy => WasChecked(copy, isBlind)).ToArray();
         var findings = Copies

@@ -147,6 +147,7 @@ internal sealed class RemovalScrub(
             return false;
         }
 
+        // Skip the scrub only if the driver already knows that every replica is complete, and no removal is blocked.
         return !shard.KnownComplete || shard.RemovalObstacle != "";
     }
 

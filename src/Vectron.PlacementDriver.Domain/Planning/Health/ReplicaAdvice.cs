@@ -68,6 +68,7 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
             message = advice.ExplainIfUnmovable(worker) ?? message;
         }
 
+        // A changed code means that the message now explains a refused drain, so the prefix links it to the removal.
         var prefix = command is RemoveWorker && message.Code != refusal.Message.Code
             ? "a worker that still holds replicas cannot be removed, and "
             : "";
@@ -97,7 +98,7 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     /// <summary>Appends the limit, if any, to advice that adds replicas to the shards.</summary>
     internal string ForNewReplicas(IEnumerable<ulong> shardIds, string advice) => Qualify(advice, FindLimit(shardIds));
 
-    /// <summary>Appends the limit, if any, to advice that gives up a worker's disk.</summary>
+    /// <summary>Appends the limit, if any, to advice that gives up a worker or its disk.</summary>
     internal string ForLostDisk(Worker worker, string advice) => Qualify(advice, FindLimit(worker));
 
     /// <summary>

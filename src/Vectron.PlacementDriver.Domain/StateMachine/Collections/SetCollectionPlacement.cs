@@ -82,6 +82,7 @@ public sealed record SetCollectionPlacement(
         ];
         foreach (var shard in shardsToUpdate)
         {
+            // This call also stores the choice. The new scrub is needed only while the loss is not accepted.
             draft.Put(SurplusRule.RequireNewScrub(draft, shard, acceptsLoss));
         }
 

@@ -145,7 +145,7 @@ public static class MoveObstacle
             }
 
             // The source is exempt, so that a worker that is cut off from its groups can be drained.
-            if (replicaId != move.SourceId && !IsReliable(state.GetReplica(shard, replicaId)))
+            if (replicaId != move.SourceId && !CountsAsTakingPart(state.GetReplica(shard, replicaId)))
             {
                 return MessageCode.ReplicaTakesNoPart.With(replicaId);
             }
@@ -169,7 +169,7 @@ public static class MoveObstacle
             }
         }
 
-        bool WasHeardInThisPhase(Replica replica) => IsReliable(replica)
+        bool WasHeardInThisPhase(Replica replica) => CountsAsTakingPart(replica)
             && replica.Worker!.LastHeartbeatUnixMs >= move.PhaseSinceUnixMs
             && move.GetEvidence(replica.WorkerId).RunningSinceUnixMs != 0;
 
@@ -179,7 +179,8 @@ public static class MoveObstacle
             : MessageCode.MembersNotHeardSinceMove.With(heardCount, remainingCount, move.SourceId);
     }
 
-    private static bool IsReliable(in Replica replica) => replica.State.FeatureLevel >= FeatureLevels.Participation ? replica.TakesPart : replica.IsLive;
+    private static bool CountsAsTakingPart(in Replica replica) =>
+        replica.State.FeatureLevel >= FeatureLevels.Participation ? replica.TakesPart : replica.IsLive;
 
     // Before a membership change, also check the time of the worker's last heartbeat. The Healthy flag can be outdated,
     // because a newly elected driver leader may not have noticed yet that the worker is silent.

@@ -94,7 +94,8 @@ internal sealed class RedundancyChecker : ShardChecker
 
     // A shard with one replica gets a second replica only if there is also a worker for a third. A group of two stops
     // when either member fails, and the survivor cannot remove the failed member. If there is no target at all, this
-    // method returns false, so that TryAdd reports the lack of targets.
+    // method returns false, so that TryAdd reports the lack of targets. Suspect workers count as targets, but not as
+    // the two workers that are needed.
     private static bool WouldStopAtTwoVoters(MovePlanning planning, Shard shard)
     {
         if (shard is not { Replicas.Length: 1, ReplicationFactor: > 2 } || planning.Snapshot.FeatureLevel < FeatureLevels.FirstPlacement)

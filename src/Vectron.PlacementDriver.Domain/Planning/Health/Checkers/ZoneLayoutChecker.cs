@@ -31,6 +31,8 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
             .. workers.Workers.GroupBy(worker => GetZoneName(worker.Location, hasRegions), StringComparer.Ordinal)
                 .Select(zone => (zone.Key, zone.Select(worker => worker.Id).ToArray())),
         ];
+
+        // Workers without a zone form one group here, although ZoneCount counts a zone for each of their regions.
         if (zones.Length < 2)
         {
             yield break;
