@@ -104,7 +104,7 @@ internal sealed class ServeCommand
         await liveWorkers.SendHeartbeatsAsync(cancellationToken);
         if (parsed.GetValue(outage))
         {
-            await lastWorker.StopAsync();
+            await lastWorker.StopAsync(cancellationToken);
         }
 
         liveCollection.Write(vectorCount - (vectorCount / 2));

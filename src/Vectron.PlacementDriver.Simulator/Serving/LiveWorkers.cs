@@ -100,7 +100,8 @@ public sealed class LiveWorkers : IAsyncDisposable
 
     private async Task<LiveWorker> AddAsync(WorkerProfile profile, CancellationToken cancellationToken)
     {
-        var worker = new LiveWorker(profile with { HeartbeatInterval = HeartbeatInterval }, groups, clientOptions, time);
+        var worker = new LiveWorker(
+            profile with { HeartbeatInterval = HeartbeatInterval }, groups, clientOptions, time);
         workers.Add(worker);
         await worker.StartAsync(cancellationToken);
         return worker;

@@ -182,7 +182,7 @@ internal sealed class ScrubScenario() : Scenario("scrub", "how soon a running sc
     {
         var sparesNewest = restarted.Count(worker => worker == workers[^1]) >= MaxRestartsOfTarget;
         var victim = workers[random.Next(workers.Count - (sparesNewest ? 1 : 0))];
-        await victim.StopAsync();
+        await victim.StopAsync(cancellationToken);
         await Task.Delay(Downtime, cancellationToken);
         await victim.StartAsync(cancellationToken);
         return victim;

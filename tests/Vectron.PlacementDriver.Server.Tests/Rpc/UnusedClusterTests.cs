@@ -10,7 +10,9 @@ using Vectron.PlacementDriver.Testing;
 namespace Vectron.PlacementDriver.Server.Tests.Rpc;
 
 /// <summary>A cluster has just started. It is still at level 1, and a reranker has already registered.</summary>
+#pragma warning disable CA1001 // xunit disposes the fields through IAsyncLifetime.
 public sealed class UnusedClusterTests : IAsyncLifetime
+#pragma warning restore CA1001
 {
     private InMemoryReplicationHost cluster = null!;
     private RunningServer server = null!;
