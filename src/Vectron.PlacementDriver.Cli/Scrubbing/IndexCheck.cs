@@ -49,6 +49,7 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
                     continue;
                 }
 
+                // A vector that is absent through no fault of the index counts neither as found nor as missed.
                 var wasFound = results.Contains(id);
                 if (wasFound || await WasMissedAsync(id, query, results, cancellationToken))
                 {

@@ -26,6 +26,8 @@ internal sealed class ReadIndexHandler
     /// <exception cref="RpcException">FAILED_PRECONDITION: this node is not the leader.</exception>
     public async Task<long> GetForFollowerAsync(TermWitness witness, CancellationToken cancellationToken)
     {
+        // A follower in the leader's term counts towards the majority, and the proof asks other members if it needs
+        // more. Any other follower confirms nothing, so it shares a round that asks the members.
         var index = node.IsLeader && witness.Term == node.LeadershipTerm
             ? await node.ProveLeadershipAsync(witness, cancellationToken)
             : await rounds.JoinAsync(cancellationToken);

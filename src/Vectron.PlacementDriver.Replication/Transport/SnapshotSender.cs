@@ -63,6 +63,7 @@ internal sealed class SnapshotSender(
                 return new Result<HeartbeatResult> { Term = probe.Term, Value = probe.Value.Result };
             }
 
+            // A transfer from an earlier round may have ended. If it has no usable result, a new one starts below.
             if (CollectFinishedTransfer(index) is { } transferResult)
             {
                 return transferResult;

@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// <summary>
 /// Finds the workers that a running scrub must not search, because a search may crash an unchanged worker. A worker is
 /// needed if one of its shards is waiting for another replica to return, and would have no majority without this
-/// worker. A worker that announces full snapshots has been changed, so it is never listed.
+/// worker. A worker that announces full snapshots does not have that defect, so it is never listed.
 /// </summary>
 public static class NeededWorkers
 {
@@ -64,9 +64,9 @@ public static class NeededWorkers
         replica is { TakesPart: false, IsDead: false, Worker: { } worker }
         && (IsAway(worker) || MayBeOpening(replica, worker));
 
-    // Whether a replica may still be opening its data after a restart. Such a replica has named no leader since its
-    // worker started. A replica counts as cut off from its group instead if it has applied a write, and stopped naming
-    // a leader more than UnhealthyAfterMs after that start.
+    // Whether a replica may still be opening its data after a restart. Its worker must have started recently, and after
+    // the shard was created. A replica counts as cut off from its group instead if it has applied a write, and stopped
+    // naming a leader more than UnhealthyAfterMs after that start.
     private static bool MayBeOpening(Replica replica, Worker worker)
     {
         var lostLeaderAfterMs = replica.OutsideSinceUnixMs - worker.RegisteredUnixMs;

@@ -56,7 +56,8 @@ internal sealed partial class PlacementDraft
 
     /// <summary>
     /// Replaces this state with <paramref name="other"/>, but keeps this cluster's identity and nodes. The clock and
-    /// the counters never decrease. Ends any freeze.
+    /// the assignments epoch never decrease. The revision and the id counters are overwritten, so the caller must raise
+    /// them first. Ends any freeze.
     /// </summary>
     public void ReplaceWith(PlacementSnapshot other)
     {

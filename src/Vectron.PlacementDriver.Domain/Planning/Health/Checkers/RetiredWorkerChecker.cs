@@ -20,6 +20,7 @@ internal sealed class RetiredWorkerChecker : WorkerChecker
             AdviseToKeepDisk(context, worker) ?? AdviseRepair(context.Advice, worker))
         : null;
 
+    // A shard on basic workers cannot be repaired at all, so the advice then begins with switching to other workers.
     private static string AdviseRepair(ReplicaAdvice advice, Worker worker) => advice.IsBasic(worker.Shards)
         ? advice.ForRepairs(worker.Shards, RepairAdvice)
         : advice.ForLostDisk(worker, RepairAdvice);
