@@ -149,10 +149,14 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
 
     private void UpdateLimit()
     {
-        limit = Math.Max(MinLimit, (int)(completionsPerSecond * TargetWait.TotalSeconds));
+        var newLimit = Math.Max(MinLimit, (int)(completionsPerSecond * TargetWait.TotalSeconds));
         refusal = EncodedStatus.Of(new Status(
             StatusCode.ResourceExhausted,
-            FormattableString.Invariant(
-                $"{limit} {callKind} are in progress and this node completes {completionsPerSecond:F0} per second, so a new call would wait for more than {TargetWait.TotalMilliseconds:F0} ms; try again later, or reduce the call rate")));
+            $"{newLimit} {callKind} are in progress and this node completes {completionsPerSecond:F0} per second, "
+            + $"so a new call would wait for more than {TargetWait.TotalMilliseconds:F0} ms; "
+            + "try again later, or reduce the call rate"));
+
+        // The limit comes last, so that a call which exceeds it always finds the refusal.
+        limit = newLimit;
     }
 }
