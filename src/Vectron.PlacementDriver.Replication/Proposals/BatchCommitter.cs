@@ -28,18 +28,28 @@ internal sealed class BatchCommitter(IConsensus node, ClusterClock clock, Func<P
         var prepared = heartbeats.PrepareForLog(getState(), proposals, clock.NowUnixMs);
         var entry = Encode(new CommandBatch(clock.NowUnixMs, prepared));
         using var span = ReplicationTracing.Source.StartActivity("commit entry");
-        span?.SetTag("vectron.term", term).SetTag("vectron.proposals", prepared.Length).SetTag("vectron.entry.bytes", entry.Length);
-        var pending = new PendingBatch(term, prepared[0].Id) { TraceSpan = span };
+        span?.SetTag("vectron.term", term);
+        span?.SetTag("vectron.proposals", prepared.Length);
+        span?.SetTag("vectron.entry.bytes", entry.Length);
+
+        // The state machine stores the outcomes in this object when it applies the entry.
+        var pending = new PendingBatch(term, firstProposalId: prepared[0].Id) { TraceSpan = span };
         var outcome = await node.ReplicateAsync(entry, term, pending, cancellationToken);
         if (pending.Applied is { } applied)
         {
             span?.SetTag("vectron.index", applied.Index);
 
             // PrepareForLog may have put an extra proposal first. Return only the outcomes of the caller's proposals.
-            return (SendResult.Applied, applied with { Outcomes = applied.Outcomes[^proposals.Length..] });
+            var callerOutcomes = applied.Outcomes[^proposals.Length..];
+            return (SendResult.Applied, applied with { Outcomes = callerOutcomes });
         }
 
-        return (outcome == ReplicationOutcome.NotLeader ? SendResult.NotAppended : SendResult.Unknown, null);
+        if (outcome == ReplicationOutcome.NotLeader)
+        {
+            return (SendResult.NotAppended, null);
+        }
+
+        return (SendResult.Unknown, null);
     }
 
     // The log keeps the entry in memory for a while, so return an array of the exact size, not the larger buffer.

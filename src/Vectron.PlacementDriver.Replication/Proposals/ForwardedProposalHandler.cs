@@ -25,9 +25,15 @@ internal sealed class ForwardedProposalHandler(BatchCommitter committer, SteadyH
     public async Task<ProposeResponse> HandleAsync(ProposeRequest request, CancellationToken cancellationToken)
     {
         var proposals = DecodeProposals(request.Proposals.Memory);
-        var (outcomes, index) = await heartbeats.AnswerBatchAsync(proposals, cancellationToken) ?? throw CreateError(SendResult.NotAppended);
+        var heartbeatAnswers = await heartbeats.AnswerBatchAsync(proposals, cancellationToken);
+        if (heartbeatAnswers is null)
+        {
+            // This node could not confirm its leadership.
+            throw CreateError(SendResult.NotAppended);
+        }
 
-        // The proposals that have no outcome yet must go through the log.
+        // There is one outcome for each proposal. It is null if the proposal must go through the log.
+        var (outcomes, index) = heartbeatAnswers.Value;
         var writes = proposals.Where((_, i) => outcomes[i] is null).ToImmutableArray();
         if (!writes.IsEmpty)
         {
@@ -38,15 +44,7 @@ internal sealed class ForwardedProposalHandler(BatchCommitter committer, SteadyH
             }
 
             index = applied.Index;
-            var nextWrite = 0;
-            for (var i = 0; i < outcomes.Length; i++)
-            {
-                if (outcomes[i] is null)
-                {
-                    outcomes[i] = applied.Outcomes[nextWrite];
-                    nextWrite++;
-                }
-            }
+            FillMissingOutcomes(outcomes, applied.Outcomes);
         }
 
         var encoded = new ArrayBufferWriter<byte>();
@@ -54,22 +52,42 @@ internal sealed class ForwardedProposalHandler(BatchCommitter committer, SteadyH
         return new ProposeResponse { Index = index, Outcomes = UnsafeByteOperations.UnsafeWrap(encoded.WrittenMemory) };
     }
 
-    private static RpcException CreateError(SendResult result) => new(result == SendResult.NotAppended
-        ? new Status(StatusCode.FailedPrecondition, "this node is not the leader; nothing was appended")
-        : new Status(StatusCode.Unknown, "leadership was lost; the outcome is unknown"));
-
     private static ImmutableArray<Proposal> DecodeProposals(ReadOnlyMemory<byte> proposals)
     {
         try
         {
             var decoded = CommandBatchCodec.ReadProposals(new ReadOnlySequence<byte>(proposals));
-            return decoded.IsEmpty
-                ? throw new RpcException(new Status(StatusCode.InvalidArgument, "proposals: must not be empty"))
-                : decoded;
+            if (decoded.IsEmpty)
+            {
+                throw new RpcException(new Status(StatusCode.InvalidArgument, "proposals: must not be empty"));
+            }
+
+            return decoded;
         }
         catch (UnreadableStateException exception)
         {
             throw new RpcException(new Status(StatusCode.InvalidArgument, $"proposals: {exception.Message}"));
+        }
+    }
+
+    private static RpcException CreateError(SendResult result)
+    {
+        var status = result == SendResult.NotAppended
+            ? new Status(StatusCode.FailedPrecondition, "this node is not the leader; nothing was appended")
+            : new Status(StatusCode.Unknown, "leadership was lost; the outcome is unknown");
+        return new RpcException(status);
+    }
+
+    private static void FillMissingOutcomes(CommandOutcome?[] outcomes, ImmutableArray<CommandOutcome> writeOutcomes)
+    {
+        var nextWrite = 0;
+        for (var i = 0; i < outcomes.Length; i++)
+        {
+            if (outcomes[i] is null)
+            {
+                outcomes[i] = writeOutcomes[nextWrite];
+                nextWrite++;
+            }
         }
     }
 }

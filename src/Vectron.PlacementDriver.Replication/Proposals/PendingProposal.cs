@@ -19,8 +19,7 @@ internal sealed class PendingProposal : IDisposable
         Proposal = proposal;
         EstimatedBytes = proposal.Command.EstimateBytes();
         EnqueuedTimestamp = enqueuedTimestamp;
-        registration = cancellationToken.UnsafeRegister(
-            static (state, cancellationToken) => ((PendingProposal)state!).completion.TrySetCanceled(cancellationToken), this);
+        registration = cancellationToken.UnsafeRegister(OnCallerCancelled, state: this);
     }
 
     public Proposal Proposal { get; }
@@ -52,4 +51,10 @@ internal sealed class PendingProposal : IDisposable
     public void Fail(ReplicationException failure) => completion.TrySetException(failure);
 
     public void Dispose() => registration.Dispose();
+
+    private static void OnCallerCancelled(object? state, CancellationToken cancellationToken)
+    {
+        var pending = (PendingProposal)state!;
+        _ = pending.completion.TrySetCanceled(cancellationToken);
+    }
 }

@@ -33,15 +33,17 @@ internal sealed partial class ProposalBatcher(
     public static readonly TimeSpan LeaderWaitTimeout = TimeSpan.FromSeconds(5);
 
     // A call stops waiting for a leader this long before the caller's deadline, so that the response arrives in time.
-    // Otherwise the caller would never learn why the call failed. If the caller's timeout is less than twice this
-    // margin, the call waits for half of the timeout.
+    // Otherwise the caller would never learn why the call failed.
     private static readonly TimeSpan ResponseMargin = TimeSpan.FromMilliseconds(250);
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
 
+    // Each batch in flight holds one slot. The send loop takes the slot, and SendAndReleaseSlotAsync returns it.
     private readonly SemaphoreSlim slots = new(MaxBatchesInFlight);
     private readonly CancellationTokenSource stopSource = new();
     private Task sendLoop = Task.CompletedTask;
+
+    // The sending of the latest batch that held only heartbeats. Only the send loop uses this field.
     private Task heartbeatSendTask = Task.CompletedTask;
 
     /// <summary>Whether a caller must give up waiting for a leader.</summary>
@@ -57,8 +59,14 @@ internal sealed partial class ProposalBatcher(
         }
 
         var remaining = deadline - time.GetUtcNow().UtcDateTime;
-        var hasUsedHalfOfTimeout = remaining <= waited;
-        return remaining < ResponseMargin && hasUsedHalfOfTimeout;
+        if (remaining >= ResponseMargin)
+        {
+            return false;
+        }
+
+        // The margin must not use up a short timeout, so a caller waits for at least half of its timeout.
+        var hasUsedHalfOfTimeout = waited >= remaining;
+        return hasUsedHalfOfTimeout;
     }
 
     public void Start() => sendLoop = Task.Run(() => RunAsync(stopSource.Token));
@@ -70,7 +78,7 @@ internal sealed partial class ProposalBatcher(
     public async Task StopAsync(CancellationToken cancellationToken)
     {
         queue.Close();
-        await using var registration = cancellationToken.UnsafeRegister(static state => ((CancellationTokenSource)state!).Cancel(), stopSource);
+        await using var registration = cancellationToken.UnsafeRegister(_ => stopSource.Cancel(), state: null);
         await sendLoop;
     }
 
@@ -89,24 +97,16 @@ internal sealed partial class ProposalBatcher(
         {
             while (await queue.WaitAsync(cancellationToken))
             {
-                // A follower waits until its batch of heartbeats is answered, or until another proposal arrives.
-                if (!heartbeatSendTask.IsCompleted && !router.IsLocal)
+                // A follower waits until its batch of heartbeats is answered, or until an urgent proposal arrives.
+                var isForwardingHeartbeats = !heartbeatSendTask.IsCompleted && !router.IsLocal;
+                if (isForwardingHeartbeats)
                 {
                     var sentOrUrgent = Task.WhenAny(heartbeatSendTask, queue.WaitForUrgentAsync());
                     await WaitWhileRefusingOverdueAsync(sentOrUrgent.WaitAsync(cancellationToken), cancellationToken);
                 }
 
                 await WaitWhileRefusingOverdueAsync(slots.WaitAsync(cancellationToken), cancellationToken);
-                var batch = queue.Dequeue(MaxProposalsPerBatch, MaxBytesPerBatch);
-                if (batch.Count == 0)
-                {
-                    slots.Release();
-                    continue;
-                }
-
-                var isUrgent = batch.Exists(static pending => pending.IsUrgent);
-                var sendTask = SendAsync(batch, cancellationToken);
-                heartbeatSendTask = isUrgent ? heartbeatSendTask : sendTask;
+                StartNextBatch(cancellationToken);
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -131,24 +131,62 @@ internal sealed partial class ProposalBatcher(
         {
             await Task.WhenAny(task, Task.Delay(RetryDelay, time, cancellationToken));
             var hasNoLeader = !router.IsLeaderKnown;
-            Refuse(queue.DequeueOverdue(pending => hasNoLeader && HasLeaderWaitExpired(pending.EnqueuedTimestamp, pending.Deadline, time)), router.UnavailableReason);
+            var overdue = queue.DequeueOverdue(pending => hasNoLeader && HasWaitedTooLong(pending));
+            Refuse(overdue, router.UnavailableReason);
         }
 
         await task;
     }
 
-    private async Task SendAsync(List<PendingProposal> batch, CancellationToken cancellationToken)
+    private bool HasWaitedTooLong(PendingProposal pending) =>
+        HasLeaderWaitExpired(pending.EnqueuedTimestamp, pending.Deadline, time);
+
+    // The send loop has already taken a slot for this batch.
+    private void StartNextBatch(CancellationToken cancellationToken)
+    {
+        var batch = queue.Dequeue(MaxProposalsPerBatch, MaxBytesPerBatch);
+        if (batch.Count == 0)
+        {
+            slots.Release();
+            return;
+        }
+
+        var hasOnlyHeartbeats = batch.TrueForAll(static pending => !pending.IsUrgent);
+        var sendTask = SendAndReleaseSlotAsync(batch, cancellationToken);
+        if (hasOnlyHeartbeats)
+        {
+            heartbeatSendTask = sendTask;
+        }
+    }
+
+    private async Task SendAndReleaseSlotAsync(List<PendingProposal> batch, CancellationToken cancellationToken)
     {
         ReplicationMetrics.BatchSize.Record(batch.Count);
         ReplicationMetrics.QueueTime.Record(time.GetElapsedTime(batch[0].EnqueuedTimestamp).TotalSeconds);
         using var span = BatchTrace.Start(batch);
         try
         {
-            while (batch.Count > 0 && await SendOnceAsync(batch, cancellationToken))
+            while (batch.Count > 0)
             {
+                var result = await router.SendAsync(batch, cancellationToken);
+                if (result == SendResult.Applied)
+                {
+                    // The router has completed the proposals.
+                    ReplicationMetrics.Proposals.Add(batch.Count, ReplicationMetrics.Tag("result", "applied"));
+                    return;
+                }
+
+                if (result == SendResult.Unknown)
+                {
+                    LogOutcomeUnknown(logger, batch.Count, batch[0].Proposal.Id);
+                    FailWithUnknownOutcome(batch);
+                    return;
+                }
+
+                // Nothing was appended, so it is safe to send the batch again.
                 await leaderMonitor.WaitForChangeAsync(RetryDelay, time, cancellationToken);
-                batch.RemoveAll(pending => pending.IsCompleted);
-                RefuseOverdue(batch);
+                RemoveCompleted(batch);
+                RefuseAndRemoveOverdue(batch);
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -157,8 +195,8 @@ internal sealed partial class ProposalBatcher(
         }
         catch (ReplicationException stopped)
         {
-            // This node is stopping and no longer waits for a leader. The last attempt appended nothing, so the callers
-            // can safely be told that their writes were refused.
+            // WaitForChangeAsync throws this when the node is stopping. The last attempt appended nothing, so the
+            // callers can safely be told that their writes were refused.
             Refuse(batch, stopped.Message);
         }
 #pragma warning disable CA1031 // This task is not awaited, so the failure must reach the callers that wait for the batch.
@@ -174,37 +212,26 @@ internal sealed partial class ProposalBatcher(
         }
     }
 
-    /// <summary>Sends a batch. Returns true if nothing was appended and the batch should be retried.</summary>
-    private async Task<bool> SendOnceAsync(List<PendingProposal> batch, CancellationToken cancellationToken)
-    {
-        switch (await router.SendAsync(batch, cancellationToken))
-        {
-            case SendResult.NotAppended:
-                return true;
-            case SendResult.Unknown:
-                LogOutcomeUnknown(logger, batch.Count, batch[0].Proposal.Id);
-                FailWithUnknownOutcome(batch);
-                return false;
-            default:
-                ReplicationMetrics.Proposals.Add(batch.Count, ReplicationMetrics.Tag("result", "applied"));
-                return false;
-        }
-    }
-
     private static void FailWithUnknownOutcome(List<PendingProposal> batch)
     {
         ReplicationMetrics.Proposals.Add(batch.Count, ReplicationMetrics.Tag("result", "unknown"));
-        batch.ForEach(static pending => pending.Fail(new ReplicationException(
-            ReplicationFailure.OutcomeUnknown,
-            "leadership changed during the write, so it may or may not have been applied: read before " +
-            "you retry, or retry with an idempotency key")));
+        foreach (var pending in batch)
+        {
+            pending.Fail(new ReplicationException(
+                ReplicationFailure.OutcomeUnknown,
+                "leadership changed during the write, so it may or may not have been applied: read before " +
+                "you retry, or retry with an idempotency key"));
+        }
     }
 
-    private void RefuseOverdue(List<PendingProposal> batch)
+    // A proposal also counts as completed if it was cancelled or refused.
+    private static void RemoveCompleted(List<PendingProposal> batch) => batch.RemoveAll(pending => pending.IsCompleted);
+
+    private void RefuseAndRemoveOverdue(List<PendingProposal> batch)
     {
-        var overdue = batch.FindAll(pending => HasLeaderWaitExpired(pending.EnqueuedTimestamp, pending.Deadline, time));
+        var overdue = batch.FindAll(HasWaitedTooLong);
         Refuse(overdue, router.UnavailableReason);
-        batch.RemoveAll(pending => pending.IsCompleted);
+        RemoveCompleted(batch);
     }
 
     private static void Refuse(List<PendingProposal> batch, string reason)

@@ -28,15 +28,14 @@ internal sealed class ProposalForwarder(IConsensus node, LeaderMonitor leaderMon
             return (SendResult.NotAppended, null);
         }
 
-        var request = new ArrayBufferWriter<byte>();
-        CommandBatchCodec.WriteProposals(proposals, getFeatureLevel(), request);
+        var encoded = new ArrayBufferWriter<byte>();
+        CommandBatchCodec.WriteProposals(proposals, getFeatureLevel(), encoded);
         try
         {
             // Stop waiting when the leader changes, because the old leader may hang.
             using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leaderMonitor.LeaderChangedToken);
-            var response = await leader.ProposeAsync(
-                new ProposeRequest { Proposals = UnsafeByteOperations.UnsafeWrap(request.WrittenMemory) },
-                CallTimeout, linked.Token);
+            var request = new ProposeRequest { Proposals = UnsafeByteOperations.UnsafeWrap(encoded.WrittenMemory) };
+            var response = await leader.ProposeAsync(request, CallTimeout, linked.Token);
             var outcomes = CommandBatchCodec.ReadOutcomes(new ReadOnlySequence<byte>(response.Outcomes.Memory));
             await node.WaitForApplyAsync(response.Index, cancellationToken).AsTask().WaitAsync(leaderMonitor.StoppedToken);
             return (SendResult.Applied, new PendingBatch.AppliedBatch(response.Index, outcomes));
@@ -47,7 +46,7 @@ internal sealed class ProposalForwarder(IConsensus node, LeaderMonitor leaderMon
         }
         catch (Exception failure) when (failure is RpcException or OperationCanceledException or NodeFailedException)
         {
-            // The result is also Unknown if the entry is committed but this node stops before applying it.
+            // The leader may have appended the batch, but this node has not seen it applied.
             return (SendResult.Unknown, null);
         }
     }

@@ -16,9 +16,15 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
         new BoundedChannelOptions(capacity) { SingleReader = true, AllowSynchronousContinuations = true });
 
     private readonly int lowPriorityCapacity = Math.Max(1, capacity / 2);
+
+    // The totals of the queued proposals. Enqueue counts a proposal before it writes the proposal to the channel.
     private long queuedBytes;
     private int urgentCount;
+
+    // WaitForUrgentAsync replaces this source, and Enqueue completes it.
     private TaskCompletionSource urgentArrived = new();
+
+    private volatile bool isClosed;
 
     /// <summary>The maximum total encoded size of the queued proposals. A single proposal may be larger.</summary>
     public const long ByteCapacity = 256 << 20;
@@ -41,45 +47,67 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     /// <exception cref="ReplicationException">The queue is full, or closed because the node is stopping.</exception>
     public PendingProposal Enqueue(Proposal proposal, Activity? traceSpan, DateTime deadline, CancellationToken cancellationToken)
     {
-        if (Count >= lowPriorityCapacity && proposal.Command.IsLowPriority() && !isClosed)
+        ThrowIfNoRoomForLowPriority(proposal);
+        var pending = new PendingProposal(proposal, time.GetTimestamp(), cancellationToken)
+        {
+            TraceSpan = traceSpan,
+            Deadline = deadline,
+        };
+
+        var totalBytes = Interlocked.Add(ref queuedBytes, pending.EstimatedBytes);
+        if (pending.IsUrgent)
+        {
+            Interlocked.Increment(ref urgentCount);
+        }
+
+        var isOnlyProposal = totalBytes == pending.EstimatedBytes;
+        if (totalBytes > ByteCapacity && !isOnlyProposal)
+        {
+            throw Reject(pending, $"{ByteCapacity >> 20} MiB of writes are already waiting; try again later");
+        }
+
+        if (!channel.Writer.TryWrite(pending))
+        {
+            throw Reject(
+                pending, $"the write queue is full (queued writes: {capacity}); try again later or raise -max-queue");
+        }
+
+        if (pending.IsUrgent)
+        {
+            _ = Volatile.Read(ref urgentArrived).TrySetResult();
+        }
+
+        return pending;
+    }
+
+    private void ThrowIfNoRoomForLowPriority(Proposal proposal)
+    {
+        var lacksRoom = Count >= lowPriorityCapacity && proposal.Command.IsLowPriority();
+
+        // A closed queue reports that the node is stopping, not that it is overloaded.
+        if (lacksRoom && !isClosed)
         {
             ReplicationMetrics.QueueFullRejections.Add(1);
             throw new ReplicationException(
                 ReplicationFailure.Overloaded,
-                $"the write queue is half full (queued writes: {lowPriorityCapacity}), and the rest is reserved for heartbeats and registrations; try again later or raise -max-queue");
+                $"the write queue is half full (queued writes: {lowPriorityCapacity}), " +
+                "and the rest is reserved for heartbeats and registrations; try again later or raise -max-queue");
         }
+    }
 
-        var pending = new PendingProposal(proposal, time.GetTimestamp(), cancellationToken) { TraceSpan = traceSpan, Deadline = deadline };
-        var totalBytes = Interlocked.Add(ref queuedBytes, pending.EstimatedBytes);
-        var isOnlyProposal = totalBytes == pending.EstimatedBytes;
-        var isWithinByteCapacity = totalBytes <= ByteCapacity || isOnlyProposal;
-        Interlocked.Add(ref urgentCount, pending.IsUrgent ? 1 : 0);
-        if (isWithinByteCapacity && channel.Writer.TryWrite(pending))
-        {
-            if (pending.IsUrgent)
-            {
-                _ = Volatile.Read(ref urgentArrived).TrySetResult();
-            }
-
-            return pending;
-        }
-
+    // Discards a proposal that was counted but not queued, and returns the error for its caller.
+    private ReplicationException Reject(PendingProposal pending, string overloadMessage)
+    {
         SubtractFromTotals(pending);
         pending.Dispose();
         if (channel.Reader.Completion.IsCompleted || isClosed)
         {
-            throw new ReplicationException(ReplicationFailure.Unavailable, "this node is stopping; try another node");
+            return new ReplicationException(ReplicationFailure.Unavailable, "this node is stopping; try another node");
         }
 
         ReplicationMetrics.QueueFullRejections.Add(1);
-        throw new ReplicationException(
-            ReplicationFailure.Overloaded,
-            isWithinByteCapacity
-                ? $"the write queue is full (queued writes: {capacity}); try again later or raise -max-queue"
-                : $"{ByteCapacity >> 20} MiB of writes are already waiting; try again later");
+        return new ReplicationException(ReplicationFailure.Overloaded, overloadMessage);
     }
-
-    private volatile bool isClosed;
 
     /// <summary>Stops accepting proposals. Proposals that are already queued can still be dequeued.</summary>
     public void Close()
@@ -139,8 +167,15 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     public List<PendingProposal> DequeueOverdue(Predicate<PendingProposal> isOverdue)
     {
         var overdue = new List<PendingProposal>();
-        while (channel.Reader.TryPeek(out var head) && (head.IsCompleted || isOverdue(head)))
+        while (channel.Reader.TryPeek(out var head))
         {
+            var shouldRemove = head.IsCompleted || isOverdue(head);
+            if (!shouldRemove)
+            {
+                break;
+            }
+
+            // A queued proposal is completed only if its caller has cancelled it, so nobody waits for its answer.
             if (!head.IsCompleted)
             {
                 overdue.Add(head);
@@ -163,6 +198,9 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     private void SubtractFromTotals(PendingProposal pending)
     {
         Interlocked.Add(ref queuedBytes, -pending.EstimatedBytes);
-        Interlocked.Add(ref urgentCount, pending.IsUrgent ? -1 : 0);
+        if (pending.IsUrgent)
+        {
+            Interlocked.Decrement(ref urgentCount);
+        }
     }
 }

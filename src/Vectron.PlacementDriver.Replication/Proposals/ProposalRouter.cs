@@ -37,8 +37,9 @@ internal sealed class ProposalRouter(
             return result;
         }
 
-        ReplicationMetrics.BatchTime.Record(
-            Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds, ReplicationMetrics.Tag("path", isLocal ? "local" : "forwarded"));
+        var elapsed = Stopwatch.GetElapsedTime(startTimestamp);
+        var path = isLocal ? "local" : "forwarded";
+        ReplicationMetrics.BatchTime.Record(elapsed.TotalSeconds, ReplicationMetrics.Tag("path", path));
         for (var i = 0; i < batch.Count; i++)
         {
             batch[i].Complete(new AppliedProposal(applied.Outcomes[i], applied.Index));

@@ -13,9 +13,13 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// </summary>
 internal sealed class ReplicatedPlacement : IReplicatedState
 {
+    private const int ParseTasksPerProcessor = 4;
+
     private readonly PlacementStateMachine stateMachine = new();
     private readonly StateDigests? digests;
     private readonly int maxFeatureLevel;
+
+    // Guards the observers and the writes to the current state, so that a new observer misses no change.
     private readonly Lock sync = new();
     private readonly List<Action<PlacementSnapshot, StateChanges?>> observers = [];
     private volatile PlacementSnapshot current = PlacementSnapshot.Empty;
@@ -27,8 +31,11 @@ internal sealed class ReplicatedPlacement : IReplicatedState
     /// <summary>Creates an empty state.</summary>
     /// <param name="digests">If not null, this object is notified of every applied entry.</param>
     /// <param name="maxFeatureLevel">The highest feature level that this node supports.</param>
-    public ReplicatedPlacement(StateDigests? digests = null, int maxFeatureLevel = FeatureLevels.Newest) =>
-        (this.digests, this.maxFeatureLevel) = (digests, maxFeatureLevel);
+    public ReplicatedPlacement(StateDigests? digests = null, int maxFeatureLevel = FeatureLevels.Newest)
+    {
+        this.digests = digests;
+        this.maxFeatureLevel = maxFeatureLevel;
+    }
 
     /// <summary>Called once with the cluster's random id, as soon as the state contains it.</summary>
     public Action<string>? ClusterUidCallback
@@ -63,9 +70,8 @@ internal sealed class ReplicatedPlacement : IReplicatedState
         var batch = CommandBatchCodec.Read(entry.Payload);
         if (entry.Term != lastTerm)
         {
-            // Record the time of a new leader's first batch. Restore reads no file: it only replaces the state.
             lastTerm = entry.Term;
-            stateMachine.Restore(stateMachine.Current with { LeaderSinceUnixMs = batch.UnixMs });
+            RecordNewLeader(batch.UnixMs);
         }
 
         var before = stateMachine.Current;
@@ -74,7 +80,11 @@ internal sealed class ReplicatedPlacement : IReplicatedState
         digests?.OnApplied(before, stateMachine.Current);
         Publish();
         ReportClusterUidOnce();
-        (entry.Context as PendingBatch)?.RecordIfMatching(entry.Term, entry.Index, batch, outcomes);
+        if (entry.Context is PendingBatch pending)
+        {
+            pending.RecordIfMatching(entry.Term, entry.Index, batch, outcomes);
+        }
+
         RecordMetrics(startTimestamp, outcomes);
     }
 
@@ -100,6 +110,10 @@ internal sealed class ReplicatedPlacement : IReplicatedState
         }
     }
 
+    // The state machine's Restore method only replaces the state in memory.
+    private void RecordNewLeader(long firstBatchUnixMs) =>
+        stateMachine.Restore(stateMachine.Current with { LeaderSinceUnixMs = firstBatchUnixMs });
+
     // Parses the chunks on the thread pool and returns them in order, while the calling thread assembles the state.
     private static IEnumerable<SnapshotChunk> ParseInParallel(IEnumerable<SnapshotChunk> chunks)
     {
@@ -107,7 +121,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
         foreach (var chunk in chunks)
         {
             parseTasks.Enqueue(Task.Run(chunk.Parse));
-            if (parseTasks.Count > 4 * Environment.ProcessorCount)
+            if (parseTasks.Count > ParseTasksPerProcessor * Environment.ProcessorCount)
             {
                 yield return parseTasks.Dequeue().GetAwaiter().GetResult();
             }
@@ -151,19 +165,28 @@ internal sealed class ReplicatedPlacement : IReplicatedState
         var acceptedCount = 0;
         foreach (var outcome in outcomes)
         {
-            acceptedCount += outcome.IsAccepted ? 1 : 0;
+            if (outcome.IsAccepted)
+            {
+                acceptedCount++;
+            }
         }
 
         ReplicationMetrics.Commands.Add(acceptedCount, ReplicationMetrics.Tag("outcome", "accepted"));
-        if (acceptedCount < outcomes.Length)
+        var rejectedCount = outcomes.Length - acceptedCount;
+        if (rejectedCount > 0)
         {
-            ReplicationMetrics.Commands.Add(outcomes.Length - acceptedCount, ReplicationMetrics.Tag("outcome", "rejected"));
+            ReplicationMetrics.Commands.Add(rejectedCount, ReplicationMetrics.Tag("outcome", "rejected"));
         }
     }
 
     private void ReportClusterUidOnce()
     {
-        if (!isClusterUidReported && clusterUidCallback is not null && current.Identity is { } identity)
+        if (isClusterUidReported || clusterUidCallback is null)
+        {
+            return;
+        }
+
+        if (current.Identity is { } identity)
         {
             clusterUidCallback(identity.Uid);
             isClusterUidReported = true;

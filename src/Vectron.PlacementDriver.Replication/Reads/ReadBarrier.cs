@@ -25,10 +25,14 @@ internal sealed class ReadBarrier
 
     private readonly IConsensus node;
     private readonly ReplicatedPlacement placement;
-    private readonly RequestCoalescer<Task<PlacementSnapshot>?> rounds;
     private readonly LeaderMonitor leaderMonitor;
     private readonly Func<string> getUnavailableReason;
     private readonly TimeProvider time;
+
+    // A round's result is a task that yields the state once the read index is applied. The result is null if the round
+    // got no read index.
+    private readonly RequestCoalescer<Task<PlacementSnapshot>?> rounds;
+
     private uint unsharedReadCount;
 
     public ReadBarrier(
@@ -39,10 +43,7 @@ internal sealed class ReadBarrier
         this.leaderMonitor = leaderMonitor;
         this.getUnavailableReason = getUnavailableReason;
         this.time = time;
-
-        // A pause follows a round with many callers, so that more reads share the next round.
-        rounds = new RequestCoalescer<Task<PlacementSnapshot>?>(
-            RunRoundAsync, callerCount => callerCount > BusyCallerThreshold ? PauseWhenBusy : TimeSpan.Zero, time, RequesterTag);
+        rounds = new RequestCoalescer<Task<PlacementSnapshot>?>(RunRoundAsync, GetPauseAfterRound, time, RequesterTag);
     }
 
     /// <summary>
@@ -59,20 +60,22 @@ internal sealed class ReadBarrier
         using var span = ReplicationTracing.Source.StartActivity("read barrier");
         var startTimestamp = time.GetTimestamp();
 
-        // In a single-node cluster, a read joins no round. The node proves its leadership without a message, so waiting
-        // for a shared round would cost more than the proof. There is no witness: that would be another member that has
-        // just reported its term.
-        if (node.HasOneMember && await node.ProveLeadershipAsync(witness: default, node.Lifetime) is { } index)
+        // A single node proves its leadership without a message, which costs less than waiting for a shared round.
+        if (node.HasOneMember)
         {
-            RecordUnsharedRead(startTimestamp);
-            return await WaitForStateAsync(index);
+            if (await ProveLeadershipAsync() is { } readIndex)
+            {
+                RecordUnsharedRead(startTimestamp);
+                return await WaitForStateAsync(readIndex);
+            }
         }
 
         while (true)
         {
             // Do not pass the caller's token. That would register a cancellation callback for each caller, and there
             // can be thousands of callers.
-            if (await rounds.JoinAsync(CancellationToken.None) is { } stateTask)
+            var stateTask = await rounds.JoinAsync(CancellationToken.None);
+            if (stateTask is not null)
             {
                 return await stateTask;
             }
@@ -88,27 +91,37 @@ internal sealed class ReadBarrier
         }
     }
 
+    // A pause follows a round with many callers, so that more reads share the next round.
+    private static TimeSpan GetPauseAfterRound(int callerCount) =>
+        callerCount > BusyCallerThreshold ? PauseWhenBusy : TimeSpan.Zero;
+
+    // Returns the read index, or null if this node is not the leader. Only a follower's request comes with a witness.
+    private ValueTask<long?> ProveLeadershipAsync() => node.ProveLeadershipAsync(witness: default, node.Lifetime);
+
     // Records the metrics of a read that joined no round. Only a sample of these reads is timed, because timing costs
     // more than the proof of leadership. The counter only picks the sample, so it need not be thread-safe.
     private void RecordUnsharedRead(long startTimestamp)
     {
         var tag = ReplicationMetrics.Tag("asked_by", RequesterTag);
         ReplicationMetrics.Reads.Add(1, tag);
-        if (unsharedReadCount++ % UnsharedReadsPerSample == 0)
+        var isSampled = unsharedReadCount % UnsharedReadsPerSample == 0;
+        unsharedReadCount++;
+        if (isSampled)
         {
             ReplicationMetrics.ReadIndexTime.Record(time.GetElapsedTime(startTimestamp).TotalSeconds, tag);
         }
     }
 
-    // Gets the read index, and returns a second task that completes once that index is applied. Returns null if no read
-    // index was obtained. The round does not await the second task, so the next round can start while entries are being
-    // applied.
     private async Task<Task<PlacementSnapshot>?> RunRoundAsync()
     {
-        var index = node.IsLeader
-            ? await node.ProveLeadershipAsync(witness: default, node.Lifetime)
-            : await RequestReadIndexAsync();
-        return index is { } readIndex ? WaitForStateAsync(readIndex) : null;
+        var readIndex = node.IsLeader ? await ProveLeadershipAsync() : await RequestReadIndexAsync();
+        if (readIndex is null)
+        {
+            return null;
+        }
+
+        // Do not await this task, so that the next round can start while entries are being applied.
+        return WaitForStateAsync(readIndex.Value);
     }
 
     private async Task<PlacementSnapshot> WaitForStateAsync(long index)
@@ -144,7 +157,8 @@ internal sealed class ReadBarrier
 
         try
         {
-            return (await leader.ReadIndexAsync(term, ReadIndexTimeout, leaderMonitor.LeaderChangedToken)).CommitIndex;
+            var response = await leader.ReadIndexAsync(term, ReadIndexTimeout, leaderMonitor.LeaderChangedToken);
+            return response.CommitIndex;
         }
         catch (Exception e) when (e is RpcException or ObjectDisposedException)
         {

@@ -16,7 +16,7 @@ internal sealed class ReadIndexHandler
     public ReadIndexHandler(IConsensus node)
     {
         this.node = node;
-        rounds = new RequestCoalescer<long?>(() => node.ProveLeadershipAsync(witness: default, node.Lifetime).AsTask(), requesterTag: "followers");
+        rounds = new RequestCoalescer<long?>(ProveWithoutWitnessAsync, requesterTag: "followers");
     }
 
     /// <summary>
@@ -26,11 +26,19 @@ internal sealed class ReadIndexHandler
     /// <exception cref="RpcException">FAILED_PRECONDITION: this node is not the leader.</exception>
     public async Task<long> GetForFollowerAsync(TermWitness witness, CancellationToken cancellationToken)
     {
-        // A follower in the leader's term counts towards the majority, and the proof asks other members if it needs
-        // more. Any other follower confirms nothing, so it shares a round that asks the members.
-        var index = node.IsLeader && witness.Term == node.LeadershipTerm
+        // A follower in another term confirms nothing, so its request joins a shared round that asks the members.
+        var doesWitnessCount = node.IsLeader && witness.Term == node.LeadershipTerm;
+        var index = doesWitnessCount
             ? await node.ProveLeadershipAsync(witness, cancellationToken)
             : await rounds.JoinAsync(cancellationToken);
-        return index ?? throw new RpcException(new Status(StatusCode.FailedPrecondition, "this node is not the leader"));
+        if (index is null)
+        {
+            throw new RpcException(new Status(StatusCode.FailedPrecondition, "this node is not the leader"));
+        }
+
+        return index.Value;
     }
+
+    private Task<long?> ProveWithoutWitnessAsync() =>
+        node.ProveLeadershipAsync(witness: default, node.Lifetime).AsTask();
 }

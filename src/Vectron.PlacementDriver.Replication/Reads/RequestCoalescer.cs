@@ -26,17 +26,31 @@ namespace Vectron.PlacementDriver.Replication.Reads;
 /// </param>
 /// <param name="callerThreshold">The number of waiting callers that ends a pause early.</param>
 internal sealed class RequestCoalescer<T>(
-    Func<Task<T>> runRound, Func<int, TimeSpan>? getPause = null, TimeProvider? time = null, string? requesterTag = null, int callerThreshold = int.MaxValue)
+    Func<Task<T>> runRound,
+    Func<int, TimeSpan>? getPause = null,
+    TimeProvider? time = null,
+    string? requesterTag = null,
+    int callerThreshold = int.MaxValue)
 {
     /// <summary>The batch size. It is small, so that a slow caller delays only a few others.</summary>
     private const int CallersPerBatch = 16;
 
-    private readonly Lock sync = new();
     private readonly KeyValuePair<string, object?> tag = ReplicationMetrics.Tag("asked_by", requesterTag ?? "");
+
+    // All fields below are changed under this lock.
+    private readonly Lock sync = new();
+
+    // The callers that wait for the next round. The callers of one batch share one task.
     private List<TaskCompletionSource<T>> nextRoundBatches = [];
-    private TaskCompletionSource? thresholdReached;
     private int waitingCallerCount;
+
+    // The number of callers in the round that started last.
     private int servedCallerCount;
+
+    // PauseAsync creates this source, and JoinAsync completes it to end the pause early.
+    private TaskCompletionSource? thresholdReached;
+
+    // Whether RunAsync is running. The first caller starts it, and it ends when no caller is waiting.
     private bool isRunning;
 
     /// <summary>Returns the result of the first round that starts after this call.</summary>
@@ -46,7 +60,8 @@ internal sealed class RequestCoalescer<T>(
         Task<T> resultTask;
         lock (sync)
         {
-            var needsNewBatch = waitingCallerCount++ % CallersPerBatch == 0;
+            var needsNewBatch = waitingCallerCount % CallersPerBatch == 0;
+            waitingCallerCount++;
             if (needsNewBatch)
             {
                 nextRoundBatches.Add(new TaskCompletionSource<T>());
@@ -72,7 +87,7 @@ internal sealed class RequestCoalescer<T>(
     {
         // Yield first, so that callers that arrive in the meantime share the first round.
         await Task.Yield();
-        while (DequeueCallers() is { } batches)
+        while (TakeCallersOrStop() is { } batches)
         {
             try
             {
@@ -92,7 +107,8 @@ internal sealed class RequestCoalescer<T>(
                 Complete(batches, batch => batch.SetException(failure));
             }
 
-            if (getPause?.Invoke(servedCallerCount) is { Ticks: > 0 } pauseLength)
+            var pauseLength = getPause?.Invoke(servedCallerCount) ?? TimeSpan.Zero;
+            if (pauseLength > TimeSpan.Zero)
             {
                 await PauseAsync(pauseLength);
             }
@@ -109,7 +125,8 @@ internal sealed class RequestCoalescer<T>(
             }
 
             thresholdReached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            return Task.WhenAny(thresholdReached.Task, Task.Delay(pauseLength, time ?? TimeProvider.System));
+            var clock = time ?? TimeProvider.System;
+            return Task.WhenAny(thresholdReached.Task, Task.Delay(pauseLength, clock));
         }
     }
 
@@ -130,13 +147,13 @@ internal sealed class RequestCoalescer<T>(
         }
     }
 
-    private List<TaskCompletionSource<T>>? DequeueCallers()
+    private List<TaskCompletionSource<T>>? TakeCallersOrStop()
     {
         lock (sync)
         {
-            isRunning = waitingCallerCount > 0;
-            if (!isRunning)
+            if (waitingCallerCount == 0)
             {
+                isRunning = false;
                 return null;
             }
 
