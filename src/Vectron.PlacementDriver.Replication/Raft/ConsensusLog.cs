@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Replication.Members;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>Log messages about consensus. Event ids: Transport 2000-2099, Storage 2100-2199, consensus 2200-2299.</summary>
+/// <remarks>A method's name is also its event's name, which must stay the same across releases.</remarks>
 internal static partial class ConsensusLog
 {
     [LoggerMessage(2200, LogLevel.Information, "Node {NodeId} leads in term {Term}")]

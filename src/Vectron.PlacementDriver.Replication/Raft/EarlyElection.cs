@@ -37,11 +37,18 @@ internal sealed class EarlyElection(
     {
         await foreach (var lastAppend in endedStreams.Reader.ReadAllAsync(cancellationToken))
         {
-            if (!IsLatest(lastAppend) || engine.CurrentLeader is not { IsRemote: true, Identity: var leader })
+            if (!IsLatest(lastAppend))
             {
                 continue;
             }
 
+            var leaderMember = engine.CurrentLeader;
+            if (leaderMember is not { IsRemote: true })
+            {
+                continue;
+            }
+
+            var leader = leaderMember.Identity;
             if (await TryStandAsync(leader, lastAppend, cancellationToken))
             {
                 ConsensusLog.StandsEarly(logger, options.NodeId, leader.NodeId, lastAppend.Term, leader.Address);
@@ -56,17 +63,24 @@ internal sealed class EarlyElection(
     private async Task<bool> TryStandAsync(
         PeerIdentity leader, LastAppend lastAppend, CancellationToken cancellationToken)
     {
-        if (!await probe.IsRefusedAsync(leader.Address, cancellationToken) || !IsLatest(lastAppend))
+        if (!await probe.IsRefusedAsync(leader.Address, cancellationToken))
+        {
+            return false;
+        }
+
+        // A leader may have sent another request during the probe.
+        if (!IsLatest(lastAppend))
         {
             return false;
         }
 
         elections.ForgetLeaderContact();
         await Task.Delay(GetTimeUntilTurn(leader), time, cancellationToken);
-        return await elections.StandEarlyAsync(lastAppend.Term, () => IsLatest(lastAppend), cancellationToken);
+        return await elections.StandEarlyAsync(
+            lastAppend.Term, isStillLeaderless: () => IsLatest(lastAppend), cancellationToken);
     }
 
-    // The followers stand in the order of their ids, so that they do not split the vote.
+    // The followers stand in the order of their ids, one heartbeat interval apart, so that they do not split the vote.
     private TimeSpan GetTimeUntilTurn(PeerIdentity leader)
     {
         var followersAhead = engine.Members

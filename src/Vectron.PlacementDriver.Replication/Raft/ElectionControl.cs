@@ -11,12 +11,17 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// expires and has no API to shorten the timer, so this class briefly changes the private timeout field. It also clears
 /// the time of the last leader contact. It touches no other DotNext internals, and DotNext's version is pinned.
 /// </summary>
+/// <remarks>
+/// In DotNext's standby mode, a node follows and votes, but has no election timer. Leaving standby mode starts a new
+/// timer with the current timeout. The same timeout says how long a node refuses to vote after a leader contact.
+/// </remarks>
 internal sealed class ElectionControl(RaftEngine engine) : IDisposable
 {
     private const int ImmediateTimeoutMs = 1;
     private const int NoWaitMs = 0;
     private const int MaxStandbyAttempts = 10;
 
+    // Guards the two fields below, and every change into or out of standby mode that this class makes.
     private readonly SemaphoreSlim stateLock = new(1);
     private bool isPermanentlyExcluded;
 
@@ -45,12 +50,15 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
 
             engine.RecordTransferRequest(term);
 
-            // Leaving standby mode starts the election timer with the shortened timeout. The original timeout is then
-            // restored, so that the election itself has the full time.
+            // The timeout is short only while the timer restarts, so the election itself has the full time.
             using (ShortenTimeout(ImmediateTimeoutMs))
             {
-                return await engine.EnableStandbyModeAsync(cancellationToken)
-                    && await engine.RevertToNormalModeAsync(engine.Lifetime);
+                if (!await engine.EnableStandbyModeAsync(cancellationToken))
+                {
+                    return false;
+                }
+
+                return await engine.RevertToNormalModeAsync(engine.Lifetime);
             }
         }
         finally
@@ -73,13 +81,18 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
         await stateLock.WaitAsync(cancellationToken);
         try
         {
-            if (isPermanentlyExcluded || term <= lastEarlyTerm || !isStillLeaderless())
+            var hasAlreadyStood = term <= lastEarlyTerm;
+            if (isPermanentlyExcluded || hasAlreadyStood)
             {
                 return false;
             }
 
-            // Enter standby mode, because leaving it restarts the election timer. Entering fails if the node is in
-            // standby mode already, which means that it is suspended from elections or was removed.
+            if (!isStillLeaderless())
+            {
+                return false;
+            }
+
+            // This fails if the node is in standby mode already: it is suspended from elections or was removed.
             if (!await engine.EnableStandbyModeAsync(cancellationToken))
             {
                 return false;
@@ -190,6 +203,7 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
                 return;
             }
 
+            // The node may have just won an election.
             _ = await engine.GiveUpLeadershipAsync(cancellationToken);
         }
     }
@@ -204,18 +218,22 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
         public ShortenedTimeout(RaftEngine engine, int milliseconds)
         {
             this.engine = engine;
-            previousTimeoutMs = Interlocked.Exchange(ref DotNextFields<PeerMember>.GetElectionTimeout(engine), milliseconds);
+            previousTimeoutMs = ExchangeTimeout(milliseconds);
         }
 
-        // Two instances of this class may exist at once and be disposed in either order. So restore the saved timeout
-        // only if it is DotNext's original value, not the short value that the other instance set.
         public void Dispose()
         {
-            if (previousTimeoutMs > ImmediateTimeoutMs)
+            // Two instances may overlap. The second has then saved the short timeout of the first, and must not
+            // restore that value.
+            var hasSavedOriginalTimeout = previousTimeoutMs > ImmediateTimeoutMs;
+            if (hasSavedOriginalTimeout)
             {
-                _ = Interlocked.Exchange(ref DotNextFields<PeerMember>.GetElectionTimeout(engine), previousTimeoutMs);
+                _ = ExchangeTimeout(previousTimeoutMs);
             }
         }
+
+        private int ExchangeTimeout(int milliseconds) =>
+            Interlocked.Exchange(ref DotNextFields<PeerMember>.GetElectionTimeout(engine), milliseconds);
     }
 
     private static class DotNextFields<TMember>

@@ -20,8 +20,14 @@ internal sealed class EntryGate
     {
         lock (sync)
         {
-            inFlightCount += drainCompletion is null ? 1 : 0;
-            return drainCompletion is null;
+            var isClosed = drainCompletion is not null;
+            if (isClosed)
+            {
+                return false;
+            }
+
+            inFlightCount++;
+            return true;
         }
     }
 
@@ -30,7 +36,8 @@ internal sealed class EntryGate
     {
         lock (sync)
         {
-            if (--inFlightCount == 0)
+            inFlightCount--;
+            if (inFlightCount == 0)
             {
                 _ = drainCompletion?.TrySetResult();
             }

@@ -33,13 +33,11 @@ internal sealed class EntryWriter(IRaftEngine engine)
             await engine.ReplicateAsync(entry, cancellationToken);
             return ReplicationOutcome.IndexApplied;
         }
-        catch (Exception e) when (e is StaleTermException or NotLeaderException { InnerException: null })
+        catch (Exception e) when (IsRefusalBeforeAppend(e))
         {
-            // Both are thrown before the entry reaches the log. If leadership is lost later, the NotLeaderException
-            // wraps the cancellation.
             return ReplicationOutcome.NotLeader;
         }
-        catch (Exception e) when (e is NotLeaderException or OperationCanceledException || IsLogFailure(e))
+        catch (Exception e) when (IsInterruption(e) || IsLogFailure(e))
         {
             return ReplicationOutcome.Unknown;
         }
@@ -52,4 +50,10 @@ internal sealed class EntryWriter(IRaftEngine engine)
     /// <summary>Whether this is an exception that the log throws once a flush or the state machine has failed.</summary>
     public static bool IsLogFailure(Exception e) =>
         e is IntegrityException or PendingTaskInterruptedException or ObjectDisposedException or IOException;
+
+    // A NotLeaderException has an inner exception only if leadership was lost after the append had begun.
+    private static bool IsRefusalBeforeAppend(Exception e) =>
+        e is StaleTermException or NotLeaderException { InnerException: null };
+
+    private static bool IsInterruption(Exception e) => e is NotLeaderException or OperationCanceledException;
 }

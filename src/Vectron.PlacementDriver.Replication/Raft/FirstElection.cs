@@ -19,7 +19,13 @@ internal sealed class FirstElection(RaftNode node, ElectionControl elections, Ti
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var nodeId = node.Local.Identity.NodeId;
-        if (!IsNewCluster || node.Local.Members.SortedMembers.Any(member => member.NodeId < nodeId))
+        if (!IsNewCluster)
+        {
+            return;
+        }
+
+        var hasLowestId = node.Local.Members.SortedMembers.All(member => nodeId <= member.NodeId);
+        if (!hasLowestId)
         {
             return;
         }
@@ -27,7 +33,7 @@ internal sealed class FirstElection(RaftNode node, ElectionControl elections, Ti
         await node.Engine.SyncMembersAsync();
         var voters = node.Engine.Members.Where(member => member.IsRemote);
         await Task.WhenAll(voters.Select(voter => WaitForVoterAsync(voter, cancellationToken)));
-        if (await elections.StandEarlyAsync(term: 0, () => IsNewCluster, cancellationToken))
+        if (await elections.StandEarlyAsync(term: 0, isStillLeaderless: () => IsNewCluster, cancellationToken))
         {
             ConsensusLog.StandsFirst(logger, nodeId);
         }

@@ -25,10 +25,20 @@ internal sealed class FollowerReplicator : IDisposable
     private readonly ITimer delayTimer;
     private readonly CancellationTokenSource stopSource;
     private readonly CancellationToken stopToken;
-    private long lastSentTimestamp;
-    private (long Index, long FirstSeenTimestamp) unsentCommit;
-    private long awaitedIndex;
+
+    // The calls to Wake that are not handled yet. The send loop, ProcessWakeupsAsync, runs while there are any.
     private int pendingWakeups;
+
+    // When the send loop last sent a request.
+    private long lastSentTimestamp;
+
+    // The newest commit index that the send loop has held back, and since when.
+    private (long Index, long FirstSeenTimestamp) unsentCommit;
+
+    // The index that the member is waiting to apply. SendCommitIndex writes it, and the send loop reads it.
+    private long awaitedIndex;
+
+    // The send loop sets this flag when it starts the delay timer. The timer clears the flag when it fires.
     private bool isTimerSet;
 
     /// <summary>
@@ -43,7 +53,8 @@ internal sealed class FollowerReplicator : IDisposable
         this.logger = logger;
         stopSource = CancellationTokenSource.CreateLinkedTokenSource(engine.Lifetime);
         stopToken = stopSource.Token;
-        delayTimer = time.CreateTimer(static state => ((FollowerReplicator)state!).OnTimer(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        delayTimer = time.CreateTimer(
+            _ => OnTimer(), state: null, dueTime: Timeout.InfiniteTimeSpan, period: Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Sends the append requests.</summary>
@@ -52,7 +63,8 @@ internal sealed class FollowerReplicator : IDisposable
     /// <summary>Signals that there may be something to send. Never waits for the member.</summary>
     public void Wake()
     {
-        if (Interlocked.Increment(ref pendingWakeups) == 1)
+        var isFirstWakeup = Interlocked.Increment(ref pendingWakeups) == 1;
+        if (isFirstWakeup)
         {
             _ = ProcessWakeupsAsync();
         }
@@ -64,11 +76,15 @@ internal sealed class FollowerReplicator : IDisposable
     /// </summary>
     public void SendCommitIndex(long index)
     {
-        if (index > Math.Max(Sender.SentCommitIndex, Volatile.Read(ref awaitedIndex)))
+        var isAlreadySent = index <= Sender.SentCommitIndex;
+        var isAlreadyAwaited = index <= Volatile.Read(ref awaitedIndex);
+        if (isAlreadySent || isAlreadyAwaited)
         {
-            Volatile.Write(ref awaitedIndex, index);
-            Wake();
+            return;
         }
+
+        Volatile.Write(ref awaitedIndex, index);
+        Wake();
     }
 
     /// <inheritdoc />
@@ -88,21 +104,34 @@ internal sealed class FollowerReplicator : IDisposable
     // Only the first pending wake-up starts this loop. The loop repeats if more wake-ups arrive while it sends.
     private async Task ProcessWakeupsAsync()
     {
-        int handledWakeups;
+        int remainingWakeups;
         do
         {
-            handledWakeups = Volatile.Read(ref pendingWakeups);
+            var handledWakeups = Volatile.Read(ref pendingWakeups);
             await SendDueRequestsAsync();
+            remainingWakeups = Interlocked.Add(ref pendingWakeups, -handledWakeups);
         }
-        while (Interlocked.Add(ref pendingWakeups, -handledWakeups) > 0);
+        while (remainingWakeups > 0);
     }
 
     private async Task SendDueRequestsAsync()
     {
         try
         {
-            while (engine.LeadershipTerm is var term && IsRequestDue(term))
+            while (true)
             {
+                var term = engine.LeadershipTerm;
+                if (GetTimeUntilRequestDue(term) is not { } remainingWait)
+                {
+                    return;
+                }
+
+                if (remainingWait > TimeSpan.Zero)
+                {
+                    EnsureTimerIsSet();
+                    return;
+                }
+
                 lastSentTimestamp = time.GetTimestamp();
                 await Sender.SendNextBatchAsync(engine, term, stopToken);
             }
@@ -120,31 +149,64 @@ internal sealed class FollowerReplicator : IDisposable
         }
     }
 
-    private bool IsRequestDue(long term)
+    // Returns null if there is nothing to send, or if nothing may be sent now.
+    private TimeSpan? GetTimeUntilRequestDue(long term)
     {
         if (engine.Term != term || engine.LeadershipToken.IsCancellationRequested)
         {
-            return false;
+            return null;
         }
 
+        // The member has a sent index only while its log is known to match the leader's log.
         if (Sender.GetSentIndex(term) is not { } sentIndex)
         {
-            return false;
+            return null;
         }
 
         if (Sender.RequestsInFlight >= MaxRequestsInFlight || Sender.BytesInFlight >= MaxBytesInFlight)
         {
-            return false;
+            return null;
         }
 
-        var remainingWait = sentIndex < engine.LastIndex ? GetTimeUntilEntriesDue() : GetTimeUntilCommitDue();
-        var isDueLater = remainingWait > TimeSpan.Zero && remainingWait < TimeSpan.MaxValue;
-        if (isDueLater)
+        var hasUnsentEntries = sentIndex < engine.LastIndex;
+        return hasUnsentEntries ? GetTimeUntilEntriesDue() : GetTimeUntilCommitDue();
+    }
+
+    // New entries wait only for earlier requests that carry entries. They need not wait for heartbeats or commit
+    // updates, because those are answered at once.
+    private TimeSpan GetTimeUntilEntriesDue()
+    {
+        if (Sender.RequestsWithEntriesInFlight == 0)
         {
-            EnsureTimerIsSet();
+            return TimeSpan.Zero;
         }
 
-        return remainingWait <= TimeSpan.Zero;
+        return MaxBatchDelay - time.GetElapsedTime(lastSentTimestamp);
+    }
+
+    // The next entry normally carries the commit index. If no entry follows soon, send the index alone. Waiting for the
+    // next heartbeat would delay the watchers on that member. Returns null if the index was already sent.
+    private TimeSpan? GetTimeUntilCommitDue()
+    {
+        var index = engine.CommitIndex;
+        if (index <= Sender.SentCommitIndex)
+        {
+            return null;
+        }
+
+        var isMemberWaiting = Volatile.Read(ref awaitedIndex) > Sender.SentCommitIndex;
+        if (isMemberWaiting)
+        {
+            return TimeSpan.Zero;
+        }
+
+        // Each new commit index starts the delay again.
+        if (unsentCommit.Index != index)
+        {
+            unsentCommit = (index, time.GetTimestamp());
+        }
+
+        return MaxBatchDelay - time.GetElapsedTime(unsentCommit.FirstSeenTimestamp);
     }
 
     private void EnsureTimerIsSet()
@@ -156,32 +218,5 @@ internal sealed class FollowerReplicator : IDisposable
             // millisecond, so a shorter delay would make the timer fire immediately, again and again.
             _ = delayTimer.Change(MaxBatchDelay, Timeout.InfiniteTimeSpan);
         }
-    }
-
-    // New entries wait only for earlier requests that carry entries. They need not wait for heartbeats or commit
-    // updates, because those are answered at once.
-    private TimeSpan GetTimeUntilEntriesDue() => Sender.RequestsWithEntriesInFlight == 0 ? TimeSpan.Zero : MaxBatchDelay - time.GetElapsedTime(lastSentTimestamp);
-
-    // The next entry normally carries the commit index. If no entry follows soon, send the index alone. Waiting for the
-    // next heartbeat would delay the watchers on that member. Returns TimeSpan.MaxValue if there is nothing to send.
-    private TimeSpan GetTimeUntilCommitDue()
-    {
-        var index = engine.CommitIndex;
-        if (index <= Sender.SentCommitIndex)
-        {
-            return TimeSpan.MaxValue;
-        }
-
-        if (Volatile.Read(ref awaitedIndex) > Sender.SentCommitIndex)
-        {
-            return TimeSpan.Zero;
-        }
-
-        if (unsentCommit.Index != index)
-        {
-            unsentCommit = (index, time.GetTimestamp());
-        }
-
-        return MaxBatchDelay - time.GetElapsedTime(unsentCommit.FirstSeenTimestamp);
     }
 }

@@ -4,15 +4,25 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// Signals leader changes, so that callers can stop waiting for the old leader and retry with the new leader. It also
 /// tracks how long there has been no leader, so that callers can fail fast.
 /// </summary>
-internal sealed class LeaderMonitor(TimeProvider? time = null) : IDisposable
+internal sealed class LeaderMonitor : IDisposable
 {
-    private readonly TimeProvider time = time ?? TimeProvider.System;
-    private readonly CancellationTokenSource stopSource = new(Timeout.InfiniteTimeSpan, time ?? TimeProvider.System);
+    private readonly TimeProvider time;
+    private readonly CancellationTokenSource stopSource;
+
+    // NotifyLeaderChanged replaces this source, and then cancels the old source.
     private CancellationTokenSource leaderChangedSource = new();
 
-    // The time at which the leader was lost. A node starts without a leader.
-    private long leaderLostTimestamp = (time ?? TimeProvider.System).GetTimestamp();
+    // NotifyLeaderChanged updates both fields. The timestamp matters only while no leader is known.
+    private long leaderLostTimestamp;
     private volatile bool isLeaderKnown;
+
+    /// <summary>Creates a monitor for a node that has no leader yet.</summary>
+    public LeaderMonitor(TimeProvider? time = null)
+    {
+        this.time = time ?? TimeProvider.System;
+        stopSource = new CancellationTokenSource(Timeout.InfiniteTimeSpan, this.time);
+        leaderLostTimestamp = this.time.GetTimestamp();
+    }
 
     /// <summary>Cancelled at the next change of leader, and together with <see cref="StoppedToken"/>.</summary>
     public CancellationToken LeaderChangedToken => Volatile.Read(ref leaderChangedSource).Token;
@@ -27,12 +37,21 @@ internal sealed class LeaderMonitor(TimeProvider? time = null) : IDisposable
     /// <summary>Cancels <see cref="StoppedToken"/> after a delay.</summary>
     public void StopAfter(TimeSpan delay)
     {
-        _ = stopSource.Token.Register(() => _ = Volatile.Read(ref leaderChangedSource).CancelAsync());
+        _ = stopSource.Token.Register(CancelLeaderChangedToken);
         stopSource.CancelAfter(delay);
     }
 
     /// <summary>Whether no leader has been known for longer than the given time.</summary>
-    public bool IsLeaderlessFor(TimeSpan duration) => !isLeaderKnown && time.GetElapsedTime(Volatile.Read(ref leaderLostTimestamp)) > duration;
+    public bool IsLeaderlessFor(TimeSpan duration)
+    {
+        if (isLeaderKnown)
+        {
+            return false;
+        }
+
+        var timeWithoutLeader = time.GetElapsedTime(Volatile.Read(ref leaderLostTimestamp));
+        return timeWithoutLeader > duration;
+    }
 
     /// <summary>
     /// Signals a change of leader. Raft holds its lock while this method runs, so waiting tasks must not continue on
@@ -47,6 +66,7 @@ internal sealed class LeaderMonitor(TimeProvider? time = null) : IDisposable
         }
 
         isLeaderKnown = hasLeader;
+
         // The old source is not disposed, because callers may still link to its token. It has no timer, so nothing
         // leaks.
         var previous = Interlocked.Exchange(ref leaderChangedSource, new CancellationTokenSource());
@@ -75,4 +95,6 @@ internal sealed class LeaderMonitor(TimeProvider? time = null) : IDisposable
             throw CreateStoppedException();
         }
     }
+
+    private void CancelLeaderChangedToken() => _ = Volatile.Read(ref leaderChangedSource).CancelAsync();
 }

@@ -54,44 +54,67 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
         return isStillLeader ? index : null;
     }
 
-    private async ValueTask<bool> IsMajorityInTermAsync(long term, TermWitness witness, CancellationToken cancellationToken, CancellationToken leadershipToken)
+    private async ValueTask<bool> IsMajorityInTermAsync(
+        long term, TermWitness witness, CancellationToken cancellationToken, CancellationToken leadershipToken)
     {
         var members = engine.VotingMembers;
-        var confirmedCount = 0;
-        foreach (var member in members)
-        {
-            var hasWitnessedTerm = member.NodeId == witness.NodeId && witness.Term == term;
-            if (member.NodeId == localNodeId || hasWitnessedTerm)
-            {
-                confirmedCount++;
-            }
-        }
-
-        if (confirmedCount * 2 > members.Count)
+        var confirmedCount = CountSelfAndWitness(members, term, witness);
+        if (IsMajority(confirmedCount, members))
         {
             return true;
         }
 
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadershipToken);
-        var pendingRequests = new List<Task<long?>>(members.Count);
-        foreach (var member in members)
-        {
-            if (member.IsRemote && member.NodeId != witness.NodeId)
-            {
-                pendingRequests.Add(member.RequestTermAsync());
-            }
-        }
-
-        while (confirmedCount * 2 <= members.Count && pendingRequests.Count > 0)
+        var pendingRequests = RequestTermsOfOthers(members, witness);
+        while (!IsMajority(confirmedCount, members) && pendingRequests.Count > 0)
         {
             var completedRequest = await Task.WhenAny(pendingRequests).WaitAsync(linked.Token);
             pendingRequests.Remove(completedRequest);
-            if (await completedRequest is { } memberTerm && memberTerm <= term)
+
+            // The term is null if the member did not answer.
+            var reportedTerm = await completedRequest;
+            if (reportedTerm is { } memberTerm && memberTerm <= term)
             {
                 confirmedCount++;
             }
         }
 
+        return IsMajority(confirmedCount, members);
+    }
+
+    // This node and the witness count only if they are members.
+    private int CountSelfAndWitness(IReadOnlyCollection<IVotingMember> members, long term, TermWitness witness)
+    {
+        var count = 0;
+        foreach (var member in members)
+        {
+            var hasWitnessedTerm = member.NodeId == witness.NodeId && witness.Term == term;
+            if (member.NodeId == localNodeId || hasWitnessedTerm)
+            {
+                count++;
+            }
+        }
+
+        return count;
+    }
+
+    private static bool IsMajority(int confirmedCount, IReadOnlyCollection<IVotingMember> members)
+    {
         return confirmedCount * 2 > members.Count;
+    }
+
+    private static List<Task<long?>> RequestTermsOfOthers(
+        IReadOnlyCollection<IVotingMember> members, TermWitness witness)
+    {
+        var requests = new List<Task<long?>>(members.Count);
+        foreach (var member in members)
+        {
+            if (member.IsRemote && member.NodeId != witness.NodeId)
+            {
+                requests.Add(member.RequestTermAsync());
+            }
+        }
+
+        return requests;
     }
 }

@@ -18,9 +18,14 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
     private const int MaxElectionTimeoutsToWait = 4;
 
     private const ulong AnyNode = 0;
+    private const ulong NoSuccessor = 0;
 
     private readonly Lock sync = new();
+
+    // The latest transfer, which may have finished. JoinOrStart replaces it under the lock.
     private Task<bool>? currentTransfer;
+
+    private bool IsLeader => !engine.LeadershipToken.IsCancellationRequested;
 
     /// <summary>
     /// Transfers leadership and waits until another node is the leader. Entries in flight finish first, and new entries
@@ -37,6 +42,30 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
     public Task<bool> TransferAsync(ulong targetId, CancellationToken cancellationToken) =>
         RunOrJoinTransferAsync(() => HandOverAndResumeAsync(targetId, cancellationToken), cancellationToken);
 
+    /// <summary>
+    /// Returns the id of a node that could take over now. Returns 0 if this node is not the leader, or if no up-to-date
+    /// follower answers within an election timeout. A target other than 0 is the only candidate.
+    /// </summary>
+    public async Task<ulong> FindSuccessorIdAsync(ulong targetId, CancellationToken cancellationToken)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(engine.ElectionTimeout);
+        try
+        {
+            if (!IsLeader)
+            {
+                return NoSuccessor;
+            }
+
+            var successor = await WaitForSuccessorAsync(targetId, timeout.Token);
+            return successor?.Identity.NodeId ?? NoSuccessor;
+        }
+        catch (Exception e) when (e is OperationCanceledException or NotLeaderException or QuorumUnreachableException)
+        {
+            return NoSuccessor;
+        }
+    }
+
     // Run one transfer at a time. Otherwise the first transfer to finish would reopen the entry gate and re-enable
     // elections while the second is still running.
     private async Task<bool> RunOrJoinTransferAsync(Func<Task<bool>> transfer, CancellationToken cancellationToken)
@@ -51,11 +80,13 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
                     return await transferTask; // Our own transfer already observes the token.
                 }
 
-                // If the other transfer fails, for example because its caller cancelled it, start a new transfer.
-                if (await transferTask.WaitAsync(cancellationToken))
+                var hasOtherTransferSucceeded = await transferTask.WaitAsync(cancellationToken);
+                if (hasOtherTransferSucceeded)
                 {
                     return true;
                 }
+
+                // The other transfer failed, for example because its caller cancelled it, so try again.
             }
         }
         catch (OperationCanceledException)
@@ -68,15 +99,19 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
     {
         lock (sync)
         {
-            var isStartedByCaller = currentTransfer is null or { IsCompleted: true };
-            currentTransfer = isStartedByCaller ? Task.Run(transfer, CancellationToken.None) : currentTransfer!;
-            return (currentTransfer, isStartedByCaller);
+            if (currentTransfer is { IsCompleted: false })
+            {
+                return (currentTransfer, IsStartedByCaller: false);
+            }
+
+            currentTransfer = Task.Run(transfer, CancellationToken.None);
+            return (currentTransfer, IsStartedByCaller: true);
         }
     }
 
     private async Task<bool> HandOverAndResumeAsync(ulong targetId, CancellationToken cancellationToken)
     {
-        if (engine.LeadershipToken.IsCancellationRequested)
+        if (!IsLeader)
         {
             return false;
         }
@@ -95,8 +130,13 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
     {
         try
         {
+            if (!IsLeader)
+            {
+                return false;
+            }
+
             // Do not hold back entries unless another node can take over.
-            if (engine.LeadershipToken.IsCancellationRequested || await FindSuccessorAsync(targetId, cancellationToken) is null)
+            if (await WaitForSuccessorAsync(targetId, cancellationToken) is null)
             {
                 return false;
             }
@@ -106,8 +146,13 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
             await entryGate.CloseAsync().WaitAsync(timeout.Token);
 
             // Search again, because the successor must also have the entries that were still in flight.
-            return await FindSuccessorAsync(targetId, timeout.Token) is { } successor
-                && await TransferToAsync(successor, cancellationToken);
+            var successor = await WaitForSuccessorAsync(targetId, timeout.Token);
+            if (successor is null)
+            {
+                return false;
+            }
+
+            return await ResignInFavourOfAsync(successor, cancellationToken);
         }
         catch (Exception e) when (e is OperationCanceledException or NotLeaderException or QuorumUnreachableException or TimeoutException)
         {
@@ -119,31 +164,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
         }
     }
 
-    /// <summary>
-    /// Returns the id of a node that could take over now. Returns 0 if this node is not the leader, or if no up-to-date
-    /// follower answers within an election timeout. A target other than 0 is the only candidate.
-    /// </summary>
-    public async Task<ulong> FindSuccessorIdAsync(ulong targetId, CancellationToken cancellationToken)
-    {
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(engine.ElectionTimeout);
-        try
-        {
-            if (engine.LeadershipToken.IsCancellationRequested)
-            {
-                return 0;
-            }
-
-            var successor = await FindSuccessorAsync(targetId, timeout.Token);
-            return successor?.Identity.NodeId ?? 0;
-        }
-        catch (Exception e) when (e is OperationCanceledException or NotLeaderException or QuorumUnreachableException)
-        {
-            return 0;
-        }
-    }
-
-    private async Task<bool> TransferToAsync(PeerMember successor, CancellationToken cancellationToken)
+    private async Task<bool> ResignInFavourOfAsync(PeerMember successor, CancellationToken cancellationToken)
     {
         var term = engine.LeadershipTerm;
         if (!await engine.GiveUpLeadershipAsync(cancellationToken))
@@ -171,10 +192,11 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
     {
         try
         {
-            if (!await successor.Channel!.StandForElectionAsync(term, cancellationToken))
+            var hasStartedElection = await successor.Channel!.StandForElectionAsync(term, cancellationToken);
+            if (!hasStartedElection)
             {
-                // The successor declined to start an election.
-                ConsensusLog.SuccessorDoesNotStand(logger, successor.Identity.NodeId, "it is excluded from elections or is in another term");
+                ConsensusLog.SuccessorDoesNotStand(
+                    logger, successor.Identity.NodeId, "it is excluded from elections or is in another term");
             }
         }
         catch (RpcException failure)
@@ -186,10 +208,8 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
 
     // Repeats replication rounds until a wanted follower is up to date. Returns null only if there is no other member.
     // Cancellation or the loss of leadership ends the search with an exception.
-    private async Task<PeerMember?> FindSuccessorAsync(ulong targetId, CancellationToken cancellationToken)
+    private async Task<PeerMember?> WaitForSuccessorAsync(ulong targetId, CancellationToken cancellationToken)
     {
-        // A successor must answer a request that was sent after this time, because a follower may have died or lost its
-        // disk since its last answer.
         var startTimestamp = Stopwatch.GetTimestamp();
         while (engine.Members.Any(member => member.IsRemote))
         {
@@ -197,19 +217,34 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
             // ever match an index that is read after the round.
             var lastIndex = engine.AuditTrail.LastEntryIndex;
             await engine.ForceReplicationAsync(cancellationToken);
-            var successor = engine.Members.FirstOrDefault(member => IsUpToDate(member) && IsWanted(member));
-            if (successor is not null)
+            foreach (var member in engine.Members)
             {
-                return successor;
+                var isWanted = targetId == AnyNode || member.Identity.NodeId == targetId;
+                if (isWanted && IsUpToDateFollower(member, lastIndex, startTimestamp))
+                {
+                    return member;
+                }
             }
-
-            bool IsWanted(PeerMember member) => targetId == AnyNode || member.Identity.NodeId == targetId;
-
-            bool IsUpToDate(PeerMember member) => member.Replicator is { } replicator
-                && replicator.Sender.GetMatchIndex(engine.LeadershipTerm) >= lastIndex
-                && member.LastConfirmedSendTimestamp >= startTimestamp;
         }
 
         return null;
+    }
+
+    private bool IsUpToDateFollower(PeerMember member, long lastIndex, long searchStartTimestamp)
+    {
+        // Only this node itself has no replicator.
+        if (member.Replicator is not { } replicator)
+        {
+            return false;
+        }
+
+        if (replicator.Sender.GetMatchIndex(engine.LeadershipTerm) < lastIndex)
+        {
+            return false;
+        }
+
+        // The follower must have answered a request that was sent during this search, because it may have died or lost
+        // its disk since an earlier answer.
+        return member.LastConfirmedSendTimestamp >= searchStartTimestamp;
     }
 }

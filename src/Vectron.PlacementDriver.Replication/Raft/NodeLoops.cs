@@ -18,7 +18,11 @@ internal sealed class NodeLoops(ILogger logger, CancellationToken stoppingToken)
     /// Waits until all loops have ended. Throws if a loop failed before the stopping token was cancelled. A second call
     /// does not throw that failure again.
     /// </summary>
-    public Task JoinAsync() => Task.WhenAll(Interlocked.Exchange(ref running, new()));
+    public Task JoinAsync()
+    {
+        var loops = Interlocked.Exchange(ref running, new ConcurrentQueue<Task>());
+        return Task.WhenAll(loops);
+    }
 
     private async Task RunAsync(string name, Func<CancellationToken, Task> loop)
     {

@@ -1,9 +1,11 @@
 using System.Threading.Channels;
+using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Storage;
+using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Raft;
 
@@ -12,6 +14,8 @@ internal sealed partial class RaftEngine
 {
     private readonly Channel<TaskCompletionSource> memberSyncRequests = Channel.CreateUnbounded<TaskCompletionSource>();
     private Task memberSyncLoop = Task.CompletedTask;
+
+    // The member list version at which this node learned of its removal. Only RecordRemoval writes it.
     private long removedInVersion = MemberListStore.NoVersion;
 
     /// <summary>
@@ -30,7 +34,13 @@ internal sealed partial class RaftEngine
     public Task SyncMembersAsync()
     {
         var completion = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        return memberSyncRequests.Writer.TryWrite(completion) ? completion.Task : Task.CompletedTask;
+        if (!memberSyncRequests.Writer.TryWrite(completion))
+        {
+            // The engine is stopping and has closed the channel.
+            return Task.CompletedTask;
+        }
+
+        return completion.Task;
     }
 
     /// <summary>
@@ -39,7 +49,8 @@ internal sealed partial class RaftEngine
     /// </summary>
     public async Task AdoptNewerMemberListAsync(MemberConfiguration list, long version)
     {
-        if (await members.SaveConfigurationAsync(list, version, LifecycleToken))
+        var wasNewer = await members.SaveConfigurationAsync(list, version, LifecycleToken);
+        if (wasNewer)
         {
             await SyncMembersAsync();
         }
@@ -54,6 +65,7 @@ internal sealed partial class RaftEngine
             return;
         }
 
+        // Two threads may record the same removal at once. Only the first logs it.
         var previousVersion = Interlocked.Exchange(ref removedInVersion, version);
         if (previousVersion != version)
         {
@@ -124,19 +136,19 @@ internal sealed partial class RaftEngine
 
     private async Task ApplyMemberListAsync(MemberConfiguration list, CancellationToken cancellationToken)
     {
+        // This node remembers the new addresses of members that have moved, until the list changes for those members.
         local.ForgetPublishedMoves(list);
         var wasMember = TryGetMember(local.Identity.MemberId) is not null;
         await using (var scope = await ChangeConfigurationAsync(cancellationToken))
         {
-            var membersToAdd = list.SortedMembers.Select(local.Locate).ToDictionary(member => member.MemberId);
+            // Locate gives each member the address at which it runs now.
+            var listedMembers = list.SortedMembers.Select(local.Locate).ToDictionary(member => member.MemberId);
+            var keptIds = new HashSet<ClusterMemberId>();
             foreach (var (id, member) in scope.Members)
             {
-                // A member whose address has changed is replaced, so that it gets a new connection.
-                var isListed = membersToAdd.TryGetValue(id, out var identity);
-                var hasMoved = member.Identity != identity && member.IsRemote;
-                if (isListed && !hasMoved)
+                if (CanKeep(member, listedMembers.GetValueOrDefault(id)))
                 {
-                    _ = membersToAdd.Remove(id);
+                    _ = keptIds.Add(id);
                 }
                 else
                 {
@@ -145,21 +157,36 @@ internal sealed partial class RaftEngine
                 }
             }
 
-            foreach (var identity in membersToAdd.Values)
+            var membersToAdd = listedMembers.Values.Where(identity => !keptIds.Contains(identity.MemberId));
+            foreach (var identity in membersToAdd)
             {
                 scope.MarkAsAdded(createMember(this, identity));
             }
         }
 
-        if (list.Count > 0 && list.Count % 2 == 0)
+        var hasEvenSize = list.Count > 0 && list.Count % 2 == 0;
+        if (hasEvenSize)
         {
             // Warn that the cluster should have an odd number of members.
             ConsensusLog.OddSize(Logger, list.Count);
         }
 
-        if (wasMember && !list.SortedMembers.Any(member => member.MemberId == local.Identity.MemberId))
+        var isMember = list.SortedMembers.Any(member => member.MemberId == local.Identity.MemberId);
+        if (wasMember && !isMember)
         {
             RecordRemoval(list.Version);
         }
+    }
+
+    private static bool CanKeep(PeerMember member, PeerIdentity? listedIdentity)
+    {
+        if (listedIdentity is null)
+        {
+            return false;
+        }
+
+        // The identity includes the address. A peer that has moved is removed and added again, to get a new connection.
+        var needsNewConnection = member.IsRemote && member.Identity != listedIdentity;
+        return !needsNewConnection;
     }
 }

@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <summary>Handles this node's part in elections, as a candidate and as a voter.</summary>
 internal sealed partial class RaftEngine
 {
-    // Not -1, because CreateVoteRequest also matches the following term, and 0 is a real term.
+    // Neither this value nor the next higher value is a real term, so WasAskedToStand matches no election.
     private const long NoTransferRequest = -2;
 
     // The term in which a leader last asked this node to take over.
@@ -34,9 +34,7 @@ internal sealed partial class RaftEngine
             Term = term,
             LastIndex = lastIndex,
             LastTerm = lastTerm,
-            // True if the leader asked this node to start the election, in order to hand over its leadership.
-            // A pre-vote carries that leader's term, and a vote carries the next term.
-            AskedToStand = (term - Volatile.Read(ref transferRequestTerm)) is 0 or 1,
+            AskedToStand = WasAskedToStand(term),
         };
 
         // Only a list from the log is sent. Version 0 is the initial list, and a negative version means no list.
@@ -47,6 +45,13 @@ internal sealed partial class RaftEngine
         }
 
         return request;
+    }
+
+    private bool WasAskedToStand(long requestTerm)
+    {
+        // A pre-vote carries the term of the leader that asked, and a vote carries the next term.
+        var leaderTerm = Volatile.Read(ref transferRequestTerm);
+        return requestTerm == leaderTerm || requestTerm == leaderTerm + 1;
     }
 
     /// <summary>Records that this node is a candidate in a term and has voted for itself.</summary>
@@ -66,10 +71,24 @@ internal sealed partial class RaftEngine
     /// Answers a candidate's pre-vote request. The request is refused while this node is writing a vote, because an
     /// election is already under way. On slow disks, a second candidate would split the vote in nearly every election.
     /// </summary>
-    public ValueTask<Result<PreVoteResult>> HandlePreVoteAsync(PeerCaller caller, VoteRequest request, CancellationToken cancellationToken) =>
-        log.IsWritingVote
-            ? new(new Result<PreVoteResult> { Term = AuditTrail.Term, Value = PreVoteResult.RejectedByFollower })
-            : PreVoteAsync(GetMemberId(caller), request.Term + 1, request.LastIndex, request.LastTerm, stateVersion: 0, cancellationToken);
+    public ValueTask<Result<PreVoteResult>> HandlePreVoteAsync(
+        PeerCaller caller, VoteRequest request, CancellationToken cancellationToken)
+    {
+        if (log.IsWritingVote)
+        {
+            var refusal = new Result<PreVoteResult>
+            {
+                Term = AuditTrail.Term,
+                Value = PreVoteResult.RejectedByFollower,
+            };
+            return ValueTask.FromResult(refusal);
+        }
+
+        // A pre-vote carries the candidate's current term, but DotNext expects the term of the coming election.
+        var electionTerm = request.Term + 1;
+        return PreVoteAsync(
+            GetMemberId(caller), electionTerm, request.LastIndex, request.LastTerm, stateVersion: 0, cancellationToken);
+    }
 
     /// <summary>Answers a candidate's vote request.</summary>
     public async ValueTask<Result<bool>> HandleVoteAsync(PeerCaller caller, VoteRequest request, CancellationToken cancellationToken)
@@ -79,7 +98,8 @@ internal sealed partial class RaftEngine
         try
         {
             var vote = await VoteAsync(candidate.Id, request.Term, request.LastIndex, request.LastTerm, stateVersion: 0, cancellationToken);
-            if (vote.Value)
+            var isGranted = vote.Value;
+            if (isGranted)
             {
                 log.OnVoted(request.Term, candidate.Id);
             }

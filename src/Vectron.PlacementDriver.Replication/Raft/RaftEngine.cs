@@ -26,7 +26,9 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     private readonly Func<RaftEngine, PeerIdentity, PeerMember> createMember;
     private long leadershipTerm;
     private long sequenceNumber;
-    private bool isLeaderless;
+
+    // Every failed election reports again that there is no leader. OnLeaderChanged uses this flag to log that once.
+    private bool isLeaderLossLogged;
 
     /// <summary>Creates a node without starting it.</summary>
     [SetsRequiredMembers]
@@ -139,8 +141,16 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     public Task<bool> RemoveAsync(PeerIdentity member, CancellationToken cancellationToken) =>
         RemoveMemberAsync(member.MemberId, members, removed => removed.Identity, cancellationToken);
 
-    ValueTask IRaftEngine.ReplicateAsync(BinaryLogEntry entry, CancellationToken cancellationToken) =>
-        Pipeline.CanReachMajority(entry.Term) ? ReplicatePipelinedAsync(entry, cancellationToken) : ReplicateAsync(entry, cancellationToken);
+    ValueTask IRaftEngine.ReplicateAsync(BinaryLogEntry entry, CancellationToken cancellationToken)
+    {
+        if (Pipeline.CanReachMajority(entry.Term))
+        {
+            return ReplicatePipelinedAsync(entry, cancellationToken);
+        }
+
+        // Fall back to the method inherited from DotNext, which starts a replication round.
+        return ReplicateAsync(entry, cancellationToken);
+    }
 
     ValueTask<bool> IRaftEngine.ReadEntriesAsync(long firstIndex, long lastIndex, AppendEntriesRequest request, CancellationToken cancellationToken) =>
         log.TryCopyEntriesAsync(firstIndex, lastIndex, request, cancellationToken);
@@ -154,8 +164,9 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     /// <summary>Appends the request's entries that are not in the log yet. The caller cannot cancel it.</summary>
     public ValueTask<Result<ReplicationStatus>> ReceiveEntriesAsync(PeerCaller caller, AppendEntriesRequest request, AppendOverlap overlap)
     {
+        var newEntries = new WireEntryProducer(request.Entries, overlap.SkippedCount);
         var appendTask = AppendEntriesAsync(
-            GetMemberId(caller), request.Term, new WireEntryProducer(request.Entries, overlap.SkippedCount),
+            GetMemberId(caller), request.Term, newEntries,
             overlap.PrevIndex, overlap.PrevTerm, request.CommitIndex, stateVersion: 0, LifecycleToken);
         return HasMemberList(request) ? AdoptListsAfterAppendAsync(appendTask) : appendTask;
     }
@@ -205,7 +216,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         var localNodeId = local.Identity.NodeId;
         if (leader is null)
         {
-            if (!isLeaderless)
+            if (!isLeaderLossLogged)
             {
                 ConsensusLog.NoLeader(Logger, localNodeId, AuditTrail.Term);
             }
@@ -216,12 +227,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         }
         else
         {
-            // The last entry is the empty one that DotNext has just appended for the new term. The first round also
-            // sends the uncommitted entries before it, because a follower that lacks them would reject the round.
-            var lastIndex = AuditTrail.LastEntryIndex;
-            var firstUncommittedIndex = AuditTrail.LastCommittedEntryIndex + 1;
-            var startIndex = Math.Max(firstUncommittedIndex, lastIndex - MaxResentEntries);
-            FirstRound = (DotNextStartIndex: lastIndex + 1, StartIndex: startIndex);
+            PlanFirstRound();
             Volatile.Write(ref leadershipTerm, AuditTrail.Term);
             ReplicationMetrics.ElectionsWon.Add(1);
             ConsensusLog.Leads(Logger, localNodeId, AuditTrail.Term);
@@ -232,8 +238,17 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
             VoteRounds.ResetBackoff();
         }
 
-        // Every failed election raises this event again; the loss of the leader is logged only once.
-        isLeaderless = leader is null;
+        isLeaderLossLogged = leader is null;
         LeadershipChanged?.Invoke();
+    }
+
+    // DotNext has just appended an empty entry for the new term, and would start the round after that entry. We start
+    // at the uncommitted entries instead, because a follower that lacks them would reject the round.
+    private void PlanFirstRound()
+    {
+        var lastIndex = AuditTrail.LastEntryIndex;
+        var firstUncommittedIndex = AuditTrail.LastCommittedEntryIndex + 1;
+        var startIndex = Math.Max(firstUncommittedIndex, lastIndex - MaxResentEntries);
+        FirstRound = (DotNextStartIndex: lastIndex + 1, StartIndex: startIndex);
     }
 }

@@ -12,8 +12,19 @@ internal sealed partial class RaftNode
     public bool HasOneMember => Engine.Members.Count == 1;
 
     /// <summary>Cancelled when this node loses leadership. Already cancelled if it is not the leader.</summary>
-    public CancellationToken LeadershipToken =>
-        Failure.IsCompleted || HasNewerTerm ? new CancellationToken(canceled: true) : Engine.LeadershipToken;
+    public CancellationToken LeadershipToken
+    {
+        get
+        {
+            var hasFailed = Failure.IsCompleted;
+            if (hasFailed || HasNewerTerm)
+            {
+                return new CancellationToken(canceled: true);
+            }
+
+            return Engine.LeadershipToken;
+        }
+    }
 
     /// <summary>The term in which this node last became leader, or 0. Proposals must always use this term.</summary>
     public long LeadershipTerm => Engine.LeadershipTerm;

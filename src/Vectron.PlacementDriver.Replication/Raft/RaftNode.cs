@@ -74,9 +74,10 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         }
 
         Local = new LocalPeer(options, Directory, members);
-        Engine = new RaftEngine(
-            options.Timings, log, Local, members,
-            (engine, identity) => new PeerMember(identity, engine, Local, Snapshots, options.Timings, time, logger), logger);
+        PeerMember CreateMember(RaftEngine engine, PeerIdentity identity) =>
+            new(identity, engine, Local, Snapshots, options.Timings, time, logger);
+        Engine = new RaftEngine(options.Timings, log, Local, members, CreateMember, logger);
+
         appendGate = new AppendGate(Engine, logger) { Conflict = conflict };
         snapshotReceiver = new SnapshotReceiver(Engine, appendGate, Snapshots, options.MaxSnapshotBytes, logger);
         elections = new ElectionControl(Engine);
@@ -86,14 +87,17 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         PeerServer = new PeerServer(
             Engine, elections, Local, new CallGuard(Local, logger), appendGate, snapshotReceiver, PeerHandlers,
             new UnknownCallerReporter(Local, time, logger), earlyElection);
+
         HelloClient = new PeerHelloClient(Local, options.Timings, time);
         FirstStart = new FirstStart(options, Local, members, HelloClient, time, logger);
         removalCheck = new RemovalCheck(Engine, Local, HelloClient, options.Timings, time);
         movedMembers = new MovedMemberFinder(this, options, time, logger);
         Membership = new MembershipChanges(Engine, Local, members, HelloClient, logger);
+
         proof = new LeadershipProof(Engine, options.NodeId, time);
         writer = new EntryWriter(Engine);
         LeadershipTransfer = new LeadershipTransfer(Engine, Local, elections, writer.Gate, logger);
+
         Files = new LostFileMonitor(Directory, log, members, time, logger);
         watchdog = new Watchdog(Engine, log, time, options.NodeId, logger);
         Loops = new NodeLoops(logger, lifetime.Token);
@@ -189,7 +193,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
 
         // A leader that cannot write snapshots will soon run out of disk space, so try to transfer leadership. If there
         // is no up-to-date follower, this node stays the leader.
-        StateMachine.SnapshotFailed += () => _ = Task.Run(() => LeadershipTransfer.TransferAsync(Lifetime));
+        StateMachine.SnapshotFailed += TransferLeadershipInBackground;
         await Engine.StartAsync(cancellationToken);
 
         // Subscribe only after the engine has started. During the start of a single-node cluster, DotNext announces the
@@ -197,6 +201,13 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         Engine.LeadershipChanged += PublishMembersIfNeeded;
         PublishMembersIfNeeded();
         await History.StepDownOnConflictAsync();
+        StartLoops();
+    }
+
+    private void TransferLeadershipInBackground() => _ = Task.Run(() => LeadershipTransfer.TransferAsync(Lifetime));
+
+    private void StartLoops()
+    {
         Loops.Start(nameof(Watchdog), watchdog.RunAsync);
         Loops.Start(nameof(FirstStart), async stoppingToken =>
         {
@@ -219,9 +230,15 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// </param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public Task<ReplicationOutcome> ReplicateAsync(
-        ReadOnlyMemory<byte> payload, long term, object? context, CancellationToken cancellationToken) => Failure.IsCompleted
-        ? Task.FromResult(ReplicationOutcome.NotLeader)
-        : writer.ReplicateAsync(payload, term, context, cancellationToken);
+        ReadOnlyMemory<byte> payload, long term, object? context, CancellationToken cancellationToken)
+    {
+        if (Failure.IsCompleted)
+        {
+            return Task.FromResult(ReplicationOutcome.NotLeader);
+        }
+
+        return writer.ReplicateAsync(payload, term, context, cancellationToken);
+    }
 
     /// <summary>
     /// Returns the commit index after proving leadership, or null if this node is not the leader. A read that waits
@@ -237,9 +254,15 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
 
     /// <summary>Completes when the entry at an index has been applied to the state.</summary>
     /// <exception cref="NodeFailedException">The node has failed or stopped, so the entry will never be applied.</exception>
-    public ValueTask WaitForApplyAsync(long index, CancellationToken cancellationToken) => AppliedIndex >= index && !Failure.IsCompleted
-        ? ValueTask.CompletedTask
-        : WaitForApplySlowAsync(index, cancellationToken);
+    public ValueTask WaitForApplyAsync(long index, CancellationToken cancellationToken)
+    {
+        if (AppliedIndex >= index && !Failure.IsCompleted)
+        {
+            return ValueTask.CompletedTask;
+        }
+
+        return WaitForApplySlowAsync(index, cancellationToken);
+    }
 
     private async ValueTask WaitForApplySlowAsync(long index, CancellationToken cancellationToken)
     {

@@ -8,20 +8,12 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// the pipeline. They serve as heartbeats, and after an outage they find where a member's log ends.
 /// </summary>
 /// <remarks>
-/// <para>
 /// As in DotNext, the leader counts itself towards the majority as soon as an entry is in its log, even before the log
 /// is flushed to disk. However, the entry is applied and acknowledged only after that flush.
-/// </para>
-/// <para>
-/// After appending an entry, the leader checks its term, and counts itself only if the term is unchanged. This check
-/// works because a node always adopts a candidate's newer term first, and only then compares logs to decide its vote.
-/// An unchanged term therefore means that this node has not yet compared logs with a newer candidate. Any later
-/// comparison will include the entry, so this node will not vote for a candidate that lacks it. As a result, an entry
-/// stored on a majority stays committed, even if this node loses its leadership before it updates the commit index.
-/// </para>
 /// </remarks>
 internal sealed class ReplicationPipeline(IRaftEngine engine)
 {
+    // The size of a buffer on the stack. In a larger cluster, only DotNext's replication rounds would commit entries.
     private const int MaxMembers = 16;
 
     /// <summary>Whether the pipeline can currently send an entry of this term to a majority.</summary>
@@ -31,12 +23,26 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
         var reachableCount = 0;
         foreach (var member in members)
         {
-            // A follower has a sent index only while its log is known to match the leader's log.
-            var isReachable = !member.IsRemote || member.Replicator?.Sender.GetSentIndex(term) is not null;
-            reachableCount += isReachable ? 1 : 0;
+            if (IsReachable(member, term))
+            {
+                reachableCount++;
+            }
         }
 
-        return members.Count > 1 && reachableCount * 2 > members.Count;
+        // The pipeline commits only when a follower answers, so a single node cannot use it.
+        var hasFollowers = members.Count > 1;
+        return hasFollowers && reachableCount * 2 > members.Count;
+    }
+
+    private static bool IsReachable(IVotingMember member, long term)
+    {
+        if (!member.IsRemote)
+        {
+            return true;
+        }
+
+        // A follower has a sent index only while its log is known to match the leader's log.
+        return member.Replicator?.Sender.GetSentIndex(term) is not null;
     }
 
     /// <summary>Signals that the log has grown, or that more of it is committed.</summary>
@@ -65,36 +71,56 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
     {
         var term = engine.LeadershipTerm;
 
-        // The last index must be read before the log's term is checked; see the remarks on this class.
+        // Read the last index before the log's term. A node enters a candidate's term before it compares their logs.
+        // So if the term is still unchanged below, this node will not vote for a candidate that lacks these entries,
+        // and may count itself as having stored them.
         var localIndex = engine.LastIndex;
         Interlocked.MemoryBarrier();
         var members = engine.VotingMembers;
-
-        // Term 0 means that this node has never been the leader.
-        if (term == 0 || engine.Term != term || members.Count > MaxMembers)
+        var hasNeverLed = term == 0;
+        if (hasNeverLed || engine.Term != term)
         {
             return;
         }
 
-        // GetMatchIndex returns 0 unless the follower's matched entry is of this term, because only such entries may be
-        // committed by counting members (Raft, section 5.4.2).
-        Span<long> matchIndexes = stackalloc long[MaxMembers];
-        var count = 0;
-        foreach (var member in members)
+        if (members.Count > MaxMembers)
         {
-            matchIndexes[count++] = member.IsRemote ? (member.Replicator?.Sender.GetMatchIndex(term) ?? 0) : localIndex;
+            return;
         }
 
-        matchIndexes = matchIndexes[..count];
-        matchIndexes.Sort();
-
-        // The lower median is the highest index that a majority of the members have stored.
-        var majorityIndex = count == 0 ? 0 : matchIndexes[(count - 1) / 2];
+        var majorityIndex = GetMajorityIndex(members, term, localIndex);
         if (majorityIndex > engine.CommitIndex)
         {
             _ = CommitAsync(majorityIndex);
         }
     }
+
+    // Returns the highest index that a majority of the members have stored.
+    private static long GetMajorityIndex(IReadOnlyCollection<IVotingMember> members, long term, long localIndex)
+    {
+        Span<long> buffer = stackalloc long[MaxMembers];
+        var count = 0;
+        foreach (var member in members)
+        {
+            buffer[count] = member.IsRemote ? GetMatchIndex(member, term) : localIndex;
+            count++;
+        }
+
+        if (count == 0)
+        {
+            return 0;
+        }
+
+        // More than half of the indexes are at or above the lower median.
+        var matchIndexes = buffer[..count];
+        matchIndexes.Sort();
+        return matchIndexes[(count - 1) / 2];
+    }
+
+    // Returns the last entry that the follower has stored if that entry is of this term, and otherwise 0. Only entries
+    // of the leader's own term may be committed by counting members (Raft, section 5.4.2).
+    private static long GetMatchIndex(IVotingMember follower, long term) =>
+        follower.Replicator?.Sender.GetMatchIndex(term) ?? 0;
 
     private async Task CommitAsync(long index)
     {

@@ -14,7 +14,11 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
     private const int MaxBackoffExponent = 16;
 
     private readonly Lock sync = new();
+
+    // JoinOrStartRound reads and replaces the round under the lock.
     private Round? currentRound;
+
+    // How often the next round's timeout is doubled. IncreaseBackoff and ResetBackoff change it without the lock.
     private int backoffExponent;
 
     /// <summary>Resets the timeouts to their initial values. Called when a leader is elected.</summary>
@@ -28,14 +32,15 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
     /// <param name="isGranted">Returns whether a response grants the vote.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     public async Task<T?> RequestVoteAsync<T>(
-        ClusterMemberId member, long term, bool isPreVote, Func<TimeSpan, Task<T>> sendRequest, Func<T, bool> isGranted, CancellationToken cancellationToken)
+        ClusterMemberId member, long term, bool isPreVote, Func<TimeSpan, Task<T>> sendRequest,
+        Func<T, bool> isGranted, CancellationToken cancellationToken)
         where T : class
     {
-        var round = GetOrStartRound(member, term, isPreVote);
+        var round = JoinOrStartRound(member, term, isPreVote);
         var request = sendRequest(round.Timeout);
 
-        // Observe the request's exception, because nothing awaits the request if a majority is reached first.
-        _ = request.ContinueWith(static failed => failed.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+        // Nothing awaits the request if a majority is reached first.
+        ObserveException(request);
         var firstFinished = await Task.WhenAny(request, round.MajorityReached.Task).WaitAsync(cancellationToken);
         if (firstFinished != request)
         {
@@ -47,42 +52,70 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
             var response = await request;
             if (isGranted(response))
             {
-                var grantedCount = Interlocked.Increment(ref round.GrantedCount);
-                if (grantedCount * 2 > getMemberCount())
-                {
-                    _ = round.MajorityReached.TrySetResult();
-                }
+                CountGrantedVote(round);
             }
 
             return response;
         }
-        catch (MemberUnavailableException e) when (e.InnerException is RpcException { StatusCode: StatusCode.DeadlineExceeded })
+        catch (MemberUnavailableException e) when (IsTimeout(e))
         {
-            // Double the next round's timeout only once, however many requests of this round time out.
-            _ = Interlocked.CompareExchange(ref backoffExponent, Math.Min(round.BackoffExponent + 1, MaxBackoffExponent), round.BackoffExponent);
+            IncreaseBackoff(round);
             throw;
         }
     }
 
-    // DotNext does not announce a new round. It asks each member once per round, so a second request to the same member
-    // marks a new round.
-    private Round GetOrStartRound(ClusterMemberId member, long term, bool isPreVote)
+    private Round JoinOrStartRound(ClusterMemberId member, long term, bool isPreVote)
     {
         lock (sync)
         {
-            if (currentRound is null || currentRound.Key != (term, isPreVote) || !currentRound.TryAdd(member))
+            if (currentRound is null || !currentRound.CanInclude(member, term, isPreVote))
             {
-                var exponent = Volatile.Read(ref backoffExponent);
-                var timeout = (isPreVote ? timings.PreVoteTimeout : timings.VoteTimeout) * (1 << exponent);
-                var cappedTimeout = timeout < timings.AppendTimeout ? timeout : timings.AppendTimeout;
-                currentRound = new Round((term, isPreVote), exponent, cappedTimeout) { RequestedMembers = { member } };
+                currentRound = CreateRound(term, isPreVote);
             }
 
+            _ = currentRound.RequestedMembers.Add(member);
             return currentRound;
         }
     }
 
-    private sealed record Round((long Term, bool IsPreVote) Key, int BackoffExponent, TimeSpan Timeout)
+    private Round CreateRound(long term, bool isPreVote)
+    {
+        var exponent = Volatile.Read(ref backoffExponent);
+        var backoffFactor = 1 << exponent;
+        var initialTimeout = isPreVote ? timings.PreVoteTimeout : timings.VoteTimeout;
+        var timeout = initialTimeout * backoffFactor;
+        if (timeout > timings.AppendTimeout)
+        {
+            timeout = timings.AppendTimeout;
+        }
+
+        return new Round(term, isPreVote, exponent, timeout);
+    }
+
+    private static void ObserveException(Task task) => _ = task.ContinueWith(
+        static failed => failed.Exception,
+        CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+
+    private void CountGrantedVote(Round round)
+    {
+        var grantedCount = Interlocked.Increment(ref round.GrantedCount);
+        if (grantedCount * 2 > getMemberCount())
+        {
+            _ = round.MajorityReached.TrySetResult();
+        }
+    }
+
+    private static bool IsTimeout(MemberUnavailableException failure) =>
+        failure.InnerException is RpcException { StatusCode: StatusCode.DeadlineExceeded };
+
+    // Doubles the next round's timeout only once, however many requests of this round time out.
+    private void IncreaseBackoff(Round round)
+    {
+        var nextExponent = Math.Min(round.BackoffExponent + 1, MaxBackoffExponent);
+        _ = Interlocked.CompareExchange(ref backoffExponent, nextExponent, comparand: round.BackoffExponent);
+    }
+
+    private sealed record Round(long Term, bool IsPreVote, int BackoffExponent, TimeSpan Timeout)
     {
         public int GrantedCount;
 
@@ -90,6 +123,12 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
 
         public TaskCompletionSource MajorityReached { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public bool TryAdd(ClusterMemberId member) => RequestedMembers.Add(member);
+        // DotNext does not announce a new round. It asks each member once per round, so a second request to the same
+        // member belongs to a new round.
+        public bool CanInclude(ClusterMemberId member, long term, bool isPreVote)
+        {
+            var isSameBallot = term == Term && isPreVote == IsPreVote;
+            return isSameBallot && !RequestedMembers.Contains(member);
+        }
     }
 }

@@ -26,16 +26,26 @@ internal sealed class Watchdog(RaftEngine engine, INodeLog log, TimeProvider tim
     /// </summary>
     public async Task CheckClosedLogAsync()
     {
-        if (log.Failed.IsCompletedSuccessfully && await log.Failed is IOException or UnauthorizedAccessException)
+        var hasLogFailed = log.Failed.IsCompletedSuccessfully;
+        if (!hasLogFailed)
+        {
+            return;
+        }
+
+        var failure = await log.Failed;
+        if (failure is IOException or UnauthorizedAccessException)
         {
             // Pass no stopping token, so that the error is reported although the node is stopping.
-            ReportUnlessStopping(await log.Failed, CancellationToken.None);
+            ReportUnlessStopping(failure, CancellationToken.None);
         }
     }
 
     // Report a failure at once, so that this node does not remain the leader.
-    private async Task MonitorLogAsync(CancellationToken cancellationToken) =>
-        ReportUnlessStopping(await log.Failed.WaitAsync(cancellationToken), cancellationToken);
+    private async Task MonitorLogAsync(CancellationToken cancellationToken)
+    {
+        var failure = await log.Failed.WaitAsync(cancellationToken);
+        ReportUnlessStopping(failure, cancellationToken);
+    }
 
     private async Task MonitorRoleAndFreeSpaceAsync(CancellationToken cancellationToken)
     {
