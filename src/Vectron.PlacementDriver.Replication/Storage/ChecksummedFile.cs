@@ -30,9 +30,12 @@ internal static class ChecksummedFile
         where T : class
     {
         var length = new FileInfo(path).Length;
-        return length <= MaxFileBytes
-            ? Decode(File.ReadAllBytes(path), path, kind, maxVersion, typeInfo)
-            : throw DataDirectoryException.CreateForDamage($"{path} is damaged: it is too large ({length} bytes)");
+        if (length > MaxFileBytes)
+        {
+            throw DataDirectoryException.CreateForDamage($"{path} is damaged: it is too large ({length} bytes)");
+        }
+
+        return Decode(File.ReadAllBytes(path), path, kind, maxVersion, typeInfo);
     }
 
     /// <summary>Verifies the header line and decodes the content.</summary>
@@ -45,9 +48,10 @@ internal static class ChecksummedFile
     public static T Decode<T>(ReadOnlySpan<byte> bytes, string name, string kind, int maxVersion, JsonTypeInfo<T> typeInfo)
         where T : class
     {
-        var headerEnd = bytes.IndexOf((byte)'\n');
-        var headerFields = headerEnd < 0 ? [] : Encoding.ASCII.GetString(bytes[..headerEnd]).Split(' ');
-        if (headerFields.Length != 3 || headerFields[0] != kind || !int.TryParse(headerFields[1], out var fileVersion) || fileVersion < 1)
+        // The header includes its newline. In a file without a newline, the header is empty.
+        var headerLength = bytes.IndexOf((byte)'\n') + 1;
+        var header = Encoding.ASCII.GetString(bytes[..headerLength]);
+        if (ParseVersion(header, kind) is not { } fileVersion)
         {
             throw DataDirectoryException.CreateForDamage($"{name} is damaged: it has no valid {kind} header");
         }
@@ -58,20 +62,38 @@ internal static class ChecksummedFile
                 $"{name} has version {fileVersion}, but this program knows versions up to {maxVersion}: run the newer program");
         }
 
-        var json = bytes[(headerEnd + 1)..];
-        if (FormatHeader(kind, fileVersion, json) != Encoding.ASCII.GetString(bytes[..(headerEnd + 1)]))
+        var json = bytes[headerLength..];
+        if (header != FormatHeader(kind, fileVersion, json))
         {
             throw DataDirectoryException.CreateForDamage($"{name} is damaged: its checksum does not match");
         }
 
         try
         {
-            return JsonSerializer.Deserialize(json, typeInfo) ?? throw DataDirectoryException.CreateForDamage($"{name} is damaged: it is empty");
+            var content = JsonSerializer.Deserialize(json, typeInfo);
+            return content ?? throw DataDirectoryException.CreateForDamage($"{name} is damaged: it is empty");
         }
         catch (JsonException e)
         {
             throw DataDirectoryException.CreateForDamage($"{name} is damaged: {e.Message}", e);
         }
+    }
+
+    // Returns null if the header is malformed or of another kind.
+    private static int? ParseVersion(string header, string expectedKind)
+    {
+        if (header.Split(' ') is not [var kind, var versionText, _])
+        {
+            return null;
+        }
+
+        if (kind != expectedKind)
+        {
+            return null;
+        }
+
+        var isValidVersion = int.TryParse(versionText, out var version) && version >= 1;
+        return isValidVersion ? version : null;
     }
 
     private static string FormatHeader(string kind, int version, ReadOnlySpan<byte> json) =>

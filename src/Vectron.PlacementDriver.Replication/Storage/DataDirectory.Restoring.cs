@@ -53,7 +53,8 @@ internal sealed partial class DataDirectory
     /// <exception cref="DataDirectoryException">Another process or node has taken over the directory.</exception>
     public void RestoreFoldersAndLock()
     {
-        if (!IsLost(IdentityPath) && ReadIdentity(Path) != Identity)
+        var hasOtherIdentity = !IsLost(IdentityPath) && ReadIdentity(Path) != Identity;
+        if (hasOtherIdentity)
         {
             throw new DataDirectoryException($"data directory {Path} now holds the data of another node");
         }
@@ -62,7 +63,9 @@ internal sealed partial class DataDirectory
         DurableFile.SynchronizeDirectory(System.IO.Path.GetDirectoryName(Path)!);
         if (!File.Exists(directoryLock.FilePath))
         {
-            Interlocked.Exchange(ref directoryLock, DirectoryLock.Acquire(Path)).Dispose();
+            var newLock = DirectoryLock.Acquire(Path);
+            var oldLock = Interlocked.Exchange(ref directoryLock, newLock);
+            oldLock.Dispose();
         }
     }
 
@@ -71,7 +74,7 @@ internal sealed partial class DataDirectory
     {
         if (BoundClusterUid is { } uid && IsLost(ClusterUidPath))
         {
-            ChecksummedFile.Write(ClusterUidPath, ClusterUidKind, FileVersion, new ClusterUid(uid), StorageJson.Default.ClusterUid);
+            WriteClusterUid(uid);
         }
 
         if (IsLost(MarkerPath))
@@ -83,12 +86,16 @@ internal sealed partial class DataDirectory
 
         if (IsLost(IdentityPath))
         {
-            ChecksummedFile.Write(IdentityPath, IdentityKind, FileVersion, Identity, StorageJson.Default.DirectoryIdentity);
+            WriteIdentity(Identity);
         }
     }
 
     /// <summary>
     /// Whether a file is missing or empty. Use this only for files that are always written with content.
     /// </summary>
-    public static bool IsLost(string path) => new FileInfo(path) is not { Exists: true, Length: > 0 };
+    public static bool IsLost(string path)
+    {
+        var file = new FileInfo(path);
+        return !file.Exists || file.Length == 0;
+    }
 }

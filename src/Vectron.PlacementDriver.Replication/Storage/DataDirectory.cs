@@ -88,7 +88,8 @@ internal sealed partial class DataDirectory : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new DataDirectoryException($"data directory {path} cannot be created: {(File.Exists(root) ? $"{root} is a file" : e.Message)}", e);
+            var reason = File.Exists(root) ? $"{root} is a file" : e.Message;
+            throw new DataDirectoryException($"data directory {path} cannot be created: {reason}", e);
         }
 
         var directory = new DataDirectory(path, DirectoryLock.Acquire(path));
@@ -107,9 +108,15 @@ internal sealed partial class DataDirectory : IDisposable
     /// <summary>
     /// Turns a disk error from opening a directory into a message about that directory. Other errors are returned unchanged.
     /// </summary>
-    public static Exception WrapDiskError(string path, Exception failure) => failure is IOException or UnauthorizedAccessException
-        ? new DataDirectoryException($"data directory {path} cannot be used: {failure.Message}", failure)
-        : failure;
+    public static Exception WrapDiskError(string path, Exception failure)
+    {
+        if (failure is IOException or UnauthorizedAccessException)
+        {
+            return new DataDirectoryException($"data directory {path} cannot be used: {failure.Message}", failure);
+        }
+
+        return failure;
+    }
 
     /// <summary>
     /// Updates the marker file. It records that the log exists and which format it has. If
@@ -118,16 +125,21 @@ internal sealed partial class DataDirectory : IDisposable
     public void UpdateMarker(bool hasMembers)
     {
         var existingMarker = ReadMarker();
-        var marker = new DirectoryMarker(hasMembers || existingMarker is { HasMembers: true }, LogSegments.HasSegments(LogPath));
+        var hadMembers = existingMarker is { HasMembers: true };
+        var hasSegments = LogSegments.HasSegments(LogPath);
+        var marker = new DirectoryMarker(HasMembers: hasMembers || hadMembers, hasSegments);
         if (marker == existingMarker)
         {
             return;
         }
 
-        DurableFile.SynchronizeDirectory(Directory.Exists(LogPath) ? LogPath : LegacyLogPath);
+        // The files must be on disk before the marker says that they exist.
+        var logFolder = Directory.Exists(LogPath) ? LogPath : LegacyLogPath;
+        DurableFile.SynchronizeDirectory(logFolder);
         DurableFile.SynchronizeDirectory(Path);
-        ChecksummedFile.Write(
-            MarkerPath, MarkerKind, marker.HasSegments ? SegmentLogMarkerVersion : FileVersion, marker, StorageJson.Default.DirectoryMarker);
+
+        var version = hasSegments ? SegmentLogMarkerVersion : FileVersion;
+        ChecksummedFile.Write(MarkerPath, MarkerKind, version, marker, StorageJson.Default.DirectoryMarker);
     }
 
     /// <summary>Whether <see cref="UpdateMarker"/> was ever called.</summary>
@@ -139,7 +151,7 @@ internal sealed partial class DataDirectory : IDisposable
     {
         if (BoundClusterUid is null)
         {
-            ChecksummedFile.Write(ClusterUidPath, ClusterUidKind, FileVersion, new ClusterUid(uid), StorageJson.Default.ClusterUid);
+            WriteClusterUid(uid);
             BoundClusterUid = uid;
         }
         else if (BoundClusterUid != uid)
@@ -176,7 +188,8 @@ internal sealed partial class DataDirectory : IDisposable
         else
         {
             UnusedSiblingNames = FindUnusedSiblingNames();
-            Identity = CreateIdentity(clusterNumber, nodeId);
+            Identity = new DirectoryIdentity(clusterNumber, nodeId, Incarnation: Guid.NewGuid());
+            WriteIdentity(Identity);
         }
 
         if (Identity.ClusterNumber != clusterNumber || Identity.NodeId != nodeId)
@@ -188,7 +201,8 @@ internal sealed partial class DataDirectory : IDisposable
 
         if (File.Exists(ClusterUidPath))
         {
-            BoundClusterUid = ChecksummedFile.Read(ClusterUidPath, ClusterUidKind, FileVersion, StorageJson.Default.ClusterUid).Value;
+            var uid = ChecksummedFile.Read(ClusterUidPath, ClusterUidKind, FileVersion, StorageJson.Default.ClusterUid);
+            BoundClusterUid = uid.Value;
         }
     }
 
@@ -197,22 +211,39 @@ internal sealed partial class DataDirectory : IDisposable
     public static DirectoryIdentity ReadIdentity(string path) => ChecksummedFile.Read(
         GetIdentityPath(path), IdentityKind, FileVersion, StorageJson.Default.DirectoryIdentity);
 
-    // Several nodes on one machine may share -data-dir, so ignore the directories of running nodes.
-    private string FindUnusedSiblingNames() => string.Join(" and ", Directory
-        .EnumerateDirectories(System.IO.Path.GetDirectoryName(Path)!, "node-*")
-        .Where(other => other != Path && File.Exists(GetIdentityPath(other)) && !DirectoryLock.IsDirectoryLocked(other))
-        .Select(other => System.IO.Path.GetFileName(other))
-        .Order(StringComparer.Ordinal));
-
-    private DirectoryIdentity CreateIdentity(ulong clusterNumber, ulong nodeId)
+    private string FindUnusedSiblingNames()
     {
-        var identity = new DirectoryIdentity(clusterNumber, nodeId, Guid.NewGuid());
-        ChecksummedFile.Write(IdentityPath, IdentityKind, FileVersion, identity, StorageJson.Default.DirectoryIdentity);
-        return identity;
+        var root = System.IO.Path.GetDirectoryName(Path)!;
+        var names = Directory.EnumerateDirectories(root, "node-*")
+            .Where(IsUnusedSibling)
+            .Select(sibling => System.IO.Path.GetFileName(sibling))
+            .Order(StringComparer.Ordinal);
+        return string.Join(" and ", names);
     }
 
-    private DirectoryMarker? ReadMarker() =>
-        HasMarker ? ChecksummedFile.Read(MarkerPath, MarkerKind, SegmentLogMarkerVersion, StorageJson.Default.DirectoryMarker) : null;
+    // Several nodes on one machine may share -data-dir, so ignore the directories of running nodes.
+    private bool IsUnusedSibling(string folder)
+    {
+        var belongsToOtherNode = folder != Path && File.Exists(GetIdentityPath(folder));
+        return belongsToOtherNode && !DirectoryLock.IsDirectoryLocked(folder);
+    }
+
+    private void WriteIdentity(DirectoryIdentity identity) =>
+        ChecksummedFile.Write(IdentityPath, IdentityKind, FileVersion, identity, StorageJson.Default.DirectoryIdentity);
+
+    private void WriteClusterUid(string uid) => ChecksummedFile.Write(
+        ClusterUidPath, ClusterUidKind, FileVersion, new ClusterUid(uid), StorageJson.Default.ClusterUid);
+
+    private DirectoryMarker? ReadMarker()
+    {
+        if (!HasMarker)
+        {
+            return null;
+        }
+
+        return ChecksummedFile.Read(
+            MarkerPath, MarkerKind, maxVersion: SegmentLogMarkerVersion, StorageJson.Default.DirectoryMarker);
+    }
 
     private void RequireFilesListedInMarker()
     {
@@ -235,7 +266,11 @@ internal sealed partial class DataDirectory : IDisposable
     // the marker, so if any of them exists without a marker, the marker was lost.
     private void ThrowIfMarkerLost()
     {
-        if (File.Exists(MembersPath) || LogSegments.HasContent(LogPath) || LogFiles.HasEntries(LegacyLogPath) || SnapshotStore.HasSnapshots(SnapshotPath))
+        var hasData = File.Exists(MembersPath)
+            || LogSegments.HasContent(LogPath)
+            || LogFiles.HasEntries(LegacyLogPath)
+            || SnapshotStore.HasSnapshots(SnapshotPath);
+        if (hasData)
         {
             throw CreateMissingFileException(MarkerPath);
         }
@@ -257,7 +292,8 @@ internal sealed partial class DataDirectory : IDisposable
             return;
         }
 
-        if (!Directory.Exists(LegacyLogPath) && !File.Exists(SealPath))
+        var hasLegacyFiles = Directory.Exists(LegacyLogPath) || File.Exists(SealPath);
+        if (!hasLegacyFiles)
         {
             throw CreateMissingFileException(LogPath);
         }

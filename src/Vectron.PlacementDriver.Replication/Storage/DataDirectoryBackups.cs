@@ -62,20 +62,36 @@ internal static class DataDirectoryBackups
             .Order(StringComparer.Ordinal)
             .ToList();
 
-        // The latest MinBackups backups are not deleted for their age, but all except the newest can still be beyond
-        // the allowed number. Each "- 1" stands for the newest backup, which is not in the list.
-        var expired = older.SkipLast(MinBackups - 1)
-            .Where(path => now - Directory.GetLastWriteTimeUtc(path) > RetentionTime)
-            .ToList();
-        var keptOlderCount = (isDiskShort ? MinBackups : MaxBackups) - 1;
-        var beyondLimit = older.Except(expired).Skip(keptOlderCount);
+        // The list runs from old to new. It lacks the newest backup, which counts towards both limits.
+        const int MinOlderCount = MinBackups - 1;
+        const int MaxOlderCount = MaxBackups - 1;
+
+        var mayExpire = older.SkipLast(MinOlderCount);
+        var expired = mayExpire.Where(path => IsPastRetention(path, now)).ToList();
+
+        var remaining = older.Except(expired);
+        var allowedCount = isDiskShort ? MinOlderCount : MaxOlderCount;
+        var beyondLimit = remaining.Skip(allowedCount);
         return [.. expired, .. beyondLimit];
+    }
+
+    private static bool IsPastRetention(string backupPath, DateTimeOffset now)
+    {
+        var age = now - Directory.GetLastWriteTimeUtc(backupPath);
+        return age > RetentionTime;
     }
 
     // First copy the files that record where the log ends, then the log, then the snapshot. This order keeps the backup
     // complete even if the node finishes writing a new snapshot in the meantime.
     private static void CopyFiles(string target, DataDirectory directory, SnapshotStore snapshots)
     {
+        string PrepareDestination(string file)
+        {
+            var destination = Path.Combine(target, Path.GetRelativePath(directory.Path, file));
+            directory.EnsureFolder(Path.GetDirectoryName(destination)!);
+            return destination;
+        }
+
         var space = new FreeSpaceGuard(directory.Path);
         foreach (var file in NodeFiles.GetMetadataFiles(directory.Path))
         {
@@ -96,28 +112,26 @@ internal static class DataDirectoryBackups
             Copy(file, PrepareDestination(file), space);
         }
 
-        if (snapshots.Current is { } snapshot && !TryLinkOrCopy(snapshot.Path, PrepareDestination(snapshot.Path), space))
+        if (snapshots.Current is { } snapshot)
         {
-            throw new FileNotFoundException($"{snapshot.Path} was replaced by a newer snapshot during the backup");
+            var isBackedUp = TryLinkOrCopy(snapshot.Path, PrepareDestination(snapshot.Path), space);
+            if (!isBackedUp)
+            {
+                throw new FileNotFoundException($"{snapshot.Path} was replaced by a newer snapshot during the backup");
+            }
         }
 
         foreach (var folder in Directory.GetDirectories(target, "*", SearchOption.AllDirectories).Append(target))
         {
             DurableFile.SynchronizeDirectory(folder);
         }
-
-        string PrepareDestination(string file)
-        {
-            var destination = Path.Combine(target, Path.GetRelativePath(directory.Path, file));
-            directory.EnsureFolder(Path.GetDirectoryName(destination)!);
-            return destination;
-        }
     }
 
     // Returns false if the file no longer exists.
     private static bool TryLinkOrCopy(string file, string destination, FreeSpaceGuard space)
     {
-        if (!DurableFile.TryCreateHardLink(file, destination) && File.Exists(file))
+        var isLinked = DurableFile.TryCreateHardLink(file, destination);
+        if (!isLinked && File.Exists(file))
         {
             Copy(file, destination, space);
         }

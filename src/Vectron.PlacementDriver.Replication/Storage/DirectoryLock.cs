@@ -26,17 +26,16 @@ internal sealed class DirectoryLock : IDisposable
     /// <exception cref="DataDirectoryException">Another process holds it, or the directory cannot be written.</exception>
     public static DirectoryLock Acquire(string directory)
     {
-        var holderPath = Path.Combine(directory, HolderFileName);
         FileStream? file = null;
         try
         {
-            file = new FileStream(Path.Combine(directory, LockFileName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-            File.WriteAllText(holderPath, string.Create(CultureInfo.InvariantCulture, $"{Environment.ProcessId} on {Environment.MachineName}"));
+            file = OpenLockFile(directory, FileMode.OpenOrCreate, FileAccess.ReadWrite);
+            WriteHolder(directory);
             return new DirectoryLock(file);
         }
         catch (IOException e) when (IsLockConflict(e))
         {
-            throw new DataDirectoryException(FormatConflictMessage(directory, holderPath, e), e);
+            throw CreateConflictException(directory, e);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -51,7 +50,7 @@ internal sealed class DirectoryLock : IDisposable
     {
         try
         {
-            return new DirectoryLock(new FileStream(Path.Combine(directory, LockFileName), FileMode.Open, FileAccess.Read, FileShare.None));
+            return new DirectoryLock(OpenLockFile(directory, FileMode.Open, FileAccess.Read));
         }
         catch (FileNotFoundException)
         {
@@ -59,7 +58,7 @@ internal sealed class DirectoryLock : IDisposable
         }
         catch (IOException e) when (IsLockConflict(e))
         {
-            throw new DataDirectoryException(FormatConflictMessage(directory, Path.Combine(directory, HolderFileName), e), e);
+            throw CreateConflictException(directory, e);
         }
     }
 
@@ -68,7 +67,7 @@ internal sealed class DirectoryLock : IDisposable
     {
         try
         {
-            using var probe = new FileStream(Path.Combine(directory, LockFileName), FileMode.Open, FileAccess.ReadWrite, FileShare.None);
+            using var probe = OpenLockFile(directory, FileMode.Open, FileAccess.ReadWrite);
             return false;
         }
         catch (IOException e)
@@ -84,6 +83,17 @@ internal sealed class DirectoryLock : IDisposable
     /// <inheritdoc />
     public void Dispose() => file.Dispose();
 
+    // Opening the file without sharing takes the lock.
+    private static FileStream OpenLockFile(string directory, FileMode mode, FileAccess access) =>
+        new(Path.Combine(directory, LockFileName), mode, access, FileShare.None);
+
+    private static void WriteHolder(string directory)
+    {
+        var holder = string.Create(
+            CultureInfo.InvariantCulture, $"{Environment.ProcessId} on {Environment.MachineName}");
+        File.WriteAllText(Path.Combine(directory, HolderFileName), holder);
+    }
+
     // A full or read-only disk also causes an IOException, which must not be reported as a held lock.
     // The low 16 bits of HResult hold the operating system's error code.
     private static bool IsLockConflict(IOException failure) => (failure.HResult & 0xFFFF) == GetLockConflictCode();
@@ -98,15 +108,19 @@ internal sealed class DirectoryLock : IDisposable
         return OperatingSystem.IsMacOS() ? MacWouldBlock : LinuxWouldBlock;
     }
 
-    private static string FormatConflictMessage(string directory, string holderPath, IOException failure) => ReadHolder(holderPath) is { } holder
-        ? $"data directory {directory} is in use by process {holder}: stop it first, or use another directory"
-        : $"data directory {directory} cannot be locked: {failure.Message}";
+    private static DataDirectoryException CreateConflictException(string directory, IOException failure)
+    {
+        var message = ReadHolder(directory) is { } holder
+            ? $"data directory {directory} is in use by process {holder}: stop it first, or use another directory"
+            : $"data directory {directory} cannot be locked: {failure.Message}";
+        return new DataDirectoryException(message, failure);
+    }
 
-    private static string? ReadHolder(string path)
+    private static string? ReadHolder(string directory)
     {
         try
         {
-            return File.ReadAllText(path);
+            return File.ReadAllText(Path.Combine(directory, HolderFileName));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

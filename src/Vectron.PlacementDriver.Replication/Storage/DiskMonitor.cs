@@ -17,6 +17,7 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
     private static readonly TimeSpan ReportWindow = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan MinWarningInterval = TimeSpan.FromMinutes(1);
 
+    // The latest slow writes, oldest first; at most MinSlowWritesToReport. The queue is also its own lock.
     private readonly Queue<(long Timestamp, TimeSpan Duration)> slowWrites = new();
     private long writeStartTimestamp = NotWriting;
     private long? lastWarningTimestamp;
@@ -53,13 +54,23 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
         {
             lock (slowWrites)
             {
-                var isOftenSlow = slowWrites.Count == MinSlowWritesToReport
-                    && time.GetElapsedTime(slowWrites.Peek().Timestamp) <= ReportWindow;
-                return isOftenSlow
-                    ? string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"recent writes to the log took up to {slowWrites.Max(write => write.Duration).TotalMilliseconds:F0} ms, and should take less than {options.Timings.SlowWriteThreshold.TotalMilliseconds:F0} ms")
-                    : "";
+                if (slowWrites.Count < MinSlowWritesToReport)
+                {
+                    return "";
+                }
+
+                var ageOfOldest = time.GetElapsedTime(slowWrites.Peek().Timestamp);
+                if (ageOfOldest > ReportWindow)
+                {
+                    return "";
+                }
+
+                var longestMs = slowWrites.Max(write => write.Duration).TotalMilliseconds;
+                var limitMs = options.Timings.SlowWriteThreshold.TotalMilliseconds;
+                return string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"recent writes to the log took up to {longestMs:F0} ms, " +
+                    $"and should take less than {limitMs:F0} ms");
             }
         }
     }
@@ -74,7 +85,8 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
     /// <summary>Called after a write.</summary>
     public void EndWrite()
     {
-        var duration = time.GetElapsedTime(Interlocked.Exchange(ref writeStartTimestamp, NotWriting));
+        var startTimestamp = Interlocked.Exchange(ref writeStartTimestamp, NotWriting);
+        var duration = time.GetElapsedTime(startTimestamp);
         if (duration <= options.Timings.SlowWriteThreshold)
         {
             return;
@@ -92,10 +104,12 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
             }
         }
 
-        if (lastWarningTimestamp is not { } last || time.GetElapsedTime(last, now) >= MinWarningInterval)
+        var hasWarnedRecently = lastWarningTimestamp is { } last && time.GetElapsedTime(last, now) < MinWarningInterval;
+        if (!hasWarnedRecently)
         {
             lastWarningTimestamp = now;
-            StorageLog.SlowWrite(logger, (long)duration.TotalMilliseconds, (long)options.Timings.SlowWriteThreshold.TotalMilliseconds);
+            var limit = options.Timings.SlowWriteThreshold;
+            StorageLog.SlowWrite(logger, (long)duration.TotalMilliseconds, (long)limit.TotalMilliseconds);
         }
     }
 
@@ -104,6 +118,7 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
     private static void ReserveThreads()
     {
         ThreadPool.GetMinThreads(out var workerThreads, out var completionPortThreads);
-        _ = ThreadPool.SetMinThreads(Math.Max(workerThreads, Environment.ProcessorCount + BlockedThreadReserve), completionPortThreads);
+        var neededThreads = Environment.ProcessorCount + BlockedThreadReserve;
+        _ = ThreadPool.SetMinThreads(Math.Max(workerThreads, neededThreads), completionPortThreads);
     }
 }

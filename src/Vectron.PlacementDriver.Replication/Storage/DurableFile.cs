@@ -17,6 +17,7 @@ internal static partial class DurableFile
 
     private const int DefaultBufferSize = 1 << 20;
     private const int ReadOnlyFlag = 0;
+    private const int Success = 0;
 
     /// <summary>Creates a file in write-through mode: a flush either puts the data on disk or throws.</summary>
     public static FileStream Create(string path, int bufferSize = DefaultBufferSize) => new(path, new FileStreamOptions
@@ -83,11 +84,16 @@ internal static partial class DurableFile
         Synchronize(directory, $"directory {path}");
     }
 
-    /// <summary>Flushes an open file to disk.</summary>
+    /// <summary>Flushes an open file to disk. Does nothing on Windows.</summary>
     /// <exception cref="IOException">The disk reported an error.</exception>
     public static void Synchronize(SafeFileHandle file, string name)
     {
-        if (!OperatingSystem.IsWindows() && Fsync(file) != 0)
+        if (OperatingSystem.IsWindows())
+        {
+            return;
+        }
+
+        if (Fsync(file) != Success)
         {
             throw CreateIOException("fsync", name);
         }
@@ -96,7 +102,15 @@ internal static partial class DurableFile
     /// <summary>
     /// Creates a hard link. Returns false if the file no longer exists or the file system has no hard links.
     /// </summary>
-    public static bool TryCreateHardLink(string path, string linkPath) => !OperatingSystem.IsWindows() && Link(path, linkPath) == 0;
+    public static bool TryCreateHardLink(string path, string linkPath)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            return false;
+        }
+
+        return Link(path, linkPath) == Success;
+    }
 
     /// <summary>Opens a file for reading, even if this process has opened it exclusively.</summary>
     public static FileStream OpenWithoutLock(string path)
@@ -106,9 +120,13 @@ internal static partial class DurableFile
             return new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
         }
 
-        return Open(path, ReadOnlyFlag) is { IsInvalid: false } file
-            ? new FileStream(file, FileAccess.Read)
-            : throw CreateIOException("open", path);
+        var file = Open(path, ReadOnlyFlag);
+        if (file.IsInvalid)
+        {
+            throw CreateIOException("open", path);
+        }
+
+        return new FileStream(file, FileAccess.Read);
     }
 
     private static IOException CreateIOException(string systemCall, string name) =>

@@ -26,6 +26,8 @@ internal sealed class FreeSpaceGuard
     private readonly string directory;
     private readonly Func<long> getFreeBytes;
     private readonly TimeProvider time;
+
+    // The time of the last check if that check found ample space; otherwise Never.
     private long ampleSpaceTimestamp = Never;
 
     /// <summary>Creates a guard for the disk that holds a directory.</summary>
@@ -47,18 +49,24 @@ internal sealed class FreeSpaceGuard
     /// <exception cref="IOException">Fewer than <see cref="ReservedBytes"/> bytes are free.</exception>
     public void ThrowIfDiskFull()
     {
-        var checkTimestamp = Volatile.Read(ref ampleSpaceTimestamp);
-        if (checkTimestamp != Never && time.GetElapsedTime(checkTimestamp) < RecheckInterval)
+        if (HadAmpleSpaceRecently())
         {
             return;
         }
 
         var freeBytes = getFreeBytes();
-        Volatile.Write(ref ampleSpaceTimestamp, freeBytes >= AmpleFreeBytes ? time.GetTimestamp() : Never);
+        var timestamp = freeBytes >= AmpleFreeBytes ? time.GetTimestamp() : Never;
+        Volatile.Write(ref ampleSpaceTimestamp, timestamp);
         if (freeBytes < ReservedBytes)
         {
             throw new IOException(
                 $"the disk of {directory} is full: {freeBytes} bytes are free, but the log needs {ReservedBytes}. Free some space and start again");
         }
+    }
+
+    private bool HadAmpleSpaceRecently()
+    {
+        var timestamp = Volatile.Read(ref ampleSpaceTimestamp);
+        return timestamp != Never && time.GetElapsedTime(timestamp) < RecheckInterval;
     }
 }

@@ -42,8 +42,9 @@ internal sealed class HashingStream(Stream target, FreeSpaceGuard freeSpace) : S
     {
         // Check the free space only once per 4 MiB. A snapshot below that size is always allowed, because writing it
         // lets the log shrink.
-        var newLength = BytesWritten + buffer.Length;
-        var isCheckDue = newLength / SpaceCheckIntervalBytes > BytesWritten / SpaceCheckIntervalBytes;
+        var intervalsBefore = BytesWritten / SpaceCheckIntervalBytes;
+        var intervalsAfter = (BytesWritten + buffer.Length) / SpaceCheckIntervalBytes;
+        var isCheckDue = intervalsAfter > intervalsBefore;
         if (isCheckDue && !freeSpace.HasRoomFor(SpaceCheckIntervalBytes))
         {
             throw new IOException("the disk has no room for the snapshot in addition to the log");

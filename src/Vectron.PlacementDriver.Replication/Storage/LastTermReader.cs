@@ -3,7 +3,7 @@ using DotNext.Net.Cluster.Consensus.Raft;
 
 namespace Vectron.PlacementDriver.Replication.Storage;
 
-/// <summary>Reads the term of the last entry of a range.</summary>
+/// <summary>Reads the term of the last entry of a range; 0 if the range is empty.</summary>
 internal sealed class LastTermReader : ILogEntryConsumer<IRaftLogEntry, long>
 {
     /// <summary>The shared instance; the reader has no state.</summary>
@@ -15,5 +15,9 @@ internal sealed class LastTermReader : ILogEntryConsumer<IRaftLogEntry, long>
     /// <inheritdoc />
     public ValueTask<long> ReadAsync<TEntry, TList>(TList entries, long? snapshotIndex, CancellationToken cancellationToken)
         where TEntry : IRaftLogEntry
-        where TList : IReadOnlyList<TEntry> => new(entries.Count == 0 ? 0 : entries[^1].Term);
+        where TList : IReadOnlyList<TEntry>
+    {
+        var lastTerm = entries.Count == 0 ? 0 : entries[^1].Term;
+        return ValueTask.FromResult(lastTerm);
+    }
 }

@@ -17,5 +17,16 @@ internal sealed class LogRetention
     public void Remove(Func<long?> getMatchIndex) => ImmutableInterlocked.Update(ref followers, list => list.Remove(getMatchIndex));
 
     /// <summary>Whether any follower for which the log is kept does not have the entry at this index yet.</summary>
-    public bool IsAwaited(long index) => followers.Any(getMatchIndex => getMatchIndex() < index);
+    public bool IsAwaited(long index)
+    {
+        foreach (var getMatchIndex in followers)
+        {
+            if (getMatchIndex() is { } matchIndex && matchIndex < index)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 }

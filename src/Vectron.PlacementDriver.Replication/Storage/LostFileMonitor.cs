@@ -19,8 +19,8 @@ internal sealed class LostFileMonitor(DataDirectory directory, INodeLog log, Mem
     // meanwhile.
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(15);
 
-    // The wait between noticing a loss and restoring the files, in case someone is deleting the whole directory. New
-    // files would make that deletion fail. Also, IsDiscarded is true only after the identity file is deleted.
+    // The wait between noticing a loss and restoring the files. It lets someone who is deleting the whole directory
+    // finish, because new files would make that deletion fail.
     private static readonly TimeSpan SettleTime = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Checks periodically, and once more when the node stops.</summary>
@@ -32,23 +32,27 @@ internal sealed class LostFileMonitor(DataDirectory directory, INodeLog log, Mem
         var delay = CheckInterval;
         while (!stoppingToken.IsCancellationRequested)
         {
+            // A stop only cuts the delay short, so that the last check still runs.
             await Task.Delay(delay, time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            delay = CheckInterval;
-            if (FindLostFile() is not null)
+            if (FindLostFile() is null)
             {
-                await Task.Delay(SettleTime, time, CancellationToken.None);
-                if (directory.IsDiscarded)
-                {
-                    StorageLog.DirectoryDiscarded(logger, directory.Path);
-                    return;
-                }
-
-                delay = await CheckAsync(isTrusted(), addNotice) ? CheckInterval : RetryInterval;
+                delay = CheckInterval;
+                continue;
             }
+
+            await Task.Delay(SettleTime, time, CancellationToken.None);
+            if (directory.IsDiscarded)
+            {
+                StorageLog.DirectoryDiscarded(logger, directory.Path);
+                return;
+            }
+
+            var hasAllFiles = await CheckAsync(isTrusted(), addNotice);
+            delay = hasAllFiles ? CheckInterval : RetryInterval;
         }
     }
 
-    /// <summary>Checks the files once. Returns false if one is still lost.</summary>
+    /// <summary>Restores lost files if the node is trusted. Returns false if a file is still lost.</summary>
     public async Task<bool> CheckAsync(bool isTrusted, Action<string>? addNotice)
     {
         if (FindLostFile() is not { } path)
@@ -57,19 +61,20 @@ internal sealed class LostFileMonitor(DataDirectory directory, INodeLog log, Mem
         }
 
         var loss = $"a file in data directory {directory.Path} was deleted or emptied while node {directory.Identity.NodeId} was running";
-        var restoreError = isTrusted ? await RestoreAsync() : "this node no longer takes part in the cluster";
-        if (restoreError is null)
-        {
-            StorageLog.FilesRestored(logger, path);
-            addNotice?.Invoke($"{loss}; the node wrote it again from memory, but a crash at that moment would have lost it: stop the job that changes this directory");
-        }
-        else
+        var restoreError = await RestoreOrGetErrorAsync(isTrusted);
+        if (restoreError is not null)
         {
             StorageLog.FilesNotRestored(logger, path, restoreError);
-            addNotice?.Invoke($"{loss}, so the node cannot start again: run 'vectron-pd backup FILE' now, before any node stops");
+            addNotice?.Invoke(
+                $"{loss}, so the node cannot start again: run 'vectron-pd backup FILE' now, before any node stops");
+            return false;
         }
 
-        return restoreError is null;
+        StorageLog.FilesRestored(logger, path);
+        addNotice?.Invoke(
+            $"{loss}; the node wrote it again from memory, but a crash at that moment would have lost it: " +
+            "stop the job that changes this directory");
+        return true;
     }
 
     private string? FindLostFile()
@@ -85,15 +90,20 @@ internal sealed class LostFileMonitor(DataDirectory directory, INodeLog log, Mem
         }
     }
 
-    // Restores the files. Returns null on success, or else the error message. The identity file is written last.
-    // Otherwise a crash could leave a directory that has this member's identity but not its log.
-    private async Task<string?> RestoreAsync()
+    private async Task<string?> RestoreOrGetErrorAsync(bool isTrusted)
     {
+        if (!isTrusted)
+        {
+            return "this node no longer takes part in the cluster";
+        }
+
         try
         {
             directory.RestoreFoldersAndLock();
             await log.RestoreLostFilesAsync();
             await members.RestoreLostFileAsync();
+
+            // The identity file comes last. Otherwise a crash could leave this member's identity without its log.
             directory.RestoreLostFiles();
             return null;
         }

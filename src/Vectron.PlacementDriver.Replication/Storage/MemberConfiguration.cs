@@ -54,8 +54,13 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
 
     /// <summary>Decodes a configuration from the payload of a log entry.</summary>
     /// <exception cref="DataDirectoryException">The payload is damaged or has a newer format.</exception>
-    public static MemberConfiguration Decode(ReadOnlySpan<byte> bytes, string sourceName, long version = MemberListStore.NoVersion) => FromStoredMembers(
-        ChecksummedFile.Decode(bytes, sourceName, FormatName, FormatVersion, StorageJson.Default.EntryContent).Members, sourceName, version);
+    public static MemberConfiguration Decode(
+        ReadOnlySpan<byte> bytes, string sourceName, long version = MemberListStore.NoVersion)
+    {
+        var content = ChecksummedFile.Decode(
+            bytes, sourceName, FormatName, FormatVersion, StorageJson.Default.EntryContent);
+        return FromStoredMembers(content.Members, sourceName, version);
+    }
 
     /// <summary>Creates a configuration from stored members.</summary>
     /// <exception cref="DataDirectoryException">A member is missing or listed twice.</exception>
@@ -91,13 +96,28 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
     }
 
     /// <inheritdoc />
-    public IClusterConfiguration<PeerIdentity> Add(PeerIdentity address) =>
-        members.ContainsKey(GetKey(address)) ? this : new MemberConfiguration(members.Values.Append(address));
+    public IClusterConfiguration<PeerIdentity> Add(PeerIdentity address)
+    {
+        if (members.ContainsKey(GetKey(address)))
+        {
+            return this;
+        }
+
+        return new MemberConfiguration(members.Values.Append(address));
+    }
 
     /// <inheritdoc />
-    public IClusterConfiguration<PeerIdentity> Remove(PeerIdentity address) => members.ContainsKey(GetKey(address))
-        ? new MemberConfiguration(members.Values.Where(member => GetKey(member) != GetKey(address)))
-        : this;
+    public IClusterConfiguration<PeerIdentity> Remove(PeerIdentity address)
+    {
+        var key = GetKey(address);
+        if (!members.ContainsKey(key))
+        {
+            return this;
+        }
+
+        var remaining = members.Remove(key);
+        return new MemberConfiguration(remaining.Values);
+    }
 
     /// <inheritdoc />
     public override string ToString() => string.Join(", ", members.Values);

@@ -22,6 +22,7 @@ internal sealed class MemberListStore(DataDirectory directory, ILogger logger)
     private const string FormatName = "vectron-member-list";
     private const int FileVersion = 1;
 
+    // Held while the file is written and the current list is replaced. Readers of the list need no lock.
     private readonly SemaphoreSlim saveLock = new(1);
     private volatile MemberConfiguration current = Read(directory.MembersPath);
 
@@ -33,7 +34,7 @@ internal sealed class MemberListStore(DataDirectory directory, ILogger logger)
 
     /// <summary>Saves the initial list, unless this node has already received a list from the leader.</summary>
     public ValueTask<bool> SaveInitialAsync(MemberConfiguration members, CancellationToken cancellationToken) =>
-        SaveAsync(new MemberConfiguration(members.SortedMembers, version: 0), cancellationToken);
+        SaveIfNewerAsync(new MemberConfiguration(members.SortedMembers, version: 0), cancellationToken);
 
     /// <inheritdoc />
     public async ValueTask<bool> SaveConfigurationAsync<TConfiguration>(
@@ -42,7 +43,8 @@ internal sealed class MemberListStore(DataDirectory directory, ILogger logger)
     {
         var bytes = await configuration.ToByteArrayAsync(null, cancellationToken);
         var name = $"member list of log index {configurationVersion}";
-        return await SaveAsync(MemberConfiguration.Decode(bytes, name, configurationVersion), cancellationToken);
+        var members = MemberConfiguration.Decode(bytes, name, configurationVersion);
+        return await SaveIfNewerAsync(members, cancellationToken);
     }
 
     /// <inheritdoc />
@@ -53,11 +55,21 @@ internal sealed class MemberListStore(DataDirectory directory, ILogger logger)
         CancellationToken cancellationToken)
     {
         var members = current;
-        return new((members, Math.Max(members.Version, 0))); // DotNext gets version 0 in place of NoVersion.
+        var version = Math.Max(members.Version, 0); // DotNext gets version 0 in place of NoVersion.
+        return new((members, version));
     }
 
     /// <summary>Returns the path of the list's file if it was deleted or emptied; otherwise null.</summary>
-    public string? FindLostFile() => current.Version != NoVersion && DataDirectory.IsLost(directory.MembersPath) ? directory.MembersPath : null;
+    public string? FindLostFile()
+    {
+        var hasSavedList = current.Version != NoVersion;
+        if (hasSavedList && DataDirectory.IsLost(directory.MembersPath))
+        {
+            return directory.MembersPath;
+        }
+
+        return null;
+    }
 
     /// <summary>Writes the list's file again if it is lost.</summary>
     public async Task RestoreLostFileAsync()
@@ -79,7 +91,7 @@ internal sealed class MemberListStore(DataDirectory directory, ILogger logger)
     /// <inheritdoc />
     public void Dispose() => saveLock.Dispose();
 
-    private async ValueTask<bool> SaveAsync(MemberConfiguration members, CancellationToken cancellationToken)
+    private async ValueTask<bool> SaveIfNewerAsync(MemberConfiguration members, CancellationToken cancellationToken)
     {
         await saveLock.WaitAsync(cancellationToken);
         try
@@ -107,8 +119,11 @@ internal sealed class MemberListStore(DataDirectory directory, ILogger logger)
         return true;
     }
 
-    private void Write(MemberConfiguration members) => ChecksummedFile.Write(
-        directory.MembersPath, FormatName, FileVersion, new FileContent(members.Version, [.. members.SortedMembers]), StorageJson.Default.FileContent);
+    private void Write(MemberConfiguration members)
+    {
+        var content = new FileContent(members.Version, [.. members.SortedMembers]);
+        ChecksummedFile.Write(directory.MembersPath, FormatName, FileVersion, content, StorageJson.Default.FileContent);
+    }
 
     private static MemberConfiguration Read(string path)
     {

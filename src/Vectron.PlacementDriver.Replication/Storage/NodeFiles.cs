@@ -39,12 +39,14 @@ internal static class NodeFiles
 
     private static IEnumerable<string> GetNewestSnapshotIfAny(string directory) =>
         GetFiles(Path.Combine(directory, "snapshots"))
+            .Where(IsSnapshot)
             .OrderByDescending(GetSnapshotIndex)
-            .Where(path => GetSnapshotIndex(path) >= 0)
             .Take(1);
 
     private static string[] GetFiles(string folder) => Directory.Exists(folder) ? Directory.GetFiles(folder) : [];
 
-    // Returns -1 for a file that is not a snapshot.
-    private static long GetSnapshotIndex(string path) => SnapshotFile.TryParseFileName(path, out var index, out _) ? index : -1;
+    private static bool IsSnapshot(string path) => GetSnapshotIndex(path) is not null;
+
+    private static long? GetSnapshotIndex(string path) =>
+        SnapshotFile.TryParseFileName(path, out var index, out _) ? index : null;
 }

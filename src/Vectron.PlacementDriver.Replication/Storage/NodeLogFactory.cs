@@ -32,6 +32,7 @@ internal static class NodeLogFactory
                 : options.MaxFeatureLevel >= FeatureLevels.SegmentLog;
             if (!canUseSegments)
             {
+                // DurableLog is the log in the legacy format.
                 return DurableLog.Open(directory, stateMachine, disk, options.LogPageSize, logger, beforeFlush);
             }
 

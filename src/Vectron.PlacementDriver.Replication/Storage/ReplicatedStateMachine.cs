@@ -11,29 +11,17 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// entries or bytes, this class captures the state and writes a snapshot of it in the background.
 /// </summary>
 /// <remarks>
-/// <para>
-/// Counting entries is not enough, because under load one entry holds thousands of commands. So a snapshot is also due
-/// when the log has grown by the size of the last snapshot plus <see cref="LogSizeThresholdBytes"/>, even if that took
-/// only a few entries. A snapshot of at least <see cref="LogSizeThresholdBytes"/> counts as large. A large snapshot is
-/// not rewritten until the log has grown by a quarter of the snapshot's size. As a result, the data directory stays
-/// below four times the snapshot size plus 64 MiB, and writing snapshots costs at most four times as much as writing
-/// the log. While a follower catches up, the leader also keeps the log between its last two snapshots.
-/// </para>
-/// <para>
-/// A restart must replay the log, and that can be slow: just a few entries may place a million shards. So this class
-/// adds up the time that it has spent applying entries since the last snapshot. A new snapshot is due when this total
-/// exceeds both <see cref="ReplayTimeLimit"/> and the time it took to write the last snapshot.
-/// </para>
-/// <para>
-/// If the last snapshot is both large and old, the total only has to reach <see cref="IdleReplayTimeLimit"/>, which is
-/// shorter. This lets an idle cluster restart quickly. A snapshot counts as old after 30 seconds, or after ten times as
-/// long as it took to write, whichever is later.
-/// </para>
+/// Snapshots are timed so that the data directory stays below four times the snapshot size plus 64 MiB, and writing
+/// them costs at most four times as much as writing the log. While a follower catches up, the leader also keeps the log
+/// between its last two snapshots.
 /// </remarks>
 internal sealed class ReplicatedStateMachine : IAsyncDisposable
 {
     private const long LogSizeThresholdBytes = 16 << 20;
+    private const long LargeSnapshotBytes = LogSizeThresholdBytes;
     private const int SnapshotGrowthDivisor = 4;
+    private const int MinIdleAgeInSaveDurations = 10;
+    private const int CopyBufferSize = 1 << 16;
 
     private static readonly TimeSpan ReplayTimeLimit = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan IdleReplayTimeLimit = TimeSpan.FromMilliseconds(500);
@@ -46,16 +34,24 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
     private readonly long snapshotInterval;
     private readonly TimeProvider time;
     private readonly ILogger logger;
-    private Task pendingSnapshot = Task.CompletedTask;
     private long appliedIndex;
+    private bool isSnapshotRequested;
+
+    // When the state was last captured for a snapshot, and how much was applied since. ApplyAsync updates these fields.
     private long captureIndex;
     private long captureTimestamp;
     private long bytesSinceCapture;
     private TimeSpan applyTimeSinceCapture;
+
+    // The background task that writes the captured state. At most one such task runs at a time.
+    private Task pendingSnapshot = Task.CompletedTask;
+
+    // The background task stores its result in these fields. ApplyAsync reads them only after the task has finished.
     private TimeSpan lastSaveDuration;
     private volatile string snapshotProblem = string.Empty;
     private long failureTimestamp;
-    private bool isSnapshotRequested;
+
+    // True while the state holds a leader's snapshot whose file is not published. It stays true if publishing fails.
     private bool isStateAheadOfLog;
 
     /// <summary>Restores the state from the newest snapshot.</summary>
@@ -75,7 +71,8 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
         {
             SnapshotFile.RestoreTo(state, snapshot.Path);
             StorageLog.SnapshotRestored(logger, snapshot.Path, snapshot.Index, snapshot.Term);
-            (appliedIndex, captureIndex) = (snapshot.Index, snapshot.Index);
+            appliedIndex = snapshot.Index;
+            captureIndex = snapshot.Index;
         }
     }
 
@@ -99,12 +96,17 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
     /// <summary>Completes when the snapshot that is being written, if any, is on disk or has failed.</summary>
     public Task PendingSnapshot => Volatile.Read(ref pendingSnapshot);
 
+    private bool HasLastSnapshotFailed => snapshotProblem.Length > 0;
+
     /// <summary>
     /// Returns the index up to which a snapshot may replace the log. Until the followers have reached the snapshot, the
     /// log is kept from the previous snapshot on.
     /// </summary>
-    public long GetCompactionIndex(long snapshotIndex) =>
-        snapshots.Retention.IsAwaited(snapshotIndex) ? Math.Min(snapshotIndex, snapshots.PreviousIndex) : snapshotIndex;
+    public long GetCompactionIndex(long snapshotIndex)
+    {
+        var isFollowerBehind = snapshots.Retention.IsAwaited(snapshotIndex);
+        return isFollowerBehind ? Math.Min(snapshotIndex, snapshots.PreviousIndex) : snapshotIndex;
+    }
 
     /// <summary>Deletes the snapshots below the given index. The log no longer needs them.</summary>
     public void DeleteSnapshotsBelow(long index) => snapshots.DeleteBelow(index);
@@ -173,25 +175,28 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
 
     private void StartSnapshotIfDue(long index, long term)
     {
-        if (!pendingSnapshot.IsCompleted || !IsSnapshotDue(index) || IsSnapshotPostponed())
+        if (!pendingSnapshot.IsCompleted)
+        {
+            return;
+        }
+
+        if (!IsSnapshotDue(index) || IsPostponedForFollower())
         {
             return;
         }
 
         pendingSnapshot.GetAwaiter().GetResult(); // Throws if the state could not be serialized, which is a bug.
         isSnapshotRequested = false;
-        captureIndex = index;
         captureTimestamp = time.GetTimestamp();
-        bytesSinceCapture = 0;
-        applyTimeSinceCapture = TimeSpan.Zero;
+        RestartCountingAt(index);
         var captured = state.Capture();
-        Volatile.Write(ref pendingSnapshot, Task.Run(() => SaveSnapshot(captured, index, term)));
+        var saveTask = Task.Run(() => SaveAndRecordResult(captured, index, term));
+        Volatile.Write(ref pendingSnapshot, saveTask);
     }
 
     private bool IsSnapshotDue(long index)
     {
-        var hasLastSnapshotFailed = snapshotProblem.Length > 0;
-        if (hasLastSnapshotFailed)
+        if (HasLastSnapshotFailed)
         {
             return time.GetElapsedTime(Volatile.Read(ref failureTimestamp)) >= SnapshotRetryDelay;
         }
@@ -201,58 +206,81 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
             return true;
         }
 
-        // This is only a shortcut: the two checks below would give the same answer.
-        if (bytesSinceCapture < LogSizeThresholdBytes && index - captureIndex < snapshotInterval)
-        {
-            return false;
-        }
-
-        var snapshotBytes = snapshots.CurrentSizeBytes;
-        if (bytesSinceCapture >= LogSizeThresholdBytes + snapshotBytes)
+        // Counting entries is not enough, because under load one entry holds thousands of commands.
+        if (HasLogOutgrownSnapshot())
         {
             return true;
         }
 
-        if (index - captureIndex < snapshotInterval)
+        var entriesSinceCapture = index - captureIndex;
+        if (entriesSinceCapture < snapshotInterval)
         {
             return false;
         }
 
-        var isSnapshotSmall = snapshotBytes < LogSizeThresholdBytes;
-        return isSnapshotSmall || bytesSinceCapture >= snapshotBytes / SnapshotGrowthDivisor;
+        // A large snapshot is rewritten only after the log has grown by a quarter of the snapshot's size.
+        if (IsSnapshotLarge())
+        {
+            return bytesSinceCapture >= snapshots.CurrentSizeBytes / SnapshotGrowthDivisor;
+        }
+
+        return true;
     }
 
-    // Postpones the next snapshot while a follower is still receiving the current snapshot or the log before it. A new
-    // snapshot would force the follower to start over, possibly forever if its link is slow. A snapshot is not
-    // postponed if the last attempt failed or the log has grown too large.
-    private bool IsSnapshotPostponed() => snapshotProblem.Length == 0
-        && bytesSinceCapture < LogSizeThresholdBytes + snapshots.CurrentSizeBytes
-        && snapshots.Retention.IsAwaited(snapshots.Current?.Index ?? 0);
-
+    // A restart applies the entries since the last snapshot again. Just a few entries may place a million shards.
     private bool WouldReplayTakeTooLong()
     {
-        if (applyTimeSinceCapture < IdleReplayTimeLimit)
+        var replayTime = applyTimeSinceCapture;
+        if (replayTime < IdleReplayTimeLimit)
         {
             return false;
         }
 
-        var sinceCapture = time.GetElapsedTime(captureTimestamp);
-        if (applyTimeSinceCapture >= ReplayTimeLimit && applyTimeSinceCapture >= lastSaveDuration)
+        var snapshotAge = time.GetElapsedTime(captureTimestamp);
+        var isSavingCheaper = lastSaveDuration <= replayTime;
+        if (replayTime >= ReplayTimeLimit && isSavingCheaper)
         {
             return true;
         }
 
-        var isSnapshotOld = sinceCapture >= MinIdleSnapshotAge && sinceCapture >= 10 * lastSaveDuration;
-        return isSnapshotOld && snapshots.CurrentSizeBytes >= LogSizeThresholdBytes;
+        // For an old and large snapshot, the lower idle limit is enough. This lets an idle cluster restart quickly.
+        var isSnapshotOld = snapshotAge >= MinIdleSnapshotAge
+            && snapshotAge >= MinIdleAgeInSaveDurations * lastSaveDuration;
+        return isSnapshotOld && IsSnapshotLarge();
     }
 
-    private void SaveSnapshot(ICapturedState captured, long index, long term)
+    private bool HasLogOutgrownSnapshot() => bytesSinceCapture >= LogSizeThresholdBytes + snapshots.CurrentSizeBytes;
+
+    private bool IsSnapshotLarge() => snapshots.CurrentSizeBytes >= LargeSnapshotBytes;
+
+    private bool IsPostponedForFollower()
+    {
+        var isUrgent = HasLastSnapshotFailed || HasLogOutgrownSnapshot();
+        if (isUrgent)
+        {
+            return false;
+        }
+
+        // Wait while a follower is still receiving the current snapshot or the log before it. A new snapshot would
+        // force the follower to start over, possibly forever if its link is slow.
+        var snapshotIndex = snapshots.Current?.Index ?? 0;
+        return snapshots.Retention.IsAwaited(snapshotIndex);
+    }
+
+    private void RestartCountingAt(long snapshotIndex)
+    {
+        captureIndex = snapshotIndex;
+        bytesSinceCapture = 0;
+        applyTimeSinceCapture = TimeSpan.Zero;
+    }
+
+    private void SaveAndRecordResult(ICapturedState captured, long index, long term)
     {
         try
         {
             var startTimestamp = time.GetTimestamp();
             snapshots.Save(captured, index, term);
-            lastSaveDuration = time.GetElapsedTime(startTimestamp); // Other threads read this only after the save has finished.
+            lastSaveDuration = time.GetElapsedTime(startTimestamp);
             ReplicationMetrics.SnapshotTime.Record(lastSaveDuration.TotalSeconds);
             ReplicationMetrics.SnapshotsSaved.Add(1);
             snapshotProblem = string.Empty;
@@ -261,7 +289,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
         {
             ReplicationMetrics.SnapshotsFailed.Add(1);
             StorageLog.SnapshotFailed(logger, e, index);
-            var isFirstFailure = snapshotProblem.Length == 0;
+            var isFirstFailure = !HasLastSnapshotFailed;
             Volatile.Write(ref failureTimestamp, time.GetTimestamp());
             snapshotProblem = $"the snapshot of index {index} cannot be written, so the log keeps growing: {e.Message}";
             if (isFirstFailure)
@@ -279,7 +307,8 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
         {
             await using (var file = DurableFile.Create(unfinishedPath))
             {
-                await snapshot.WriteToAsync(IAsyncBinaryWriter.Create(file, new byte[1 << 16]), cancellationToken);
+                var writer = IAsyncBinaryWriter.Create(file, new byte[CopyBufferSize]);
+                await snapshot.WriteToAsync(writer, cancellationToken);
                 await file.FlushAsync(cancellationToken);
             }
 
@@ -297,9 +326,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
             throw;
         }
 
-        captureIndex = index;
-        bytesSinceCapture = 0;
-        applyTimeSinceCapture = TimeSpan.Zero;
+        RestartCountingAt(index);
         StorageLog.SnapshotInstalled(logger, index, term);
     }
 }

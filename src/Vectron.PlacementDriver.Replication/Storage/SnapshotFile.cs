@@ -20,11 +20,20 @@ internal static class SnapshotFile
     /// <summary>Parses the index and the term from a snapshot's file name.</summary>
     public static bool TryParseFileName(string path, out long index, out long term)
     {
-        (index, term) = (0, 0);
-        var parts = Path.GetFileNameWithoutExtension(path).Split('-');
-        return Path.GetExtension(path) == Extension && parts.Length == 2
-            && long.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out index)
-            && long.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out term);
+        index = 0;
+        term = 0;
+        if (Path.GetExtension(path) != Extension)
+        {
+            return false;
+        }
+
+        if (Path.GetFileNameWithoutExtension(path).Split('-') is not [var indexText, var termText])
+        {
+            return false;
+        }
+
+        return long.TryParse(indexText, NumberStyles.None, CultureInfo.InvariantCulture, out index)
+            && long.TryParse(termText, NumberStyles.None, CultureInfo.InvariantCulture, out term);
     }
 
     /// <summary>Writes a state to a file. The content is durable on return, but the directory entry is not.</summary>
@@ -51,12 +60,14 @@ internal static class SnapshotFile
     {
         using var file = OpenRead(path);
         var header = ReadHeader(file, path);
-        if (file.Length - SnapshotFileHeader.Size != header.Length)
+        var stateLength = file.Length - SnapshotFileHeader.Size;
+        if (stateLength != header.Length)
         {
             throw DataDirectoryException.CreateForDamage(
-                $"{path} is damaged: it has {file.Length - SnapshotFileHeader.Size} bytes of state instead of {header.Length}");
+                $"{path} is damaged: it has {stateLength} bytes of state instead of {header.Length}");
         }
 
+        // The checksum covers the header's fields and the state, so build the header again and compare the two.
         var hash = Convert.ToHexStringLower(SHA256.HashData(file));
         if (SnapshotFileHeader.Create(header.Index, header.Term, header.Length, hash) != header)
         {
@@ -75,6 +86,8 @@ internal static class SnapshotFile
         using var file = OpenRead(path);
         var header = ReadHeader(file, path);
         var verification = Task.Run(() => Verify(path));
+        void ThrowIfDamaged() => verification.GetAwaiter().GetResult();
+
         try
         {
             state.Restore(file, header.Index, header.Term, ThrowIfDamaged);
@@ -85,16 +98,11 @@ internal static class SnapshotFile
             ThrowIfDamaged();
             if (e is InvalidDataException)
             {
-                var problem = $"{path} cannot be restored: {e.Message}";
-                throw UnreadableStateException.FindFeatureLevelError(e) is null
-                    ? DataDirectoryException.CreateForDamage(problem, e)
-                    : new DataDirectoryException($"{problem}. Its data is intact: keep it, and start the version that the other nodes run", e);
+                throw CreateRestoreException(path, e);
             }
 
             throw;
         }
-
-        void ThrowIfDamaged() => verification.GetAwaiter().GetResult();
     }
 
     /// <summary>Opens a file for reading. The stream stays readable even if the file is deleted.</summary>
@@ -110,8 +118,25 @@ internal static class SnapshotFile
     private static SnapshotFileHeader ReadHeader(FileStream file, string path)
     {
         var header = new byte[SnapshotFileHeader.Size];
-        return file.ReadAtLeast(header, header.Length, throwOnEndOfStream: false) == header.Length
-            ? SnapshotFileHeader.Decode(header, path)
-            : throw DataDirectoryException.CreateForDamage($"{path} is damaged: its header is truncated");
+        var bytesRead = file.ReadAtLeast(header, header.Length, throwOnEndOfStream: false);
+        if (bytesRead != header.Length)
+        {
+            throw DataDirectoryException.CreateForDamage($"{path} is damaged: its header is truncated");
+        }
+
+        return SnapshotFileHeader.Decode(header, path);
+    }
+
+    private static DataDirectoryException CreateRestoreException(string path, Exception failure)
+    {
+        var problem = $"{path} cannot be restored: {failure.Message}";
+        var isFeatureLevelTooHigh = UnreadableStateException.FindFeatureLevelError(failure) is not null;
+        if (isFeatureLevelTooHigh)
+        {
+            return new DataDirectoryException(
+                $"{problem}. Its data is intact: keep it, and start the version that the other nodes run", failure);
+        }
+
+        return DataDirectoryException.CreateForDamage(problem, failure);
     }
 }

@@ -13,16 +13,17 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// </param>
 internal sealed record SnapshotFileHeader(long Index, long Term, long Length, string Checksum)
 {
-    /// <summary>
-    /// The size of the header in bytes: the prefix, the two-digit version, three numbers and the checksum. Each part
-    /// includes the space or newline that follows it.
-    /// </summary>
-    public const int Size = 17 + 3 + (3 * (NumberWidth + 1)) + HashWidth;
+    /// <summary>The size of the header in bytes. Its three numbers are the index, the term and the length.</summary>
+    public const int Size = PrefixWidth + VersionWidth + (3 * NumberWidth) + ChecksumWidth;
 
     private const string Prefix = "vectron-snapshot ";
     private const int Version = 1;
-    private const int NumberWidth = 20;
-    private const int HashWidth = 65;
+
+    // Each width includes the space or newline that ends the field.
+    private const int PrefixWidth = 17;
+    private const int VersionWidth = 3;
+    private const int NumberWidth = 21;
+    private const int ChecksumWidth = 65;
 
     /// <summary>Creates the header for a state.</summary>
     /// <param name="index">The index of the last entry that was applied to the state.</param>
@@ -32,7 +33,8 @@ internal sealed record SnapshotFileHeader(long Index, long Term, long Length, st
     public static SnapshotFileHeader Create(long index, long term, long length, string hash)
     {
         var hashInput = string.Create(CultureInfo.InvariantCulture, $"{Version} {index} {term} {length} {hash}");
-        return new SnapshotFileHeader(index, term, length, Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(hashInput))));
+        var checksum = SHA256.HashData(Encoding.ASCII.GetBytes(hashInput));
+        return new SnapshotFileHeader(index, term, length, Convert.ToHexStringLower(checksum));
     }
 
     /// <summary>Encodes the header as bytes.</summary>
@@ -44,14 +46,20 @@ internal sealed record SnapshotFileHeader(long Index, long Term, long Length, st
     public static SnapshotFileHeader Decode(ReadOnlySpan<byte> bytes, string sourceName)
     {
         var text = Encoding.ASCII.GetString(bytes);
-        var parts = text.TrimEnd('\n').Split(' ');
-        var hasHeaderForm = text.Length == Size && parts.Length == 6
-            && text.StartsWith(Prefix, StringComparison.Ordinal);
-        if (!hasHeaderForm
-            || !int.TryParse(parts[1], NumberStyles.None, CultureInfo.InvariantCulture, out var version)
-            || version < 1)
+        if (text.Length != Size || !text.StartsWith(Prefix, StringComparison.Ordinal))
         {
-            throw DataDirectoryException.CreateForDamage($"{sourceName} is damaged: it has no valid snapshot header");
+            throw CreateInvalidHeaderException(sourceName);
+        }
+
+        var fields = text[Prefix.Length..].TrimEnd('\n').Split(' ');
+        if (fields is not [var versionText, var indexText, var termText, var lengthText, var checksum])
+        {
+            throw CreateInvalidHeaderException(sourceName);
+        }
+
+        if (!TryParseVersion(versionText, out var version))
+        {
+            throw CreateInvalidHeaderException(sourceName);
         }
 
         if (version > Version)
@@ -60,16 +68,22 @@ internal sealed record SnapshotFileHeader(long Index, long Term, long Length, st
                 $"{sourceName} has version {version}, but this program knows versions up to {Version}: run the newer program");
         }
 
-        if (!TryParseNumber(parts[2], out var index)
-            || !TryParseNumber(parts[3], out var term)
-            || !TryParseNumber(parts[4], out var length))
+        if (!TryParseNumber(indexText, out var index)
+            || !TryParseNumber(termText, out var term)
+            || !TryParseNumber(lengthText, out var length))
         {
             throw DataDirectoryException.CreateForDamage(
                 $"{sourceName} is damaged: its header has an invalid index, term or length");
         }
 
-        return new SnapshotFileHeader(index, term, length, parts[5]);
+        return new SnapshotFileHeader(index, term, length, checksum);
     }
+
+    private static DataDirectoryException CreateInvalidHeaderException(string sourceName) =>
+        DataDirectoryException.CreateForDamage($"{sourceName} is damaged: it has no valid snapshot header");
+
+    private static bool TryParseVersion(string text, out int version) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out version) && version >= 1;
 
     private static bool TryParseNumber(string text, out long number) =>
         long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);

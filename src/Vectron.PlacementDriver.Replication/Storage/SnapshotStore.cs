@@ -12,6 +12,8 @@ internal sealed class SnapshotStore
     private readonly string directory;
     private readonly ILogger logger;
     private readonly FreeSpaceGuard space;
+
+    // Publish changes the two fields below under this lock. Readers take no lock.
     private readonly Lock publishLock = new();
     private volatile StoredSnapshot? current;
     private long previousIndex;
@@ -54,14 +56,21 @@ internal sealed class SnapshotStore
     /// <summary>Returns the path of the current snapshot if it was deleted or emptied; otherwise null.</summary>
     public string? FindLostFile()
     {
-        // SizeBytes asks the file system each time, and is 0 for a missing file.
-        if (current is not { SizeBytes: 0 } snapshot)
+        var snapshot = current;
+        if (snapshot is null)
         {
             return null;
         }
 
-        // The file is not needed if a newer snapshot has replaced it meanwhile.
-        return snapshot == current ? snapshot.Path : null;
+        // SizeBytes asks the file system each time, and is 0 for a missing file.
+        if (snapshot.SizeBytes != 0)
+        {
+            return null;
+        }
+
+        // Another thread may have published a newer snapshot meanwhile. Then the old file is no longer needed.
+        var isStillCurrent = snapshot == current;
+        return isStillCurrent ? snapshot.Path : null;
     }
 
     /// <summary>Returns a new path for an unfinished snapshot.</summary>
@@ -114,15 +123,27 @@ internal sealed class SnapshotStore
     /// Opens the current snapshot if it has the given index; otherwise returns null. The stream stays readable even if
     /// the file is deleted.
     /// </summary>
-    public FileStream? OpenCurrent(long index) =>
-        current is { } snapshot && snapshot.Index == index ? SnapshotFile.OpenRead(snapshot.Path) : null;
+    public FileStream? OpenCurrent(long index)
+    {
+        var snapshot = current;
+        if (snapshot is null || snapshot.Index != index)
+        {
+            return null;
+        }
 
-    /// <summary>Deletes the snapshots below an index.</summary>
+        return SnapshotFile.OpenRead(snapshot.Path);
+    }
+
+    /// <summary>Deletes the snapshots below an index, except the current snapshot.</summary>
     public void DeleteBelow(long index)
     {
-        foreach (var snapshot in EnumerateSnapshots().Where(snapshot => snapshot.Index < index && snapshot.Index != current?.Index))
+        foreach (var snapshot in EnumerateSnapshots())
         {
-            File.Delete(snapshot.Path);
+            var isCurrent = snapshot.Index == current?.Index;
+            if (snapshot.Index < index && !isCurrent)
+            {
+                File.Delete(snapshot.Path);
+            }
         }
     }
 
