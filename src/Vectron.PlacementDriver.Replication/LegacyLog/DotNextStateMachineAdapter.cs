@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 internal sealed class DotNextStateMachineAdapter(ReplicatedStateMachine machine, LogSeal seal, bool isReadOnly = false) : IStateMachine
 {
     private readonly TaskCompletionSource applyingStarted = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private bool isBelowSegmentLevel = machine.FeatureLevel < FeatureLevels.SegmentLog;
+    private bool isAwaitingUpgrade = machine.FeatureLevel < FeatureLevels.SegmentLog;
 
     /// <inheritdoc />
     public ISnapshot? Snapshot => machine.Snapshot;
@@ -53,9 +53,9 @@ internal sealed class DotNextStateMachineAdapter(ReplicatedStateMachine machine,
     // level from that snapshot and converts its log to the segment format.
     private void RequestSnapshotAfterUpgrade()
     {
-        if (isBelowSegmentLevel && machine.FeatureLevel >= FeatureLevels.SegmentLog)
+        if (isAwaitingUpgrade && machine.FeatureLevel >= FeatureLevels.SegmentLog)
         {
-            isBelowSegmentLevel = false;
+            isAwaitingUpgrade = false;
             machine.RequestSnapshot();
         }
     }

@@ -3,26 +3,42 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 /// <summary>Flushes the log, and protects it against a power failure while entries are being replaced.</summary>
 internal sealed partial class DurableLog
 {
-    private bool hasStoredEntries;
+    // Set by FindLostFile. A new log has no entry files, so they count as lost only after they have been seen.
+    private bool hasSeenEntryFiles;
 
     /// <inheritdoc/>
     public string? FindLostFile()
     {
-        // A new log has no entry files. They count as lost only if an earlier call of this method has seen them.
-        var hasEntries = LogFiles.HasEntries(location);
-        hasStoredEntries |= hasEntries;
-        string[] files = [Path.Combine(location, LogFiles.CheckpointFileName), Path.Combine(location, LogFiles.NodeStateFileName), sealPath];
-        if (hasStoredEntries && !hasEntries)
+        if (LogFiles.HasEntries(location))
         {
+            hasSeenEntryFiles = true;
+        }
+        else if (hasSeenEntryFiles)
+        {
+            // The entry files are gone, so the log's whole folder is reported.
             return location;
         }
 
-        return Array.Find(files, file => !File.Exists(file)) ?? findLostSnapshot();
+        string[] requiredFiles =
+        [
+            Path.Combine(location, LogFiles.CheckpointFileName),
+            Path.Combine(location, LogFiles.NodeStateFileName),
+            sealPath,
+        ];
+        var lostFile = Array.Find(requiredFiles, file => !File.Exists(file));
+        return lostFile ?? findLostSnapshot();
     }
 
-    /// <inheritdoc/>
-    public Task RestoreLostFilesAsync() =>
-        FindLostFile() is null ? Task.CompletedTask : throw new IOException("the log still has the format of feature level 1");
+    /// <summary>Throws if a file is lost, because this log format cannot write its files again.</summary>
+    public Task RestoreLostFilesAsync()
+    {
+        if (FindLostFile() is not null)
+        {
+            throw new IOException("the log still has the format of feature level 1");
+        }
+
+        return Task.CompletedTask;
+    }
 
     // Detects failures: WaitForApplyAsync throws as soon as a flush or the state machine has failed.
     private async Task MonitorFailuresAsync()
@@ -48,7 +64,12 @@ internal sealed partial class DurableLog
         try
         {
             Disk.BeginWrite();
-            await flush(cancellationToken);
+            if (beforeFlush is not null)
+            {
+                await beforeFlush(cancellationToken);
+            }
+
+            await FlushAsync(cancellationToken);
         }
         finally
         {
@@ -60,19 +81,19 @@ internal sealed partial class DurableLog
     // DotNext writes the new entries first and the new end of the log afterwards. After a power failure in between,
     // leftover old entries would follow the new ones. So this method first records on disk where the replacement
     // begins, which lets a restart discard the entries from there on.
-    private async ValueTask PrepareReplacementAsync(long startIndex, CancellationToken cancellationToken)
+    private async ValueTask BeginReplacementIfNeededAsync(long startIndex, CancellationToken cancellationToken)
     {
-        if (startIndex <= LastEntryIndex)
+        var replacesEntries = startIndex <= LastEntryIndex;
+        if (replacesEntries)
         {
             await WaitForDiskAsync(cancellationToken);
-            seal.BeginReplacement(Math.Max(startIndex - 1, LastCommittedEntryIndex));
+            var lastKeptIndex = Math.Max(startIndex - 1, LastCommittedEntryIndex);
+            seal.BeginReplacement(lastKeptIndex);
         }
     }
 
     // Until a replacement is finished, a restart would discard the appended entries, so they must not be acknowledged.
-    // An append that may replace entries calls this twice. The first call finishes an earlier replacement that was
-    // abandoned or interrupted by a power failure. The second call finishes the append's own replacement.
-    private async ValueTask FinishReplacementAsync(CancellationToken cancellationToken)
+    private async ValueTask FinishOpenReplacementAsync(CancellationToken cancellationToken)
     {
         if (seal.Current.IsReplacing)
         {

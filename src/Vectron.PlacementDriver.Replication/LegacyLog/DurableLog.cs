@@ -29,8 +29,12 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, INodeLog
 {
     private readonly DotNextStateMachineAdapter stateMachine;
-    private readonly Func<CancellationToken, Task> flush;
+    private readonly Func<CancellationToken, Task>? beforeFlush;
+
+    // Lets one append run at a time, and guards lastTerm.
     private readonly SemaphoreSlim appendLock = new(1);
+
+    // Lets one caller at a time wait for the disk inside DotNext's log.
     private readonly SemaphoreSlim diskWaitLock = new(1);
 
     // Counts the running calls of TryCopyEntriesAsync, so that disposing can wait for them.
@@ -42,7 +46,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     private readonly string sealPath;
     private readonly Func<string?> findLostSnapshot;
 
-    // The term of the last entry. A leader may not append an entry of an older term (guarantee 2).
+    // The term of the last entry. A leader may not append an entry of an older term.
     private long lastTerm;
 
     private DurableLog(
@@ -51,15 +55,13 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         : base(options, stateMachine)
     {
         this.stateMachine = stateMachine;
-        (this.seal, this.sealPath, this.findLostSnapshot) = (seal, sealPath, findLostSnapshot);
+        this.seal = seal;
+        this.sealPath = sealPath;
+        this.findLostSnapshot = findLostSnapshot;
+        this.beforeFlush = beforeFlush;
         Disk = disk;
         location = options.Location;
         freeSpace = new FreeSpaceGuard(location);
-        flush = beforeFlush is null ? FlushAsync : async cancellationToken =>
-        {
-            await beforeFlush(cancellationToken);
-            await FlushAsync(cancellationToken);
-        };
     }
 
     /// <inheritdoc/>
@@ -89,9 +91,10 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         try
         {
             LogCheck.Run(directory.LegacyLogPath, seal.Current, logger);
+            var options = CreateOptions(directory.LegacyLogPath, pageSize);
+            var adapter = new DotNextStateMachineAdapter(machine, seal, isReadOnly);
             return new DurableLog(
-                CreateOptions(directory.LegacyLogPath, pageSize), new DotNextStateMachineAdapter(machine, seal, isReadOnly), seal, directory.SealPath,
-                machine.FindLostSnapshot, disk, beforeFlush);
+                options, adapter, seal, directory.SealPath, machine.FindLostSnapshot, disk, beforeFlush);
         }
         catch
         {
@@ -185,16 +188,16 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         }
     }
 
-    // A replacement overwrites the end of the log. Until it is finished, a restart would discard the new entries. So
-    // every append first finishes any replacement that a cancelled call or a power failure left open. The overloads
-    // with a start index may begin a replacement of their own, so they call FinishReplacementAsync again at the end.
+    // Appends a leader's own entry at the end of the log.
+    // Every append first finishes any replacement of entries that a cancelled call or a power failure left open.
+    // Otherwise a restart would discard the appended entries.
     async ValueTask<long> IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
     {
         await appendLock.WaitAsync(cancellationToken);
         try
         {
             ThrowIfDiskFull();
-            await FinishReplacementAsync(cancellationToken);
+            await FinishOpenReplacementAsync(cancellationToken);
             if (entry.Term < lastTerm)
             {
                 throw new StaleTermException(entry.Term, lastTerm);
@@ -217,21 +220,22 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         }
     }
 
+    // Writes one entry or snapshot at an index. An entry replaces the existing entries from that index on.
     async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, long startIndex, CancellationToken cancellationToken)
     {
         await appendLock.WaitAsync(cancellationToken);
         try
         {
             ThrowIfDiskFull();
-            await FinishReplacementAsync(cancellationToken);
+            await FinishOpenReplacementAsync(cancellationToken);
             if (!entry.IsSnapshot)
             {
-                await PrepareReplacementAsync(startIndex, cancellationToken);
+                await BeginReplacementIfNeededAsync(startIndex, cancellationToken);
             }
 
             await AppendAsync(entry, startIndex, cancellationToken);
             lastTerm = Math.Max(lastTerm, entry.Term);
-            await FinishReplacementAsync(cancellationToken);
+            await FinishOpenReplacementAsync(cancellationToken);
         }
         finally
         {
@@ -239,6 +243,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         }
     }
 
+    // Writes the entries that a follower has received, and waits until they are on disk.
     async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(
         ILogEntryProducer<TEntry> entries, long startIndex, bool skipCommitted, CancellationToken cancellationToken)
     {
@@ -246,17 +251,18 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         await appendLock.WaitAsync(cancellationToken);
         try
         {
-            await FinishReplacementAsync(cancellationToken);
+            await FinishOpenReplacementAsync(cancellationToken);
             if (entries.RemainingCount > 0)
             {
                 ThrowIfDiskFull();
-                await PrepareReplacementAsync(startIndex, cancellationToken);
+                await BeginReplacementIfNeededAsync(startIndex, cancellationToken);
                 var termObserver = new TermObserver<TEntry>(entries);
                 await AppendAsync(termObserver, startIndex, skipCommitted, cancellationToken);
                 lastTerm = termObserver.LastTerm;
-                await FinishReplacementAsync(cancellationToken);
+                await FinishOpenReplacementAsync(cancellationToken);
             }
 
+            // The seal uses this count to notice if another append replaces entries during the flush below.
             replacementCount = seal.ReplacementCount;
         }
         finally
@@ -264,15 +270,18 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
             _ = appendLock.Release();
         }
 
+        var lastIndex = LastEntryIndex;
+        var commitIndex = LastCommittedEntryIndex;
+        var term = ((IPersistentState)this).Term;
+
         // Flush even when nothing was new: entries that an earlier, abandoned call appended may not be on disk yet.
-        var (last, commit, term) = (LastEntryIndex, LastCommittedEntryIndex, ((IPersistentState)this).Term);
         var flushStart = Stopwatch.GetTimestamp();
         await WaitForDiskAsync(cancellationToken);
-        seal.Advance(last, commit, term, replacementCount);
+        seal.Advance(lastIndex, commitIndex, term, replacementCount);
         ReplicationMetrics.WalFlushWaitTime.Record(Stopwatch.GetElapsedTime(flushStart).TotalSeconds);
     }
 
-    // A commit takes the lock because DotNext's commit also waits for the disk (guarantee 6).
+    // DotNext's commit also waits for the disk, and a second waiter would crash the process.
     async ValueTask<long> IAuditTrail.CommitAsync(long endIndex, CancellationToken cancellationToken)
     {
         await diskWaitLock.WaitAsync(cancellationToken);

@@ -14,13 +14,6 @@ internal static class LogCheck
     /// <summary>
     /// Checks both files and repairs the checkpoint. Throws if a file cannot be repaired.
     /// </summary>
-    /// <remarks>
-    /// <para>The checkpoint's last index is replaced with the seal's if the seal's is higher, or if the node stopped
-    /// while replacing entries. Otherwise it is kept. A last index that is too high is detected later, when the entries
-    /// are verified.</para>
-    /// <para>The checkpoint's commit index is capped at the seal's commit index. That is harmless, because the leader
-    /// sends the commit index again.</para>
-    /// </remarks>
     /// <exception cref="DataDirectoryException">A file is damaged; the message names it.</exception>
     public static void Run(string logPath, LogSealRecord seal, ILogger logger)
     {
@@ -32,18 +25,18 @@ internal static class LogCheck
     {
         var bytes = File.ReadAllBytes(path);
         var version = BinaryPrimitives.ReadUInt32LittleEndian(bytes);
-        var commit = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(sizeof(uint)));
-        var last = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(sizeof(uint) + sizeof(long)));
+        var commit = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(LogFiles.CommitIndexOffset));
+        var last = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(LogFiles.LastIndexOffset));
         if (version != LogFiles.CheckpointVersion)
         {
             throw DataDirectoryException.CreateForDamage($"{path} is damaged: it has version {version}, not {LogFiles.CheckpointVersion}");
         }
 
-        // If the node stopped while it was replacing entries, drop the entries after seal.LastIndex, unless one of them
-        // is committed. Such a commit means that IsReplacing is out of date: the node has since run the first release,
-        // which never clears that flag.
+        // IsReplacing counts only if nothing after the seal's last index is committed. A later commit shows that the
+        // node has since run the first release, which never clears the flag.
         if (seal.IsReplacing && commit <= seal.LastIndex)
         {
+            // The node stopped while it was replacing entries, so the entries after the seal's last index are dropped.
             StorageLog.ReplacementInterrupted(logger, path, seal.LastIndex);
             last = seal.LastIndex;
         }
@@ -53,7 +46,12 @@ internal static class LogCheck
             StorageLog.CheckpointMended(logger, path, last, seal.LastIndex);
         }
 
-        LogFiles.WriteCheckpoint(path, Math.Clamp(commit, 0, seal.CommitIndex), Math.Max(last, seal.LastIndex));
+        // A last index that is too high is detected later, when the entries are verified.
+        var repairedLastIndex = Math.Max(last, seal.LastIndex);
+
+        // Lowering the commit index is harmless, because the leader sends it again.
+        var repairedCommitIndex = Math.Clamp(commit, 0, seal.CommitIndex);
+        LogFiles.WriteCheckpoint(path, repairedCommitIndex, repairedLastIndex);
     }
 
     private static void CheckVote(string path, LogSealRecord seal)
@@ -65,14 +63,16 @@ internal static class LogCheck
         }
 
         var bytes = File.ReadAllBytes(path);
-        var vote = bytes.AsSpan(1, ClusterMemberId.Size);
-        var term = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(1 + ClusterMemberId.Size));
+        var voteFlag = bytes[LogFiles.VoteFlagOffset];
+        var vote = bytes.AsSpan(LogFiles.VoteOffset, ClusterMemberId.Size);
+        var term = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(LogFiles.TermOffset));
 
-        // The first byte is 1 if the node has voted, and 0 if it has not.
-        var mustHaveVote = term == seal.Term && !seal.Vote.IsEmpty;
-        var hasSealedVote = bytes[0] != 0 && vote.SequenceEqual(seal.Vote.Span);
-        var isVoteLost = mustHaveVote && !hasSealedVote;
-        if (bytes[0] > 1 || term < seal.Term || isVoteLost)
+        var isFlagInvalid = voteFlag is not (0 or 1);
+        var hasVoted = voteFlag != 0;
+        var sealHasVoteForTerm = term == seal.Term && !seal.Vote.IsEmpty;
+        var fileHasSameVote = hasVoted && vote.SequenceEqual(seal.Vote.Span);
+        var isVoteLost = sealHasVoteForTerm && !fileHasSameVote;
+        if (isFlagInvalid || term < seal.Term || isVoteLost)
         {
             throw new DataDirectoryException(
                 $"{path} is damaged: it lacks this node's vote in term {seal.Term}, and voting again could " +

@@ -21,7 +21,8 @@ internal static class LogConversion
     /// <summary>Whether the disk has room for a converted copy of the log. If not, the node keeps the old log.</summary>
     public static bool HasEnoughDiskSpace(DataDirectory directory, ILogger logger)
     {
-        var requiredBytes = new DirectoryInfo(directory.LegacyLogPath).EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
+        var logFiles = new DirectoryInfo(directory.LegacyLogPath).EnumerateFiles("*", SearchOption.AllDirectories);
+        var requiredBytes = logFiles.Sum(file => file.Length);
         if (new FreeSpaceGuard(directory.Path).HasRoomFor(requiredBytes))
         {
             return true;
@@ -43,21 +44,43 @@ internal static class LogConversion
         await using (legacyLog)
         {
             await legacyLog.InitializeAsync(CancellationToken.None);
-            var content = new LogContent { Vote = LogFiles.ReadVote(directory.LegacyLogPath) };
-            content.Reset(machine.Snapshot?.Index ?? 0, machine.Snapshot?.Term ?? 0);
+            var content = CreateInitialContent(directory, machine);
             using var segments = LogSegments.Open(tempFolder, knownEndPosition: 0, content, logger);
-            var copier = new Copier(segments, content);
-            for (var index = content.BaseIndex + 1; index <= legacyLog.LastEntryIndex; index += EntriesPerRead)
-            {
-                _ = await legacyLog.ReadAsync(copier, index, Math.Min(legacyLog.LastEntryIndex, index + EntriesPerRead - 1), CancellationToken.None);
-            }
+            await CopyEntriesAsync(legacyLog, segments, content);
 
             using var endMarker = new LogEndMarker(Path.Combine(tempFolder, LogEndMarker.FileName));
             endMarker.Advance(segments.EndPosition, legacyLog.LastCommittedEntryIndex);
             endMarker.FlushToDisk();
-            StorageLog.LogConverted(logger, legacyLog.LastEntryIndex - content.BaseIndex, content.BaseIndex);
+
+            var copiedCount = legacyLog.LastEntryIndex - content.BaseIndex;
+            StorageLog.LogConverted(logger, copiedCount, content.BaseIndex);
         }
 
+        MoveIntoPlace(tempFolder, directory);
+    }
+
+    // The new log begins after its base index, which is the index of the snapshot, or 0 without a snapshot.
+    private static LogContent CreateInitialContent(DataDirectory directory, ReplicatedStateMachine machine)
+    {
+        var content = new LogContent { Vote = LogFiles.ReadVote(directory.LegacyLogPath) };
+        var baseIndex = machine.Snapshot?.Index ?? 0;
+        var baseTerm = machine.Snapshot?.Term ?? 0;
+        content.Reset(baseIndex, baseTerm);
+        return content;
+    }
+
+    private static async Task CopyEntriesAsync(DurableLog legacyLog, LogSegments segments, LogContent content)
+    {
+        var copier = new Copier(segments, content);
+        for (var first = content.BaseIndex + 1; first <= legacyLog.LastEntryIndex; first += EntriesPerRead)
+        {
+            var last = Math.Min(legacyLog.LastEntryIndex, first + EntriesPerRead - 1);
+            _ = await legacyLog.ReadAsync(copier, first, last, CancellationToken.None);
+        }
+    }
+
+    private static void MoveIntoPlace(string tempFolder, DataDirectory directory)
+    {
         DurableFile.SynchronizeDirectory(tempFolder);
         DurableFile.DeleteDirectory(directory.LogPath); // Remove an unused log folder, if there is one.
         Directory.Move(tempFolder, directory.LogPath);
@@ -69,7 +92,9 @@ internal static class LogConversion
         private long lastIndex = content.BaseIndex;
         private long lastTerm = content.BaseTerm;
 
-        /// <summary>Writes the next entries, and returns the last one's index.</summary>
+        /// <summary>
+        /// Receives the entries that DotNext has read, and writes them to the segments. Returns the last entry's index.
+        /// </summary>
         public async ValueTask<long> ReadAsync<TEntry, TList>(TList entries, long? snapshotIndex, CancellationToken cancellationToken)
             where TEntry : IRaftLogEntry
             where TList : IReadOnlyList<TEntry>
@@ -84,9 +109,13 @@ internal static class LogConversion
                 }
 
                 var entry = await LogEntry.CopyAsync(entries[i], cancellationToken);
-                LogRecords.Write(frame, ++lastIndex, entry);
+                lastIndex++;
+                LogRecords.Write(frame, lastIndex, entry);
                 lastTerm = entry.Term;
-                if (frame.WrittenCount >= BytesPerFrame || i == entries.Count - 1)
+
+                var isFrameFull = frame.WrittenCount >= BytesPerFrame;
+                var isLastEntry = i == entries.Count - 1;
+                if (isFrameFull || isLastEntry)
                 {
                     _ = segments.Write(frame);
                     frame = LogFrame.Create();

@@ -17,10 +17,26 @@ internal static class LogFiles
     /// <summary>The checkpoint version that DotNext writes.</summary>
     public const uint CheckpointVersion = 1;
 
-    private const string MetadataFolderName = "metadata";
+    /// <summary>Where the commit index begins in the checkpoint. The version comes before it.</summary>
+    public const int CommitIndexOffset = sizeof(uint);
 
-    private const int CheckpointSize = 4 + 8 + 8;
-    private const int NodeStateSize = 1 + 28 + 8;
+    /// <summary>Where the last index begins in the checkpoint.</summary>
+    public const int LastIndexOffset = CommitIndexOffset + sizeof(long);
+
+    /// <summary>The byte of the state file that is 1 if the node has voted, and 0 if it has not.</summary>
+    public const int VoteFlagOffset = 0;
+
+    /// <summary>Where the candidate's member id begins in the state file.</summary>
+    public const int VoteOffset = VoteFlagOffset + 1;
+
+    /// <summary>Where the term begins in the state file.</summary>
+    public const int TermOffset = VoteOffset + MemberIdSize;
+
+    private const int MemberIdSize = 28;
+    private const int CheckpointSize = LastIndexOffset + sizeof(long);
+    private const int NodeStateSize = TermOffset + sizeof(long);
+
+    private const string MetadataFolderName = "metadata";
 
     /// <summary>Whether entries were ever stored.</summary>
     public static bool HasEntries(string logPath)
@@ -65,9 +81,15 @@ internal static class LogFiles
         }
 
         var bytes = File.ReadAllBytes(path);
-        return new LogVote(
-            BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(1 + ClusterMemberId.Size)),
-            bytes[0] == 0 ? null : new ClusterMemberId(bytes.AsSpan(1, ClusterMemberId.Size)));
+        var term = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(TermOffset));
+        var hasVoted = bytes[VoteFlagOffset] != 0;
+        if (!hasVoted)
+        {
+            return new LogVote(term, Candidate: null);
+        }
+
+        var candidate = new ClusterMemberId(bytes.AsSpan(VoteOffset, MemberIdSize));
+        return new LogVote(term, candidate);
     }
 
     /// <summary>Writes a checkpoint durably. The log must not be open.</summary>
@@ -75,8 +97,8 @@ internal static class LogFiles
     {
         Span<byte> bytes = stackalloc byte[CheckpointSize];
         BinaryPrimitives.WriteUInt32LittleEndian(bytes, CheckpointVersion);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes[sizeof(uint)..], commitIndex);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes[(sizeof(uint) + sizeof(long))..], lastIndex);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[CommitIndexOffset..], commitIndex);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[LastIndexOffset..], lastIndex);
         DurableFile.Write(path, bytes);
     }
 
@@ -90,7 +112,8 @@ internal static class LogFiles
 
     private static void DeleteIfTruncated(string path, int size)
     {
-        if (new FileInfo(path) is { Exists: true } file && file.Length < size)
+        var file = new FileInfo(path);
+        if (file.Exists && file.Length < size)
         {
             file.Delete();
         }

@@ -26,8 +26,11 @@ internal sealed class LogSeal : IDisposable
     private const int SlotCount = 2;
 
     private readonly Lock sync = new();
+
+    // Both handles are for the same file. Only a write to writeThroughFile waits for the disk.
     private readonly SafeFileHandle file;
     private readonly SafeFileHandle writeThroughFile;
+
     private readonly byte[] buffer = new byte[LogSealRecord.Size];
     private LogSealRecord current;
     private int replacementCount;
@@ -82,8 +85,9 @@ internal sealed class LogSeal : IDisposable
         {
             var newest = ReadNewest(file) ?? throw new DataDirectoryException(
                 $"{path} is damaged: neither of its records is intact. {DataDirectoryException.Advice}");
-            return new LogSeal(
-                file, File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, FileOptions.WriteThrough), newest);
+            var writeThroughFile = File.OpenHandle(
+                path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, FileOptions.WriteThrough);
+            return new LogSeal(file, writeThroughFile, newest);
         }
         catch
         {
@@ -104,7 +108,9 @@ internal sealed class LogSeal : IDisposable
     {
         lock (sync)
         {
-            Advance(expectedReplacementCount == replacementCount ? lastIndex : commitIndex, commitIndex, term);
+            var wereEntriesReplaced = replacementCount != expectedReplacementCount;
+            var trustedLastIndex = wereEntriesReplaced ? commitIndex : lastIndex;
+            WriteIfAdvanced(trustedLastIndex, commitIndex, term);
         }
     }
 
@@ -113,7 +119,7 @@ internal sealed class LogSeal : IDisposable
     {
         lock (sync)
         {
-            Advance(lastIndex: index, commitIndex: index, term);
+            WriteIfAdvanced(lastIndex: index, commitIndex: index, term);
         }
     }
 
@@ -148,9 +154,11 @@ internal sealed class LogSeal : IDisposable
         candidate.Format(vote);
         lock (sync)
         {
-            if (term > current.Term || (term == current.Term && current.Vote.IsEmpty))
+            var isNewTerm = term > current.Term;
+            var isFirstVoteInCurrentTerm = term == current.Term && current.Vote.IsEmpty;
+            if (isNewTerm || isFirstVoteInCurrentTerm)
             {
-                Write(current with { Term = term, Vote = vote });
+                WriteNextSlot(current with { Term = term, Vote = vote }, file);
             }
         }
     }
@@ -170,7 +178,13 @@ internal sealed class LogSeal : IDisposable
         {
             var isComplete = RandomAccess.Read(file, bytes, slot * SlotSize) == bytes.Length;
             var record = isComplete ? LogSealRecord.Decode(bytes) : null;
-            if (record is not null && record.Sequence >= (newest?.Sequence ?? 0))
+            if (record is null)
+            {
+                continue;
+            }
+
+            var newestSequence = newest?.Sequence ?? 0;
+            if (record.Sequence >= newestSequence)
             {
                 newest = record;
             }
@@ -179,32 +193,35 @@ internal sealed class LogSeal : IDisposable
         return newest;
     }
 
-    private void Advance(long lastIndex, long commitIndex, long term)
+    private void WriteIfAdvanced(long lastIndex, long commitIndex, long term)
     {
-        if (lastIndex > current.LastIndex || commitIndex > current.CommitIndex || term > current.Term)
+        var isNewTerm = term > current.Term;
+        var hasHigherIndex = lastIndex > current.LastIndex || commitIndex > current.CommitIndex;
+        if (isNewTerm || hasHigherIndex)
         {
-            Write(current with
+            // A vote is valid only in its own term.
+            var vote = isNewTerm ? ReadOnlyMemory<byte>.Empty : current.Vote;
+            var next = current with
             {
                 LastIndex = Math.Max(lastIndex, current.LastIndex),
                 CommitIndex = Math.Max(commitIndex, current.CommitIndex),
                 Term = Math.Max(term, current.Term),
-                Vote = term > current.Term ? ReadOnlyMemory<byte>.Empty : current.Vote,
-            });
+                Vote = vote,
+            };
+            WriteNextSlot(next, file);
         }
     }
-
-    private void Write(LogSealRecord next) => Write(next, file);
 
     // Puts the record on disk in both slots. Each write increases the sequence number, which selects the other slot.
     private void WriteThrough(LogSealRecord next)
     {
         for (var slot = 0; slot < SlotCount; slot++)
         {
-            Write(next, writeThroughFile);
+            WriteNextSlot(next, writeThroughFile);
         }
     }
 
-    private void Write(LogSealRecord next, SafeFileHandle handle)
+    private void WriteNextSlot(LogSealRecord next, SafeFileHandle handle)
     {
         next = next with { Sequence = current.Sequence + 1 };
         next.Encode(buffer);

@@ -22,32 +22,49 @@ internal sealed record LogSealRecord(
 
     private const ulong Magic = 0x3130_4C41_4553_4456; // "VDSEAL01", which includes the version.
     private const int NumberSize = sizeof(long);
+    private const int MemberIdSize = 28;
 
-    // A record begins with five numbers: Magic, Sequence, LastIndex, CommitIndex and Term.
-    private const int VoteFlagOffset = 5 * NumberSize;
+    // A record begins with Magic. The other fields follow in this order.
+    private const int SequenceOffset = NumberSize;
+    private const int LastIndexOffset = SequenceOffset + NumberSize;
+    private const int CommitIndexOffset = LastIndexOffset + NumberSize;
+    private const int TermOffset = CommitIndexOffset + NumberSize;
+    private const int VoteFlagOffset = TermOffset + NumberSize;
     private const int VoteOffset = VoteFlagOffset + 1;
 
-    // The vote is a member id of 28 bytes. Three spare bytes follow it, and IsReplacing is stored in the first of them.
-    // The first release writes zeros to those bytes and never reads them.
-    private const int ReplacingFlagOffset = VoteOffset + 28;
-    private const int ChecksumOffset = VoteOffset + 31;
+    // IsReplacing uses one of three bytes that the first release sets to zero and never reads.
+    private const int SpareByteCount = 3;
+    private const int ReplacingFlagOffset = VoteOffset + MemberIdSize;
+    private const int ChecksumOffset = ReplacingFlagOffset + SpareByteCount;
 
     /// <summary>The record of an empty log.</summary>
-    public static LogSealRecord Empty { get; } = new(0, 0, 0, 0, ReadOnlyMemory<byte>.Empty);
+    public static LogSealRecord Empty { get; } =
+        new(Sequence: 0, LastIndex: 0, CommitIndex: 0, Term: 0, Vote: ReadOnlyMemory<byte>.Empty);
 
     /// <summary>Reads a record; null when it is damaged.</summary>
     public static LogSealRecord? Decode(ReadOnlySpan<byte> bytes)
     {
         Span<byte> checksum = stackalloc byte[SHA256.HashSizeInBytes];
         _ = SHA256.HashData(bytes[..ChecksumOffset], checksum);
-        if (BinaryPrimitives.ReadUInt64LittleEndian(bytes) != Magic || !checksum.SequenceEqual(bytes[ChecksumOffset..Size]))
+        if (BinaryPrimitives.ReadUInt64LittleEndian(bytes) != Magic)
         {
             return null;
         }
 
-        var vote = bytes[VoteFlagOffset] == 0 ? [] : bytes.Slice(VoteOffset, ClusterMemberId.Size).ToArray();
+        if (!checksum.SequenceEqual(bytes[ChecksumOffset..Size]))
+        {
+            return null;
+        }
+
+        var hasVote = bytes[VoteFlagOffset] != 0;
+        var vote = hasVote ? bytes.Slice(VoteOffset, ClusterMemberId.Size).ToArray() : [];
         return new LogSealRecord(
-            ReadNumber(bytes, 1), ReadNumber(bytes, 2), ReadNumber(bytes, 3), ReadNumber(bytes, 4), vote, bytes[ReplacingFlagOffset] != 0);
+            Sequence: BinaryPrimitives.ReadInt64LittleEndian(bytes[SequenceOffset..]),
+            LastIndex: BinaryPrimitives.ReadInt64LittleEndian(bytes[LastIndexOffset..]),
+            CommitIndex: BinaryPrimitives.ReadInt64LittleEndian(bytes[CommitIndexOffset..]),
+            Term: BinaryPrimitives.ReadInt64LittleEndian(bytes[TermOffset..]),
+            Vote: vote,
+            IsReplacing: bytes[ReplacingFlagOffset] != 0);
     }
 
     /// <summary>Writes the record.</summary>
@@ -55,18 +72,13 @@ internal sealed record LogSealRecord(
     {
         bytes[..Size].Clear();
         BinaryPrimitives.WriteUInt64LittleEndian(bytes, Magic);
-        long[] numbers = [Sequence, LastIndex, CommitIndex, Term];
-        for (var i = 0; i < numbers.Length; i++)
-        {
-            BinaryPrimitives.WriteInt64LittleEndian(bytes[((i + 1) * NumberSize)..], numbers[i]);
-        }
-
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[SequenceOffset..], Sequence);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[LastIndexOffset..], LastIndex);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[CommitIndexOffset..], CommitIndex);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[TermOffset..], Term);
         bytes[VoteFlagOffset] = Vote.IsEmpty ? (byte)0 : (byte)1;
         Vote.Span.CopyTo(bytes[VoteOffset..]);
         bytes[ReplacingFlagOffset] = IsReplacing ? (byte)1 : (byte)0;
         _ = SHA256.HashData(bytes[..ChecksumOffset], bytes[ChecksumOffset..]);
     }
-
-    private static long ReadNumber(ReadOnlySpan<byte> bytes, int position) =>
-        BinaryPrimitives.ReadInt64LittleEndian(bytes[(position * NumberSize)..]);
 }
