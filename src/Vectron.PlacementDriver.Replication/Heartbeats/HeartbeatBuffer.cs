@@ -34,7 +34,10 @@ public sealed class HeartbeatBuffer
     private const long MaxIntervalMs = 10_000;
     private const int IntervalsPerUnhealthyTimeout = 3;
 
+    // Each worker with its latest steady heartbeat applied, by id. An entry stays after it is written to the log.
     private readonly ConcurrentDictionary<ulong, Worker> buffered = new();
+
+    // When a command last included even the small changes of a worker's load, by worker id. BuildCommand sets it.
     private readonly ConcurrentDictionary<ulong, long> lastLoadWriteUnixMs = new();
 
     /// <summary>
@@ -52,8 +55,16 @@ public sealed class HeartbeatBuffer
         Math.Min(state.Settings.UnhealthyAfterMs / IntervalsPerUnhealthyTimeout, MaxIntervalMs);
 
     /// <summary>Whether the command is full, in which case more heartbeats may be waiting to be written.</summary>
-    public static bool IsFull(RecordSteadyBeats heartbeats) =>
-        heartbeats.WorkerIds.Length >= MaxWorkersPerCommand || heartbeats.Loads.Sum(load => (long)load.EstimateBytes()) >= MaxBytesPerCommand;
+    public static bool IsFull(RecordSteadyBeats heartbeats)
+    {
+        if (heartbeats.WorkerIds.Length >= MaxWorkersPerCommand)
+        {
+            return true;
+        }
+
+        var loadBytes = heartbeats.Loads.Sum(load => (long)load.EstimateBytes());
+        return loadBytes >= MaxBytesPerCommand;
+    }
 
     /// <summary>
     /// Checks whether a proposal is a steady heartbeat, which needs no log entry of its own; see
@@ -61,10 +72,21 @@ public sealed class HeartbeatBuffer
     /// the key must be stored.
     /// </summary>
     /// <returns>The worker with the heartbeat applied; null when the proposal has to go through the log.</returns>
-    public Worker? Evaluate(PlacementSnapshot state, Command command, IdempotencyKey? key, long unixMs) =>
-        key is null && command is RecordHeartbeat heartbeat
-            ? SteadyHeartbeat.Evaluate(state, heartbeat, buffered.GetValueOrDefault(heartbeat.WorkerId), unixMs)
-            : null;
+    public Worker? Evaluate(PlacementSnapshot state, Command command, IdempotencyKey? key, long unixMs)
+    {
+        if (key is not null)
+        {
+            return null;
+        }
+
+        if (command is not RecordHeartbeat heartbeat)
+        {
+            return null;
+        }
+
+        var bufferedWorker = buffered.GetValueOrDefault(heartbeat.WorkerId);
+        return SteadyHeartbeat.Evaluate(state, heartbeat, bufferedWorker, unixMs);
+    }
 
     /// <summary>Records a worker's heartbeat. Call this before answering the worker.</summary>
     /// <param name="heartbeat">The steady heartbeat.</param>
@@ -80,28 +102,31 @@ public sealed class HeartbeatBuffer
 
     /// <summary>
     /// Returns the candidates that really are silent. A candidate is left out if this buffer holds a heartbeat from it
-    /// that has yet to be written. A buffered heartbeat does not count if the worker has since registered again or been
-    /// marked as silent, because such a heartbeat can no longer be written.
+    /// that has yet to be written.
     /// </summary>
     public ImmutableArray<SilentWorker> FilterStillSilent(
         PlacementSnapshot state, ImmutableArray<SilentWorker> candidates) =>
         candidates.RemoveAll(silent => HasUnwrittenHeartbeat(state, silent.WorkerId));
 
     /// <summary>Replaces the time of a worker's last heartbeat if this buffer holds a later one.</summary>
-    public SilentWorker WithLatestHeartbeat(SilentWorker silent) =>
-        buffered.TryGetValue(silent.WorkerId, out var worker) && worker.LastHeartbeatUnixMs > silent.LastHeartbeatUnixMs
-            ? silent with { LastHeartbeatUnixMs = worker.LastHeartbeatUnixMs }
-            : silent;
+    public SilentWorker WithLatestHeartbeat(SilentWorker silent)
+    {
+        if (!buffered.TryGetValue(silent.WorkerId, out var worker))
+        {
+            return silent;
+        }
+
+        var latestUnixMs = Math.Max(silent.LastHeartbeatUnixMs, worker.LastHeartbeatUnixMs);
+        return silent with { LastHeartbeatUnixMs = latestUnixMs };
+    }
 
     /// <summary>
     /// Updates proposals with the buffered heartbeats just before they are appended, because the state machine cannot
-    /// see this buffer. A worker that has sent a later heartbeat is removed from a <see cref="MarkWorkersSuspect"/>
-    /// command. If a worker registers again, a proposal with its buffered heartbeat is put first, because the state
-    /// machine needs the progress that the worker last reported for its replicas.
+    /// see this buffer. Also raises <see cref="Received"/> for each heartbeat among the proposals.
     /// </summary>
     public ImmutableArray<Proposal> PrepareForLog(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
     {
-        SortedDictionary<ulong, (Worker Stored, Worker Buffered)>? needed = null;
+        SortedDictionary<ulong, WorkerVersions>? reregisteringWorkers = null;
         for (var i = 0; i < proposals.Length; i++)
         {
             switch (proposals[i].Command)
@@ -109,111 +134,163 @@ public sealed class HeartbeatBuffer
                 case RecordHeartbeat heartbeat:
                     Received?.Invoke(heartbeat);
                     break;
-                case MarkWorkersSuspect { Workers.IsDefault: false } report:
-                    var stillSilent = report.Workers.RemoveAll(silent => WithLatestHeartbeat(silent) != silent);
-                    proposals = proposals.SetItem(i, proposals[i] with { Command = new MarkWorkersSuspect(stillSilent) });
+                case MarkWorkersSuspect report when !report.Workers.IsDefault:
+                    var stillSilent = report.Workers.RemoveAll(HasSentLaterHeartbeat);
+                    var corrected = proposals[i] with { Command = new MarkWorkersSuspect(stillSilent) };
+                    proposals = proposals.SetItem(i, corrected);
                     break;
-                case RegisterWorker registration when FindUnwrittenData(state, registration.RaftAddress) is { } pair:
-                    needed ??= [];
-                    needed[pair.Stored.Id] = pair;
+                case RegisterWorker registration:
+                    if (FindWorkerWithUnwrittenData(state, registration.RaftAddress) is { } worker)
+                    {
+                        reregisteringWorkers ??= [];
+                        reregisteringWorkers[worker.Stored.Id] = worker;
+                    }
+
                     break;
             }
         }
 
-        if (needed is null)
+        if (reregisteringWorkers is null)
         {
             return proposals;
         }
 
+        // When a worker registers again, the state machine needs the progress that the worker last reported for its
+        // replicas. So the buffered heartbeats of such workers go first.
         var proposalId = Guid.CreateVersion7();
         var command = BuildCommand(
-            needed.Values, unixMs, remainingBytes: long.MaxValue, shouldIncludeFullLoad: _ => true);
+            reregisteringWorkers.Values, unixMs, maxBytes: long.MaxValue, shouldIncludeSmallChanges: _ => true);
         return proposals.Insert(0, new Proposal(proposalId, command));
     }
 
     /// <summary>
     /// Builds a command for the heartbeats that are due to be written, starting with the workers whose stored
-    /// heartbeat time is oldest. Returns null if none is due.
+    /// heartbeat time is oldest. Returns null if none is due. Also forgets the workers that the state no longer has.
     /// </summary>
     /// <param name="state">The current state.</param>
     /// <param name="unixMs">The current time of the cluster clock.</param>
     public RecordSteadyBeats? BuildDueCommand(PlacementSnapshot state, long unixMs)
     {
         var intervalMs = GetWriteIntervalMs(state);
-        var due = new List<(Worker Stored, Worker Buffered)>();
-        foreach (var (id, worker) in buffered)
+        var due = new List<WorkerVersions>();
+        foreach (var (id, bufferedWorker) in buffered)
         {
             if (state.FindWorker(id) is not { } stored)
             {
                 buffered.TryRemove(id, out _);
                 lastLoadWriteUnixMs.TryRemove(id, out _);
+                continue;
             }
-            else if (unixMs - stored.LastHeartbeatUnixMs >= intervalMs && HasUnwrittenHeartbeat(stored, worker))
+
+            var worker = new WorkerVersions(stored, bufferedWorker);
+            var storedAgeMs = unixMs - stored.LastHeartbeatUnixMs;
+            if (storedAgeMs >= intervalMs && worker.HasHeartbeatToWrite)
             {
-                due.Add((stored, worker));
+                due.Add(worker);
             }
         }
 
-        return due.Count == 0 ? null : BuildCommand(
-            due.OrderBy(pair => pair.Stored.LastHeartbeatUnixMs).Take(MaxWorkersPerCommand),
+        if (due.Count == 0)
+        {
+            return null;
+        }
+
+        var oldestFirst = due.OrderBy(worker => worker.Stored.LastHeartbeatUnixMs).Take(MaxWorkersPerCommand);
+        return BuildCommand(
+            oldestFirst,
             unixMs,
             MaxBytesPerCommand,
-            shouldIncludeFullLoad: pair =>
-                unixMs - lastLoadWriteUnixMs.GetValueOrDefault(pair.Buffered.Id) >= intervalMs * IntervalsPerLoadWrite);
-    }
-
-    // Returns both versions of the worker at this address, if its buffered heartbeat has data that the state lacks.
-    private (Worker Stored, Worker Buffered)? FindUnwrittenData(PlacementSnapshot state, string raftAddress)
-    {
-        if (!state.WorkerIdsByRaftAddress.TryGetValue(raftAddress, out var id))
-        {
-            return null;
-        }
-
-        if (!buffered.TryGetValue(id, out var worker) || state.FindWorker(id) is not { } stored)
-        {
-            return null;
-        }
-
-        return stored.WithHeartbeatDataOf(worker) != stored ? (stored, worker) : null;
+            shouldIncludeSmallChanges: workerId => IsLoadWriteDue(workerId, unixMs, intervalMs));
     }
 
     private bool HasUnwrittenHeartbeat(PlacementSnapshot state, ulong workerId) =>
-        buffered.TryGetValue(workerId, out var worker)
-        && state.FindWorker(workerId) is { } stored
-        && HasUnwrittenHeartbeat(stored, worker);
+        FindVersions(state, workerId) is { HasHeartbeatToWrite: true };
 
-    private static bool HasUnwrittenHeartbeat(Worker stored, Worker buffered) =>
-        stored.IsServing
-        && buffered.RegisteredUnixMs == stored.RegisteredUnixMs && buffered.LastHeartbeatUnixMs > stored.LastHeartbeatUnixMs;
+    private bool HasSentLaterHeartbeat(SilentWorker silent) =>
+        WithLatestHeartbeat(silent).LastHeartbeatUnixMs > silent.LastHeartbeatUnixMs;
+
+    private WorkerVersions? FindWorkerWithUnwrittenData(PlacementSnapshot state, string raftAddress)
+    {
+        if (!state.WorkerIdsByRaftAddress.TryGetValue(raftAddress, out var workerId))
+        {
+            return null;
+        }
+
+        if (FindVersions(state, workerId) is not { } worker)
+        {
+            return null;
+        }
+
+        var storedAfterWrite = worker.Stored.WithHeartbeatDataOf(worker.Buffered);
+        var hasUnwrittenData = storedAfterWrite != worker.Stored;
+        return hasUnwrittenData ? worker : null;
+    }
+
+    private WorkerVersions? FindVersions(PlacementSnapshot state, ulong workerId)
+    {
+        if (!buffered.TryGetValue(workerId, out var bufferedWorker))
+        {
+            return null;
+        }
+
+        var stored = state.FindWorker(workerId);
+        return stored is null ? null : new WorkerVersions(stored, bufferedWorker);
+    }
+
+    private bool IsLoadWriteDue(ulong workerId, long unixMs, long intervalMs)
+    {
+        var sinceLastWriteMs = unixMs - lastLoadWriteUnixMs.GetValueOrDefault(workerId);
+        return sinceLastWriteMs >= intervalMs * IntervalsPerLoadWrite;
+    }
 
     // Adds workers in the given order until the command is full.
     private RecordSteadyBeats BuildCommand(
-        IEnumerable<(Worker Stored, Worker Buffered)> workers, long unixMs, long remainingBytes,
-        Func<(Worker Stored, Worker Buffered), bool> shouldIncludeFullLoad)
+        IEnumerable<WorkerVersions> workers, long unixMs, long maxBytes, Func<ulong, bool> shouldIncludeSmallChanges)
     {
         var heartbeats = new SortedDictionary<ulong, (long AgeMs, WorkerLoadUpdate? Load)>();
-        foreach (var pair in workers)
+        var loadBytes = 0L;
+        foreach (var worker in workers)
         {
-            if (remainingBytes <= 0)
+            if (loadBytes >= maxBytes)
             {
                 break;
             }
 
-            var isFullLoad = shouldIncludeFullLoad(pair);
-            var load = WorkerLoadUpdate.Find(pair.Stored, pair.Buffered, isFullLoad);
-            heartbeats[pair.Buffered.Id] = (Math.Max(0, unixMs - pair.Buffered.LastHeartbeatUnixMs), load);
-            remainingBytes -= load?.EstimateBytes() ?? 0;
-            if (isFullLoad)
+            var workerId = worker.Buffered.Id;
+            var includesSmallChanges = shouldIncludeSmallChanges(workerId);
+            var load = WorkerLoadUpdate.Find(worker.Stored, worker.Buffered, includesSmallChanges);
+            var ageMs = Math.Max(0, unixMs - worker.Buffered.LastHeartbeatUnixMs);
+            heartbeats[workerId] = (ageMs, load);
+            if (load is not null)
             {
-                lastLoadWriteUnixMs[pair.Buffered.Id] = unixMs;
+                loadBytes += load.EstimateBytes();
+            }
+
+            if (includesSmallChanges)
+            {
+                lastLoadWriteUnixMs[workerId] = unixMs;
             }
         }
 
-        return new RecordSteadyBeats(
-            unixMs,
-            [.. heartbeats.Keys],
-            [.. heartbeats.Values.Select(heartbeat => heartbeat.AgeMs)],
-            [.. heartbeats.Values.Select(heartbeat => heartbeat.Load).OfType<WorkerLoadUpdate>()]);
+        var agesMs = heartbeats.Values.Select(heartbeat => heartbeat.AgeMs);
+
+        // A load is null if it has no change to write. OfType leaves those out.
+        var loads = heartbeats.Values.Select(heartbeat => heartbeat.Load).OfType<WorkerLoadUpdate>();
+        return new RecordSteadyBeats(unixMs, WorkerIds: [.. heartbeats.Keys], AgesMs: [.. agesMs], Loads: [.. loads]);
+    }
+
+    /// <summary>One worker as the replicated state has it, and as this buffer has it.</summary>
+    private readonly record struct WorkerVersions(Worker Stored, Worker Buffered)
+    {
+        public bool HasHeartbeatToWrite
+        {
+            get
+            {
+                // A heartbeat can no longer be written once its worker has stopped serving or has registered again.
+                var isSameRegistration = Buffered.RegisteredUnixMs == Stored.RegisteredUnixMs;
+                var canBeWritten = Stored.IsServing && isSameRegistration;
+                return canBeWritten && Buffered.LastHeartbeatUnixMs > Stored.LastHeartbeatUnixMs;
+            }
+        }
     }
 }

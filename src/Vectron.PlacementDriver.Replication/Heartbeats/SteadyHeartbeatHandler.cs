@@ -40,7 +40,7 @@ internal sealed class SteadyHeartbeatHandler
         this.clock = clock;
         this.buffer = buffer;
         leadershipChecks = new RequestCoalescer<PlacementSnapshot?>(
-            GetConfirmedStateAsync, callerCount => callerCount < BusyCallerCount ? BatchingPause : TimeSpan.Zero, time, callerThreshold: BusyCallerCount);
+            GetConfirmedStateAsync, GetPauseAfterCheck, time, callerThreshold: BusyCallerCount);
     }
 
     /// <summary>
@@ -51,40 +51,56 @@ internal sealed class SteadyHeartbeatHandler
     /// <returns>Null when the command has to go through the log, or to another leader.</returns>
     public async ValueTask<CommittedCommand?> TryAnswerAsync(Command command, IdempotencyKey? key)
     {
-        if (command is not RecordHeartbeat heartbeat || !node.IsLeader)
+        if (command is not RecordHeartbeat heartbeat)
+        {
+            return null;
+        }
+
+        if (!node.IsLeader)
         {
             return null;
         }
 
         // Check the local state first, so that a heartbeat that needs a log entry skips the leadership check.
         // Evaluate returns null for such a heartbeat, and the updated worker for a steady one.
-        var (current, term) = (getState(), node.LeadershipTerm);
-        if (buffer.Evaluate(current, command, key, clock.NowUnixMs) is not { } worker)
+        var localState = getState();
+        var term = node.LeadershipTerm;
+        var worker = buffer.Evaluate(localState, command, key, clock.NowUnixMs);
+        if (worker is null)
         {
             return null;
         }
 
-        if (await leadershipChecks.JoinAsync(CancellationToken.None) is not { } confirmedState)
+        var confirmedState = await leadershipChecks.JoinAsync(CancellationToken.None);
+        if (confirmedState is null)
         {
             return null;
         }
 
-        // Evaluate the heartbeat again if the state has changed during the leadership check.
-        var evaluated = ReferenceEquals(confirmedState, current)
-            ? worker
-            : buffer.Evaluate(confirmedState, command, key, clock.NowUnixMs);
-        if (evaluated is null || !node.IsLeader || node.LeadershipTerm != term)
+        var hasStateChanged = !ReferenceEquals(confirmedState, localState);
+        if (hasStateChanged)
+        {
+            worker = buffer.Evaluate(confirmedState, command, key, clock.NowUnixMs);
+            if (worker is null)
+            {
+                return null;
+            }
+        }
+
+        var leadsInSameTerm = node.IsLeader && node.LeadershipTerm == term;
+        if (!leadsInSameTerm)
         {
             return null;
         }
 
-        if (!TryRecord(heartbeat, evaluated, confirmedState))
+        var previousBufferedUnixMs = buffer.Record(heartbeat, worker);
+        if (WasSilentTooLong(confirmedState, worker.Id, previousBufferedUnixMs))
         {
             return null;
         }
 
         ReplicationMetrics.SteadyHeartbeats.Add(1);
-        return new CommittedCommand(SteadyHeartbeat.GetOutcome(confirmedState, evaluated), confirmedState);
+        return new CommittedCommand(SteadyHeartbeat.GetOutcome(confirmedState, worker), confirmedState);
     }
 
     /// <summary>Answers the steady heartbeats in a follower's batch.</summary>
@@ -95,48 +111,48 @@ internal sealed class SteadyHeartbeatHandler
     public async ValueTask<(CommandOutcome?[] Outcomes, long Index)?> AnswerBatchAsync(
         ImmutableArray<Proposal> proposals, CancellationToken cancellationToken)
     {
-        var (current, outcomes) = (getState(), new CommandOutcome?[proposals.Length]);
-        if (!node.IsLeader || EvaluateAll(current, proposals) is not { } steadyWorkers)
+        var localState = getState();
+        var outcomes = new CommandOutcome?[proposals.Length];
+
+        // This array has an item for each proposal: the updated worker for a steady heartbeat, and otherwise null.
+        var steadyWorkers = node.IsLeader ? EvaluateAll(localState, proposals) : null;
+        if (steadyWorkers is null)
         {
-            // All outcomes are still null, so every proposal has to go through the log.
-            return (outcomes, current.AppliedIndex);
+            // This node is not the leader, or no heartbeat is steady. Every outcome stays null.
+            return (outcomes, localState.AppliedIndex);
         }
 
         // Only steady heartbeats can afford to wait for the next shared leadership check. A batch that contains any
         // other proposal gets its own check immediately.
-        var isAllSteady = !steadyWorkers.AsSpan().Contains(null);
-        var leadershipCheck = isAllSteady ? leadershipChecks.JoinAsync(cancellationToken) : GetConfirmedStateAsync();
-        if (await leadershipCheck is not { } confirmedState)
+        var hasOtherProposals = steadyWorkers.AsSpan().Contains(null);
+        var confirmedState = hasOtherProposals
+            ? await GetConfirmedStateAsync()
+            : await leadershipChecks.JoinAsync(cancellationToken);
+        if (confirmedState is null)
         {
             return null;
         }
 
-        if (!ReferenceEquals(confirmedState, current))
+        var hasStateChanged = !ReferenceEquals(confirmedState, localState);
+        if (hasStateChanged)
         {
-            steadyWorkers = EvaluateAll(confirmedState, proposals) ?? [];
+            steadyWorkers = EvaluateAll(confirmedState, proposals);
         }
 
-        for (var i = 0; i < steadyWorkers.Length; i++)
+        if (steadyWorkers is not null)
         {
-            if (steadyWorkers[i] is { } worker && TryRecord((RecordHeartbeat)proposals[i].Command, worker, confirmedState))
-            {
-                outcomes[i] = SteadyHeartbeat.GetOutcome(confirmedState, worker);
-            }
+            RecordAndFillOutcomes(confirmedState, proposals, steadyWorkers, outcomes);
         }
 
-        ReplicationMetrics.SteadyHeartbeats.Add(outcomes.Count(outcome => outcome is not null));
+        var answeredCount = outcomes.Count(outcome => outcome is not null);
+        ReplicationMetrics.SteadyHeartbeats.Add(answeredCount);
         return (outcomes, confirmedState.AppliedIndex);
     }
 
-    // Records a steady heartbeat. Returns false if the worker was silent for too long before this heartbeat. In that
-    // case, an entry that marks the worker as unhealthy may already be pending. The heartbeat must then go through the
-    // log, which puts the heartbeat and that entry in a definite order.
-    private bool TryRecord(RecordHeartbeat heartbeat, Worker worker, PlacementSnapshot confirmedState)
+    private static TimeSpan GetPauseAfterCheck(int callerCount)
     {
-        var previousBufferedUnixMs = buffer.Record(heartbeat, worker) ?? 0;
-        var previousLoggedUnixMs = confirmedState.FindWorker(worker.Id)!.LastHeartbeatUnixMs;
-        var previousUnixMs = Math.Max(previousBufferedUnixMs, previousLoggedUnixMs);
-        return clock.NowUnixMs - previousUnixMs < confirmedState.Settings.UnhealthyAfterMs;
+        var isBusy = callerCount >= BusyCallerCount;
+        return isBusy ? TimeSpan.Zero : BatchingPause;
     }
 
     // Returns a state that contains every write committed before this call, or null if this node is not the leader.
@@ -166,5 +182,37 @@ internal sealed class SteadyHeartbeatHandler
         }
 
         return steadyWorkers;
+    }
+
+    private void RecordAndFillOutcomes(
+        PlacementSnapshot confirmedState,
+        ImmutableArray<Proposal> proposals,
+        Worker?[] steadyWorkers,
+        CommandOutcome?[] outcomes)
+    {
+        for (var i = 0; i < proposals.Length; i++)
+        {
+            if (steadyWorkers[i] is not { } worker)
+            {
+                continue;
+            }
+
+            var heartbeat = (RecordHeartbeat)proposals[i].Command;
+            var previousBufferedUnixMs = buffer.Record(heartbeat, worker);
+            if (!WasSilentTooLong(confirmedState, worker.Id, previousBufferedUnixMs))
+            {
+                outcomes[i] = SteadyHeartbeat.GetOutcome(confirmedState, worker);
+            }
+        }
+    }
+
+    // After a long silence, an entry that marks the worker as unhealthy may already be pending. The heartbeat must then
+    // go through the log, which puts the heartbeat and that entry in a definite order.
+    private bool WasSilentTooLong(PlacementSnapshot confirmedState, ulong workerId, long? previousBufferedUnixMs)
+    {
+        var previousLoggedUnixMs = confirmedState.FindWorker(workerId)!.LastHeartbeatUnixMs;
+        var previousUnixMs = Math.Max(previousBufferedUnixMs.GetValueOrDefault(), previousLoggedUnixMs);
+        var silenceMs = clock.NowUnixMs - previousUnixMs;
+        return silenceMs >= confirmedState.Settings.UnhealthyAfterMs;
     }
 }
