@@ -9,18 +9,43 @@ namespace Vectron.PlacementDriver.Replication.Integrity;
 /// </summary>
 internal static class DigestFields
 {
-    /// <summary>Converts a digest to a state hash. Messages omit version 1, so it arrives as 0.</summary>
-    public static StateHash ToStateHash(StateDigest digest) => new(Math.Max(StateHash.WholeSnapshotVersion, (int)digest.Version), digest.Hash);
+    private const int OriginalVersion = StateHash.WholeSnapshotVersion;
+
+    /// <summary>Converts a digest to a state hash.</summary>
+    public static StateHash ToStateHash(StateDigest digest)
+    {
+        // Messages omit the original version (1), so it arrives as 0.
+        var version = Math.Max(OriginalVersion, (int)digest.Version);
+        return new StateHash(version, digest.Hash);
+    }
 
     /// <summary>Adds a hash to a response.</summary>
-    public static void Add(CompareStateResponse response, long index, StateHash hash) =>
-        (hash.Version == StateHash.WholeSnapshotVersion ? response.Digests : response.VersionedDigests).Add(CreateDigest(index, hash));
+    public static void Add(CompareStateResponse response, long index, StateHash hash)
+    {
+        var digests = hash.Version == OriginalVersion ? response.Digests : response.VersionedDigests;
+        digests.Add(CreateDigest(index, hash));
+    }
 
     /// <summary>Builds the request that makes a node check its state against the majority's hash (the verdict).</summary>
-    public static CompareStateRequest CreateVerdictRequest(long index, StateHash hash) => hash.Version == StateHash.WholeSnapshotVersion
-        ? new CompareStateRequest { Verdict = CreateDigest(index, hash) }
-        : new CompareStateRequest { VersionedVerdict = CreateDigest(index, hash) };
+    public static CompareStateRequest CreateVerdictRequest(long index, StateHash hash)
+    {
+        var digest = CreateDigest(index, hash);
+        return hash.Version == OriginalVersion
+            ? new CompareStateRequest { Verdict = digest }
+            : new CompareStateRequest { VersionedVerdict = digest };
+    }
 
-    private static StateDigest CreateDigest(long index, StateHash hash) =>
-        new() { Index = index, Hash = hash.Hash, Version = hash.Version == StateHash.WholeSnapshotVersion ? 0 : (uint)hash.Version };
+    /// <summary>Returns the majority's hash in a request, or null if the request carries none.</summary>
+    public static StateDigest? FindVerdict(CompareStateRequest request) => request.VersionedVerdict ?? request.Verdict;
+
+    private static StateDigest CreateDigest(long index, StateHash hash)
+    {
+        var digest = new StateDigest { Index = index, Hash = hash.Hash };
+        if (hash.Version != OriginalVersion)
+        {
+            digest.Version = (uint)hash.Version;
+        }
+
+        return digest;
+    }
 }

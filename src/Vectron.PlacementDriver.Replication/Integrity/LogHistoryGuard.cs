@@ -33,9 +33,14 @@ internal sealed class LogHistoryGuard
     public LogHistoryGuard(
         DataDirectory directory, SnapshotStore snapshots, RaftEngine engine, ElectionControl elections, AppendGate gate, TimeProvider time, ILogger logger)
     {
-        (this.directory, this.snapshots, this.engine) = (directory, snapshots, engine);
-        (this.elections, this.gate, this.time, this.logger) = (elections, gate, time, logger);
-        gate.ConflictFound += RecordConflict;
+        this.directory = directory;
+        this.snapshots = snapshots;
+        this.engine = engine;
+        this.elections = elections;
+        this.gate = gate;
+        this.time = time;
+        this.logger = logger;
+        gate.ConflictFound += RecordConflictAndStepDown;
         gate.ReplacingHistory += BackUpHistory;
     }
 
@@ -47,9 +52,15 @@ internal sealed class LogHistoryGuard
     public static HistoryConflict? ReadRecordedConflict(DataDirectory directory)
     {
         var path = directory.ConflictPath;
+        if (!File.Exists(path))
+        {
+            return null;
+        }
+
         try
         {
-            return File.Exists(path) ? ChecksummedFile.Read(path, ConflictFileKind, ConflictFileVersion, StorageJson.Default.HistoryConflict) : null;
+            return ChecksummedFile.Read(
+                path, ConflictFileKind, ConflictFileVersion, StorageJson.Default.HistoryConflict);
         }
         catch (DataDirectoryException e)
         {
@@ -78,7 +89,7 @@ internal sealed class LogHistoryGuard
         }
     }
 
-    private void RecordConflict(HistoryConflict conflict)
+    private void RecordConflictAndStepDown(HistoryConflict conflict)
     {
         try
         {
@@ -96,22 +107,28 @@ internal sealed class LogHistoryGuard
     {
         try
         {
-            var backupPath = DataDirectoryBackups.Create(directory, snapshots, engine.AuditTrail.LastCommittedEntryIndex);
-            // Tell the operator where the backup is.
-            IntegrityLog.HistoryKeptAside(logger, header.SnapshotIndex, engine.AuditTrail.LastEntryIndex, backupPath);
-            var isDiskShort = !snapshots.HasRoomFor((ReservedSnapshotCount * header.Length) + ReservedLogBytes);
-            foreach (var surplusPath in DataDirectoryBackups.FindSurplus(backupPath, time.GetUtcNow(), isDiskShort))
-            {
-                DurableFile.DeleteDirectory(surplusPath);
-                IntegrityLog.ReplacedStateDeleted(logger, surplusPath);
-            }
+            var log = engine.AuditTrail;
+            var backupPath = DataDirectoryBackups.Create(directory, snapshots, log.LastCommittedEntryIndex);
+            IntegrityLog.HistoryKeptAside(logger, header.SnapshotIndex, log.LastEntryIndex, backupPath);
+            DeleteSurplusBackups(backupPath, snapshotBytes: header.Length);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
+            // Without a backup, this node refuses the leader's snapshot.
             var reason = $"the log cannot be backed up before the snapshot replaces it: {e.Message}";
-            // Refuse the leader's snapshot.
             TransportLog.SnapshotNotTaken(logger, header.SnapshotIndex, reason);
             throw new RpcException(new Status(StatusCode.ResourceExhausted, reason));
+        }
+    }
+
+    private void DeleteSurplusBackups(string newestBackupPath, long snapshotBytes)
+    {
+        var reservedBytes = (ReservedSnapshotCount * snapshotBytes) + ReservedLogBytes;
+        var isDiskShort = !snapshots.HasRoomFor(reservedBytes);
+        foreach (var surplusPath in DataDirectoryBackups.FindSurplus(newestBackupPath, time.GetUtcNow(), isDiskShort))
+        {
+            DurableFile.DeleteDirectory(surplusPath);
+            IntegrityLog.ReplacedStateDeleted(logger, surplusPath);
         }
     }
 }

@@ -16,6 +16,9 @@ namespace Vectron.PlacementDriver.Replication.Integrity;
 internal sealed class Quarantine(
     RaftNode node, ReplicatedPlacement placement, StateDigests digests, ulong nodeId, ILogger logger)
 {
+    /// <summary>The index that a comparison request carries if it asks for no new hash.</summary>
+    public const long NoHashWanted = 0;
+
     private string reason = string.Empty;
 
     /// <summary>Why this node must not serve; empty if it is not quarantined.</summary>
@@ -25,9 +28,9 @@ internal sealed class Quarantine(
     public async Task<CompareStateResponse> HandleCompareStateAsync(CompareStateRequest request, ServerCallContext context)
     {
         await HashIfAppliedAsync(request.WantedIndex).WaitAsync(context.CancellationToken);
-        if ((request.VersionedVerdict ?? request.Verdict) is { } verdict)
+        if (DigestFields.FindVerdict(request) is { } majorityDigest)
         {
-            await QuarantineOnMismatchAsync(verdict.Index, DigestFields.ToStateHash(verdict));
+            await QuarantineOnMismatchAsync(majorityDigest.Index, DigestFields.ToStateHash(majorityDigest));
         }
 
         var response = new CompareStateResponse();
@@ -40,18 +43,29 @@ internal sealed class Quarantine(
     }
 
     /// <summary>
-    /// Hashes the current state if this node has applied the log up to the given index. The hash is stored under that
-    /// index, or under the index of the last applied write if that is higher. Index 0 requests no hash.
+    /// Hashes the current state if this node has applied the log up to the given index.
     /// </summary>
     public Task HashIfAppliedAsync(long index)
     {
-        // Read the applied index before the state. A new state is published before the applied index advances, so the
-        // state that is read afterwards contains every write up to that index.
-        var isApplied = index > 0 && index <= node.AppliedIndex;
-        var current = placement.Current;
+        var isHashWanted = index > NoHashWanted;
+        if (!isHashWanted)
+        {
+            return Task.CompletedTask;
+        }
 
-        // The state's AppliedIndex is that of its last write. The node's also counts entries without commands.
-        return isApplied ? digests.HashAsync(current, Math.Max(index, current.AppliedIndex)) : Task.CompletedTask;
+        if (node.AppliedIndex < index)
+        {
+            return Task.CompletedTask;
+        }
+
+        // Read the state only after the check above. A new state is published before the node's applied index advances,
+        // so this state contains every write up to the index.
+        var state = placement.Current;
+
+        // If the state already contains a later write, its hash belongs to the index of that write.
+        var lastWriteIndex = state.AppliedIndex;
+        var hashIndex = Math.Max(index, lastWriteIndex);
+        return digests.HashAsync(state, hashIndex);
     }
 
     /// <summary>
@@ -60,13 +74,20 @@ internal sealed class Quarantine(
     /// </summary>
     public async Task QuarantineOnMismatchAsync(long index, StateHash expected)
     {
-        if (!digests.RecentHashes.TryGetValue(index, out var actual) || actual.Version != expected.Version || actual == expected)
+        if (!digests.RecentHashes.TryGetValue(index, out var actual))
+        {
+            return;
+        }
+
+        var isComparable = actual.Version == expected.Version;
+        if (!isComparable || actual == expected)
         {
             return;
         }
 
         var mismatch = new StateMismatch(index, actual.Hash, expected.Hash);
-        var wasQuarantined = Interlocked.CompareExchange(ref reason, mismatch.Describe(), string.Empty).Length > 0;
+        var previousReason = Interlocked.CompareExchange(ref reason, mismatch.Describe(), comparand: string.Empty);
+        var wasQuarantined = previousReason.Length > 0;
         if (wasQuarantined)
         {
             return;

@@ -18,8 +18,12 @@ internal sealed class StateComparison(
     RaftNode node, ReplicatedPlacement placement, StateDigests digests, Quarantine quarantine, ulong nodeId, TimeSpan interval,
     TimeProvider time, ILogger logger)
 {
-    private long previousAppliedIndex;
-    private (long Index, int NodeCount) lastCompared;
+    // The index of the last write when the previous comparison began.
+    private long previousWriteIndex;
+
+    // The last match and the last undecided index that were reported. Successive comparisons see the same hashes, and
+    // these fields keep them from repeating a report.
+    private (long Index, int NodeCount) lastMatch;
     private long lastNoMajorityIndex;
 
     /// <summary>Runs until the node stops, and compares states at regular intervals while it is the leader.</summary>
@@ -46,11 +50,18 @@ internal sealed class StateComparison(
     public async Task CompareOnceAsync(CancellationToken cancellationToken)
     {
         var lastWriteIndex = placement.Current.AppliedIndex;
-        var isIdle = lastWriteIndex == Interlocked.Exchange(ref previousAppliedIndex, lastWriteIndex);
+        var earlierWriteIndex = Interlocked.Exchange(ref previousWriteIndex, lastWriteIndex);
+        var hasNewWrites = lastWriteIndex != earlierWriteIndex;
+        if (hasNewWrites)
+        {
+            // While writes arrive, the periodic hashes are enough.
+            _ = await CollectAndCompareAsync(Quarantine.NoHashWanted, cancellationToken);
+            return;
+        }
 
-        // Ask for new hashes only if nothing was written since the last comparison. Index 0 asks for none.
-        var highestIndex = await CollectAndCompareAsync(isIdle ? lastWriteIndex : 0, cancellationToken);
-        if (!isIdle || highestIndex <= placement.Current.AppliedIndex)
+        var highestIndex = await CollectAndCompareAsync(lastWriteIndex, cancellationToken);
+        var isAnotherNodeAhead = highestIndex > placement.Current.AppliedIndex;
+        if (!isAnotherNodeAhead)
         {
             return;
         }
@@ -66,41 +77,42 @@ internal sealed class StateComparison(
         _ = await CollectAndCompareAsync(highestIndex, cancellationToken);
     }
 
-    // Asks every node to hash its state at wantedIndex (0 asks for no new hash), and compares all recent hashes.
-    // Returns the highest log index for which any node has a hash.
+    // Asks every node to hash its state at wantedIndex, and compares all recent hashes. Returns the highest log index
+    // for which any node has a hash, or 0 if there are no hashes.
     private async Task<long> CollectAndCompareAsync(long wantedIndex, CancellationToken cancellationToken)
     {
         await quarantine.HashIfAppliedAsync(wantedIndex).WaitAsync(cancellationToken);
         var request = new CompareStateRequest { WantedIndex = wantedIndex };
         var peers = node.Engine.Members.Where(member => member.IsRemote).ToImmutableArray();
         var responses = await Task.WhenAll(peers.Select(peer => RequestHashesAsync(peer, request, cancellationToken)));
-        var hashesByIndexAndVersion = responses.SelectMany(response => response)
-            .Concat(digests.RecentHashes.Select(own => (NodeId: nodeId, Index: own.Key, Hash: own.Value)))
-            .ToLookup(digest => (digest.Index, digest.Hash.Version));
+        var peerHashes = responses.SelectMany(response => response);
+        var ownHashes = digests.RecentHashes.Select(own => new NodeHash(nodeId, Index: own.Key, State: own.Value));
+        var allHashes = peerHashes.Concat(ownHashes).ToList();
 
         // Only hashes with the same index and version can be compared.
-        var comparableGroups = hashesByIndexAndVersion.Where(group => group.Count() > 1).OrderBy(group => group.Key);
-        foreach (var comparable in comparableGroups)
+        var comparableGroups = allHashes.GroupBy(hash => (hash.Index, hash.State.Version)).OrderBy(group => group.Key);
+        foreach (var group in comparableGroups)
         {
-            await CompareHashesAsync(
-                comparable.Key.Index, [.. comparable.Select(each => (each.NodeId, each.Hash))], peers,
-                cancellationToken);
+            var hashes = group.ToImmutableArray();
+            if (hashes.Length > 1)
+            {
+                await CompareHashesAsync(group.Key.Index, hashes, peers, cancellationToken);
+            }
         }
 
-        return hashesByIndexAndVersion.Select(group => group.Key.Index).DefaultIfEmpty().Max();
+        return allHashes.Count == 0 ? 0 : allHashes.Max(hash => hash.Index);
     }
 
-    private static async Task<(ulong NodeId, long Index, StateHash Hash)[]> RequestHashesAsync(
+    private static async Task<NodeHash[]> RequestHashesAsync(
         PeerMember peer, CompareStateRequest request, CancellationToken cancellationToken)
     {
         try
         {
             var response = await peer.Channel!.CompareStateAsync(request, cancellationToken);
-            return
-            [
-                .. response.Digests.Concat(response.VersionedDigests)
-                    .Select(digest => (peer.Identity.NodeId, digest.Index, DigestFields.ToStateHash(digest))),
-            ];
+            return response.Digests
+                .Concat(response.VersionedDigests)
+                .Select(digest => new NodeHash(peer.Identity.NodeId, digest.Index, DigestFields.ToStateHash(digest)))
+                .ToArray();
         }
         catch (Exception e) when (e is RpcException or ObjectDisposedException)
         {
@@ -111,33 +123,58 @@ internal sealed class StateComparison(
     }
 
     private async Task CompareHashesAsync(
-        long index, ImmutableArray<(ulong NodeId, StateHash Hash)> hashes, ImmutableArray<PeerMember> peers, CancellationToken cancellationToken)
+        long index,
+        ImmutableArray<NodeHash> hashes,
+        ImmutableArray<PeerMember> peers,
+        CancellationToken cancellationToken)
     {
-        var groups = hashes.GroupBy(each => each.Hash).OrderByDescending(group => group.Count()).ToList();
+        var groups = hashes.GroupBy(hash => hash.State).ToList();
         if (groups.Count == 1)
         {
-            RecordMatch(index, hashes.Length);
+            ReportMatchIfNew(index, hashes.Length);
             return;
         }
 
-        // If no hash is shared by a majority, it is impossible to tell which nodes are wrong.
         var memberCount = peers.Length + 1;
-        if (groups[0].Count() * 2 <= memberCount)
+        var majority = (memberCount / 2) + 1;
+        var largestGroup = groups.MaxBy(group => group.Count())!;
+        if (largestGroup.Count() < majority)
         {
-            if (Interlocked.Exchange(ref lastNoMajorityIndex, index) != index)
-            {
-                IntegrityLog.Undecided(logger, index, string.Join(", ", hashes.Select(each => $"node {each.NodeId} {each.Hash.Hash}")));
-            }
-
+            // It is impossible to tell which nodes are wrong.
+            ReportNoMajorityIfNew(index, hashes);
             return;
         }
 
-        var expected = groups[0].Key;
-        foreach (var (differingNodeId, hash) in hashes.Where(each => each.Hash != expected))
+        var expected = largestGroup.Key;
+        foreach (var differing in hashes.Where(hash => hash.State != expected))
         {
-            IntegrityLog.Differs(logger, differingNodeId, index, hash.Hash, expected.Hash);
-            ReplicationMetrics.StateMismatches.Add(1, new KeyValuePair<string, object?>("node", differingNodeId));
-            await NotifyDifferingNodeAsync(differingNodeId, index, expected, peers, cancellationToken);
+            IntegrityLog.Differs(logger, differing.NodeId, index, differing.State.Hash, expected.Hash);
+            ReplicationMetrics.StateMismatches.Add(1, ReplicationMetrics.Tag("node", differing.NodeId));
+            await NotifyDifferingNodeAsync(differing.NodeId, index, expected, peers, cancellationToken);
+        }
+    }
+
+    private void ReportMatchIfNew(long index, int nodeCount)
+    {
+        var isLaterIndex = index > lastMatch.Index;
+
+        // A node that was lagging can join a later comparison of the same index.
+        var hasMoreNodes = index == lastMatch.Index && nodeCount > lastMatch.NodeCount;
+        if (isLaterIndex || hasMoreNodes)
+        {
+            lastMatch = (index, nodeCount);
+            ReplicationMetrics.StateMatches.Add(1);
+            IntegrityLog.Equal(logger, index, nodeCount);
+        }
+    }
+
+    private void ReportNoMajorityIfNew(long index, ImmutableArray<NodeHash> hashes)
+    {
+        var lastReportedIndex = Interlocked.Exchange(ref lastNoMajorityIndex, index);
+        if (lastReportedIndex != index)
+        {
+            var descriptions = hashes.Select(hash => $"node {hash.NodeId} {hash.State.Hash}");
+            IntegrityLog.Undecided(logger, index, string.Join(", ", descriptions));
         }
     }
 
@@ -158,15 +195,6 @@ internal sealed class StateComparison(
         }
     }
 
-    // The same index can match again with a higher node count, because a node that was lagging takes part in a later
-    // comparison.
-    private void RecordMatch(long index, int nodeCount)
-    {
-        if ((index, nodeCount).CompareTo(lastCompared) > 0)
-        {
-            lastCompared = (index, nodeCount);
-            ReplicationMetrics.StateMatches.Add(1);
-            IntegrityLog.Equal(logger, index, nodeCount);
-        }
-    }
+    /// <summary>The hash of one node's state after the log entry at an index.</summary>
+    private readonly record struct NodeHash(ulong NodeId, long Index, StateHash State);
 }

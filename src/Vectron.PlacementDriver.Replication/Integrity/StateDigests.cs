@@ -36,15 +36,17 @@ internal sealed class StateDigests
     /// <summary>Called after each applied entry. Starts hashing if a new period has begun; never blocks.</summary>
     public void OnApplied(PlacementSnapshot before, PlacementSnapshot after)
     {
-        if (before.ClockUnixMs / PeriodMs != after.ClockUnixMs / PeriodMs)
+        var periodBefore = before.ClockUnixMs / PeriodMs;
+        var periodAfter = after.ClockUnixMs / PeriodMs;
+        if (periodAfter != periodBefore)
         {
             _ = HashAsync(after, after.AppliedIndex);
         }
     }
 
     /// <summary>
-    /// Hashes a state in the background. If another state is being hashed, skips this state and returns the running
-    /// task instead.
+    /// Hashes a state in the background, unless the index already has a hash or another state is being hashed. Always
+    /// returns the task that was started last.
     /// </summary>
     /// <param name="snapshot">The state after the log entry at <paramref name="index"/>.</param>
     /// <param name="index">The log index under which the hash is stored.</param>
@@ -52,7 +54,8 @@ internal sealed class StateDigests
     {
         lock (sync)
         {
-            if (!recentHashes.ContainsKey(index) && hashingTask.IsCompleted)
+            var needsHash = !recentHashes.ContainsKey(index);
+            if (needsHash && hashingTask.IsCompleted)
             {
                 hashingTask = Task.Run(() => ComputeAndStoreHash(snapshot, index));
             }
@@ -69,7 +72,8 @@ internal sealed class StateDigests
             recentHashes = recentHashes.SetItem(index, hash);
             while (recentHashes.Count > MaxHashes)
             {
-                recentHashes = recentHashes.Remove(recentHashes.Keys.First());
+                var oldestIndex = recentHashes.Keys.First();
+                recentHashes = recentHashes.Remove(oldestIndex);
             }
         }
     }
