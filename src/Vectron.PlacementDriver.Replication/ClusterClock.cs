@@ -16,6 +16,8 @@ public sealed class ClusterClock(TimeProvider time, Func<long> getStateUnixMs)
     private const int SlowdownDivisor = 10;
 
     private readonly Lock sync = new();
+
+    // The previous reading of this clock, and the monotonic timestamp at which it was taken. NowUnixMs updates both.
     private long lastTicks = DateTimeOffset.UnixEpoch.Ticks;
     private long lastTimestamp = time.GetTimestamp();
 
@@ -30,12 +32,21 @@ public sealed class ClusterClock(TimeProvider time, Func<long> getStateUnixMs)
             {
                 var timestamp = time.GetTimestamp();
                 var elapsedTicks = time.GetElapsedTime(lastTimestamp, timestamp).Ticks;
-                var slowedTicks = lastTicks + elapsedTicks - (elapsedTicks / SlowdownDivisor);
-                var stateTicks = DateTimeOffset.UnixEpoch.Ticks + (getStateUnixMs() * TimeSpan.TicksPerMillisecond);
-                lastTicks = Math.Max(Math.Max(time.GetUtcNow().UtcTicks, slowedTicks), stateTicks);
+
+                var slowdownTicks = elapsedTicks / SlowdownDivisor;
+                var slowedClockTicks = lastTicks + elapsedTicks - slowdownTicks;
+                var stateTicks = ToTicks(getStateUnixMs());
+                var wallClockTicks = time.GetUtcNow().UtcTicks;
+
+                lastTicks = Math.Max(Math.Max(wallClockTicks, slowedClockTicks), stateTicks);
                 lastTimestamp = timestamp;
-                return (lastTicks - DateTimeOffset.UnixEpoch.Ticks) / TimeSpan.TicksPerMillisecond;
+                return ToUnixMs(lastTicks);
             }
         }
     }
+
+    private static long ToTicks(long unixMs) =>
+        DateTimeOffset.UnixEpoch.Ticks + (unixMs * TimeSpan.TicksPerMillisecond);
+
+    private static long ToUnixMs(long ticks) => (ticks - DateTimeOffset.UnixEpoch.Ticks) / TimeSpan.TicksPerMillisecond;
 }

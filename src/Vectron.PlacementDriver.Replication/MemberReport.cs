@@ -50,4 +50,7 @@ public sealed record MemberReport(ulong NodeId, string RaftAddress, string Incar
 
     /// <summary>Recent problems that an operator has to fix, one sentence each.</summary>
     public ImmutableArray<string> Notices { get; init; } = [];
+
+    /// <summary>Whether the member has answered, and reports nothing that it is waiting for.</summary>
+    internal bool IsServing() => Status is { WaitingFor: "" };
 }

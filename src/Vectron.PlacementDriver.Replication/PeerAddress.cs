@@ -33,12 +33,24 @@ public readonly record struct PeerAddress
     /// <returns>False if the host is missing or invalid, or the port is not between 1 and 65535.</returns>
     public static bool TryParse(string? text, out PeerAddress address)
     {
-        var (host, port) = AddressParser.Split(text ?? "");
-        var isBracketed = host is ['[', .., ']'];
-        host = isBracketed ? host[1..^1] : host;
-        var isValid = port > 0 && (isBracketed ? IsIpv6Address(host) : IsNameOrIpv4Address(host));
-        address = isValid ? new PeerAddress(host.ToLowerInvariant(), port) : default;
-        return isValid;
+        address = default;
+        var (hostText, port) = AddressParser.Split(text ?? "");
+        var hasValidPort = port > 0;
+        if (!hasValidPort)
+        {
+            return false;
+        }
+
+        var isBracketed = hostText is ['[', .., ']'];
+        var host = isBracketed ? hostText[1..^1] : hostText;
+        var hasValidHost = isBracketed ? IsIpv6Address(host) : IsNameOrIpv4Address(host);
+        if (!hasValidHost)
+        {
+            return false;
+        }
+
+        address = new PeerAddress(host.ToLowerInvariant(), port);
+        return true;
     }
 
     /// <summary>Parses <c>host:port</c>.</summary>
@@ -49,6 +61,7 @@ public readonly record struct PeerAddress
     /// <inheritdoc />
     public override string ToString()
     {
+        // Only the default value of this struct has no host.
         if (Host is null)
         {
             return string.Empty;
@@ -58,11 +71,15 @@ public readonly record struct PeerAddress
         return string.Create(CultureInfo.InvariantCulture, $"{host}:{Port}");
     }
 
-    private static bool IsIpv6Address(string host) => IPAddress.TryParse(host, out var ip) && ip.AddressFamily == AddressFamily.InterNetworkV6;
+    private static bool IsIpv6Address(string host) =>
+        IPAddress.TryParse(host, out var ip) && ip.AddressFamily == AddressFamily.InterNetworkV6;
 
-    private static bool IsNameOrIpv4Address(string host) => host.Length <= MaxNameLength
-        && host.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.' or '_')
+    private static bool IsNameOrIpv4Address(string host) =>
+        host.Length <= MaxNameLength
+        && host.All(IsNameCharacter)
         && Uri.CheckHostName(host) is not UriHostNameType.Unknown;
+
+    private static bool IsNameCharacter(char c) => char.IsAsciiLetterOrDigit(c) || c is '-' or '.' or '_';
 
     /// <summary>Serializes an address as a JSON string.</summary>
     internal sealed class JsonStringConverter : JsonConverter<PeerAddress>

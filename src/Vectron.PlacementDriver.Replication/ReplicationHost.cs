@@ -48,49 +48,47 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         TimeProvider time)
     {
         this.placement = placement;
+        this.node = node;
         this.time = time;
         addOperatorNotice = options.AddOperatorNotice;
 
         // At shutdown, wait for the leadership transfer only long enough for one election. If the whole cluster is
         // stopping, no node will take over.
         transferTimeout = options.Timings.ElectionTimeoutMax * 2;
-        maxElectionTime = transferTimeout > ProposalBatcher.LeaderWaitTimeout ? transferTimeout : ProposalBatcher.LeaderWaitTimeout;
+        var leaderWaitTimeout = ProposalBatcher.LeaderWaitTimeout;
+        maxElectionTime = transferTimeout > leaderWaitTimeout ? transferTimeout : leaderWaitTimeout;
+
+        // These parts watch the node's health.
         leaderMonitor = new LeaderMonitor(time);
-        this.node = node;
         var logger = loggerFactory.CreateLogger<ReplicationHost>();
         quarantine = new Quarantine(node, placement, digests, options.NodeId, logger);
         comparison = new StateComparison(
             node, placement, digests, quarantine, options.NodeId, options.StateComparisonInterval, time, logger);
         unreachableLeader = new UnreachableLeaderMonitor(node, options.Timings, time, logger);
         statusReporter = new StatusReporter(node, quarantine, unreachableLeader, options.NodeId);
+
+        // These parts query and change the members.
         survey = new MemberSurvey(node, statusReporter, unreachableLeader, options, time);
         Members = new MemberAdministration(node, survey, options.InitialMembers, GetFeatureLevel);
         memberChanges = new MemberChangeRouter(node, Members);
         wipedMemberMonitor = new WipedMemberMonitor(node, survey, Members, time, logger);
+
         node.Engine.LeadershipChanged += () => leaderMonitor.NotifyLeaderChanged(node.Leader is not null);
         placement.ClusterUidCallback = node.Directory.BindToCluster;
 
+        // These parts serve writes and reads.
         clock = new ClusterClock(time, () => placement.Current.ClockUnixMs);
         heartbeats = new SteadyHeartbeatHandler(node, () => placement.Current, clock, BufferedHeartbeats, time);
         var committer = new BatchCommitter(node, clock, () => placement.Current, BufferedHeartbeats);
         var readIndexHandler = new ReadIndexHandler(node);
-        var router = new ProposalRouter(node, committer, new ProposalForwarder(node, leaderMonitor, GetFeatureLevel), () => statusReporter.UnavailableReason);
+        var forwarder = new ProposalForwarder(node, leaderMonitor, GetFeatureLevel);
+        var router = new ProposalRouter(node, committer, forwarder, () => statusReporter.UnavailableReason);
         queue = new ProposalQueue(options.MaxQueue, time);
         batcher = new ProposalBatcher(queue, router, leaderMonitor, time, logger);
         barrier = new ReadBarrier(node, placement, leaderMonitor, () => statusReporter.UnavailableReason, time);
 
         gauges = new ReplicationGauges(node, queue, options.DataDirectory);
-
-        var proposalHandler = new ForwardedProposalHandler(committer, heartbeats);
-        node.PeerHandlers.Propose = (request, context) => proposalHandler.HandleAsync(request, context.CancellationToken);
-        node.PeerHandlers.ChangeMembers = memberChanges.HandleForwardedAsync;
-        node.PeerHandlers.Describe = survey.Describe;
-        node.PeerHandlers.CompareState = quarantine.HandleCompareStateAsync;
-        // The witness holds the id and term of the follower that asks.
-        node.PeerHandlers.ReadIndex = async (witness, context) => new ReadIndexResponse
-        {
-            CommitIndex = await readIndexHandler.GetForFollowerAsync(witness, context.CancellationToken),
-        };
+        RegisterPeerHandlers(new ForwardedProposalHandler(committer, heartbeats), readIndexHandler);
     }
 
     /// <summary>The random id of this node's data directory, 32 lower-case hex digits.</summary>
@@ -146,8 +144,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         node.Loops.Start(nameof(StateComparison), comparison.RunAsync);
         node.Loops.Start(nameof(WipedMemberMonitor), wipedMemberMonitor.RunAsync);
         node.Loops.Start(nameof(UnreachableLeaderMonitor), unreachableLeader.RunAsync);
-        node.Loops.Start(nameof(LostFileMonitor), stoppingToken =>
-            node.Files.RunAsync(() => statusReporter.BlockedReason.Length == 0, addOperatorNotice, stoppingToken));
+        node.Loops.Start(nameof(LostFileMonitor), MonitorLostFilesAsync);
     }
 
     /// <summary>
@@ -164,12 +161,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     /// <summary>Finishes the waiting writes, transfers leadership if possible, and stops taking part in the cluster.</summary>
     public Task StopAsync(CancellationToken cancellationToken) => ShutdownSteps.RunAsync(
         () => batcher.StopAsync(cancellationToken),
-        async () =>
-        {
-            using var timeout = new CancellationTokenSource(transferTimeout, time);
-            using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-            await node.LeadershipTransfer.TransferBeforeShutdownAsync(linked.Token);
-        },
+        () => TransferLeadershipBeforeShutdownAsync(cancellationToken),
         () => node.StopAsync(cancellationToken));
 
     /// <inheritdoc/>
@@ -190,7 +182,8 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
             return heartbeatResult;
         }
 
-        using var pending = queue.Enqueue(new Proposal(Guid.CreateVersion7(), command, key), span, deadline, cancellationToken);
+        var proposal = new Proposal(Guid.CreateVersion7(), command, key);
+        using var pending = queue.Enqueue(proposal, span, deadline, cancellationToken);
         var applied = await pending.Completion;
         return new CommittedCommand(applied.Outcome, placement.Current);
     }
@@ -217,7 +210,8 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         // The dependency injection container disposes the host twice, because it is registered as two service types.
-        if (Interlocked.Exchange(ref isDisposed, true))
+        var wasDisposed = Interlocked.Exchange(ref isDisposed, true);
+        if (wasDisposed)
         {
             return;
         }
@@ -231,6 +225,30 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
 
     private int GetFeatureLevel() => placement.Current.FeatureLevel;
 
+    private void RegisterPeerHandlers(ForwardedProposalHandler proposalHandler, ReadIndexHandler readIndexHandler)
+    {
+        var handlers = node.PeerHandlers;
+        handlers.Propose = (request, context) => proposalHandler.HandleAsync(request, context.CancellationToken);
+        handlers.ChangeMembers = memberChanges.HandleForwardedAsync;
+        handlers.Describe = survey.DescribeThisNode;
+        handlers.CompareState = quarantine.HandleCompareStateAsync;
+        handlers.ReadIndex = async (follower, context) =>
+        {
+            var commitIndex = await readIndexHandler.GetForFollowerAsync(follower, context.CancellationToken);
+            return new ReadIndexResponse { CommitIndex = commitIndex };
+        };
+    }
+
+    private Task MonitorLostFilesAsync(CancellationToken stoppingToken) =>
+        node.Files.RunAsync(isTrusted: () => !statusReporter.IsBlocked, addOperatorNotice, stoppingToken);
+
+    private async Task TransferLeadershipBeforeShutdownAsync(CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(transferTimeout, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        await node.LeadershipTransfer.TransferBeforeShutdownAsync(linked.Token);
+    }
+
     // A worker that is starting has only 5 s to try all nodes, so an unavailable node must fail calls at once. The only
     // exception is an election in progress, which is worth waiting for.
     private void ThrowIfUnavailable()
@@ -240,12 +258,13 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
             throw new ReplicationException(ReplicationFailure.Unavailable, blockedReason);
         }
 
-        if (statusReporter.NotStartedReason is { Length: > 0 } notStartedReason)
+        if (statusReporter.FirstStartProblem is { Length: > 0 } firstStartProblem)
         {
-            throw new ReplicationException(ReplicationFailure.Unavailable, notStartedReason);
+            throw new ReplicationException(ReplicationFailure.Unavailable, firstStartProblem);
         }
 
-        if (leaderMonitor.IsLeaderlessFor(maxElectionTime) || unreachableLeader.Problem.Length > 0)
+        var isElectionOverdue = leaderMonitor.IsLeaderlessFor(maxElectionTime);
+        if (isElectionOverdue || unreachableLeader.HasProblem)
         {
             throw new ReplicationException(ReplicationFailure.Unavailable, statusReporter.UnavailableReason);
         }

@@ -124,32 +124,31 @@ public static class ReplicationMetrics
     /// </summary>
     public static void PublishInitialValues()
     {
-        foreach (var counter in new[]
-        {
-            QueueFullRejections, SteadyHeartbeats, AppendsReceived, StaleAppends, DuplicateEntriesSkipped, LeaderChanges, ElectionsWon, SnapshotsSaved,
-            SnapshotsFailed, SnapshotsSent, SnapshotsInstalled, StateMatches, StateMismatches, Quarantines, SlowWrites,
-        })
+        Counter<long>[] counters =
+        [
+            QueueFullRejections, SteadyHeartbeats, AppendsReceived, StaleAppends, DuplicateEntriesSkipped,
+            LeaderChanges, ElectionsWon, SnapshotsSaved, SnapshotsFailed, SnapshotsSent, SnapshotsInstalled,
+            StateMatches, StateMismatches, Quarantines, SlowWrites,
+        ];
+        foreach (var counter in counters)
         {
             counter.Add(0);
         }
 
-        foreach (var result in (ReadOnlySpan<string>)["applied", "unknown", "refused"])
-        {
-            Proposals.Add(0, Tag("result", result));
-        }
-
-        foreach (var outcome in (ReadOnlySpan<string>)["accepted", "rejected"])
-        {
-            Commands.Add(0, Tag("outcome", outcome));
-        }
-
-        foreach (var askedBy in (ReadOnlySpan<string>)["here", "followers"])
-        {
-            Reads.Add(0, Tag("asked_by", askedBy));
-        }
+        PublishZeros(Proposals, tagName: "result", ["applied", "unknown", "refused"]);
+        PublishZeros(Commands, tagName: "outcome", ["accepted", "rejected"]);
+        PublishZeros(Reads, tagName: "asked_by", ["here", "followers"]);
     }
 
     internal static KeyValuePair<string, object?> Tag(string name, object value) => new(name, value);
+
+    private static void PublishZeros(Counter<long> counter, string tagName, ReadOnlySpan<string> tagValues)
+    {
+        foreach (var tagValue in tagValues)
+        {
+            counter.Add(0, Tag(tagName, tagValue));
+        }
+    }
 
     private static Counter<long> CreateCounter(string name, string unit, string description) =>
         Meter.CreateCounter<long>(name, unit, description);

@@ -96,9 +96,13 @@ public sealed record ReplicationOptions
         var ids = InitialMembers.Select(member => member.NodeId).ToHashSet();
         var addresses = InitialMembers.Select(member => member.Address).ToHashSet();
         var hasDuplicates = ids.Count != InitialMembers.Length || addresses.Count != InitialMembers.Length;
-        if (hasDuplicates || !ids.Contains(NodeId) || ids.Contains(0))
+        var lacksThisNode = !ids.Contains(NodeId);
+        var hasInvalidId = ids.Contains(0);
+        if (hasDuplicates || lacksThisNode || hasInvalidId)
         {
-            throw new ArgumentException($"initial members {string.Join(',', InitialMembers)} must list each node and address only once, and must include node {NodeId}");
+            var members = string.Join(',', InitialMembers);
+            throw new ArgumentException(
+                $"initial members {members} must list each node and address only once, and must include node {NodeId}");
         }
 
         if (ids.Count is not (1 or 3 or 5))

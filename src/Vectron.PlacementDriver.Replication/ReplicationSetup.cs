@@ -30,10 +30,13 @@ public static class ReplicationSetup
             service.MaxSendMessageSize = null;
         });
         return services
-            .AddSingleton(provider => ReplicationHost.Open(
-                completeOptions?.Invoke(provider, options) ?? options,
-                provider.GetRequiredService<ILoggerFactory>(),
-                provider.GetRequiredService<TimeProvider>()))
+            .AddSingleton(provider =>
+            {
+                var completedOptions = completeOptions?.Invoke(provider, options) ?? options;
+                var loggerFactory = provider.GetRequiredService<ILoggerFactory>();
+                var time = provider.GetRequiredService<TimeProvider>();
+                return ReplicationHost.Open(completedOptions, loggerFactory, time);
+            })
             .AddSingleton<IReplicationHost>(provider => provider.GetRequiredService<ReplicationHost>())
             .AddSingleton(provider => provider.GetRequiredService<ReplicationHost>().PeerServer);
     }

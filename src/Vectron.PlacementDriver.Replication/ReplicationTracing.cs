@@ -24,8 +24,19 @@ public static class ReplicationTracing
     /// <summary>
     /// Starts the follower's span for an append, or returns null if the leader sent no trace context.
     /// </summary>
-    internal static Activity? StartReceiveSpan(string traceparent, int entryCount) =>
-        traceparent.Length > 0 && ActivityContext.TryParse(traceparent, traceState: null, isRemote: true, out var senderContext)
-            ? Source.StartActivity("take entries", ActivityKind.Server, senderContext)?.SetTag("vectron.entries", entryCount)
-            : null;
+    internal static Activity? StartReceiveSpan(string traceparent, int entryCount)
+    {
+        if (traceparent.Length == 0)
+        {
+            return null;
+        }
+
+        if (!ActivityContext.TryParse(traceparent, traceState: null, isRemote: true, out var senderContext))
+        {
+            return null;
+        }
+
+        var span = Source.StartActivity("take entries", ActivityKind.Server, senderContext);
+        return span?.SetTag("vectron.entries", entryCount);
+    }
 }

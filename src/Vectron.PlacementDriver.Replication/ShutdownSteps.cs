@@ -21,9 +21,14 @@ internal static class ShutdownSteps
             }
         }
 
-        if (failures.Count > 0)
+        if (failures.Count == 1)
         {
-            ExceptionDispatchInfo.Throw(failures is [var only] ? only : new AggregateException(failures));
+            ExceptionDispatchInfo.Throw(failures[0]);
+        }
+
+        if (failures.Count > 1)
+        {
+            throw new AggregateException(failures);
         }
     }
 }

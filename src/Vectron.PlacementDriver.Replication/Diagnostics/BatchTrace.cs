@@ -25,12 +25,21 @@ internal static class BatchTrace
             return null;
         }
 
-        var links = batch
-            .Where(pending => pending.TraceSpan is { } trace && trace != parentSpan)
-            .Take(MaxLinks)
-            .Select(pending => new ActivityLink(pending.TraceSpan!.Context));
-        return ReplicationTracing.Source
-            .StartActivity("send batch", ActivityKind.Internal, parentSpan.Context, links: links)?
-            .SetTag("vectron.proposals", batch.Count);
+        var links = CreateLinksToOtherSpans(batch, parentSpan).Take(MaxLinks);
+        var span = ReplicationTracing.Source.StartActivity(
+            "send batch", ActivityKind.Internal, parentSpan.Context, links: links);
+        return span?.SetTag("vectron.proposals", batch.Count);
+    }
+
+    private static IEnumerable<ActivityLink> CreateLinksToOtherSpans(List<PendingProposal> batch, Activity parentSpan)
+    {
+        foreach (var pending in batch)
+        {
+            var span = pending.TraceSpan;
+            if (span is not null && span != parentSpan)
+            {
+                yield return new ActivityLink(span.Context);
+            }
+        }
     }
 }

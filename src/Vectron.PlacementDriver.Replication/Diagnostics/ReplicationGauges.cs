@@ -31,7 +31,7 @@ internal sealed class ReplicationGauges : IDisposable
         meter.CreateObservableGauge(
             "vectron.pd.snapshot.index", () => node.SnapshotIndex, "{entry}", "The last entry that the newest snapshot contains.");
         meter.CreateObservableGauge(
-            "vectron.pd.snapshot.size", () => node.Snapshots.Current?.SizeBytes ?? 0, "By", "Size of the newest snapshot's file.");
+            "vectron.pd.snapshot.size", GetSnapshotBytes, "By", "Size of the newest snapshot's file.");
         meter.CreateObservableGauge(
             "vectron.pd.disk.free", GetFreeDiskBytes, "By", "Free space on the file system that holds the data directory.");
         meter.CreateObservableGauge(
@@ -44,14 +44,26 @@ internal sealed class ReplicationGauges : IDisposable
     // Only a leader calls its peers regularly.
     private IEnumerable<PeerMember> Peers => node.IsLeader ? node.Engine.Members.Where(member => member.IsRemote) : [];
 
-    private IEnumerable<Measurement<int>> MeasureReachability() =>
-        Peers.Select(peer => new Measurement<int>(peer.IsResponding ? 1 : 0, CreatePeerTag(peer)));
+    private IEnumerable<Measurement<int>> MeasureReachability()
+    {
+        foreach (var peer in Peers)
+        {
+            var reachability = peer.IsResponding ? 1 : 0;
+            yield return new Measurement<int>(reachability, CreatePeerTag(peer));
+        }
+    }
 
     private IEnumerable<Measurement<long>> MeasureLag()
     {
         var lastIndex = node.LastIndex;
-        return Peers.Select(peer => new Measurement<long>(Math.Max(0, lastIndex - peer.MatchIndex), CreatePeerTag(peer)));
+        foreach (var peer in Peers)
+        {
+            var missingEntryCount = Math.Max(0, lastIndex - peer.MatchIndex);
+            yield return new Measurement<long>(missingEntryCount, CreatePeerTag(peer));
+        }
     }
+
+    private long GetSnapshotBytes() => node.Snapshots.Current?.SizeBytes ?? 0;
 
     private long GetFreeDiskBytes() => new Volume(directory).FreeBytes;
 

@@ -8,12 +8,46 @@ namespace Vectron.PlacementDriver.Replication.Diagnostics;
 /// <summary>Reports this node's role and why it is not serving, for operators and health checks.</summary>
 internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, UnreachableLeaderMonitor unreachableLeader, ulong nodeId)
 {
-    /// <summary>Returns this node's current status.</summary>
-    public RaftNodeStatus GetStatus() => new(
-        nodeId, Role, node.Term, LeaderNodeId: node.Leader?.Identity.NodeId ?? 0,
-        node.LastIndex, node.CommitIndex, node.AppliedIndex, NotServingReason);
+    /// <summary>
+    /// Why this node is blocked, which means that it cannot serve until an operator intervenes. Empty if it is not.
+    /// </summary>
+    public string BlockedReason
+    {
+        get
+        {
+            if (node.History.ConflictReason is { Length: > 0 } conflict)
+            {
+                return conflict;
+            }
 
-    /// <summary>Why this node cannot serve now; empty when it can.</summary>
+            if (quarantine.Reason is { Length: > 0 } quarantineReason)
+            {
+                return quarantineReason;
+            }
+
+            if (node.Local.CopyReason is { } copiedDirectoryReason)
+            {
+                return copiedDirectoryReason;
+            }
+
+            if (node.Engine.WasRemoved)
+            {
+                return "this node was removed from the cluster: stop it";
+            }
+
+            if (!node.Local.IsAdmitted && HasMemberList)
+            {
+                return "this node is not a member of the cluster: add it with 'vectron-pd members add', or stop it";
+            }
+
+            return "";
+        }
+    }
+
+    /// <summary>Whether this node cannot serve until an operator intervenes.</summary>
+    public bool IsBlocked => BlockedReason.Length > 0;
+
+    /// <summary>Why this node cannot serve now, including causes that pass by themselves; empty when it can.</summary>
     public string NotServingReason
     {
         get
@@ -41,7 +75,7 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
             if (node.Leader is null)
             {
                 return "no leader is known: an election is in progress, or a majority of the nodes cannot be reached"
-                    + AddressMismatchHint + node.Local.ListenerHint;
+                    + GetAddressMismatchHint() + node.Local.ListenerHint;
             }
 
             if (unreachableLeader.Problem is { Length: > 0 } leaderProblem)
@@ -49,53 +83,18 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
                 return leaderProblem;
             }
 
+            // This text is empty unless the last snapshot could not be written.
             return node.StateMachine.SnapshotProblem;
         }
     }
 
-    /// <summary>Why this node cannot serve until an operator intervenes; empty if no intervention is needed.</summary>
-    public string BlockedReason
-    {
-        get
-        {
-            if (node.History.ConflictReason is { Length: > 0 } conflict)
-            {
-                return conflict;
-            }
+    /// <summary>
+    /// What keeps this node from joining the cluster at its first start. Empty until a problem is found, and again once
+    /// the node is admitted.
+    /// </summary>
+    public string FirstStartProblem => node.Local.IsAdmitted ? "" : node.FirstStart.Problem;
 
-            if (quarantine.Reason is { Length: > 0 } quarantineReason)
-            {
-                return quarantineReason;
-            }
-
-            if (node.Local.CopyReason is { } copiedDirectoryReason)
-            {
-                return copiedDirectoryReason;
-            }
-
-            if (node.Engine.WasRemoved)
-            {
-                return "this node was removed from the cluster: stop it";
-            }
-
-            if (node.Local is { IsAdmitted: false, Members.Version: not MemberListStore.NoVersion })
-            {
-                return "this node is not a member of the cluster: add it with 'vectron-pd members add', or stop it";
-            }
-
-            return "";
-        }
-    }
-
-    /// <summary>Why this node is still waiting to join the cluster; empty once it has been admitted.</summary>
-    public string NotStartedReason => node.Local.IsAdmitted ? "" : node.FirstStart.Problem;
-
-    private string AddressMismatchHint => node.Local.FormerAddress is { } formerAddress
-        ? $"; the other nodes expect this node at {formerAddress}, but it runs at {node.Local.Identity.Address}: restart it at the old address, "
-            + "or list the current address of every member in -initial-members on all nodes and restart them. That needs no leader"
-        : "";
-
-    /// <summary>The reason to give a caller whose request timed out.</summary>
+    /// <summary>The reason to give a caller whose request could not be served. It is never empty.</summary>
     public string UnavailableReason => NotServingReason is { Length: > 0 } reason
         ? reason
         : "the leader cannot be reached, or it cannot reach a majority of the nodes; try again, or try another node";
@@ -105,7 +104,8 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
     {
         get
         {
-            if (node.Failure.IsCompleted || BlockedReason.Length > 0 || !node.Local.IsAdmitted)
+            var hasFailed = node.Failure.IsCompleted;
+            if (hasFailed || IsBlocked || !node.Local.IsAdmitted)
             {
                 return RaftRole.Stopped;
             }
@@ -117,5 +117,25 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
 
             return node.Leader is null ? RaftRole.Candidate : RaftRole.Follower;
         }
+    }
+
+    private bool HasMemberList => node.Local.Members.Version != MemberListStore.NoVersion;
+
+    private ulong LeaderIdOrZero => node.Leader?.Identity.NodeId ?? 0;
+
+    /// <summary>Returns this node's current status.</summary>
+    public RaftNodeStatus GetStatus() => new(
+        nodeId, Role, node.Term, LeaderIdOrZero, node.LastIndex, node.CommitIndex, node.AppliedIndex, NotServingReason);
+
+    private string GetAddressMismatchHint()
+    {
+        if (node.Local.FormerAddress is not { } formerAddress)
+        {
+            return "";
+        }
+
+        return $"; the other nodes expect this node at {formerAddress}, but it runs at {node.Local.Identity.Address}: "
+            + "restart it at the old address, or list the current address of every member in -initial-members on all "
+            + "nodes and restart them. That needs no leader";
     }
 }

@@ -16,8 +16,10 @@ internal sealed class TracedEntries
 
     private readonly Lock sync = new();
     private readonly (long Index, ActivityContext Context)[] ring = new (long, ActivityContext)[Capacity];
-    private long newestIndex;
     private int nextSlot;
+
+    // The highest index that was ever added. Add writes it under the lock, and lookups read it without the lock.
+    private long newestIndex;
 
     /// <summary>Adds an appended entry that belongs to a trace.</summary>
     public void Add(long index, ActivityContext context)
@@ -37,45 +39,60 @@ internal sealed class TracedEntries
     /// </summary>
     public Activity? StartAppendSpan(long prevIndex, int count, ulong peerId)
     {
-        if (count == 0 || Volatile.Read(ref newestIndex) <= prevIndex)
+        if (count == 0)
         {
             return null;
         }
 
-        if (!TryFindTraces(prevIndex, count, out var parent, out var links))
+        var firstIndex = prevIndex + 1;
+        var lastIndex = prevIndex + count;
+        var areAllTracedEntriesOlder = Volatile.Read(ref newestIndex) < firstIndex;
+        if (areAllTracedEntriesOlder)
+        {
+            return null;
+        }
+
+        if (!TryFindTraces(firstIndex, lastIndex, out var parent, out var links))
         {
             return null;
         }
 
         var span = ReplicationTracing.Source.StartActivity("append to peer", ActivityKind.Internal, parent, links: links);
-        return span?.SetTag("vectron.peer", peerId).SetTag("vectron.index.first", prevIndex + 1).SetTag("vectron.entries", count);
+        span?.SetTag("vectron.peer", peerId);
+        span?.SetTag("vectron.index.first", firstIndex);
+        span?.SetTag("vectron.entries", count);
+        return span;
     }
 
     // A span has only one parent. The first trace that is found becomes the parent, and the other traces become links.
-    private bool TryFindTraces(long prevIndex, int count, out ActivityContext parent, out List<ActivityLink>? links)
+    private bool TryFindTraces(
+        long firstIndex, long lastIndex, out ActivityContext parent, out List<ActivityLink>? links)
     {
-        (parent, links) = (default, null);
-        var found = false;
+        parent = default;
+        links = null;
+        var hasParent = false;
         lock (sync)
         {
             foreach (var (index, context) in ring)
             {
-                if (index <= prevIndex || index > prevIndex + count)
+                if (index < firstIndex || index > lastIndex)
                 {
                     continue;
                 }
 
-                if (found)
+                if (hasParent)
                 {
-                    (links ??= []).Add(new ActivityLink(context));
+                    links ??= [];
+                    links.Add(new ActivityLink(context));
                 }
                 else
                 {
-                    (found, parent) = (true, context);
+                    parent = context;
+                    hasParent = true;
                 }
             }
         }
 
-        return found;
+        return hasParent;
     }
 }

@@ -15,23 +15,29 @@ namespace Vectron.PlacementDriver.Replication.Members;
 internal sealed class FirstStart(
     ReplicationOptions options, LocalPeer local, MemberListStore members, PeerHelloClient hello, TimeProvider time, ILogger logger)
 {
-    private volatile string problem = "";
-
-    /// <summary>Why this node cannot join yet, as a message for the operator.</summary>
-    public string WaitReason => Problem is { Length: > 0 } found ? found : "waiting for the other initial members to answer";
+    // What the latest unsuccessful round of RunAsync found. Each problem is phrased to follow the words "waiting for".
+    private volatile string latestProblems = "";
 
     /// <summary>The problems found in the initial members' responses; empty before the first round.</summary>
-    public string Problem => problem is { Length: > 0 } found ? $"waiting for {found}" : "";
+    public string Problem => latestProblems is { Length: > 0 } problems ? $"waiting for {problems}" : "";
+
+    /// <summary>Why this node cannot join yet, as a message for the operator. It is never empty.</summary>
+    public string WaitReason =>
+        Problem is { Length: > 0 } problem ? problem : "waiting for the other initial members to answer";
+
+    private bool HasMemberList => members.Current.Version != MemberListStore.NoVersion;
 
     /// <summary>
     /// Logs a warning if the configured initial members are ignored because the stored member list differs from them.
     /// </summary>
     public void WarnIfInitialMembersIgnored()
     {
-        var storedMembers = string.Join(',', members.Current.SortedMembers.Select(member => new InitialMember(member.NodeId, member.Address)));
-        if (members.Current.Version != MemberListStore.NoVersion && storedMembers != local.InitialMembers)
+        var storedMembers = members.Current.SortedMembers
+            .Select(member => new InitialMember(member.NodeId, member.Address));
+        var storedText = string.Join(',', storedMembers);
+        if (HasMemberList && storedText != local.InitialMembers)
         {
-            TransportLog.InitialMembersIgnored(logger, local.InitialMembers, storedMembers);
+            TransportLog.InitialMembersIgnored(logger, local.InitialMembers, storedText);
         }
     }
 
@@ -41,28 +47,23 @@ internal sealed class FirstStart(
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var startTimestamp = time.GetTimestamp();
-        var lastLogTimestamp = long.MinValue;
-        while (members.Current.Version == MemberListStore.NoVersion)
+        long? lastLogTimestamp = null;
+        while (!HasMemberList)
         {
-            var responses = await Task.WhenAll(options.InitialMembers.Select(member => QueryMemberAsync(member, cancellationToken)));
-            var notReady = responses.Where(response => response.Problem is not null).ToList();
-            if (notReady.Count == 0)
+            var queries = options.InitialMembers.Select(member => QueryMemberAsync(member, cancellationToken));
+            var results = await Task.WhenAll(queries);
+            var problems = results.Select(result => result.Problem).Where(problem => problem is not null).ToList();
+            if (problems.Count == 0)
             {
-                var list = new MemberConfiguration(responses.Select(response => response.Identity!));
-                if (await members.SaveInitialAsync(list, cancellationToken))
-                {
-                    TransportLog.FirstStartDone(logger, list.ToString());
-                }
-
+                await SaveMemberListAsync(results, cancellationToken);
                 return;
             }
 
-            problem = string.Join("; ", notReady.Select(response => response.Problem)) + local.ListenerHint;
-            var isFirstRound = lastLogTimestamp == long.MinValue;
-            if (isFirstRound || time.GetElapsedTime(lastLogTimestamp) >= options.Timings.WaitingLogInterval)
+            latestProblems = string.Join("; ", problems) + local.ListenerHint;
+            if (IsLogMessageDue(lastLogTimestamp))
             {
                 lastLogTimestamp = time.GetTimestamp();
-                TransportLog.FirstStartWaits(logger, local.InitialMembers, problem);
+                TransportLog.FirstStartWaits(logger, local.InitialMembers, latestProblems);
             }
 
             await Task.Delay(hello.GetRetryDelay(startTimestamp), time, cancellationToken);
@@ -78,7 +79,7 @@ internal sealed class FirstStart(
 
         // Each problem is shown after the words "waiting for".
         var messagePrefix = $"node {member.NodeId} at {member.Address}, which";
-        if (other is null || !Guid.TryParseExact(other.Incarnation, "N", out _))
+        if (other is null || !PeerIdentity.IsValidIncarnation(other.Incarnation))
         {
             return $"{messagePrefix} does not identify itself";
         }
@@ -93,8 +94,8 @@ internal sealed class FirstStart(
             return $"{messagePrefix} supports protocol versions {other.MinProtocol} to {other.MaxProtocol}, but this node uses version {LocalPeer.ProtocolVersion}";
         }
 
-        var hasMemberList = response.KnownIncarnations.Count > 0;
-        return hasMemberList
+        var otherHasMemberList = response.KnownIncarnations.Count > 0;
+        return otherHasMemberList
             ? FindMembershipProblem(messagePrefix, response, local)
             : FindInitialStateProblem(messagePrefix, other, local);
     }
@@ -107,18 +108,29 @@ internal sealed class FirstStart(
             return $"{messagePrefix} belongs to a cluster that does not include this node (members: {FormatMemberIds(response)})";
         }
 
-        if (knownIncarnation == self.Incarnation.ToString("N"))
+        if (knownIncarnation != self.Incarnation.ToString("N"))
         {
-            // A member that knows this node must also agree on the other members. Otherwise two different initial lists
-            // could each form a majority.
-            return local.InitialMemberIds.SetEquals(response.KnownIncarnations.Keys) ? null
-                : $"{messagePrefix} belongs to a cluster with the members {FormatMemberIds(response)}, but this node's -initial-members lists {string.Join(", ", local.InitialMemberIds)}";
+            return $"{messagePrefix} expects this node to have incarnation {knownIncarnation}, "
+                + $"but this data directory is new and has incarnation {self.Incarnation:N}"
+                + GetSwappedVolumesHint(local)
+                + $". Restore the old directory, or readmit node {self.NodeId} with incarnation {self.Incarnation:N}";
         }
 
-        return $"{messagePrefix} expects this node to have incarnation {knownIncarnation}, but this data directory is new and has incarnation {self.Incarnation:N}" +
-              $"{(local.UnusedSiblingDirectories.Length > 0 ? $". Its parent folder also contains {local.UnusedSiblingDirectories}: check whether volumes were swapped" : "")}. Restore the " +
-              $"old directory, or readmit node {self.NodeId} with incarnation {self.Incarnation:N}";
+        // A member that knows this node must also agree on the other members. Otherwise two different initial lists
+        // could each form a majority.
+        if (!local.InitialMemberIds.SetEquals(response.KnownIncarnations.Keys))
+        {
+            var initialIds = string.Join(", ", local.InitialMemberIds);
+            return $"{messagePrefix} belongs to a cluster with the members {FormatMemberIds(response)}, "
+                + $"but this node's -initial-members lists {initialIds}";
+        }
+
+        return null;
     }
+
+    private static string GetSwappedVolumesHint(LocalPeer local) => local.UnusedSiblingDirectories.Length > 0
+        ? $". Its parent folder also contains {local.UnusedSiblingDirectories}: check whether volumes were swapped"
+        : "";
 
     private static string FormatMemberIds(HelloResponse response) => string.Join(", ", response.KnownIncarnations.Keys.Order());
 
@@ -129,8 +141,13 @@ internal sealed class FirstStart(
             return $"{messagePrefix} holds log entries of a cluster that it is not a member of";
         }
 
-        return other.InitialMembers == local.InitialMembers ? null
-            : $"{messagePrefix} was started with -initial-members {other.InitialMembers}, but this node was started with {local.InitialMembers}";
+        if (other.InitialMembers != local.InitialMembers)
+        {
+            return $"{messagePrefix} was started with -initial-members {other.InitialMembers}, "
+                + $"but this node was started with {local.InitialMembers}";
+        }
+
+        return null;
     }
 
     private async Task<InitialMemberResult> QueryMemberAsync(InitialMember member, CancellationToken cancellationToken)
@@ -143,14 +160,34 @@ internal sealed class FirstStart(
         try
         {
             var response = await hello.SendHelloAsync(member.NodeId, member.Address, isEmpty: true, cancellationToken);
-            return FindProblem(member, response, local) is { } problem
-                ? new InitialMemberResult(Identity: null, problem)
-                : new InitialMemberResult(new PeerIdentity(member.NodeId, Guid.Parse(response.Receiver.Incarnation), member.Address), Problem: null);
+            if (FindProblem(member, response, local) is { } problem)
+            {
+                return new InitialMemberResult(Identity: null, problem);
+            }
+
+            var incarnation = Guid.Parse(response.Receiver.Incarnation);
+            var identity = new PeerIdentity(member.NodeId, incarnation, member.Address);
+            return new InitialMemberResult(identity, Problem: null);
         }
         catch (RpcException e)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return new InitialMemberResult(Identity: null, $"node {member.NodeId} at {member.Address}, {PeerCallFailure.FindMisconfiguration(e) ?? $"which does not answer ({e.StatusCode})"}");
+            var cause = PeerCallFailure.FindMisconfiguration(e) ?? $"which does not answer ({e.StatusCode})";
+            return new InitialMemberResult(Identity: null, $"node {member.NodeId} at {member.Address}, {cause}");
         }
     }
+
+    private async Task SaveMemberListAsync(InitialMemberResult[] results, CancellationToken cancellationToken)
+    {
+        // The list is not saved if the leader has sent its own list in the meantime.
+        var list = new MemberConfiguration(results.Select(result => result.Identity!));
+        var wasSaved = await members.SaveInitialAsync(list, cancellationToken);
+        if (wasSaved)
+        {
+            TransportLog.FirstStartDone(logger, list.ToString());
+        }
+    }
+
+    private bool IsLogMessageDue(long? lastLogTimestamp) =>
+        lastLogTimestamp is null || time.GetElapsedTime(lastLogTimestamp.Value) >= options.Timings.WaitingLogInterval;
 }

@@ -18,6 +18,9 @@ public sealed class MemberAdministration
     // The limit below FeatureLevels.FiveNodes: three members, plus one while a node is being replaced.
     private const int MaxMembersAtFirstLevel = 4;
 
+    // As the target of a leadership transfer, this id lets the leader choose its successor.
+    private const ulong AnyNodeId = 0;
+
     private readonly RaftNode node;
     private readonly MemberSurvey survey;
     private readonly ImmutableArray<InitialMember> initialMembers;
@@ -57,7 +60,7 @@ public sealed class MemberAdministration
         if (CurrentMembers.Find(nodeId) is { } existing)
         {
             return existing.Address.Equals(address)
-                ? new(MemberChangeOutcome.Done, $"{existing} is already a member; if it lost its data directory, readmit it")
+                ? Done($"{existing} is already a member; if it lost its data directory, readmit it")
                 : Refuse($"{existing} is a member under another address: remove it first");
         }
 
@@ -68,20 +71,25 @@ public sealed class MemberAdministration
             return errorResult;
         }
 
-        var member = new PeerIdentity(nodeId, Guid.ParseExact(identity!.Incarnation, "N"), address);
-        if (await node.ProveLeadershipAsync(witness: default, cancellationToken) is null)
+        var incarnation = Guid.ParseExact(identity!.Incarnation, "N");
+        var member = new PeerIdentity(nodeId, incarnation, address);
+        if (!await LeadsMajorityAsync(cancellationToken))
         {
             return NotLeaderResult;
         }
 
-        if (FindSizeProblem(CurrentMembers.Count) is { } problem)
+        if (FindSizeLimitProblem() is { } problem)
         {
             return Refuse(problem);
         }
 
-        return dryRun
-            ? new(MemberChangeOutcome.Done, $"{member} would be a member once it is up to date")
-            : ToResult(await node.Membership.AddAsync(member, cancellationToken), member, shouldBeMember: true, "is a member");
+        if (dryRun)
+        {
+            return Done($"{member} would be a member once it is up to date");
+        }
+
+        var outcome = await node.Membership.AddAsync(member, cancellationToken);
+        return ToResult(outcome, member, shouldBeMember: true, "is a member");
     }
 
     /// <summary>Removes a node; refused when the remaining nodes would have no majority.</summary>
@@ -97,7 +105,7 @@ public sealed class MemberAdministration
 
         if (CurrentMembers.Find(nodeId) is not { } member)
         {
-            return new(MemberChangeOutcome.UnknownNode, $"node {nodeId} is not a member; the members are {CurrentMembers}");
+            return UnknownNode(nodeId);
         }
 
         if (member.MemberId == node.Local.Identity.MemberId)
@@ -105,20 +113,25 @@ public sealed class MemberAdministration
             return Refuse($"node {nodeId} is the leader: transfer leadership first");
         }
 
-        var remaining = (await survey.QueryAllAsync(cancellationToken)).Where(report => report.NodeId != nodeId).ToArray();
-
-        // A member serves if it has answered and reports nothing that it is waiting for.
-        var servingCount = remaining.Count(report => report.Status is { WaitingFor: "" });
-        if (servingCount < (remaining.Length / 2) + 1)
+        var reports = await survey.QueryAllAsync(cancellationToken);
+        var remaining = reports.Where(report => report.NodeId != nodeId).ToArray();
+        var servingCount = remaining.Count(report => report.IsServing());
+        var majority = (remaining.Length / 2) + 1;
+        if (servingCount < majority)
         {
             return Refuse(
                 $"without node {nodeId}, only {servingCount} of {remaining.Length} members would serve, which is not a majority: "
                 + "bring the others back or add a node, then retry");
         }
 
-        return dryRun
-            ? new(MemberChangeOutcome.Done, $"{member} would no longer be a member; other members serving: {servingCount} of {remaining.Length}")
-            : ToResult(await node.Membership.RemoveAsync(nodeId, cancellationToken), member, shouldBeMember: false, "is no longer a member: stop it");
+        if (dryRun)
+        {
+            return Done(
+                $"{member} would no longer be a member; other members serving: {servingCount} of {remaining.Length}");
+        }
+
+        var outcome = await node.Membership.RemoveAsync(nodeId, cancellationToken);
+        return ToResult(outcome, member, shouldBeMember: false, "is no longer a member: stop it");
     }
 
     /// <summary>
@@ -138,16 +151,16 @@ public sealed class MemberAdministration
         }
 
         var known = CurrentMembers.Find(nodeId);
-        if (known?.Incarnation == incarnation)
+        if (known is not null && known.Incarnation == incarnation)
         {
-            return new(MemberChangeOutcome.Done, $"node {nodeId} is a member with incarnation {incarnation:N}");
+            return Done($"node {nodeId} is a member with incarnation {incarnation:N}");
         }
 
         // If an interrupted readmission has already removed the node, use its address in -initial-members.
-        var knownAddress = known?.Address ?? initialMembers.FirstOrDefault(member => member.NodeId == nodeId)?.Address;
+        var knownAddress = known?.Address ?? FindInitialAddress(nodeId);
         if (knownAddress is not { } address)
         {
-            return new(MemberChangeOutcome.UnknownNode, $"node {nodeId} is not a member; the members are {CurrentMembers}");
+            return UnknownNode(nodeId);
         }
 
         var member = new PeerIdentity(nodeId, incarnation, address);
@@ -158,15 +171,14 @@ public sealed class MemberAdministration
             return errorResult;
         }
 
-        // First check that this leader can reach a majority. Without one, the change cannot be committed.
-        if (await node.ProveLeadershipAsync(witness: default, cancellationToken) is null)
+        if (!await LeadsMajorityAsync(cancellationToken))
         {
             return NotLeaderResult;
         }
 
         if (dryRun)
         {
-            return new(MemberChangeOutcome.Done, $"{member} would be a member again once it is up to date");
+            return Done($"{member} would be a member again once it is up to date");
         }
 
         var outcome = await node.Membership.ReadmitAsync(member, cancellationToken);
@@ -181,35 +193,42 @@ public sealed class MemberAdministration
     {
         if (nodeId == node.Local.Identity.NodeId)
         {
-            return new(MemberChangeOutcome.Done, $"node {nodeId} already leads");
+            return Done($"node {nodeId} already leads");
         }
 
-        if (nodeId != 0 && CurrentMembers.Find(nodeId) is null)
+        var hasTarget = nodeId != AnyNodeId;
+        if (hasTarget && CurrentMembers.Find(nodeId) is null)
         {
-            return new(MemberChangeOutcome.UnknownNode, $"node {nodeId} is not a member; the members are {CurrentMembers}");
+            return UnknownNode(nodeId);
         }
 
-        if (dryRun || nodeId != 0)
+        if (dryRun || hasTarget)
         {
             // Look for the successor before the transfer, because this search has a time limit. The transfer itself
             // would wait for a dead node until the caller cancels.
             var successorId = await node.LeadershipTransfer.FindSuccessorIdAsync(nodeId, cancellationToken);
-            if (successorId == 0)
+            var hasSuccessor = successorId != 0;
+            if (!hasSuccessor)
             {
                 return RefuseTransfer(nodeId);
             }
 
             if (dryRun)
             {
-                return new(MemberChangeOutcome.Done, $"node {successorId} is up to date and can lead");
+                return Done($"node {successorId} is up to date and can lead");
             }
         }
 
         var isTransferred = await node.LeadershipTransfer.TransferAsync(nodeId, cancellationToken);
-        return isTransferred ? new(MemberChangeOutcome.Done, "another node leads") : RefuseTransfer(nodeId);
+        return isTransferred ? Done("another node leads") : RefuseTransfer(nodeId);
     }
 
+    private static MemberChangeResult Done(string message) => new(MemberChangeOutcome.Done, message);
+
     private static MemberChangeResult Refuse(string reason) => new(MemberChangeOutcome.Refused, reason);
+
+    private MemberChangeResult UnknownNode(ulong nodeId) =>
+        new(MemberChangeOutcome.UnknownNode, $"node {nodeId} is not a member; the members are {CurrentMembers}");
 
     private MemberChangeResult RefuseTransfer(ulong nodeId)
     {
@@ -219,32 +238,61 @@ public sealed class MemberAdministration
                 $"node {node.Local.Identity.NodeId} lost its leadership meanwhile, to another transfer or an election");
         }
 
-        var subject = nodeId == 0 ? "no other node is" : $"node {nodeId} is not";
+        var subject = nodeId == AnyNodeId ? "no other node is" : $"node {nodeId} is not";
         return Refuse($"{subject} both reachable and up to date, so node {node.Local.Identity.NodeId} keeps leading");
     }
 
-    // Returns why one more member cannot be added, or null. memberCount is the count before the addition. A fifth
-    // member needs FeatureLevels.FiveNodes, because level-1 nodes refuse to start with five initial members.
-    private string? FindSizeProblem(int memberCount) => memberCount switch
-    {
-        >= MembershipChanges.MaxClusterSize => $"there are {memberCount} members: a cluster may have at most five, plus one while a node is being replaced",
-        >= MaxMembersAtFirstLevel when getFeatureLevel() < FeatureLevels.FiveNodes =>
-            $"there are {memberCount} members, and feature level {getFeatureLevel()} does not allow more: upgrade every node first",
-        _ => null,
-    };
+    private async Task<bool> LeadsMajorityAsync(CancellationToken cancellationToken) =>
+        await node.ProveLeadershipAsync(witness: default, cancellationToken) is not null;
 
-    private MemberChangeResult ToResult(MemberChangeOutcome outcome, PeerIdentity member, bool shouldBeMember, string successMessage) => outcome switch
-    {
-        // Verify that the member list really changed. If leadership changed midway, another leader's entry may have
-        // been committed at the index that this change was waiting for.
-        MemberChangeOutcome.Done when IsListed(member) == shouldBeMember => new(outcome, $"{member} {successMessage}"),
-        MemberChangeOutcome.Done or MemberChangeOutcome.NotLeader => NotLeaderResult,
-        MemberChangeOutcome.Unreachable => new(outcome, $"{member} could not be brought up to date: check that it is running, then retry"),
-        MemberChangeOutcome.UnknownNode => new(outcome, $"node {member.NodeId} is not a member"),
-        _ => Refuse($"{member} cannot be {(shouldBeMember ? "added to" : "removed from")} the current members: {CurrentMembers}"),
-    };
+    private PeerAddress? FindInitialAddress(ulong nodeId) =>
+        initialMembers.FirstOrDefault(member => member.NodeId == nodeId)?.Address;
 
-    private bool IsListed(PeerIdentity member) => CurrentMembers.Find(member.NodeId)?.Incarnation == member.Incarnation;
+    private string? FindSizeLimitProblem()
+    {
+        var memberCount = CurrentMembers.Count;
+        if (memberCount >= MembershipChanges.MaxClusterSize)
+        {
+            return $"there are {memberCount} members: "
+                + "a cluster may have at most five, plus one while a node is being replaced";
+        }
+
+        // Level-1 nodes refuse to start with five initial members.
+        if (memberCount >= MaxMembersAtFirstLevel && getFeatureLevel() < FeatureLevels.FiveNodes)
+        {
+            return $"there are {memberCount} members, and feature level {getFeatureLevel()} does not allow more: "
+                + "upgrade every node first";
+        }
+
+        return null;
+    }
+
+    private MemberChangeResult ToResult(
+        MemberChangeOutcome outcome, PeerIdentity member, bool shouldBeMember, string successMessage)
+    {
+        switch (outcome)
+        {
+            case MemberChangeOutcome.Done:
+                // If leadership changed midway, another leader's entry may have been committed in place of this change.
+                var hasTakenEffect = IsListed(member) == shouldBeMember;
+                return hasTakenEffect ? Done($"{member} {successMessage}") : NotLeaderResult;
+            case MemberChangeOutcome.NotLeader:
+                return NotLeaderResult;
+            case MemberChangeOutcome.Unreachable:
+                return new(outcome, $"{member} could not be brought up to date: check that it is running, then retry");
+            case MemberChangeOutcome.UnknownNode:
+                return new(outcome, $"node {member.NodeId} is not a member");
+            default:
+                var change = shouldBeMember ? "added to" : "removed from";
+                return Refuse($"{member} cannot be {change} the current members: {CurrentMembers}");
+        }
+    }
+
+    private bool IsListed(PeerIdentity member)
+    {
+        var listed = CurrentMembers.Find(member.NodeId);
+        return listed is not null && listed.Incarnation == member.Incarnation;
+    }
 
     // The node may still be starting, so retry for a few seconds.
     private async Task<(NodeIdentity? Identity, MemberChangeResult? ErrorResult)> QueryIdentityAsync(
@@ -252,28 +300,29 @@ public sealed class MemberAdministration
     {
         try
         {
-            return ((await node.HelloClient.SendHelloWithRetriesAsync(nodeId, address, cancellationToken)).Receiver, null);
+            var response = await node.HelloClient.SendHelloWithRetriesAsync(nodeId, address, cancellationToken);
+            return (Identity: response.Receiver, ErrorResult: null);
         }
         catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return (null, new MemberChangeResult(
-                MemberChangeOutcome.Unreachable,
-                PeerCallFailure.FindMisconfiguration(failure) is { } misconfiguration
-                    ? $"node {nodeId} at {address} cannot be reached: {misconfiguration}"
-                    : $"nothing answers at {address} ({failure.StatusCode}): start node {nodeId} there, then retry"));
+            var message = PeerCallFailure.FindMisconfiguration(failure) is { } misconfiguration
+                ? $"node {nodeId} at {address} cannot be reached: {misconfiguration}"
+                : $"nothing answers at {address} ({failure.StatusCode}): start node {nodeId} there, then retry";
+            return (Identity: null, ErrorResult: new MemberChangeResult(MemberChangeOutcome.Unreachable, message));
         }
     }
 
     private MemberChangeResult? FindAdditionRejection(ulong nodeId, PeerAddress address, NodeIdentity? identity)
     {
-        if (identity is null || identity.NodeId != nodeId || identity.ClusterNumber != node.Local.ClusterNumber)
+        if (!node.HelloClient.IsExpectedNode(identity, nodeId))
         {
             return Refuse($"the node at {address} is node {identity?.NodeId} of cluster {identity?.ClusterNumber}: "
                 + "correct -node-id or -cluster-id");
         }
 
-        if (!identity.Empty && identity.ClusterUid != node.Local.ClusterUid)
+        var holdsForeignData = !identity.Empty && identity.ClusterUid != node.Local.ClusterUid;
+        if (holdsForeignData)
         {
             // A node learns the cluster's id when it applies the log. Until then, nothing shows whose data it holds.
             var cause = identity.ClusterUid.Length == 0
@@ -287,13 +336,13 @@ public sealed class MemberAdministration
             return Refuse(problem);
         }
 
-        var hasIncarnation = Guid.TryParseExact(identity.Incarnation, "N", out _);
+        var hasIncarnation = PeerIdentity.IsValidIncarnation(identity.Incarnation);
         return hasIncarnation ? null : Refuse($"node {nodeId} at {address} has no incarnation");
     }
 
     private MemberChangeResult? FindReadmissionRejection(PeerIdentity member, NodeIdentity? identity)
     {
-        if (identity is null || identity.NodeId != member.NodeId || IsOfAnotherCluster(identity))
+        if (!node.HelloClient.IsExpectedNode(identity, member.NodeId) || IsBoundToAnotherCluster(identity))
         {
             return Refuse(
                 $"the node at {member.Address} is not node {member.NodeId} of this cluster: correct its settings");
@@ -309,13 +358,9 @@ public sealed class MemberAdministration
         return problem is null ? null : Refuse(problem);
     }
 
-    private bool IsOfAnotherCluster(NodeIdentity identity)
+    private bool IsBoundToAnotherCluster(NodeIdentity identity)
     {
-        if (identity.ClusterNumber != node.Local.ClusterNumber)
-        {
-            return true;
-        }
-
-        return identity.ClusterUid.Length > 0 && identity.ClusterUid != node.Local.ClusterUid;
+        var knowsItsCluster = identity.ClusterUid.Length > 0;
+        return knowsItsCluster && identity.ClusterUid != node.Local.ClusterUid;
     }
 }

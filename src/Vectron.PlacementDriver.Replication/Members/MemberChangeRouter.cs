@@ -17,7 +17,8 @@ internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration adm
     public async Task<MemberChangeResult> ChangeAsync(ChangeMembersRequest request, CancellationToken cancellationToken)
     {
         // There is no channel if no leader is known or this node is the leader.
-        if (node.Leader is not { Channel: { } channel, Identity.NodeId: var leaderId })
+        var leader = node.Leader;
+        if (leader?.Channel is not { } channel)
         {
             return await ChangeLocallyAsync(request, cancellationToken);
         }
@@ -25,19 +26,17 @@ internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration adm
         try
         {
             var response = await channel.ChangeMembersAsync(request, cancellationToken);
-            var outcome = Enum.TryParse<MemberChangeOutcome>(response.Outcome, out var known) ? known : MemberChangeOutcome.Refused;
+            if (!Enum.TryParse<MemberChangeOutcome>(response.Outcome, out var outcome))
+            {
+                outcome = MemberChangeOutcome.Refused;
+            }
+
             return new MemberChangeResult(outcome, response.Message) { LeaderNodeId = response.LeaderNodeId };
         }
         catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
-
-            // Two status codes show that the leader changed nothing. A leader of an earlier release answers
-            // Unimplemented, and any leader answers FailedPrecondition if this node is no longer a member.
-            var wasRefused = failure.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition;
-            return wasRefused || PeerCallFailure.IsUnsent(failure)
-                ? new(MemberChangeOutcome.NotForwarded, $"node {leaderId} is the leader") { LeaderNodeId = leaderId }
-                : new(MemberChangeOutcome.NotLeader, $"the leader, node {leaderId}, did not answer, so the outcome is unknown");
+            return ToFailedForwardResult(failure, leader.Identity.NodeId);
         }
     }
 
@@ -48,17 +47,44 @@ internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration adm
         return new ChangeMembersResponse { Outcome = result.Outcome.ToString(), Message = result.Message, LeaderNodeId = result.LeaderNodeId };
     }
 
+    private static MemberChangeResult ToFailedForwardResult(RpcException failure, ulong leaderId)
+    {
+        // A leader of an earlier release answers Unimplemented. Any leader answers FailedPrecondition if this node is
+        // no longer a member.
+        var wasRefused = failure.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition;
+        var isNothingChanged = wasRefused || PeerCallFailure.IsUnsent(failure);
+        if (isNothingChanged)
+        {
+            return new(MemberChangeOutcome.NotForwarded, $"node {leaderId} is the leader") { LeaderNodeId = leaderId };
+        }
+
+        return new(
+            MemberChangeOutcome.NotLeader, $"the leader, node {leaderId}, did not answer, so the outcome is unknown");
+    }
+
     private async Task<MemberChangeResult> ChangeLocallyAsync(ChangeMembersRequest request, CancellationToken cancellationToken)
     {
-        var result = !node.IsLeader ? NoLeader : request.Kind switch
+        var result = node.IsLeader ? await ChangeAsLeaderAsync(request, cancellationToken) : NoLeader;
+        var leaderIdOrZero = node.Leader?.Identity.NodeId ?? 0;
+        return result with { LeaderNodeId = leaderIdOrZero };
+    }
+
+    private async Task<MemberChangeResult> ChangeAsLeaderAsync(
+        ChangeMembersRequest request, CancellationToken cancellationToken)
+    {
+        var hasNodeId = request.NodeId > 0;
+        var hasIncarnation = Guid.TryParseExact(request.Incarnation, "N", out var incarnation);
+        return request.Kind switch
         {
-            MemberChangeKind.Add when request.NodeId > 0 => await administration.AddAsync(request.NodeId, request.RaftAddress, request.DryRun, cancellationToken),
-            MemberChangeKind.Remove => await administration.RemoveAsync(request.NodeId, request.DryRun, cancellationToken),
-            MemberChangeKind.Readmit when Guid.TryParseExact(request.Incarnation, "N", out var incarnation) =>
+            MemberChangeKind.Add when hasNodeId =>
+                await administration.AddAsync(request.NodeId, request.RaftAddress, request.DryRun, cancellationToken),
+            MemberChangeKind.Remove =>
+                await administration.RemoveAsync(request.NodeId, request.DryRun, cancellationToken),
+            MemberChangeKind.Readmit when hasIncarnation =>
                 await administration.ReadmitAsync(request.NodeId, incarnation, request.DryRun, cancellationToken),
-            MemberChangeKind.TransferLeadership => await administration.TransferLeadershipAsync(request.NodeId, request.DryRun, cancellationToken),
+            MemberChangeKind.TransferLeadership =>
+                await administration.TransferLeadershipAsync(request.NodeId, request.DryRun, cancellationToken),
             _ => new(MemberChangeOutcome.Refused, $"the leader does not understand the request {request}"),
         };
-        return result with { LeaderNodeId = node.Leader?.Identity.NodeId ?? 0 };
     }
 }

@@ -19,15 +19,16 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Unreach
     /// <summary>Returns every member's report, ordered by node id; takes a second at most.</summary>
     public async Task<ImmutableArray<MemberReport>> QueryAllAsync(CancellationToken cancellationToken)
     {
-        var reports = await Task.WhenAll(node.Local.Members.SortedMembers.Select(member => QueryMemberAsync(member, cancellationToken)));
+        var queries = node.Local.Members.SortedMembers.Select(member => QueryMemberAsync(member, cancellationToken));
+        var reports = await Task.WhenAll(queries);
         return [.. reports.OrderBy(report => report.NodeId)];
     }
 
     /// <summary>Builds this node's status response.</summary>
-    public DescribeResponse Describe()
+    public DescribeResponse DescribeThisNode()
     {
         var localStatus = status.GetStatus();
-        return new DescribeResponse
+        var response = new DescribeResponse
         {
             Version = options.Version,
             Role = localStatus.Role.ToString(),
@@ -41,12 +42,21 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Unreach
             UnixMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
             DiskFreeBytes = disk.FreeBytes,
             DiskTotalBytes = disk.TotalBytes,
-            CertificateEndUnixMs = options.GetCertificateExpiry?.Invoke().ToUnixTimeMilliseconds() ?? 0,
             MaxFeatureLevel = (uint)options.MaxFeatureLevel,
             SlowDisk = node.Disk.SlowWritesMessage,
             WantsNewLeader = unreachableLeader.WantsNewLeader,
-            Notices = { options.GetOperatorNotices?.Invoke() ?? [] },
         };
+        if (options.GetCertificateExpiry is not null)
+        {
+            response.CertificateEndUnixMs = options.GetCertificateExpiry().ToUnixTimeMilliseconds();
+        }
+
+        if (options.GetOperatorNotices is not null)
+        {
+            response.Notices.AddRange(options.GetOperatorNotices());
+        }
+
+        return response;
     }
 
     private async Task<MemberReport> QueryMemberAsync(PeerIdentity member, CancellationToken cancellationToken)
@@ -54,7 +64,7 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Unreach
         var report = new MemberReport(member.NodeId, member.Address.ToString(), member.Incarnation.ToString("N"));
         if (member.MemberId == node.Local.Identity.MemberId)
         {
-            return WithResponse(report, Describe(), time.GetUtcNow(), TimeSpan.Zero);
+            return WithResponse(report, DescribeThisNode(), respondedAt: time.GetUtcNow(), roundTrip: TimeSpan.Zero);
         }
 
         var peer = node.Engine.Members.FirstOrDefault(known => known.Identity.MemberId == member.MemberId);
@@ -72,7 +82,10 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Unreach
             // Open the connection for votes now, so that an election need not wait for it. This is done here because
             // the survey is the only regular contact between two followers.
             _ = channel.PrepareForElectionAsync();
-            return WithResponse(report, response, time.GetUtcNow() - (roundTrip / 2), roundTrip);
+
+            // Assume that the member answered halfway through the round trip.
+            var respondedAt = time.GetUtcNow() - (roundTrip / 2);
+            return WithResponse(report, response, respondedAt, roundTrip);
         }
         catch (RpcException failure)
         {
@@ -114,7 +127,7 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Unreach
             Version = response.Version,
             Status = new RaftNodeStatus(
                 report.NodeId,
-                Enum.TryParse<RaftRole>(response.Role, out var role) ? role : RaftRole.Stopped,
+                ParseRole(response.Role),
                 response.Term,
                 response.LeaderNodeId,
                 response.LastIndex,
@@ -132,4 +145,7 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Unreach
             SlowDiskWarning = response.SlowDisk,
             Notices = [.. response.Notices],
         };
+
+    private static RaftRole ParseRole(string text) =>
+        Enum.TryParse<RaftRole>(text, out var role) ? role : RaftRole.Stopped;
 }

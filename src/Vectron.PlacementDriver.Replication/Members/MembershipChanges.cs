@@ -21,13 +21,17 @@ internal sealed class MembershipChanges(
     // rounds, because each round waits only briefly. For an unreachable member, the rounds fail fast.
     private const int MaxCatchUpRounds = 1000;
 
+    // The version of the list that a node builds at its first start. No log entry contains that list.
+    private const long InitialListVersion = 0;
+
     private readonly SemaphoreSlim changeLock = new(1);
 
     /// <summary>
-    /// Whether <see cref="PublishListAsync"/> has anything to write: the list is still the initial list (version 0), or
-    /// a member runs at an address that differs from its listed address.
+    /// Whether <see cref="PublishListAsync"/> has anything to write: the list is still the initial list, or a member
+    /// runs at an address that differs from its listed address.
     /// </summary>
-    public bool NeedsPublishing => members.Current.Version == 0 || members.Current.SortedMembers.Any(member => local.Locate(member) != member);
+    public bool NeedsPublishing =>
+        members.Current.Version == InitialListVersion || members.Current.SortedMembers.Any(HasMoved);
 
     /// <summary>
     /// Writes the member list to the log if no entry contains the current list yet. This happens in two cases: for
@@ -42,13 +46,7 @@ internal sealed class MembershipChanges(
             await changeLock.WaitAsync(linkedCancellation.Token);
             try
             {
-                // Commit an empty entry, so that any list from an earlier leader is applied first.
-                await CommitEmptyEntryAsync(linkedCancellation.Token);
-                if (NeedsPublishing && !await IsReachableAtFormerAddressAsync(linkedCancellation.Token))
-                {
-                    var list = new MemberConfiguration(members.Current.SortedMembers.Select(local.Locate));
-                    await engine.ReplicateAsync(new MembersEntry(list, engine.LeadershipTerm), linkedCancellation.Token);
-                }
+                await PublishUnderLockAsync(linkedCancellation.Token);
             }
             finally
             {
@@ -74,21 +72,8 @@ internal sealed class MembershipChanges(
     /// of three, the removal is committed only when both remaining members have stored it. So both have every committed
     /// entry before the new incarnation is added.
     /// </summary>
-    public Task<MemberChangeOutcome> ReadmitAsync(PeerIdentity member, CancellationToken cancellationToken) => ChangeAsync(
-        async () =>
-        {
-            if (members.Current.Find(member.NodeId) is { } old && old.Incarnation != member.Incarnation)
-            {
-                var removalOutcome = await RemoveCoreAsync(member.NodeId, cancellationToken);
-                if (removalOutcome is not MemberChangeOutcome.Done)
-                {
-                    return removalOutcome;
-                }
-            }
-
-            return await AddCoreAsync(member, cancellationToken);
-        },
-        cancellationToken);
+    public Task<MemberChangeOutcome> ReadmitAsync(PeerIdentity member, CancellationToken cancellationToken) =>
+        ChangeAsync(() => ReadmitCoreAsync(member, cancellationToken), cancellationToken);
 
     /// <inheritdoc />
     public void Dispose() => changeLock.Dispose();
@@ -96,6 +81,38 @@ internal sealed class MembershipChanges(
     private static bool IsLossOfLeadership(Exception e) =>
         e is NotLeaderException or OperationCanceledException or StaleTermException or ObjectDisposedException
             or QuorumUnreachableException;
+
+    private bool HasMoved(PeerIdentity listedMember)
+    {
+        var memberAtCurrentAddress = local.Locate(listedMember);
+        return memberAtCurrentAddress != listedMember;
+    }
+
+    private async Task PublishUnderLockAsync(CancellationToken cancellationToken)
+    {
+        // Commit an empty entry, so that any list from an earlier leader is applied first.
+        await CommitEmptyEntryAsync(cancellationToken);
+        if (!NeedsPublishing)
+        {
+            return;
+        }
+
+        if (local.FormerAddress is { } formerAddress)
+        {
+            var responder = await hello.FindMemberAsync(local.Identity, formerAddress, cancellationToken);
+            if (responder is not null)
+            {
+                // This node still answers at its former address, so it has not moved. Its configured address is wrong,
+                // and must not be sent to the other nodes.
+                ConsensusLog.NotMoved(logger, local.Identity.NodeId, formerAddress, local.Identity.Address);
+                return;
+            }
+        }
+
+        var membersAtCurrentAddresses = members.Current.SortedMembers.Select(local.Locate);
+        var list = new MemberConfiguration(membersAtCurrentAddresses);
+        await engine.ReplicateAsync(new MembersEntry(list, engine.LeadershipTerm), cancellationToken);
+    }
 
     private async Task<MemberChangeOutcome> ChangeAsync(Func<Task<MemberChangeOutcome>> change, CancellationToken cancellationToken)
     {
@@ -120,22 +137,11 @@ internal sealed class MembershipChanges(
         }
     }
 
-    // If this node still answers at its former address, it has not moved. The configured address is then wrong, and
-    // must not be sent to the other nodes.
-    private async Task<bool> IsReachableAtFormerAddressAsync(CancellationToken cancellationToken)
+    private Task CommitEmptyEntryAsync(CancellationToken cancellationToken)
     {
-        if (local.FormerAddress is not { } formerAddress
-            || await hello.FindMemberAsync(local.Identity, formerAddress, cancellationToken) is null)
-        {
-            return false;
-        }
-
-        ConsensusLog.NotMoved(logger, local.Identity.NodeId, formerAddress, local.Identity.Address);
-        return true;
+        var emptyEntry = new BinaryLogEntry { Content = default, Term = engine.LeadershipTerm };
+        return engine.ReplicateAsync(emptyEntry, cancellationToken).AsTask();
     }
-
-    private Task CommitEmptyEntryAsync(CancellationToken cancellationToken) =>
-        engine.ReplicateAsync(new BinaryLogEntry { Content = default, Term = engine.LeadershipTerm }, cancellationToken).AsTask();
 
     private async Task<MemberChangeOutcome> AddCoreAsync(PeerIdentity member, CancellationToken cancellationToken)
     {
@@ -151,7 +157,8 @@ internal sealed class MembershipChanges(
         }
 
         using var joining = engine.CreateMember(member);
-        if (!await engine.AddAsync(joining, MaxCatchUpRounds, cancellationToken))
+        var wasAdded = await engine.AddAsync(joining, MaxCatchUpRounds, cancellationToken);
+        if (!wasAdded)
         {
             return MemberChangeOutcome.Unreachable;
         }
@@ -174,7 +181,8 @@ internal sealed class MembershipChanges(
             return MemberChangeOutcome.Refused;
         }
 
-        if (!await engine.RemoveAsync(member, cancellationToken))
+        var wasRemoved = await engine.RemoveAsync(member, cancellationToken);
+        if (!wasRemoved)
         {
             return MemberChangeOutcome.NotLeader;
         }
@@ -182,5 +190,21 @@ internal sealed class MembershipChanges(
         await engine.SyncMembersAsync();
         ConsensusLog.MemberRemoved(logger, member);
         return MemberChangeOutcome.Done;
+    }
+
+    private async Task<MemberChangeOutcome> ReadmitCoreAsync(PeerIdentity member, CancellationToken cancellationToken)
+    {
+        var listed = members.Current.Find(member.NodeId);
+        var isOldIncarnationListed = listed is not null && listed.Incarnation != member.Incarnation;
+        if (isOldIncarnationListed)
+        {
+            var removalOutcome = await RemoveCoreAsync(member.NodeId, cancellationToken);
+            if (removalOutcome is not MemberChangeOutcome.Done)
+            {
+                return removalOutcome;
+            }
+        }
+
+        return await AddCoreAsync(member, cancellationToken);
     }
 }

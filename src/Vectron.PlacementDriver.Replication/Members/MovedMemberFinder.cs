@@ -25,7 +25,12 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
     public async Task<bool> IsCopyAsync(CancellationToken cancellationToken)
     {
         var local = node.Local;
-        if (local.FormerAddress is not { } former || former == ownAlias)
+        if (local.FormerAddress is not { } former)
+        {
+            return false;
+        }
+
+        if (former == ownAlias)
         {
             return false;
         }
@@ -36,7 +41,8 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
             return false;
         }
 
-        if (other.RunId == local.RunId)
+        var isThisProcess = other.RunId == local.RunId;
+        if (isThisProcess)
         {
             ownAlias = former;
             return false;
@@ -56,15 +62,16 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
         using var timer = new PeriodicTimer(options.Timings.ElectionTimeoutMin, time);
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
+            // The check for a copy runs in parallel with the search for the other members.
             var isCopyTask = IsCopyAsync(cancellationToken);
-            var changes = await Task.WhenAll(node.Local.Members.SortedMembers.Select(member => CheckAsync(member, cancellationToken)));
+            var hasAnyAddressChanged = await UpdateAllAddressesAsync(cancellationToken);
             if (await isCopyTask)
             {
                 await node.Engine.StopAsync(CancellationToken.None);
                 return;
             }
 
-            if (changes.Contains(true))
+            if (hasAnyAddressChanged)
             {
                 await node.Engine.SyncMembersAsync();
                 node.PublishMembersIfNeeded();
@@ -72,33 +79,42 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
         }
     }
 
-    // Returns whether the address at which this node calls the member has changed.
-    private async Task<bool> CheckAsync(PeerIdentity member, CancellationToken cancellationToken)
+    private async Task<bool> UpdateAllAddressesAsync(CancellationToken cancellationToken)
     {
-        var address = options.InitialMembers.FirstOrDefault(initial => initial.NodeId == member.NodeId)?.Address ?? member.Address;
-        if (address.Equals(member.Address) || !ShouldSearchFor(member))
+        var members = node.Local.Members.SortedMembers;
+        var wasUpdated = await Task.WhenAll(members.Select(member => TryUpdateAddressAsync(member, cancellationToken)));
+        return wasUpdated.Contains(true);
+    }
+
+    // Returns whether the address at which this node calls the member has changed.
+    private async Task<bool> TryUpdateAddressAsync(PeerIdentity member, CancellationToken cancellationToken)
+    {
+        var initialMember = options.InitialMembers.FirstOrDefault(initial => initial.NodeId == member.NodeId);
+        if (initialMember is null || initialMember.Address == member.Address)
+        {
+            // There is no other address to try.
+            return false;
+        }
+
+        if (!ShouldSearchFor(member))
         {
             return false;
         }
 
-        var answers = await Task.WhenAll(
-            node.HelloClient.FindMemberAsync(member, member.Address, cancellationToken),
-            node.HelloClient.FindMemberAsync(member, address, cancellationToken));
-        var isAtListedAddress = answers[0] is not null;
-        var isAtInitialAddress = answers[1]?.RaftAddress == address.ToString();
-        if (!isAtListedAddress && !isAtInitialAddress)
+        var found = await FindAtEitherAddressAsync(member, initialMember.Address, cancellationToken);
+        if (found is null)
         {
             return false;
         }
 
-        var current = isAtListedAddress ? member : member with { Address = address };
-        if (current == node.Local.Locate(member))
+        var isAddressAlreadyKnown = found == node.Local.Locate(member);
+        if (isAddressAlreadyKnown)
         {
             return false;
         }
 
-        TransportLog.MemberFound(logger, member.NodeId, current.Address);
-        node.Local.RecordMove(member, current.Address);
+        TransportLog.MemberFound(logger, member.NodeId, found.Address);
+        node.Local.RecordMove(member, found.Address);
         return true;
     }
 
@@ -117,5 +133,22 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
 
         // While there is a leader, only the leader searches. The followers get the new addresses through the log.
         return node.IsLeader && !peer.IsResponding;
+    }
+
+    // Returns the member with the address at which it answers, or null. The address in the member list is preferred.
+    private async Task<PeerIdentity?> FindAtEitherAddressAsync(
+        PeerIdentity member, PeerAddress initialAddress, CancellationToken cancellationToken)
+    {
+        var listedAddressCall = node.HelloClient.FindMemberAsync(member, member.Address, cancellationToken);
+        var initialAddressCall = node.HelloClient.FindMemberAsync(member, initialAddress, cancellationToken);
+        await Task.WhenAll(listedAddressCall, initialAddressCall);
+        if (await listedAddressCall is not null)
+        {
+            return member;
+        }
+
+        var responder = await initialAddressCall;
+        var claimsInitialAddress = responder is not null && responder.RaftAddress == initialAddress.ToString();
+        return claimsInitialAddress ? member with { Address = initialAddress } : null;
     }
 }

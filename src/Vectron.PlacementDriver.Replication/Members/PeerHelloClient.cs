@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
@@ -15,11 +16,19 @@ internal sealed class PeerHelloClient(LocalPeer local, RaftTimings timings, Time
     {
         // A node that reports no level (0) supports only the first level.
         var maxSupportedLevel = Math.Max(FeatureLevels.First, (int)node.MaxFeatureLevel);
-        return maxSupportedLevel >= featureLevel
-            ? null
-            : $"node {node.NodeId} (version {node.Version}) supports feature levels up to {maxSupportedLevel}, but the cluster is at level {featureLevel}: " +
-              "run the same version as the other nodes, without -max-feature-level";
+        if (maxSupportedLevel >= featureLevel)
+        {
+            return null;
+        }
+
+        return $"node {node.NodeId} (version {node.Version}) supports feature levels up to {maxSupportedLevel}, "
+            + $"but the cluster is at level {featureLevel}: "
+            + "run the same version as the other nodes, without -max-feature-level";
     }
+
+    /// <summary>Whether a responder has identified itself with the given node id and this cluster's number.</summary>
+    public bool IsExpectedNode([NotNullWhen(true)] NodeIdentity? responder, ulong nodeId) =>
+        responder is not null && responder.NodeId == nodeId && responder.ClusterNumber == local.ClusterNumber;
 
     /// <summary>Requests the identity of one node.</summary>
     /// <param name="nodeId">The id that the node should have.</param>
@@ -50,9 +59,15 @@ internal sealed class PeerHelloClient(LocalPeer local, RaftTimings timings, Time
     {
         try
         {
-            var other = (await SendHelloAsync(member.NodeId, address, isEmpty: false, cancellationToken)).Receiver;
-            var expected = (local.ClusterNumber, member.NodeId, member.Incarnation.ToString("N"));
-            return (other?.ClusterNumber, other?.NodeId, other?.Incarnation) == expected ? other : null;
+            var response = await SendHelloAsync(member.NodeId, address, isEmpty: false, cancellationToken);
+            var responder = response.Receiver;
+            if (!IsExpectedNode(responder, member.NodeId))
+            {
+                return null;
+            }
+
+            var hasSameIncarnation = responder.Incarnation == member.Incarnation.ToString("N");
+            return hasSameIncarnation ? responder : null;
         }
         catch (RpcException)
         {
@@ -84,7 +99,9 @@ internal sealed class PeerHelloClient(LocalPeer local, RaftTimings timings, Time
     /// </summary>
     public TimeSpan GetRetryDelay(long firstCallTimestamp)
     {
-        var delay = MinRetryDelay + (time.GetElapsedTime(firstCallTimestamp) / 4);
-        return delay < timings.HelloRetryDelay ? delay : timings.HelloRetryDelay;
+        var timeWaited = time.GetElapsedTime(firstCallTimestamp);
+        var delay = MinRetryDelay + (timeWaited / 4);
+        var maxDelay = timings.HelloRetryDelay;
+        return delay < maxDelay ? delay : maxDelay;
     }
 }

@@ -32,6 +32,9 @@ internal sealed record PeerIdentity(ulong NodeId, Guid Incarnation, PeerAddress 
         return new ClusterMemberId(bytes);
     }
 
+    /// <summary>Whether a text has the form in which nodes send an incarnation: 32 hex digits.</summary>
+    public static bool IsValidIncarnation(string text) => Guid.TryParseExact(text, "N", out _);
+
     /// <inheritdoc />
     public override string ToString() => $"node {NodeId} ({Incarnation:N}) at {Address}";
 }

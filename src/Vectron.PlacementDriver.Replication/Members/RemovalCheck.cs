@@ -23,7 +23,13 @@ internal sealed class RemovalCheck(RaftEngine engine, LocalPeer local, PeerHello
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
             var current = local.Members;
-            if (local.IsAdmitted && engine.Leader is null && await IsExcludedAsync(current, cancellationToken))
+            var isMemberWithoutLeader = local.IsAdmitted && engine.Leader is null;
+            if (!isMemberWithoutLeader)
+            {
+                continue;
+            }
+
+            if (await IsExcludedAsync(current, cancellationToken))
             {
                 engine.RecordRemoval(current.Version);
             }
@@ -37,7 +43,8 @@ internal sealed class RemovalCheck(RaftEngine engine, LocalPeer local, PeerHello
             try
             {
                 var response = await hello.SendHelloAsync(member.NodeId, member.Address, isEmpty: false, cancellationToken);
-                if (BelongsToThisCluster(response) && response.MembersVersion > members.Version && !ContainsThisNode(response))
+                var hasNewerList = BelongsToThisCluster(response) && response.MembersVersion > members.Version;
+                if (hasNewerList && !ContainsThisNode(response))
                 {
                     return true;
                 }

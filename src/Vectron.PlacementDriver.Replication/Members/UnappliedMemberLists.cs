@@ -17,7 +17,8 @@ internal static class UnappliedMemberLists
     /// <summary>Saves the newest committed list among the entries that were not applied yet.</summary>
     public static async ValueTask SaveCommittedAsync(INodeLog log, MemberListStore members, CancellationToken cancellationToken)
     {
-        var (first, last) = (log.LastAppliedIndex + 1, log.LastEntryIndex);
+        var first = log.LastAppliedIndex + 1;
+        var last = log.LastEntryIndex;
         if (first > last)
         {
             return;
@@ -28,13 +29,13 @@ internal static class UnappliedMemberLists
         {
             // A list that is followed by another one is committed.
             var committedListIndex = listIndexes[^2];
-            _ = await log.ReadAsync(new ListSaver(members, committedListIndex), committedListIndex, committedListIndex, cancellationToken);
+            var saver = new ListSaver(members, committedListIndex);
+            _ = await log.ReadAsync(saver, committedListIndex, committedListIndex, cancellationToken);
         }
     }
 
     /// <summary>
-    /// Returns the indexes of the member lists in a range of entries. A snapshot may have replaced the start of the
-    /// range. The snapshot is then the first item, so the indexes are counted from the snapshot's index.
+    /// Returns the indexes of the member lists in a range of entries.
     /// </summary>
     private sealed class MemberListIndexReader(long first) : ILogEntryConsumer<IRaftLogEntry, long[]>
     {
@@ -42,18 +43,37 @@ internal static class UnappliedMemberLists
 
         public ValueTask<long[]> ReadAsync<TEntry, TList>(TList entries, long? snapshotIndex, CancellationToken cancellationToken)
             where TEntry : IRaftLogEntry
-            where TList : IReadOnlyList<TEntry> =>
-            new([.. Enumerable.Range(0, entries.Count)
-                .Where(offset => entries[offset].IsConfiguration)
-                .Select(offset => (snapshotIndex ?? first) + offset)]);
+            where TList : IReadOnlyList<TEntry>
+        {
+            // If a snapshot has replaced the start of the range, that snapshot is the first item.
+            var firstItemIndex = snapshotIndex ?? first;
+            var listIndexes = new List<long>();
+            for (var offset = 0; offset < entries.Count; offset++)
+            {
+                if (entries[offset].IsConfiguration)
+                {
+                    listIndexes.Add(firstItemIndex + offset);
+                }
+            }
+
+            return ValueTask.FromResult(listIndexes.ToArray());
+        }
     }
 
+    /// <summary>Saves the member list in the one entry that is read, and returns whether it was saved.</summary>
     private sealed class ListSaver(MemberListStore members, long index) : ILogEntryConsumer<IRaftLogEntry, bool>
     {
         public ValueTask<bool> ReadAsync<TEntry, TList>(TList entries, long? snapshotIndex, CancellationToken cancellationToken)
             where TEntry : IRaftLogEntry
-            where TList : IReadOnlyList<TEntry> => snapshotIndex is null
-            ? members.SaveConfigurationAsync(entries[0], index, cancellationToken)
-            : new ValueTask<bool>(false); // A snapshot has replaced the entry, so the list was already applied.
+            where TList : IReadOnlyList<TEntry>
+        {
+            if (snapshotIndex is not null)
+            {
+                // A snapshot has replaced the entry, so the list was already applied.
+                return ValueTask.FromResult(false);
+            }
+
+            return members.SaveConfigurationAsync(entries[0], index, cancellationToken);
+        }
     }
 }

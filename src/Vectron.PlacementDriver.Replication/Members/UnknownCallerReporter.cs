@@ -40,18 +40,20 @@ internal sealed class UnknownCallerReporter(LocalPeer local, TimeProvider time, 
             return;
         }
 
-        // A member that lost its directory keeps its address. A different address means a different node.
-        if (PeerAddress.TryParse(caller.RaftAddress, out var address) && !address.Equals(member.Address))
+        var hasOtherAddress = PeerAddress.TryParse(caller.RaftAddress, out var address) && address != member.Address;
+        if (hasOtherAddress)
         {
             // The caller is a misconfigured node of another cluster.
             TransportLog.StrangerCalls(logger, remoteAddress, caller.NodeId, caller.RaftAddress, member.Address, caller.InitialMembers);
         }
         else
         {
+            // The caller is the member itself, which has lost its directory but kept its address.
             TransportLog.PeerReplaced(logger, caller.NodeId, member.Incarnation, caller.Incarnation);
         }
     }
 
+    // Returns false if the current window is full, or already has a report about this incarnation.
     private bool TryRecordReport(string incarnation)
     {
         lock (sync)
@@ -62,7 +64,12 @@ internal sealed class UnknownCallerReporter(LocalPeer local, TimeProvider time, 
                 reportedIncarnations.Clear();
             }
 
-            return reportedIncarnations.Count < MaxReportsPerWindow && reportedIncarnations.Add(incarnation);
+            if (reportedIncarnations.Count >= MaxReportsPerWindow)
+            {
+                return false;
+            }
+
+            return reportedIncarnations.Add(incarnation);
         }
     }
 }

@@ -16,10 +16,14 @@ internal sealed class UnreachableLeaderMonitor(RaftNode node, RaftTimings timing
 {
     private const int FailuresToReport = 3;
 
+    // The current series of failed calls to the leader, or null. Only CheckLeaderAsync changes it.
     private volatile Outage? outage;
 
     /// <summary>Why this follower cannot call its leader; empty if it can.</summary>
     public string Problem => ReportedOutage?.Problem ?? "";
+
+    /// <summary>Whether this follower cannot call its leader.</summary>
+    public bool HasProblem => ReportedOutage is not null;
 
     /// <summary>Whether this follower cannot call its leader, but could call enough other nodes to win an election.</summary>
     public bool WantsNewLeader => ReportedOutage is { ReachesMajority: true };
@@ -51,7 +55,14 @@ internal sealed class UnreachableLeaderMonitor(RaftNode node, RaftTimings timing
             try
             {
                 await Task.Delay(timings.ElectionTimeoutMax, time, cancellationToken);
-                await (node.IsLeader ? CheckFollowersAsync(cancellationToken) : CheckLeaderAsync(cancellationToken));
+                if (node.IsLeader)
+                {
+                    await TransferIfMajorityWantsNewLeaderAsync(cancellationToken);
+                }
+                else
+                {
+                    await CheckLeaderAsync(cancellationToken);
+                }
             }
             catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
             {
@@ -76,24 +87,45 @@ internal sealed class UnreachableLeaderMonitor(RaftNode node, RaftTimings timing
             return;
         }
 
-        var failures = outage is { } earlier && earlier.Term == term ? earlier.Failures + 1 : 1;
-
-        // Once the outage is to be reported, find out whether this node and the followers it can call form a majority.
-        var answers = failures < FailuresToReport ? [] : await CallAllAsync(Peers.Where(peer => peer != leader), cancellationToken);
-        var problem = $"this node hears from the leader, node {leader.Identity.NodeId}, but cannot connect to it at {leader.Identity.Address}: {MemberSurvey.Describe(failure)}";
-        outage = new Outage(term, failures, problem, ReachesMajority: answers.Length + 1 >= Majority);
-        if (failures == FailuresToReport)
+        var failures = CountEarlierFailures(term) + 1;
+        var reachableCount = 1; // This node counts itself.
+        if (failures >= FailuresToReport)
         {
-            ConsensusLog.LeaderUnreachable(logger, leader.Identity.NodeId, leader.Identity.Address, MemberSurvey.Describe(failure));
+            var otherFollowers = Peers.Where(peer => peer != leader);
+            var answers = await CallAllAsync(otherFollowers, cancellationToken);
+            reachableCount += answers.Length;
+        }
+
+        var cause = MemberSurvey.Describe(failure);
+        var problem = $"this node hears from the leader, node {leader.Identity.NodeId}, "
+            + $"but cannot connect to it at {leader.Identity.Address}: {cause}";
+        outage = new Outage(term, failures, problem, ReachesMajority: reachableCount >= Majority);
+
+        var isFirstReport = failures == FailuresToReport;
+        if (isFirstReport)
+        {
+            ConsensusLog.LeaderUnreachable(logger, leader.Identity.NodeId, leader.Identity.Address, cause);
         }
     }
 
-    // Transfers leadership only if a majority of the members want a new leader. Fewer members could not elect a
-    // successor, so a transfer would only interrupt the service.
-    private async Task CheckFollowersAsync(CancellationToken cancellationToken)
+    private int CountEarlierFailures(long term)
+    {
+        var earlier = outage;
+        if (earlier is null || earlier.Term != term)
+        {
+            return 0;
+        }
+
+        return earlier.Failures;
+    }
+
+    // A minority could not elect a successor, so a transfer for its sake would only interrupt the service.
+    private async Task TransferIfMajorityWantsNewLeaderAsync(CancellationToken cancellationToken)
     {
         var answers = await CallAllAsync(Peers, cancellationToken);
-        if (answers.Count(answer => answer.WantsNewLeader && answer.Term == node.LeadershipTerm) >= Majority)
+        var answersInThisTerm = answers.Where(answer => answer.Term == node.LeadershipTerm);
+        var complaintCount = answersInThisTerm.Count(answer => answer.WantsNewLeader);
+        if (complaintCount >= Majority)
         {
             ConsensusLog.UnreachableAsLeader(logger, node.Local.Identity.NodeId, node.Local.Identity.Address);
             _ = await node.LeadershipTransfer.TransferAsync(cancellationToken);
@@ -105,7 +137,8 @@ internal sealed class UnreachableLeaderMonitor(RaftNode node, RaftTimings timing
         IEnumerable<PeerMember> peers, CancellationToken cancellationToken)
     {
         var results = await Task.WhenAll(peers.Select(peer => CallAsync(peer, cancellationToken)));
-        return [.. results.Select(result => result.Answer).OfType<DescribeResponse>()];
+        var successes = results.Where(result => result.Answer is not null);
+        return [.. successes.Select(result => result.Answer!)];
     }
 
     // Tests the connection with a Describe call, because that call uses the same connection as reads and writes, and
@@ -114,12 +147,13 @@ internal sealed class UnreachableLeaderMonitor(RaftNode node, RaftTimings timing
     {
         try
         {
-            return (await peer.Channel!.DescribeAsync(timings.ConnectTimeout, cancellationToken), null);
+            var answer = await peer.Channel!.DescribeAsync(timings.ConnectTimeout, cancellationToken);
+            return (answer, Failure: null);
         }
         catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return (null, failure);
+            return (Answer: null, failure);
         }
     }
 

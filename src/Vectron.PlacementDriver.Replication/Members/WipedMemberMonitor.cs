@@ -12,10 +12,14 @@ namespace Vectron.PlacementDriver.Replication.Members;
 internal sealed class WipedMemberMonitor(
     RaftNode node, MemberSurvey survey, MemberAdministration administration, TimeProvider time, ILogger logger)
 {
+    // In a smaller cluster, the members that still have their data are not a majority.
+    private const int MinClusterSize = 3;
+
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ReadmissionDelay = TimeSpan.FromSeconds(20);
 
-    private (PeerIdentity Member, long FirstSeenTimestamp, long Term)? pendingReadmission;
+    // The wiped member that the previous check found, while its delay runs. Only CheckAsync changes this field.
+    private PendingReadmission? pendingReadmission;
 
     /// <summary>Checks periodically for a member with an empty data directory, until this node stops.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -50,15 +54,15 @@ internal sealed class WipedMemberMonitor(
             return;
         }
 
-        // The delay starts anew unless the previous check found the same member in the same leadership term.
-        if (pendingReadmission is not { } previous
-            || previous.Member != wiped
-            || previous.Term != node.LeadershipTerm)
+        if (pendingReadmission is null || !IsSameMemberAndTerm(pendingReadmission, wiped))
         {
-            pendingReadmission = (wiped, time.GetTimestamp(), node.LeadershipTerm);
+            // The delay starts now.
+            pendingReadmission = new PendingReadmission(wiped, time.GetTimestamp(), node.LeadershipTerm);
             ConsensusLog.MemberWiped(logger, wiped, (long)ReadmissionDelay.TotalSeconds);
+            return;
         }
-        else if (time.GetElapsedTime(previous.FirstSeenTimestamp) >= ReadmissionDelay)
+
+        if (time.GetElapsedTime(pendingReadmission.FirstSeenTimestamp) >= ReadmissionDelay)
         {
             pendingReadmission = null;
             var result = await administration.ReadmitAsync(wiped.NodeId, wiped.Incarnation, dryRun: false, cancellationToken);
@@ -66,42 +70,34 @@ internal sealed class WipedMemberMonitor(
         }
     }
 
+    private bool IsSameMemberAndTerm(PendingReadmission pending, PeerIdentity wiped) =>
+        pending.Member == wiped && pending.Term == node.LeadershipTerm;
+
     // Checks whether exactly one member is not serving, and whether that member has a new, empty data directory. If so,
     // returns the member's new identity.
     private async Task<PeerIdentity?> FindWipedMemberAsync(CancellationToken cancellationToken)
     {
         var members = node.Local.Members;
         var reports = await survey.QueryAllAsync(cancellationToken);
-
-        // With fewer than three members, the members that still have their data are not a majority.
-        if (members.Count < 3)
+        if (members.Count < MinClusterSize)
         {
             return null;
         }
 
-        // A member serves if it has answered and reports nothing that it is waiting for.
-        var notServing = reports.Where(report => report.Status is not { WaitingFor: "" }).ToArray();
-        if (notServing.Length != 1 || members.Find(notServing[0].NodeId) is not { } member)
+        var notServing = reports.Where(report => !report.IsServing()).ToArray();
+        if (notServing.Length != 1)
+        {
+            return null;
+        }
+
+        if (members.Find(notServing[0].NodeId) is not { } member)
         {
             return null;
         }
 
         try
         {
-            var responder = (await node.HelloClient.SendHelloAsync(member.NodeId, member.Address, isEmpty: false, cancellationToken)).Receiver;
-            if (responder is not { Empty: true })
-            {
-                return null;
-            }
-
-            if (responder.NodeId != member.NodeId || responder.ClusterNumber != node.Local.ClusterNumber)
-            {
-                return null;
-            }
-
-            var hasNewIncarnation = Guid.TryParseExact(responder.Incarnation, "N", out var incarnation)
-                && incarnation != member.Incarnation;
-            return hasNewIncarnation ? member with { Incarnation = incarnation } : null;
+            return await FindNewIdentityAsync(member, cancellationToken);
         }
         catch (RpcException)
         {
@@ -109,4 +105,26 @@ internal sealed class WipedMemberMonitor(
             return null;
         }
     }
+
+    private async Task<PeerIdentity?> FindNewIdentityAsync(PeerIdentity member, CancellationToken cancellationToken)
+    {
+        var hello = node.HelloClient;
+        var response = await hello.SendHelloAsync(member.NodeId, member.Address, isEmpty: false, cancellationToken);
+        var responder = response.Receiver;
+        var isMemberWithoutData = hello.IsExpectedNode(responder, member.NodeId) && responder.Empty;
+        if (!isMemberWithoutData)
+        {
+            return null;
+        }
+
+        if (!Guid.TryParseExact(responder.Incarnation, "N", out var incarnation))
+        {
+            return null;
+        }
+
+        var hasNewIncarnation = incarnation != member.Incarnation;
+        return hasNewIncarnation ? member with { Incarnation = incarnation } : null;
+    }
+
+    private sealed record PendingReadmission(PeerIdentity Member, long FirstSeenTimestamp, long Term);
 }

@@ -43,10 +43,14 @@ public static class OfflineDirectory
             var quarantinePath = Path.Combine(copyPath, DataDirectory.QuarantineFileName);
             var isQuarantined = File.Exists(quarantinePath);
             File.Delete(quarantinePath);
-            return await ReplayAsync(tempDirectory, identity, index, withUncommitted, onEntryApplied, cancellationToken) with { IsQuarantined = isQuarantined };
+
+            var state = await ReplayAsync(
+                tempDirectory, identity, index, withUncommitted, onEntryApplied, cancellationToken);
+            return state with { IsQuarantined = isQuarantined };
         }
         catch (DataDirectoryException e) when (e.Message.Contains(copyPath, StringComparison.Ordinal))
         {
+            // The message must name the operator's directory, not the temporary copy.
             throw new DataDirectoryException(e.Message.Replace(copyPath, directory, StringComparison.Ordinal), e);
         }
         finally
@@ -85,13 +89,18 @@ public static class OfflineDirectory
         var nodeDirectories = Directory.GetDirectories(fullPath, "node-*")
             .Where(folder => File.Exists(Path.Combine(folder, IdentityFileName)))
             .ToArray();
-        return nodeDirectories switch
+        if (nodeDirectories.Length == 0)
         {
-            [var only] => only,
-            [] => throw new DataDirectoryException($"{path} is not a node's data directory: {IdentityFileName} is missing"),
-            _ => throw new DataDirectoryException(
-                $"{path} holds {nodeDirectories.Length} nodes: specify one of {string.Join(", ", nodeDirectories.Order(StringComparer.Ordinal))}"),
-        };
+            throw new DataDirectoryException($"{path} is not a node's data directory: {IdentityFileName} is missing");
+        }
+
+        if (nodeDirectories.Length > 1)
+        {
+            var choices = string.Join(", ", nodeDirectories.Order(StringComparer.Ordinal));
+            throw new DataDirectoryException($"{path} holds {nodeDirectories.Length} nodes: specify one of {choices}");
+        }
+
+        return nodeDirectories[0];
     }
 
     private static void CopyDirectory(string sourceDirectory, string targetDirectory, CancellationToken cancellationToken)
@@ -114,40 +123,46 @@ public static class OfflineDirectory
         using var members = new MemberListStore(directory, NullLogger.Instance);
         var snapshots = new SnapshotStore(directory.SnapshotPath, NullLogger.Instance);
         var oldestIndex = snapshots.Current?.Index ?? 0;
-        if (index < oldestIndex)
+        if (index.HasValue && index.Value < oldestIndex)
         {
             throw new DataDirectoryException($"the state at index {index} is no longer available: the oldest state is at index {oldestIndex}");
         }
 
-        var placement = new PointInTimePlacement(index ?? long.MaxValue, onEntryApplied);
-        var stateMachine = new ReplicatedStateMachine(
+        // The whole log is replayed, but the placement ignores the entries after the requested index.
+        var lastIndexToApply = index ?? long.MaxValue;
+        var placement = new PointInTimePlacement(lastIndexToApply, onEntryApplied);
+        await using var stateMachine = new ReplicatedStateMachine(
             placement, snapshots, members, snapshotInterval: long.MaxValue, TimeProvider.System, NullLogger.Instance);
-        await using var machineScope = stateMachine;
-        var options = new ReplicationOptions
-        {
-            NodeId = identity.NodeId,
-            ClusterNumber = identity.ClusterNumber,
-            InitialMembers = [],
-            DataDirectory = root,
-        };
-        var log = NodeLogFactory.Open(directory, stateMachine, options, NullLogger.Instance);
-        await using var logScope = log;
+        var options = CreateOptions(root, identity);
+        await using var log = NodeLogFactory.Open(directory, stateMachine, options, NullLogger.Instance);
         await log.InitializeAsync(cancellationToken);
-        var (commitIndex, lastIndex) = (log.LastCommittedEntryIndex, log.LastEntryIndex);
+
+        var commitIndex = log.LastCommittedEntryIndex;
+        var lastIndex = log.LastEntryIndex;
         var lastAvailableIndex = includeUncommitted ? lastIndex : commitIndex;
-        if (index > lastAvailableIndex)
+        if (index.HasValue && index.Value > lastAvailableIndex)
         {
             throw new DataDirectoryException($"index {index} does not exist yet: the last index is {lastAvailableIndex}");
         }
 
         if (lastAvailableIndex > commitIndex)
         {
+            // The log applies only committed entries, so commit the remaining entries in this copy.
             _ = await log.CommitAsync(lastAvailableIndex, cancellationToken);
         }
 
         await log.WaitForApplyAsync(lastAvailableIndex, cancellationToken);
+        var clusterUid = directory.BoundClusterUid ?? "";
         return new OfflineState(
-            identity.NodeId, identity.ClusterNumber, directory.BoundClusterUid ?? "", oldestIndex, commitIndex, lastIndex,
+            identity.NodeId, identity.ClusterNumber, clusterUid, oldestIndex, commitIndex, lastIndex,
             placement.Current);
     }
+
+    private static ReplicationOptions CreateOptions(string root, DirectoryIdentity identity) => new()
+    {
+        NodeId = identity.NodeId,
+        ClusterNumber = identity.ClusterNumber,
+        InitialMembers = [],
+        DataDirectory = root,
+    };
 }
