@@ -9,10 +9,12 @@ internal static class ByteSize
     public static string Format(long bytes)
     {
         string[] units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
-        var (value, unitIndex) = ((double)bytes, 0);
+        double value = bytes;
+        var unitIndex = 0;
         while (value >= 1024 && unitIndex < units.Length - 1)
         {
-            (value, unitIndex) = (value / 1024, unitIndex + 1);
+            value /= 1024;
+            unitIndex++;
         }
 
         return string.Create(CultureInfo.InvariantCulture, $"{value:0.#} {units[unitIndex]}");

@@ -14,8 +14,13 @@ internal static class Durations
     /// <summary>Parses a duration. Returns null if it is missing, malformed, zero or longer than 20 days.</summary>
     public static TimeSpan? Parse(string? text)
     {
-        // A text that ends in a digit lacks its unit.
-        if (string.IsNullOrEmpty(text) || char.IsAsciiDigit(text[^1]))
+        if (string.IsNullOrEmpty(text))
+        {
+            return null;
+        }
+
+        var lacksUnit = char.IsAsciiDigit(text[^1]);
+        if (lacksUnit)
         {
             return null;
         }
@@ -25,16 +30,22 @@ internal static class Durations
             return null;
         }
 
-        return duration > TimeSpan.Zero && duration <= MaxDuration ? duration : null;
+        var isInRange = duration > TimeSpan.Zero && duration <= MaxDuration;
+        return isInRange ? duration : null;
     }
 
     /// <summary>Adds a command-line error if <see cref="Parse"/> rejects the option's value.</summary>
     public static void Validate(string optionName, OptionResult result)
     {
-        if (result.Tokens.Count > 0 && Parse(result.Tokens[0].Value) is null)
+        if (result.Tokens.Count == 0)
         {
-            result.AddError(
-                $"{optionName} is '{result.Tokens[0].Value}', must be a time like 500ms, 5s, 2m or 1h, at most 480h");
+            return;
+        }
+
+        var text = result.Tokens[0].Value;
+        if (Parse(text) is null)
+        {
+            result.AddError($"{optionName} is '{text}', must be a time like 500ms, 5s, 2m or 1h, at most 480h");
         }
     }
 
@@ -51,6 +62,12 @@ internal static class Durations
             return text;
         }
 
-        return days <= MaxDuration.Days ? string.Create(CultureInfo.InvariantCulture, $"{days * 24}h{rest}") : text;
+        if (days > MaxDuration.Days)
+        {
+            return text;
+        }
+
+        var hours = days * 24;
+        return string.Create(CultureInfo.InvariantCulture, $"{hours}h{rest}");
     }
 }

@@ -26,12 +26,7 @@ internal static partial class GoDuration
             return false;
         }
 
-        var ticks = 0.0;
-        for (var i = 0; i < match.Groups["unit"].Captures.Count; i++)
-        {
-            var count = double.Parse(match.Groups["count"].Captures[i].ValueSpan, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture);
-            ticks += count * GetTicksPerUnit(match.Groups["unit"].Captures[i].Value);
-        }
+        var ticks = SumTicks(match);
 
         // Half of the maximum leaves a margin, so that rounding cannot overflow.
         if (ticks > TimeSpan.MaxValue.Ticks / 2.0)
@@ -41,6 +36,21 @@ internal static partial class GoDuration
 
         duration = TimeSpan.FromTicks((long)Math.Round(ticks));
         return true;
+    }
+
+    // A text such as "1h30m" has several terms. The match captures one count and one unit for each term.
+    private static double SumTicks(Match match)
+    {
+        var counts = match.Groups["count"].Captures;
+        var units = match.Groups["unit"].Captures;
+        var ticks = 0.0;
+        for (var i = 0; i < units.Count; i++)
+        {
+            var count = double.Parse(counts[i].ValueSpan, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture);
+            ticks += count * GetTicksPerUnit(units[i].Value);
+        }
+
+        return ticks;
     }
 
     private static double GetTicksPerUnit(string unit) => unit switch

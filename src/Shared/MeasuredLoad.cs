@@ -11,13 +11,26 @@ internal readonly record struct MeasuredLoad(
     /// Converts reported figures, in which usage is in thousandths of a percent. Placeholders become null, and so do
     /// fields that were not sent, which arrive as 0.
     /// </summary>
-    public static MeasuredLoad Of(int cpu, int memory, int disk, long vectors) => new(
-        // A processor usage of 0 counts as a measurement only if a disk usage was sent too.
-        (cpu, disk) is (Placeholder, Placeholder) or (0, 0) ? null : cpu / 1000.0,
-        memory > 0 ? memory / 1000.0 : null,
-        HasDisk(cpu, disk) ? disk / 1000.0 : null,
-        vectors > 0 ? vectors : null);
+    public static MeasuredLoad Of(int cpu, int memory, int disk, long vectors)
+    {
+        double? cpuPercent = HasCpu(cpu, disk) ? ToPercent(cpu) : null;
+        double? memoryPercent = memory > 0 ? ToPercent(memory) : null;
+        double? diskPercent = HasDisk(cpu, disk) ? ToPercent(disk) : null;
+        long? vectorCount = vectors > 0 ? vectors : null;
+        return new MeasuredLoad(cpuPercent, memoryPercent, diskPercent, vectorCount);
+    }
 
     /// <summary>Whether the disk usage is a measurement.</summary>
-    public static bool HasDisk(int cpu, int disk) => disk > 0 && (cpu, disk) != (Placeholder, Placeholder);
+    public static bool HasDisk(int cpu, int disk) => disk > 0 && !ArePlaceholders(cpu, disk);
+
+    private static bool HasCpu(int cpu, int disk)
+    {
+        // A processor usage of 0 counts as a measurement only if a disk usage was sent too.
+        var wasSent = cpu != 0 || disk != 0;
+        return wasSent && !ArePlaceholders(cpu, disk);
+    }
+
+    private static bool ArePlaceholders(int cpu, int disk) => cpu == Placeholder && disk == Placeholder;
+
+    private static double ToPercent(int thousandths) => thousandths / 1000.0;
 }

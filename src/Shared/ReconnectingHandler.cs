@@ -22,9 +22,18 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
     private readonly Func<HttpClient, CancellationToken, Task<bool>> probe;
     private readonly TimeSpan minInterval;
     private readonly TimeProvider time;
+
+    // Guards the fields below, and the properties of both pools.
     private readonly Lock sync = new();
-    private Connections current;
-    private Connections? replacement;
+
+    // The pool that new calls use. Only AdoptOrDropReplacement exchanges it.
+    private ConnectionPool current;
+
+    // The pool that may take over; null if there is none. OpenReplacement sets it, and it stays set during its probe
+    // and until it is adopted or dropped.
+    private ConnectionPool? replacement;
+
+    // When the newest pool was created.
     private long lastAttemptTimestamp;
     private bool isDisposed;
 
@@ -35,41 +44,57 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
     /// <param name="minInterval">The shortest time between two attempts to reconnect.</param>
     /// <param name="time">The clock.</param>
     public ReconnectingHandler(
-        Func<HttpMessageHandler> createHandler, Func<StatusCode, bool> isSuspicious, Func<HttpClient, CancellationToken, Task<bool>> probe,
-        TimeSpan minInterval, TimeProvider time)
+        Func<HttpMessageHandler> createHandler,
+        Func<StatusCode, bool> isSuspicious,
+        Func<HttpClient, CancellationToken, Task<bool>> probe,
+        TimeSpan minInterval,
+        TimeProvider time)
     {
         this.createHandler = createHandler;
         this.isSuspicious = isSuspicious;
         this.probe = probe;
         this.minInterval = minInterval;
         this.time = time;
-        current = new Connections(createHandler());
+        current = new ConnectionPool(createHandler());
         lastAttemptTimestamp = time.GetTimestamp();
+    }
+
+    private enum AnswerKind
+    {
+        /// <summary>The call failed before it got response headers.</summary>
+        None,
+
+        /// <summary>Nothing in the answer points to the wrong server.</summary>
+        Normal,
+
+        /// <summary>The answer may have come from the wrong server.</summary>
+        Suspicious,
     }
 
     /// <summary>Completes when the latest replacement has been tested.</summary>
     public Task LastProbe { get; private set; } = Task.CompletedTask;
 
     /// <inheritdoc/>
-    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    protected override async Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        Connections used;
+        ConnectionPool pool;
         lock (sync)
         {
-            used = current;
-            used.StartingCalls++;
+            pool = current;
+            pool.CallsAwaitingHeaders++;
         }
 
-        bool? isSuspect = null;
+        var answer = AnswerKind.None;
         try
         {
-            var response = await used.SendAsync(request, cancellationToken).ConfigureAwait(false);
-            isSuspect = MayBeFromWrongServer(response);
+            var response = await pool.SendAsync(request, cancellationToken).ConfigureAwait(false);
+            answer = MayBeFromWrongServer(response) ? AnswerKind.Suspicious : AnswerKind.Normal;
             return response;
         }
         finally
         {
-            Release(used, isSuspect);
+            UpdatePoolsAfterCall(pool, answer);
         }
     }
 
@@ -107,99 +132,128 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
         return isNumber && isSuspicious((StatusCode)code);
     }
 
-    // Runs when a call has received its response headers, or has failed. isSuspect is null if the call got no answer.
-    private void Release(Connections used, bool? isSuspect)
+    private void UpdatePoolsAfterCall(ConnectionPool usedPool, AnswerKind answer)
     {
         lock (sync)
         {
-            used.StartingCalls--;
-            used.IsSuspect = isSuspect ?? used.IsSuspect;
-            if (used != current)
+            usedPool.CallsAwaitingHeaders--;
+            if (answer != AnswerKind.None)
             {
-                used.DisposeIfIdle();
+                usedPool.IsLatestAnswerSuspicious = answer == AnswerKind.Suspicious;
+            }
+
+            var wasReplacedDuringCall = usedPool != current;
+            if (wasReplacedDuringCall)
+            {
+                usedPool.DisposeIfIdle();
             }
             else if (replacement is { HasPassedProbe: true })
             {
-                AdoptOrDropReplacement();
+                // The probe ended while calls were waiting, so the decision was put off until now.
+                AdoptOrDropReplacement(replacement);
             }
-            else if (isSuspect == true && MayOpenReplacement())
+            else if (answer == AnswerKind.Suspicious && MayOpenReplacement())
             {
-                lastAttemptTimestamp = time.GetTimestamp();
-                var candidate = new Connections(createHandler());
-                replacement = candidate;
-                LastProbe = Task.Run(() => TestReplacementAsync(candidate));
+                OpenReplacement();
             }
         }
     }
 
-    private bool MayOpenReplacement() =>
-        replacement is null && !isDisposed && time.GetElapsedTime(lastAttemptTimestamp) >= minInterval;
-
-    private async Task TestReplacementAsync(Connections candidate)
+    private void AdoptOrDropReplacement(ConnectionPool candidate)
     {
-        var isUsable = false;
+        replacement = null;
+
+        // A connection that works again is kept: the driver suspects a crash when a worker's connection closes.
+        if (candidate.HasPassedProbe && current.IsLatestAnswerSuspicious)
+        {
+            var previous = current;
+            current = candidate;
+            previous.DisposeIfIdle();
+        }
+        else
+        {
+            candidate.DisposeIfIdle();
+        }
+    }
+
+    private bool MayOpenReplacement()
+    {
+        if (replacement is not null || isDisposed)
+        {
+            return false;
+        }
+
+        return time.GetElapsedTime(lastAttemptTimestamp) >= minInterval;
+    }
+
+    private void OpenReplacement()
+    {
+        lastAttemptTimestamp = time.GetTimestamp();
+        var candidate = new ConnectionPool(createHandler());
+        replacement = candidate;
+        LastProbe = Task.Run(() => ProbeReplacementAsync(candidate));
+    }
+
+    private async Task ProbeReplacementAsync(ConnectionPool candidate)
+    {
+        var hasPassed = false;
         try
         {
-            using var client = new HttpClient(candidate.Handler, disposeHandler: false) { Timeout = Timeout.InfiniteTimeSpan };
+            using var client = new HttpClient(candidate.Handler, disposeHandler: false);
+            client.Timeout = Timeout.InfiniteTimeSpan;
             using var timeout = new CancellationTokenSource(ProbeTimeout, time);
-            isUsable = await probe(client, timeout.Token).ConfigureAwait(false);
+            hasPassed = await probe(client, timeout.Token).ConfigureAwait(false);
         }
-        catch (Exception failure) when (failure is HttpRequestException or RpcException or OperationCanceledException or ObjectDisposedException)
+        catch (Exception failure) when (
+            failure is HttpRequestException or RpcException or OperationCanceledException or ObjectDisposedException)
         {
             // The old connection stays, and a later refusal causes another attempt.
         }
         finally
         {
-            lock (sync)
-            {
-                candidate.HasPassedProbe = isUsable;
-
-                // A pending answer may show that the current connection works again. So while calls wait for their
-                // headers, Release decides whether to adopt a usable replacement.
-                var waitsForCalls = isUsable && current.StartingCalls != 0;
-                if (replacement == candidate && !waitsForCalls)
-                {
-                    AdoptOrDropReplacement();
-                }
-            }
+            UpdatePoolsAfterProbe(candidate, hasPassed);
         }
     }
 
-    // Adopts the replacement only if its probe succeeded and the current connection's latest answer is still suspect. A
-    // connection that works again is kept, because the driver suspects a crash when a worker's connection closes.
-    private void AdoptOrDropReplacement()
+    private void UpdatePoolsAfterProbe(ConnectionPool candidate, bool hasPassed)
     {
-        var unused = replacement!;
-        if (unused.HasPassedProbe && current.IsSuspect)
+        lock (sync)
         {
-            (current, unused) = (unused, current);
-        }
+            candidate.HasPassedProbe = hasPassed;
+            if (replacement != candidate)
+            {
+                // Dispose has dropped the candidate during the probe.
+                return;
+            }
 
-        replacement = null;
-        unused.DisposeIfIdle();
+            if (hasPassed && current.CallsAwaitingHeaders != 0)
+            {
+                // A pending answer may show that the current connection works again, so UpdatePoolsAfterCall decides.
+                return;
+            }
+
+            AdoptOrDropReplacement(candidate);
+        }
     }
 
-    /// <summary>One handler with its pool of connections.</summary>
-    private sealed class Connections : HttpMessageInvoker
+    /// <summary>One handler with its connections.</summary>
+    private sealed class ConnectionPool : HttpMessageInvoker
     {
-        public Connections(HttpMessageHandler handler)
+        public ConnectionPool(HttpMessageHandler handler)
             : base(handler) => Handler = handler;
 
         public HttpMessageHandler Handler { get; }
 
-        /// <summary>The number of calls that have no response headers yet.</summary>
-        public int StartingCalls { get; set; }
+        public int CallsAwaitingHeaders { get; set; }
 
-        /// <summary>Whether the latest answer may have come from the wrong server.</summary>
-        public bool IsSuspect { get; set; }
+        public bool IsLatestAnswerSuspicious { get; set; }
 
-        /// <summary>Whether a probe has succeeded.</summary>
         public bool HasPassedProbe { get; set; }
 
-        // Disposing of a handler fails the calls that are still waiting for a connection, but not those that have response headers.
+        // Disposing of a handler fails the calls that still wait for a connection. Calls with response headers go on.
         public void DisposeIfIdle()
         {
-            if (StartingCalls == 0)
+            if (CallsAwaitingHeaders == 0)
             {
                 Dispose();
             }

@@ -20,18 +20,7 @@ internal static class SubjectAlternativeNames
         {
             foreach (var extension in certificate.Extensions.Where(extension => extension.Oid?.Value == ExtensionOid))
             {
-                var names = new AsnReader(extension.RawData, AsnEncodingRules.DER).ReadSequence();
-                while (names.HasData)
-                {
-                    if (names.PeekTag().HasSameClassAndValue(UriTag))
-                    {
-                        uris.Add(names.ReadCharacterString(UniversalTagNumber.IA5String, UriTag));
-                    }
-                    else
-                    {
-                        names.ReadEncodedValue();
-                    }
-                }
+                AddUris(extension, uris);
             }
         }
         catch (Exception exception) when (exception is AsnContentException or CryptographicException)
@@ -40,5 +29,22 @@ internal static class SubjectAlternativeNames
         }
 
         return uris;
+    }
+
+    private static void AddUris(X509Extension extension, List<string> uris)
+    {
+        var names = new AsnReader(extension.RawData, AsnEncodingRules.DER).ReadSequence();
+        while (names.HasData)
+        {
+            if (names.PeekTag().HasSameClassAndValue(UriTag))
+            {
+                uris.Add(names.ReadCharacterString(UniversalTagNumber.IA5String, UriTag));
+            }
+            else
+            {
+                // Skip a name of another kind, such as a DNS name.
+                names.ReadEncodedValue();
+            }
+        }
     }
 }

@@ -16,15 +16,20 @@ internal static class TlsConnector
     /// <summary>Adds the handshake to a handler that already has a connect callback.</summary>
     /// <param name="handler">A handler that has not sent a request yet.</param>
     /// <param name="authenticate">Adds the certificate and the validation to the options, and runs the handshake.</param>
-    public static void Attach(SocketsHttpHandler handler, Func<SslStream, SslClientAuthenticationOptions, CancellationToken, Task> authenticate)
+    public static void Attach(
+        SocketsHttpHandler handler,
+        Func<SslStream, SslClientAuthenticationOptions, CancellationToken, Task> authenticate)
     {
-        var connect = handler.ConnectCallback ?? throw new ArgumentException("the handler needs a connect callback", nameof(handler));
+        var connect = handler.ConnectCallback
+            ?? throw new ArgumentException("the handler needs a connect callback", nameof(handler));
         handler.ConnectCallback = async (context, cancellationToken) =>
         {
-            var stream = new SslStream(await connect(context, cancellationToken).ConfigureAwait(false));
+            var plainStream = await connect(context, cancellationToken).ConfigureAwait(false);
+            var stream = new SslStream(plainStream);
             try
             {
-                await authenticate(stream, CreateOptions(context.InitialRequestMessage.RequestUri!.IdnHost), cancellationToken).ConfigureAwait(false);
+                var host = context.InitialRequestMessage.RequestUri!.IdnHost;
+                await authenticate(stream, CreateOptions(host), cancellationToken).ConfigureAwait(false);
                 return stream;
             }
             catch

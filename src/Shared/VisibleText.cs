@@ -17,10 +17,12 @@ internal static class VisibleText
     // Some files start with a byte order mark, which then ends up in names and addresses read from them.
     private const char ByteOrderMark = '\ufeff';
 
+    private const int LastControlChar = 0x9f;
+
     private static readonly SearchValues<char> SeparatorAndBidiValues = SearchValues.Create(SeparatorAndBidiChars);
 
-    private static readonly SearchValues<char> CharsToEscape = SearchValues.Create(
-        [.. SeparatorAndBidiChars, ByteOrderMark, .. Enumerable.Range(0, 0xa0).Select(code => (char)code).Where(char.IsControl)]);
+    private static readonly SearchValues<char> CharsToEscape =
+        SearchValues.Create([.. SeparatorAndBidiChars, ByteOrderMark, .. GetControlChars()]);
 
     /// <summary>
     /// Whether the text contains a Unicode line or paragraph separator, or a character that changes the text direction.
@@ -35,6 +37,9 @@ internal static class VisibleText
     /// Escapes text but keeps its line breaks. Safe for indented JSON, because the escapes are valid JSON escapes.
     /// </summary>
     public static string EscapeMultiline(string text) => Escape(text, keepLineBreaks: true);
+
+    private static IEnumerable<char> GetControlChars() =>
+        Enumerable.Range(0, LastControlChar + 1).Select(code => (char)code).Where(char.IsControl);
 
     private static string Escape(string text, bool keepLineBreaks)
     {
@@ -52,9 +57,13 @@ internal static class VisibleText
             {
                 result.Append(character);
             }
+            else if (character == '\r')
+            {
+                result.Append("\\r");
+            }
             else
             {
-                result.Append(character == '\r' ? "\\r" : string.Create(CultureInfo.InvariantCulture, $"\\u{(int)character:x4}"));
+                result.Append(CultureInfo.InvariantCulture, $"\\u{(int)character:x4}");
             }
         }
 

@@ -7,7 +7,7 @@ internal static class AddressText
 {
     /// <summary>
     /// Returns the normalized host of a host:port address. Names are converted to lower case and lose any trailing dot.
-    /// IP addresses are converted to their shortest form.
+    /// IP addresses are converted to their shortest form, and "localhost" becomes 127.0.0.1.
     /// </summary>
     public static string GetNormalizedHost(string address)
     {
@@ -21,12 +21,25 @@ internal static class AddressText
     }
 
     /// <summary>Whether an address is a loopback address.</summary>
-    public static bool IsLoopback(string address) => IPAddress.TryParse(GetNormalizedHost(address), out var ip) && IPAddress.IsLoopback(ip);
+    public static bool IsLoopback(string address)
+    {
+        var host = GetNormalizedHost(address);
+        return IPAddress.TryParse(host, out var ip) && IPAddress.IsLoopback(ip);
+    }
 
     /// <summary>Finds the items that have the same address after normalization.</summary>
     /// <returns>Each group of two or more items, with a string that lists the ways their address is written.</returns>
-    public static IEnumerable<(T[] Items, string Address)> FindDuplicates<T>(IEnumerable<T> items, Func<T, string> getAddress) => items
-        .GroupBy(item => (GetNormalizedHost(getAddress(item)), AddressParser.Split(getAddress(item)).Port))
-        .Where(group => group.Count() > 1)
-        .Select(group => (group.ToArray(), string.Join(", also written as ", group.Select(getAddress).Distinct(StringComparer.Ordinal))));
+    public static IEnumerable<(T[] Items, string Address)> FindDuplicates<T>(
+        IEnumerable<T> items, Func<T, string> getAddress)
+    {
+        var itemsByAddress = items.GroupBy(item => Normalize(getAddress(item)));
+        foreach (var duplicates in itemsByAddress.Where(group => group.Count() > 1))
+        {
+            var spellings = duplicates.Select(getAddress).Distinct(StringComparer.Ordinal);
+            yield return (Items: duplicates.ToArray(), Address: string.Join(", also written as ", spellings));
+        }
+    }
+
+    private static (string Host, int Port) Normalize(string address) =>
+        (GetNormalizedHost(address), AddressParser.Split(address).Port);
 }

@@ -10,31 +10,48 @@ internal static class AvailabilityCheckers
     /// <summary>Reports that the answering node has no leader.</summary>
     public static IEnumerable<HealthFinding> CheckLeader(GetClusterStatusResponse status)
     {
-        // LeaderNodeId is 0 if the answering node knows no leader. Another node may still report that it leads.
-        if (status.LeaderNodeId != 0)
+        var answeringNodeKnowsLeader = status.LeaderNodeId != 0;
+        if (answeringNodeKnowsLeader)
         {
             yield break;
         }
 
-        yield return status.FindLeader() is { } leader && leader.NodeId != status.AnsweringNodeId
-            ? Findings.Error(
-                $"node {status.AnsweringNodeId} does not hear from the leader, node {leader.NodeId}, so its writes and linearizable reads fail",
+        // Another node may still report that it leads.
+        var leader = status.FindLeader();
+        if (leader is not null && leader.NodeId != status.AnsweringNodeId)
+        {
+            yield return Findings.Error(
+                $"node {status.AnsweringNodeId} does not hear from the leader, node {leader.NodeId}, "
+                    + "so its writes and linearizable reads fail",
                 "check that the leader can connect to this node's raft address",
-                status.AnsweringNodeId)
-            : Findings.Error(
+                status.AnsweringNodeId);
+        }
+        else
+        {
+            yield return Findings.Error(
                 "there is no leader, so writes and linearizable reads fail",
-                "check that a majority of the nodes are running and can reach each other; their logs say what they are waiting for");
+                "check that a majority of the nodes are running and can reach each other; "
+                    + "their logs say what they are waiting for");
+        }
     }
 
     /// <summary>Reports the members that did not answer for the given reason.</summary>
-    public static IEnumerable<HealthFinding> CheckAnswers(GetClusterStatusResponse status, NodeProblem kind) => status.GetMembers()
-        .Where(node => node.Problem.Length > 0 && GetProblemKind(node) == kind)
-        .Select(node => Findings.Error($"{node.Describe()}: {node.Problem}", GetAdvice(kind), node.NodeId));
+    public static IEnumerable<HealthFinding> CheckAnswers(GetClusterStatusResponse status, NodeProblem kind)
+    {
+        foreach (var node in status.GetMembers())
+        {
+            if (!node.HasAnswered() && GetProblemKind(node) == kind)
+            {
+                yield return Findings.Error($"{node.Describe()}: {node.Problem}", GetAdvice(kind), node.NodeId);
+            }
+        }
+    }
 
     /// <summary>Reports members that run, but do not serve.</summary>
-    public static IEnumerable<HealthFinding> CheckServing(GetClusterStatusResponse status) => status.GetAnsweringMembers()
-        .Where(node => !node.IsServing())
-        .Select(node => Findings.Error($"{node.Describe()}: {node.WaitingFor}", "see its log", node.NodeId));
+    public static IEnumerable<HealthFinding> CheckServing(GetClusterStatusResponse status) =>
+        status.GetAnsweringMembers()
+            .Where(node => !node.IsServing())
+            .Select(node => Findings.Error($"{node.Describe()}: {node.WaitingFor}", "see its log", node.NodeId));
 
     /// <summary>Reports that one more failure would stop the driver.</summary>
     public static IEnumerable<HealthFinding> CheckRedundancy(GetClusterStatusResponse status)
@@ -60,17 +77,29 @@ internal static class AvailabilityCheckers
         var count = status.GetMembers().Length;
         if (count > 0 && count % 2 == 0)
         {
+            var advice = count == 2 ? "add a third node" : "remove a node, or finish the replacement that is under way";
             yield return Findings.Warning(
-                $"the driver has {count} nodes, an even number, so it tolerates no more failures than it would with one node fewer",
-                count == 2 ? "add a third node" : "remove a node, or finish the replacement that is under way");
+                $"the driver has {count} nodes, an even number, "
+                    + "so it tolerates no more failures than it would with one node fewer",
+                advice);
         }
     }
 
     /// <summary>Reports members that are far behind in receiving or applying the log.</summary>
-    public static IEnumerable<HealthFinding> CheckLag(GetClusterStatusResponse status) => status.GetAnsweringMembers()
-        .Where(node => status.GetLag(node) > MaxLagEntries)
-        .Select(node => Findings.Warning(
-            $"node {node.NodeId} is {status.GetLag(node)} log entries behind", "check whether its disk or its network is slow", node.NodeId));
+    public static IEnumerable<HealthFinding> CheckLag(GetClusterStatusResponse status)
+    {
+        foreach (var node in status.GetAnsweringMembers())
+        {
+            var lag = status.GetLag(node);
+            if (lag > MaxLagEntries)
+            {
+                yield return Findings.Warning(
+                    $"node {node.NodeId} is {lag} log entries behind",
+                    "check whether its disk or its network is slow",
+                    node.NodeId);
+            }
+        }
+    }
 
     private static string GetAdvice(NodeProblem kind) => kind switch
     {

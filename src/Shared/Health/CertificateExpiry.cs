@@ -15,15 +15,25 @@ internal static class CertificateExpiry
     private static readonly TimeSpan ErrorThreshold = TimeSpan.FromDays(1);
 
     /// <summary>Reports a certificate that has expired or will expire soon.</summary>
-    public static IEnumerable<HealthFinding> Check(string subject, long expiryUnixMs, long nowUnixMs, string consequence, string advice, params IEnumerable<ulong> nodeIds)
+    public static IEnumerable<HealthFinding> Check(
+        string subject,
+        long expiryUnixMs,
+        long nowUnixMs,
+        string consequence,
+        string advice,
+        params IEnumerable<ulong> nodeIds)
     {
         var timeLeft = TimeSpan.FromMilliseconds(expiryUnixMs - nowUnixMs);
-        if (timeLeft < WarningThreshold)
+        if (timeLeft >= WarningThreshold)
         {
-            var problem = string.Create(
-                CultureInfo.InvariantCulture,
-                $"{subject} {(timeLeft > TimeSpan.Zero ? "expires" : "expired")} at {DateTimeOffset.FromUnixTimeMilliseconds(expiryUnixMs):u}; without a valid certificate, {consequence}");
-            yield return Findings.Create(isError: timeLeft < ErrorThreshold, problem, advice, nodeIds);
+            yield break;
         }
+
+        var verb = timeLeft > TimeSpan.Zero ? "expires" : "expired";
+        var expiry = DateTimeOffset.FromUnixTimeMilliseconds(expiryUnixMs);
+        var problem = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{subject} {verb} at {expiry:u}; without a valid certificate, {consequence}");
+        yield return Findings.Create(isError: timeLeft < ErrorThreshold, problem, advice, nodeIds);
     }
 }

@@ -36,8 +36,12 @@ internal static class ClusterVerdict
     {
         var health = status.Health;
         health.NodeFindings.AddRange(NodeCheckerList.Run(status).Concat(addressFindings));
-        health.Status = GetFindings(health).Any(finding => finding.Degrades) ? Degraded : Healthy;
-        if (!isServing || status.LeaderNodeId == 0)
+
+        var isDegraded = GetFindings(health).Any(finding => finding.Degrades);
+        health.Status = isDegraded ? Degraded : Healthy;
+
+        var hasLeader = status.LeaderNodeId != 0;
+        if (!isServing || !hasLeader)
         {
             MarkUnavailable(health);
         }
@@ -57,17 +61,39 @@ internal static class ClusterVerdict
     }
 
     /// <summary>Whether the driver serves and has shards, but none of them has a live replica.</summary>
-    public static bool ServesNoShard(ClusterHealth health) =>
-        health.Status == Degraded && health.Shards.Where(count => count.Count > 0).ToArray() is [{ Status: NoLiveReplicaStatus }];
+    public static bool ServesNoShard(ClusterHealth health)
+    {
+        if (health.Status != Degraded)
+        {
+            return false;
+        }
 
-    /// <summary>All findings, worst first. Among equally bad ones, those about nodes come first.</summary>
-    public static IEnumerable<HealthFinding> GetFindings(ClusterHealth health) => health.NodeFindings.Concat(health.Findings)
-        .OrderByDescending(Findings.IsError)
-        .ThenByDescending(finding => finding.Degrades)
+        // Each entry of Shards counts the shards that have one status.
+        var statusesInUse = health.Shards.Where(entry => entry.Count > 0).Select(entry => entry.Status).ToArray();
+        return statusesInUse is [NoLiveReplicaStatus];
+    }
 
-        // Outages of shards come first, but only while the driver is available. Otherwise those findings may be
-        // outdated, and the nodes must be fixed first.
-        .ThenByDescending(finding => health.Status != Unavailable && OutageChecks.Contains(finding.Check))
-        // Among otherwise equal findings, those about advertised addresses come last.
-        .ThenBy(finding => finding.Check == AddressCheckers.Name);
+    /// <summary>
+    /// All findings, worst first. Among equally bad findings, those about nodes come first, and those about advertised
+    /// addresses come last.
+    /// </summary>
+    public static IEnumerable<HealthFinding> GetFindings(ClusterHealth health) =>
+        health.NodeFindings.Concat(health.Findings)
+            .OrderByDescending(Findings.IsError)
+            .ThenByDescending(finding => finding.Degrades)
+            .ThenByDescending(finding => IsUrgentShardOutage(finding, health))
+            .ThenBy(IsAboutAdvertisedAddress);
+
+    private static bool IsUrgentShardOutage(HealthFinding finding, ClusterHealth health)
+    {
+        if (health.Status == Unavailable)
+        {
+            // The findings about shards may be outdated, and the nodes must be fixed first.
+            return false;
+        }
+
+        return OutageChecks.Contains(finding.Check);
+    }
+
+    private static bool IsAboutAdvertisedAddress(HealthFinding finding) => finding.Check == AddressCheckers.Name;
 }

@@ -38,9 +38,7 @@ internal static class Findings
         // The summary takes a line itself, so it is used only if it replaces at least two findings.
         if (listed.Length > MaxPerCheck + 1)
         {
-            var omitted = listed[MaxPerCheck..];
-            var summary = Create(omitted.Any(IsError), $"the check {check} has {omitted.Length} more findings", "fix the ones above, then check again");
-            summary.Count = omitted.Length;
+            var summary = Summarize(check, omitted: listed[MaxPerCheck..]);
             listed = [.. listed[..MaxPerCheck], summary];
         }
 
@@ -52,6 +50,16 @@ internal static class Findings
         return listed;
     }
 
-    /// <summary>Whether a finding is an error. An unknown severity counts as one.</summary>
+    /// <summary>Whether a finding is an error. An unknown severity counts as an error.</summary>
     public static bool IsError(HealthFinding finding) => finding.Severity != WarningSeverity;
+
+    private static HealthFinding Summarize(string check, HealthFinding[] omitted)
+    {
+        var summary = Create(
+            isError: omitted.Any(IsError),
+            problem: $"the check {check} has {omitted.Length} more findings",
+            advice: "fix the ones above, then check again");
+        summary.Count = omitted.Length;
+        return summary;
+    }
 }

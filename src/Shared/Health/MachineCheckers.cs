@@ -13,45 +13,83 @@ internal static class MachineCheckers
     private const long MinFreeBytes = 1L << 30;
 
     /// <summary>Reports clocks that differ from the answering node's by more than a round trip can explain.</summary>
-    public static IEnumerable<HealthFinding> CheckClocks(GetClusterStatusResponse status) => status.GetAnsweringMembers()
-        .Where(node => Math.Abs(node.ClockOffsetMs) > Math.Max(MaxClockOffsetMs, node.RoundTripUs / 1000))
-        .Select(node => Findings.Error(
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"the clock of {node.Describe()} is {node.ClockOffsetMs / 1000.0:0.0} s off from the clock of the node that answered; this could make the 20 s route leases expire early or late"),
-            "synchronize the machines' clocks, for example with chrony",
-            node.NodeId));
+    public static IEnumerable<HealthFinding> CheckClocks(GetClusterStatusResponse status)
+    {
+        foreach (var node in status.GetAnsweringMembers().Where(IsClockOff))
+        {
+            var offsetSeconds = (node.ClockOffsetMs / 1000.0).ToString("0.0", CultureInfo.InvariantCulture);
+            yield return Findings.Error(
+                $"the clock of {node.Describe()} is {offsetSeconds} s off from the clock of the node that answered; "
+                    + "this could make the 20 s route leases expire early or late",
+                "synchronize the machines' clocks, for example with chrony",
+                node.NodeId);
+        }
+    }
 
     /// <summary>Reports disks that are nearly full.</summary>
-    public static IEnumerable<HealthFinding> CheckDiskSpace(GetClusterStatusResponse status) => status.GetAnsweringMembers()
-        .Where(node => node.DiskTotalBytes > 0 && node.DiskFreeBytes < Math.Max(MinFreeBytes, node.DiskTotalBytes * MinFreeFraction))
-        .Select(node => Findings.Create(
-            isError: node.DiskFreeBytes < MinFreeBytes,
-            $"the disk of {node.Describe()} has {ByteSize.Format(node.DiskFreeBytes)} of {ByteSize.Format(node.DiskTotalBytes)} free; the node will stop if the disk fills up",
-            "free up space, or move the node's data directory to a larger disk",
-            node.NodeId));
+    public static IEnumerable<HealthFinding> CheckDiskSpace(GetClusterStatusResponse status)
+    {
+        foreach (var node in status.GetAnsweringMembers().Where(IsDiskNearlyFull))
+        {
+            var free = ByteSize.Format(node.DiskFreeBytes);
+            var total = ByteSize.Format(node.DiskTotalBytes);
+            yield return Findings.Create(
+                isError: node.DiskFreeBytes < MinFreeBytes,
+                $"the disk of {node.Describe()} has {free} of {total} free; the node will stop if the disk fills up",
+                "free up space, or move the node's data directory to a larger disk",
+                node.NodeId);
+        }
+    }
 
     /// <summary>Reports disks with repeated slow writes.</summary>
-    public static IEnumerable<HealthFinding> CheckDiskSpeed(GetClusterStatusResponse status) => status.GetAnsweringMembers()
-        .Where(node => node.SlowDisk.Length > 0)
-        .Select(node => Findings.Warning(
-            $"the disk of {node.Describe()} is slow: {node.SlowDisk}",
-            "move the node's data directory to a faster disk, or raise -election-timeout-min and -election-timeout-max on all nodes",
-            node.NodeId));
+    public static IEnumerable<HealthFinding> CheckDiskSpeed(GetClusterStatusResponse status)
+    {
+        foreach (var node in status.GetAnsweringMembers().Where(node => node.SlowDisk.Length > 0))
+        {
+            yield return Findings.Warning(
+                $"the disk of {node.Describe()} is slow: {node.SlowDisk}",
+                "move the node's data directory to a faster disk, "
+                    + "or raise -election-timeout-min and -election-timeout-max on all nodes",
+                node.NodeId);
+        }
+    }
 
     /// <summary>Reports certificates that have expired or will expire soon.</summary>
-    public static IEnumerable<HealthFinding> CheckCertificates(GetClusterStatusResponse status) => status.GetAnsweringMembers()
-        // A node without a certificate reports 0.
-        .Where(node => node.CertificateEndUnixMs != 0)
-        .SelectMany(node => CertificateExpiry.Check(
-            $"the certificate of {node.Describe()}",
-            node.CertificateEndUnixMs,
-            status.ClockUnixMs,
-            "clients and other nodes reject this node",
-            CertificateExpiry.NodeAdvice,
+    public static IEnumerable<HealthFinding> CheckCertificates(GetClusterStatusResponse status)
+    {
+        var nodesWithCertificate = status.GetAnsweringMembers().Where(node => node.CertificateEndUnixMs != 0);
+        return nodesWithCertificate.SelectMany(node => CertificateExpiry.Check(
+            subject: $"the certificate of {node.Describe()}",
+            expiryUnixMs: node.CertificateEndUnixMs,
+            nowUnixMs: status.ClockUnixMs,
+            consequence: "clients and other nodes reject this node",
+            advice: CertificateExpiry.NodeAdvice,
             node.NodeId));
+    }
 
     /// <summary>Reports the problems that the nodes noticed by themselves.</summary>
-    public static IEnumerable<HealthFinding> CheckNotices(GetClusterStatusResponse status) => status.GetAnsweringMembers()
-        .SelectMany(node => node.Notices, (node, notice) => Findings.Error(notice, $"see the log of {node.Describe()}", node.NodeId));
+    public static IEnumerable<HealthFinding> CheckNotices(GetClusterStatusResponse status)
+    {
+        foreach (var node in status.GetAnsweringMembers())
+        {
+            foreach (var notice in node.Notices)
+            {
+                yield return Findings.Error(notice, $"see the log of {node.Describe()}", node.NodeId);
+            }
+        }
+    }
+
+    private static bool IsClockOff(NodeStatus node)
+    {
+        var roundTripMs = node.RoundTripUs / 1000;
+        var toleranceMs = Math.Max(MaxClockOffsetMs, roundTripMs);
+        return Math.Abs(node.ClockOffsetMs) > toleranceMs;
+    }
+
+    private static bool IsDiskNearlyFull(NodeStatus node)
+    {
+        var isSizeKnown = node.DiskTotalBytes > 0;
+        var wantedFreeBytes = Math.Max(MinFreeBytes, node.DiskTotalBytes * MinFreeFraction);
+        return isSizeKnown && node.DiskFreeBytes < wantedFreeBytes;
+    }
 }

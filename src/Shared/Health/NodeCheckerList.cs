@@ -12,7 +12,7 @@ internal static class NodeCheckerList
         ("leader", AvailabilityCheckers.CheckLeader),
         ("node-down", status => AvailabilityCheckers.CheckAnswers(status, NodeProblem.Silent)),
         ("node-directory", status => AvailabilityCheckers.CheckAnswers(status, NodeProblem.OtherDirectory)),
-        ("certificate", status => AvailabilityCheckers.CheckAnswers(status, NodeProblem.Certificate).Concat(MachineCheckers.CheckCertificates(status))),
+        ("certificate", CheckRejectedAndExpiringCertificates),
         ("node-waiting", AvailabilityCheckers.CheckServing),
         ("node-redundancy", AvailabilityCheckers.CheckRedundancy),
         ("node-count", AvailabilityCheckers.CheckNodeCount),
@@ -30,5 +30,13 @@ internal static class NodeCheckerList
     public static ImmutableArray<string> CheckNames { get; } = [.. All.Select(checker => checker.Name)];
 
     /// <summary>Runs all checkers.</summary>
-    public static IEnumerable<HealthFinding> Run(GetClusterStatusResponse status) => All.SelectMany(checker => Findings.OfCheck(checker.Name, checker.Check(status)));
+    public static IEnumerable<HealthFinding> Run(GetClusterStatusResponse status) =>
+        All.SelectMany(checker => Findings.OfCheck(checker.Name, checker.Check(status)));
+
+    private static IEnumerable<HealthFinding> CheckRejectedAndExpiringCertificates(GetClusterStatusResponse status)
+    {
+        var rejected = AvailabilityCheckers.CheckAnswers(status, NodeProblem.Certificate);
+        var expiring = MachineCheckers.CheckCertificates(status);
+        return rejected.Concat(expiring);
+    }
 }

@@ -8,35 +8,42 @@ internal static class VersionCheckers
     /// <summary>Reports nodes that run different versions.</summary>
     public static IEnumerable<HealthFinding> CheckVersions(GetClusterStatusResponse status)
     {
-        var versions = status.GetMembers().Where(node => node.Version.Length > 0).GroupBy(node => node.Version).ToArray();
-        if (versions.Length > 1)
+        var nodesWithVersion = status.GetMembers().Where(node => node.Version.Length > 0);
+        var nodesByVersion = nodesWithVersion.GroupBy(node => node.Version).ToArray();
+        if (nodesByVersion.Length > 1)
         {
+            var versions = nodesByVersion.Select(group => $"{group.Key} on {FormatNodes(group)}");
             yield return Findings.Warning(
-                $"the nodes run different versions: {string.Join("; ", versions.Select(group => $"{group.Key} on {FormatNodes(group)}"))}", "finish the upgrade");
+                $"the nodes run different versions: {string.Join("; ", versions)}", "finish the upgrade");
         }
     }
 
     /// <summary>Reports what holds the feature level back. Even one node keeps the whole cluster from using new features.</summary>
     public static IEnumerable<HealthFinding> CheckFeatureLevel(GetClusterStatusResponse status)
     {
-        var (members, level) = (status.GetMembers(), status.FeatureLevel);
+        var members = status.GetMembers();
+        var level = status.FeatureLevel;
 
-        // A node that does not answer has MaxFeatureLevel 0, so it counts as limiting. The level of the cluster is 0 if
-        // the answering node is too old to report levels.
+        // A node that does not answer has MaxFeatureLevel 0, so it counts as limiting.
         var limitingNodes = members.Where(node => node.MaxFeatureLevel <= level).ToArray();
         if (limitingNodes.Length == 0)
         {
             yield break;
         }
 
-        if (limitingNodes.Length < members.Length)
+        var someNodeSupportsHigherLevel = limitingNodes.Length < members.Length;
+        if (someNodeSupportsHigherLevel)
         {
             yield return Findings.Warning(
                 $"the cluster stays at feature level {level}: these nodes do not support a higher level or do not answer: {FormatNodes(limitingNodes)}",
                 "upgrade each listed node, or start it without -max-feature-level; until the level rises, you can still downgrade any node",
                 limitingNodes.Select(node => node.NodeId));
+            yield break;
         }
-        else if (level > 0 && level < status.NewestFeatureLevel)
+
+        // The level is 0 if the answering node is too old to report levels.
+        var isLevelKnown = level > 0;
+        if (isLevelKnown && level < status.NewestFeatureLevel)
         {
             yield return Findings.Warning(
                 $"the cluster stays at feature level {level}, although this version supports level {status.NewestFeatureLevel}: every node is limited to the current level",
