@@ -35,11 +35,17 @@ public sealed partial class PlacementDriverAdmin
     public async Task<PlacementAnswer<BeginRestoreResponse>> CanRestoreAsync(
         int version, PlacementCallOptions? call = null, CancellationToken cancellationToken = default)
     {
-        var response = await BeginRestoreAsync(
-            new BeginRestoreRequest { DryRun = true, Version = (uint)version }, call, cancellationToken).ConfigureAwait(false);
+        var request = new BeginRestoreRequest { DryRun = true, Version = (uint)version };
+        var response = await BeginRestoreAsync(request, call, cancellationToken).ConfigureAwait(false);
+
+        // A backup's version is its feature level, and every release supports level 1.
+        if (version <= 1)
+        {
+            return response;
+        }
 
         // Nodes of the first release ignore the version, and would refuse the backup only after the whole upload.
-        if (version > 1 && await RunsFirstReleaseAsync(call, cancellationToken).ConfigureAwait(false))
+        if (await RunsFirstReleaseAsync(call, cancellationToken).ConfigureAwait(false))
         {
             var reason = string.Create(
                 CultureInfo.InvariantCulture,
@@ -67,30 +73,24 @@ public sealed partial class PlacementDriverAdmin
         Stream backup, string reason = "", IProgress<long>? progress = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(backup);
-        var buffer = new byte[VersionPrefixBytes];
-        var length = await backup.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken)
-            .ConfigureAwait(false);
-        var firstBytes = buffer[..length];
+        var firstBytes = await ReadFirstBytesAsync(backup, cancellationToken).ConfigureAwait(false);
         var begin = new BeginRestoreRequest { Reason = reason, Version = BackupHeader.ReadVersion(firstBytes) };
         var answer = await BeginRestoreAsync(begin, LongTimeoutOptions, cancellationToken).ConfigureAwait(false);
         var restore = answer.Value;
         try
         {
-            // MostPartBytes is the maximum size of one part.
-            var parts = new CompressingPartReader(firstBytes, backup, restore.MostPartBytes);
+            var parts = new CompressingPartReader(firstBytes, backup, maxPartBytes: restore.MostPartBytes);
             await using (parts.ConfigureAwait(false))
             {
-                while (await parts.ReadNextPartAsync(cancellationToken).ConfigureAwait(false) is { } part)
+                await UploadPartsAsync(restore.RestoreId, parts, progress, cancellationToken).ConfigureAwait(false);
+                var finish = new FinishRestoreRequest
                 {
-                    await AddRestorePartAsync(
-                        new AddRestorePartRequest { RestoreId = restore.RestoreId, Number = parts.PartCount - 1, Data = part },
-                        cancellationToken).ConfigureAwait(false);
-                    progress?.Report(parts.UncompressedBytesRead);
-                }
-
-                return (await FinishRestoreAsync(
-                    new FinishRestoreRequest { RestoreId = restore.RestoreId, Parts = parts.PartCount, Sha256 = parts.GetSha256() },
-                    cancellationToken).ConfigureAwait(false)).Value;
+                    RestoreId = restore.RestoreId,
+                    Parts = parts.PartCount,
+                    Sha256 = parts.GetSha256(),
+                };
+                var finishAnswer = await FinishRestoreAsync(finish, cancellationToken).ConfigureAwait(false);
+                return finishAnswer.Value;
             }
         }
         catch
@@ -108,6 +108,14 @@ public sealed partial class PlacementDriverAdmin
         return status.Value.FeatureLevel == 0;
     }
 
+    private static async Task<byte[]> ReadFirstBytesAsync(Stream backup, CancellationToken cancellationToken)
+    {
+        var buffer = new byte[VersionPrefixBytes];
+        var length = await backup.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken)
+            .ConfigureAwait(false);
+        return buffer[..length];
+    }
+
     private Task<PlacementAnswer<BeginRestoreResponse>> BeginRestoreAsync(
         BeginRestoreRequest request, PlacementCallOptions? call, CancellationToken cancellationToken) =>
         runner.RunAsync(
@@ -117,6 +125,19 @@ public sealed partial class PlacementDriverAdmin
             request,
             call,
             cancellationToken);
+
+    private async Task UploadPartsAsync(
+        ulong restoreId, CompressingPartReader parts, IProgress<long>? progress, CancellationToken cancellationToken)
+    {
+        while (await parts.ReadNextPartAsync(cancellationToken).ConfigureAwait(false) is { } part)
+        {
+            // Parts are numbered from 0, and PartCount already includes this part.
+            var number = parts.PartCount - 1;
+            var request = new AddRestorePartRequest { RestoreId = restoreId, Number = number, Data = part };
+            await AddRestorePartAsync(request, cancellationToken).ConfigureAwait(false);
+            progress?.Report(parts.UncompressedBytesRead);
+        }
+    }
 
     // Uploading a part is idempotent, so the call uses CallKind.Report, which can always be retried.
     private Task<PlacementAnswer<AddRestorePartResponse>> AddRestorePartAsync(
@@ -139,8 +160,6 @@ public sealed partial class PlacementDriverAdmin
             LongTimeoutOptions,
             cancellationToken);
 
-    // Ignore failures here, so that the caller sees the original error. The driver eventually abandons the restore by
-    // itself.
     private async Task AbandonRestoreAsync(ulong restoreId)
     {
         try
@@ -155,6 +174,7 @@ public sealed partial class PlacementDriverAdmin
         }
         catch (PlacementDriverException)
         {
+            // The caller must see the original error. The driver eventually abandons the restore by itself.
         }
     }
 }

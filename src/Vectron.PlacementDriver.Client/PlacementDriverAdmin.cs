@@ -78,17 +78,22 @@ public sealed partial class PlacementDriverAdmin
     /// <exception cref="IOException"><paramref name="output"/> cannot be written.</exception>
     public async Task<BackupDescription> TakeBackupAsync(Stream output, CancellationToken cancellationToken = default)
     {
-        // Use a cheap call to find an available node.
-        await GetSettingsAsync(null, cancellationToken).ConfigureAwait(false);
+        // The retries of this cheap call make an available node the current node.
+        await GetSettingsAsync(call: null, cancellationToken).ConfigureAwait(false);
         var node = runner.Nodes.Current;
         var description = new BackupDescription();
         try
         {
-            using var call = node.Backups.TakeBackup(new TakeBackupRequest { MaxVersion = NewestBackupVersion }, cancellationToken: cancellationToken);
+            var request = new TakeBackupRequest { MaxVersion = NewestBackupVersion };
+            using var call = node.Backups.TakeBackup(request, cancellationToken: cancellationToken);
             while (await call.ResponseStream.MoveNext(cancellationToken).ConfigureAwait(false))
             {
                 var part = call.ResponseStream.Current;
-                description = part.Description ?? description;
+                if (part.Description is not null)
+                {
+                    description = part.Description;
+                }
+
                 await output.WriteAsync(part.Data.Memory, cancellationToken).ConfigureAwait(false);
             }
 
@@ -97,11 +102,9 @@ public sealed partial class PlacementDriverAdmin
         catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw new PlacementDriverException(
-                PlacementDriverException.FormatMessage($"the backup from {node.Address} was interrupted", failure.StatusCode, failure.Status.Detail),
-                failure.StatusCode,
-                failure.Status.Detail,
-                failure)
+            var summary = $"the backup from {node.Address} was interrupted";
+            var message = PlacementDriverException.FormatMessage(summary, failure.StatusCode, failure.Status.Detail);
+            throw new PlacementDriverException(message, failure.StatusCode, failure.Status.Detail, failure)
             {
                 Node = node.Address,
                 Attempts = 1,

@@ -35,9 +35,12 @@ public sealed partial class PlacementDriverClient
     /// <param name="cancellationToken">Ends the watch.</param>
     /// <inheritdoc cref="WatchAsync(WatchRequest, CancellationToken)"/>
     public IAsyncEnumerable<PictureUpdate> WatchPicturesAsync(
-        WatchRequest request, Action<PlacementDriverException> onNodeFailed, CancellationToken cancellationToken) =>
-        PictureUpdate.FromResponsesAsync(
-            new WatchStream(runner.Nodes, options, Time) { OnNodeFailed = onNodeFailed }.RunAsync(request, cancellationToken), cancellationToken);
+        WatchRequest request, Action<PlacementDriverException> onNodeFailed, CancellationToken cancellationToken)
+    {
+        var stream = new WatchStream(runner.Nodes, options, Time) { OnNodeFailed = onNodeFailed };
+        var responses = stream.RunAsync(request, cancellationToken);
+        return PictureUpdate.FromResponsesAsync(responses, cancellationToken);
+    }
 
     /// <summary>Returns one snapshot of the cluster, including every write acknowledged before the call.</summary>
     /// <inheritdoc cref="WatchAsync(WatchRequest, CancellationToken)"/>
@@ -51,8 +54,11 @@ public sealed partial class PlacementDriverClient
         var stream = new WatchStream(runner.Nodes, options, Time);
         try
         {
-            await foreach (var update in PictureUpdate.FromResponsesAsync(stream.RunAsync(request, linkedSource.Token), linkedSource.Token).ConfigureAwait(false))
+            var responses = stream.RunAsync(request, linkedSource.Token);
+            var updates = PictureUpdate.FromResponsesAsync(responses, linkedSource.Token);
+            await foreach (var update in updates.ConfigureAwait(false))
             {
+                // Only the first update is needed. Leaving the loop ends the watch.
                 return update.Picture;
             }
         }

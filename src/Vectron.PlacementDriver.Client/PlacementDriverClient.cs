@@ -25,10 +25,10 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
     public PlacementDriverClient(PlacementDriverClientOptions options, TimeProvider? time = null)
     {
         ClientOptionsValidator.ThrowIfInvalid(options);
-        runner = new CallRunner(options, time ?? TimeProvider.System);
-        Admin = new PlacementDriverAdmin(runner);
         this.options = options;
         Time = time ?? TimeProvider.System;
+        runner = new CallRunner(options, Time);
+        Admin = new PlacementDriverAdmin(runner);
     }
 
     internal TimeProvider Time { get; }
@@ -235,12 +235,12 @@ public sealed partial class PlacementDriverClient : IAsyncDisposable
     public async Task<PlacementAnswer<CollectionRoutes>> GetRoutesAsync(
         string collection, PlacementCallOptions? call = null, CancellationToken cancellationToken = default)
     {
-        var response = await GetCollectionStatusAsync(
-            new GetCollectionStatusRequest { Name = collection }, call, cancellationToken).ConfigureAwait(false);
+        var request = new GetCollectionStatusRequest { Name = collection };
+        var response = await GetCollectionStatusAsync(request, call, cancellationToken).ConfigureAwait(false);
         try
         {
-            return new PlacementAnswer<CollectionRoutes>(
-                CollectionRoutes.From(response.Value), response.Node, response.Attempts)
+            var routes = CollectionRoutes.From(response.Value);
+            return new PlacementAnswer<CollectionRoutes>(routes, response.Node, response.Attempts)
             {
                 AppliedIndex = response.AppliedIndex,
                 Role = response.Role,

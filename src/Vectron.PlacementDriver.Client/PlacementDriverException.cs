@@ -32,7 +32,8 @@ public sealed class PlacementDriverException : Exception
     /// <summary>
     /// Builds the message from a summary, the status and the detail. The detail may be empty, as for a timeout.
     /// </summary>
-    internal static string FormatMessage(string summary, StatusCode status, string detail) => detail.Length == 0 ? $"{summary}: {status}" : $"{summary}: {status}: {detail}";
+    internal static string FormatMessage(string summary, StatusCode status, string detail) =>
+        detail.Length == 0 ? $"{summary}: {status}" : $"{summary}: {status}: {detail}";
 
     /// <summary>Whether the call was a write that may have been applied even though no response was received.</summary>
     public bool MayHaveHappened { get; internal init; }

@@ -5,36 +5,46 @@ namespace Vectron.PlacementDriver.Client.Backups;
 /// <summary>Reads the header of a backup file.</summary>
 internal static class BackupHeader
 {
+    private const uint MissingVersion = 0;
+
     /// <summary>
     /// Reads the format version at the start of the first line. Returns 0 if the version is missing. Such a file is
     /// invalid, and the cluster will reject it.
     /// </summary>
     public static uint ReadVersion(ReadOnlySpan<byte> firstBytes)
     {
-        var reader = new Utf8JsonReader(firstBytes, isFinalBlock: false, default);
+        // A backup starts like this: {"version":7
+        var reader = new Utf8JsonReader(firstBytes, isFinalBlock: false, state: default);
         try
         {
-            if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject)
+            if (ReadToken(ref reader) != JsonTokenType.StartObject)
             {
-                return 0;
+                return MissingVersion;
             }
 
-            var hasProperty = reader.Read() && reader.TokenType == JsonTokenType.PropertyName;
-            if (!hasProperty || !reader.ValueTextEquals("version"u8))
+            if (ReadToken(ref reader) != JsonTokenType.PropertyName)
             {
-                return 0;
+                return MissingVersion;
             }
 
-            if (!reader.Read() || reader.TokenType != JsonTokenType.Number)
+            if (!reader.ValueTextEquals("version"u8))
             {
-                return 0;
+                return MissingVersion;
             }
 
-            return reader.TryGetUInt32(out var version) ? version : 0;
+            if (ReadToken(ref reader) != JsonTokenType.Number)
+            {
+                return MissingVersion;
+            }
+
+            return reader.TryGetUInt32(out var version) ? version : MissingVersion;
         }
         catch (JsonException)
         {
-            return 0;
+            return MissingVersion;
         }
     }
+
+    private static JsonTokenType ReadToken(ref Utf8JsonReader reader) =>
+        reader.Read() ? reader.TokenType : JsonTokenType.None;
 }

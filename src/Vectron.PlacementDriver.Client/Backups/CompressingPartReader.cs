@@ -11,10 +11,14 @@ internal sealed class CompressingPartReader : IAsyncDisposable
 
     private readonly Stream input;
     private readonly int maxPartBytes;
+
+    // The compressor's output: first the bytes that were already returned in parts, then the pending bytes.
     private readonly MemoryStream compressed = new();
     private readonly GZipStream compressor;
     private readonly IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly byte[] buffer = new byte[ReadBufferSize];
+
+    // How many bytes at the start of the compressor's output were already returned.
     private int returnedBytes;
     private bool isInputExhausted;
 
@@ -24,7 +28,8 @@ internal sealed class CompressingPartReader : IAsyncDisposable
     /// <param name="maxPartBytes">The maximum size of a part in bytes.</param>
     public CompressingPartReader(ReadOnlySpan<byte> firstBytes, Stream input, int maxPartBytes)
     {
-        (this.input, this.maxPartBytes) = (input, maxPartBytes);
+        this.input = input;
+        this.maxPartBytes = maxPartBytes;
         compressor = new GZipStream(compressed, CompressionLevel.Optimal, leaveOpen: true);
         compressor.Write(firstBytes);
         UncompressedBytesRead = firstBytes.Length;
@@ -36,26 +41,28 @@ internal sealed class CompressingPartReader : IAsyncDisposable
     /// <summary>The number of bytes read from the file so far.</summary>
     public long UncompressedBytesRead { get; private set; }
 
+    private long PendingBytes => compressed.Length - returnedBytes;
+
     /// <summary>Returns the next part, which is never empty, or null at the end.</summary>
     public async ValueTask<ByteString?> ReadNextPartAsync(CancellationToken cancellationToken)
     {
-        while (!isInputExhausted && compressed.Length - returnedBytes < maxPartBytes)
+        while (!isInputExhausted && PendingBytes < maxPartBytes)
         {
+            DropReturnedBytes();
             await CompressNextBlockAsync(cancellationToken).ConfigureAwait(false);
         }
 
-        var length = (int)Math.Min(maxPartBytes, compressed.Length - returnedBytes);
+        var length = (int)Math.Min(maxPartBytes, PendingBytes);
         if (length == 0)
         {
             return null;
         }
 
-        var part = ByteString.CopyFrom(compressed.GetBuffer(), returnedBytes, length);
+        var part = ByteString.CopyFrom(compressed.GetBuffer(), offset: returnedBytes, count: length);
         returnedBytes += length;
-        if (returnedBytes == compressed.Length)
+        if (PendingBytes == 0)
         {
-            returnedBytes = 0;
-            compressed.SetLength(0);
+            DropReturnedBytes();
         }
 
         hash.AppendData(part.Span);
@@ -74,18 +81,23 @@ internal sealed class CompressingPartReader : IAsyncDisposable
         hash.Dispose();
     }
 
-    private async ValueTask CompressNextBlockAsync(CancellationToken cancellationToken)
+    // Moves the pending bytes to the start of the compressor's output, to make room for new bytes.
+    private void DropReturnedBytes()
     {
-        // Drop the bytes that were already returned, to make room for new bytes.
-        if (returnedBytes > 0)
+        if (returnedBytes == 0)
         {
-            var rest = compressed.GetBuffer().AsMemory(returnedBytes, (int)compressed.Length - returnedBytes);
-            rest.CopyTo(compressed.GetBuffer());
-            compressed.SetLength(rest.Length);
-            compressed.Position = rest.Length;
-            returnedBytes = 0;
+            return;
         }
 
+        var pending = compressed.GetBuffer().AsMemory(returnedBytes, (int)PendingBytes);
+        pending.CopyTo(compressed.GetBuffer());
+        compressed.SetLength(pending.Length);
+        compressed.Position = pending.Length;
+        returnedBytes = 0;
+    }
+
+    private async ValueTask CompressNextBlockAsync(CancellationToken cancellationToken)
+    {
         var bytesRead = await input.ReadAsync(buffer, cancellationToken).ConfigureAwait(false);
         UncompressedBytesRead += bytesRead;
         if (bytesRead > 0)

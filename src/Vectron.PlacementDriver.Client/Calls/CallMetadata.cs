@@ -19,8 +19,9 @@ internal static class CallMetadata
 
     public static Metadata CreateHeaders(Consistency consistency, string idempotencyKey)
     {
-        // Without this header, a node that runs with -stale-routes may give stale answers.
-        var headers = new Metadata { { ConsistencyHeader, consistency == Consistency.Local ? LocalConsistency : LinearizableConsistency } };
+        // The consistency is always sent. Otherwise a node that runs with -stale-routes may give stale answers.
+        var consistencyName = consistency == Consistency.Local ? LocalConsistency : LinearizableConsistency;
+        var headers = new Metadata { { ConsistencyHeader, consistencyName } };
         if (idempotencyKey.Length > 0)
         {
             headers.Add(IdempotencyHeader, idempotencyKey);
@@ -29,12 +30,12 @@ internal static class CallMetadata
         return headers;
     }
 
-    /// <summary>
-    /// Whether the trailers of an UNAVAILABLE response prove that nothing was written. This is true if the trailers
-    /// come from a driver node and do not mark the outcome as unknown.
-    /// </summary>
-    public static bool ProvesNothingWritten(Metadata trailers) =>
-        trailers.GetValue(RoleTrailer) is not null && trailers.GetValue(OutcomeTrailer) != UnknownOutcome;
+    /// <summary>Whether the trailers of an UNAVAILABLE response prove that nothing was written.</summary>
+    public static bool ProvesNothingWritten(Metadata trailers)
+    {
+        var isFromDriverNode = trailers.GetValue(RoleTrailer) is not null;
+        return isFromDriverNode && trailers.GetValue(OutcomeTrailer) != UnknownOutcome;
+    }
 
     /// <summary>
     /// Returns the leader's address if the response is a redirect; otherwise null. A follower does not run calls that
@@ -48,10 +49,13 @@ internal static class CallMetadata
     public static PlacementAnswer<T> CreateAnswer<T>(T value, string nodeAddress, int attempts, Metadata trailers) =>
         new(value, nodeAddress, attempts)
         {
-            AppliedIndex = long.TryParse(
-                trailers.GetValue(AppliedIndexTrailer), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
-                ? index
-                : null,
+            AppliedIndex = GetAppliedIndex(trailers),
             Role = trailers.GetValue(RoleTrailer),
         };
+
+    private static long? GetAppliedIndex(Metadata trailers)
+    {
+        var text = trailers.GetValue(AppliedIndexTrailer);
+        return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var index) ? index : null;
+    }
 }

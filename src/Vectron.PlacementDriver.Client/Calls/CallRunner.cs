@@ -7,6 +7,9 @@ namespace Vectron.PlacementDriver.Client.Calls;
 /// <summary>Sends a call to one node after another until a node answers or the call times out.</summary>
 internal sealed class CallRunner : IDisposable
 {
+    private const string NoIdempotencyKey = "";
+
+    // RunAsync stores each call's state in the retry pipeline's context under this key, so ShouldRetry can read it.
     private static readonly ResiliencePropertyKey<PendingCall> PendingCallKey = new("pending-call");
 
     private readonly PlacementDriverClientOptions options;
@@ -31,14 +34,16 @@ internal sealed class CallRunner : IDisposable
                 UseJitter = true,
                 Delay = options.InitialBackoff,
                 MaxDelay = options.MaxBackoff,
-                ShouldHandle = args => ValueTask.FromResult(
-                    args.Context.Properties.GetValue(PendingCallKey, null!).ShouldRetry(args.Outcome.Exception)),
+                ShouldHandle = args => ValueTask.FromResult(ShouldRetry(args.Context, args.Outcome.Exception)),
             })
             .Build();
     }
 
     public delegate AsyncUnaryCall<TResponse> Rpc<TRequest, TResponse>(
         DriverNode node, TRequest request, CallOptions call);
+
+    /// <summary>The driver's nodes. Each call tries the current node first.</summary>
+    public NodeRing Nodes => nodes;
 
     public async Task<PlacementAnswer<TResponse>> RunAsync<TRequest, TResponse>(
         string method,
@@ -53,9 +58,9 @@ internal sealed class CallRunner : IDisposable
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(timeout, TimeSpan.Zero, nameof(call));
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(attemptTimeout, TimeSpan.Zero, nameof(call));
 
-        // Only writes get a key. An empty key is not sent.
-        var idempotencyKey = kind == CallKind.Write ? call?.IdempotencyKey ?? Guid.NewGuid().ToString("N") : "";
-        var headers = CallMetadata.CreateHeaders(call?.Consistency ?? options.Consistency, idempotencyKey);
+        var idempotencyKey = ChooseIdempotencyKey(kind, call);
+        var consistency = call?.Consistency ?? options.Consistency;
+        var headers = CallMetadata.CreateHeaders(consistency, idempotencyKey);
         var pending = new PendingCall(method, kind, idempotencyKey, options.Addresses.Length, cancellationToken);
 
         using var timeoutSource = new CancellationTokenSource(timeout, time);
@@ -64,10 +69,9 @@ internal sealed class CallRunner : IDisposable
         context.Properties.Set(PendingCallKey, pending);
         try
         {
-            return await retryPipeline.ExecuteAsync(
-                (attempt, state) => AttemptAsync(rpc, state.request, state.pending, state.headers, state.attemptTimeout, state.callDeadline, attempt),
-                context,
-                (request, pending, headers, attemptTimeout, callDeadline: time.GetUtcNow() + timeout)).ConfigureAwait(false);
+            var deadline = time.GetUtcNow() + timeout;
+            var input = new AttemptInput<TRequest, TResponse>(rpc, request, pending, headers, attemptTimeout, deadline);
+            return await retryPipeline.ExecuteAsync(AttemptAsync, context, input).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -91,46 +95,58 @@ internal sealed class CallRunner : IDisposable
         }
     }
 
-    /// <summary>The driver's nodes. Each call tries the current node first.</summary>
-    public NodeRing Nodes => nodes;
-
     public void Dispose() => nodes.Dispose();
 
-    private async ValueTask<PlacementAnswer<TResponse>> AttemptAsync<TRequest, TResponse>(
-        Rpc<TRequest, TResponse> rpc,
-        TRequest request,
-        PendingCall pending,
-        Metadata headers,
-        TimeSpan attemptTimeout,
-        DateTimeOffset callDeadline,
-        ResilienceContext context)
+    private static bool ShouldRetry(ResilienceContext context, Exception? failure)
     {
+        var pending = context.Properties.GetValue(PendingCallKey, defaultValue: null!);
+        return pending.ShouldRetry(failure);
+    }
+
+    private static string ChooseIdempotencyKey(CallKind kind, PlacementCallOptions? call)
+    {
+        if (kind != CallKind.Write)
+        {
+            return NoIdempotencyKey;
+        }
+
+        return call?.IdempotencyKey ?? Guid.NewGuid().ToString("N");
+    }
+
+    private async ValueTask<PlacementAnswer<TResponse>> AttemptAsync<TRequest, TResponse>(
+        ResilienceContext context, AttemptInput<TRequest, TResponse> input)
+    {
+        var pending = input.Pending;
         var node = ChooseNode(pending);
         pending.BeginAttempt(node);
         try
         {
+            // The request is repeated only while the answer says that workers are still starting a new collection.
+            // Such an answer is no failure, so the same node is asked again.
             while (true)
             {
-                var attemptDeadline = time.GetUtcNow() + attemptTimeout;
-                var deadline = (attemptDeadline < callDeadline ? attemptDeadline : callDeadline).UtcDateTime;
-                using var call = rpc(node, request, new CallOptions(headers, deadline, context.CancellationToken));
+                var requestDeadline = time.GetUtcNow() + input.AttemptTimeout;
+                var earlierDeadline = requestDeadline < input.CallDeadline ? requestDeadline : input.CallDeadline;
+                var rpcOptions = new CallOptions(input.Headers, earlierDeadline.UtcDateTime, context.CancellationToken);
+                using var call = input.Send(node, input.Request, rpcOptions);
                 var response = await call.ResponseAsync.ConfigureAwait(false);
+                var trailers = call.GetTrailers();
 
-                // If the answer says that workers are still starting a new collection, ask again while there is time.
-                // The node has not failed, so the same node is asked. It may hold each answer back, so the last attempt
-                // is the one whose deadline leaves no room for another.
-                var isLastAttempt = attemptDeadline + options.InitialBackoff >= callDeadline;
-                if (!CallMetadata.IsStarting(call.GetTrailers()) || isLastAttempt)
+                // The node may hold such an answer back, so assume that the request took until its deadline.
+                var nextRequestTime = requestDeadline + options.InitialBackoff;
+                var hasTimeToAskAgain = nextRequestTime < input.CallDeadline;
+                if (CallMetadata.IsStarting(trailers) && hasTimeToAskAgain)
                 {
-                    return CallMetadata.CreateAnswer(response, node.Address, pending.Attempts, call.GetTrailers());
+                    await Task.Delay(options.InitialBackoff, time, context.CancellationToken).ConfigureAwait(false);
+                    continue;
                 }
 
-                await Task.Delay(options.InitialBackoff, time, context.CancellationToken).ConfigureAwait(false);
+                return CallMetadata.CreateAnswer(response, node.Address, pending.Attempts, trailers);
             }
         }
         catch (RpcException failure)
         {
-            var isNodeFailure = pending.RecordFailure(failure);
+            pending.RecordFailure(failure, out var isNodeFailure);
             if (isNodeFailure)
             {
                 nodes.AdvancePast(node);
@@ -142,7 +158,7 @@ internal sealed class CallRunner : IDisposable
 
     private DriverNode ChooseNode(PendingCall pending)
     {
-        if (pending.LeaderAddress is not { } leader)
+        if (pending.RedirectAddress is not { } leader)
         {
             return nodes.Current;
         }
@@ -150,4 +166,13 @@ internal sealed class CallRunner : IDisposable
         var isValid = NodeAddress.TryParse(leader, useTls: options.Security is not null, out _);
         return isValid ? nodes.GetRedirectTarget(leader) : nodes.Current;
     }
+
+    /// <summary>What all attempts of one call share.</summary>
+    private readonly record struct AttemptInput<TRequest, TResponse>(
+        Rpc<TRequest, TResponse> Send,
+        TRequest Request,
+        PendingCall Pending,
+        Metadata Headers,
+        TimeSpan AttemptTimeout,
+        DateTimeOffset CallDeadline);
 }

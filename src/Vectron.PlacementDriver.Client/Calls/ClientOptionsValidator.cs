@@ -30,15 +30,16 @@ internal static class ClientOptionsValidator
             yield break;
         }
 
+        var useTls = options.Security is not null;
         var seen = new HashSet<Uri>();
         foreach (var address in options.Addresses)
         {
-            if (!NodeAddress.TryParse(address, options.Security is not null, out var uri))
+            if (!NodeAddress.TryParse(address, useTls, out var uri))
             {
                 yield return
                     $"{nameof(options.Addresses)} has '{address}', but each address must be host:port, http://host:port or https://host:port";
             }
-            else if (options.Security is not null && uri.Scheme != Uri.UriSchemeHttps)
+            else if (useTls && uri.Scheme != Uri.UriSchemeHttps)
             {
                 yield return $"{nameof(options.Addresses)} has '{address}' without TLS, but {nameof(options.Security)} is set";
             }
@@ -51,7 +52,14 @@ internal static class ClientOptionsValidator
 
     private static IEnumerable<string> FindSecurityProblems(PlacementDriverClientOptions options)
     {
-        if (options.Security is { } security && (security.CertificateFile is null) != (security.KeyFile is null))
+        if (options.Security is not { } security)
+        {
+            yield break;
+        }
+
+        var hasCertificate = security.CertificateFile is not null;
+        var hasKey = security.KeyFile is not null;
+        if (hasCertificate != hasKey)
         {
             yield return $"{nameof(security.CertificateFile)} and {nameof(security.KeyFile)} must be set together";
         }
@@ -59,12 +67,13 @@ internal static class ClientOptionsValidator
 
     private static IEnumerable<string> FindTimingProblems(PlacementDriverClientOptions options)
     {
-        foreach (var (name, value) in new[]
-        {
+        (string Name, TimeSpan Value)[] timeouts =
+        [
             (nameof(options.CallTimeout), options.CallTimeout),
             (nameof(options.AttemptTimeout), options.AttemptTimeout),
             (nameof(options.ConnectTimeout), options.ConnectTimeout),
-        })
+        ];
+        foreach (var (name, value) in timeouts)
         {
             if (value <= TimeSpan.Zero || value > MaxTimeout)
             {

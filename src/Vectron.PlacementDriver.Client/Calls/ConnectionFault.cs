@@ -32,7 +32,7 @@ internal static class ConnectionFault
             return "it answers in plain text, and this client speaks TLS";
         }
 
-        if (HasHttp2Error(failure, InadequateSecurity))
+        if (IsServerTlsOnly(failure))
         {
             return "it speaks TLS, and this client speaks plain text";
         }
@@ -53,32 +53,53 @@ internal static class ConnectionFault
     /// <summary>
     /// Whether the failure is permanent: only one side uses TLS, or this client rejects the node's certificate.
     /// </summary>
-    public static bool IsPermanent(RpcException failure) =>
-        IsServerPlainText(failure) || HasHttp2Error(failure, InadequateSecurity) || GetCertificateRejectionReason(failure) is not null;
+    public static bool IsPermanent(RpcException failure)
+    {
+        var onlyOneSideUsesTls = IsServerPlainText(failure) || IsServerTlsOnly(failure);
+        return onlyOneSideUsesTls || GetCertificateRejectionReason(failure) is not null;
+    }
+
+    private static bool IsUnknownHost(RpcException failure) =>
+        GetSocketErrors(failure)
+            .Any(error => error is SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain);
+
+    private static bool IsConnectionRefused(RpcException failure) =>
+        GetSocketErrors(failure).Contains(SocketError.ConnectionRefused);
 
     // A server without TLS does not reply with a handshake, so SslStream reports an invalid frame.
-    private static bool IsServerPlainText(RpcException failure) => GetCauses(failure).Any(
-        cause => cause is AuthenticationException && cause.Message.Contains("frame", StringComparison.Ordinal));
+    private static bool IsServerPlainText(RpcException failure) =>
+        GetCauses(failure)
+            .OfType<AuthenticationException>()
+            .Any(cause => cause.Message.Contains("frame", StringComparison.Ordinal));
 
-    private static bool IsServerHttp1Only(RpcException failure) => HasHttp2Error(failure, Http11Required) || GetCauses(failure).Any(
-        cause => cause.Message.Contains("no application protocol", StringComparison.Ordinal));
+    private static bool IsServerTlsOnly(RpcException failure) => HasHttp2Error(failure, InadequateSecurity);
 
-    // This also happens when a node is shutting down, or when a proxy's backend node is down.
+    private static bool IsServerHttp1Only(RpcException failure)
+    {
+        if (HasHttp2Error(failure, Http11Required))
+        {
+            return true;
+        }
+
+        // With TLS, the handshake fails already, because the two sides have no protocol in common.
+        return GetCauses(failure)
+            .Any(cause => cause.Message.Contains("no application protocol", StringComparison.Ordinal));
+    }
+
+    // This happens, for example, when a node is shutting down, or when a proxy's backend node is down.
     private static bool WasClosedWithoutResponse(RpcException failure) =>
-        failure.Status.DebugException is HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded };
+        failure.Status.DebugException is HttpRequestException cause
+        && cause.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded;
 
-    // Returns the reason why this client rejected the node's certificate, without the wrapping exceptions' messages.
+    // ConnectionSecurity rejects a node's certificate with an AuthenticationException that has no inner exception.
     private static string? GetCertificateRejectionReason(RpcException failure) =>
         GetCauses(failure).FirstOrDefault(cause => cause is AuthenticationException { InnerException: null })?.Message;
 
+    private static IEnumerable<SocketError> GetSocketErrors(RpcException failure) =>
+        GetCauses(failure).OfType<SocketException>().Select(cause => cause.SocketErrorCode);
+
     private static bool HasHttp2Error(RpcException failure, long errorCode) =>
-        GetCauses(failure).Any(cause => cause is HttpProtocolException http && http.ErrorCode == errorCode);
-
-    private static bool IsUnknownHost(RpcException failure) => GetCauses(failure).Any(cause => cause
-        is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain });
-
-    private static bool IsConnectionRefused(RpcException failure) =>
-        GetCauses(failure).Any(cause => cause is SocketException { SocketErrorCode: SocketError.ConnectionRefused });
+        GetCauses(failure).OfType<HttpProtocolException>().Any(cause => cause.ErrorCode == errorCode);
 
     private static IEnumerable<Exception> GetCauses(RpcException failure)
     {

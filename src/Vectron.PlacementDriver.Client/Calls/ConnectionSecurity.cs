@@ -17,27 +17,34 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
 
     private static readonly TimeSpan TokenCacheDuration = TimeSpan.FromSeconds(5);
 
+    // Guards the fields below.
     private readonly Lock sync = new();
-    private SslStreamCertificateContext? certificate;
-    private string token = "";
+
+    // The certificate that LoadCertificate last read without an error.
+    private SslStreamCertificateContext? lastGoodCertificate;
+
+    // The token that GetToken last read, and when. The token is null before the first read.
+    private string? cachedToken;
     private long tokenReadTimestamp;
 
-    /// <summary>The credentials sent with each call; null without a token.</summary>
-    public ChannelCredentials? Credentials => security.TokenFile is null ? null : ChannelCredentials.Create(
-        ChannelCredentials.SecureSsl,
-        CallCredentials.FromInterceptor((_, metadata) =>
+    /// <summary>Creates the credentials that are sent with each call. Returns null without a token.</summary>
+    public ChannelCredentials? CreateCredentials()
+    {
+        if (security.TokenFile is null)
+        {
+            return null;
+        }
+
+        var bearerToken = CallCredentials.FromInterceptor((_, metadata) =>
         {
             metadata.Add("authorization", $"Bearer {GetToken()}");
             return Task.CompletedTask;
-        }));
+        });
+        return ChannelCredentials.Create(ChannelCredentials.SecureSsl, bearerToken);
+    }
 
     /// <summary>Configures a handler to present the client's certificate and verify the driver's certificate.</summary>
-    public void ConfigureTls(SocketsHttpHandler handler) => TlsConnector.Attach(handler, (stream, options, cancellationToken) =>
-    {
-        options.ClientCertificateContext = LoadCertificate();
-        options.RemoteCertificateValidationCallback = (_, presented, chain, errors) => VerifyDriverCertificate(presented, chain, errors);
-        return stream.AuthenticateAsClientAsync(options, cancellationToken);
-    });
+    public void ConfigureTls(SocketsHttpHandler handler) => TlsConnector.Attach(handler, AuthenticateAsync);
 
     /// <summary>Reads all files once, so that errors are reported before the first call.</summary>
     /// <exception cref="ArgumentException">A file cannot be used. The message names the file.</exception>
@@ -59,6 +66,15 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
         {
             _ = ReadOrThrow(GetToken, $"{security.TokenFile} does not hold a valid token");
         }
+    }
+
+    private Task AuthenticateAsync(
+        SslStream stream, SslClientAuthenticationOptions options, CancellationToken cancellationToken)
+    {
+        options.ClientCertificateContext = LoadCertificate();
+        options.RemoteCertificateValidationCallback =
+            (_, presented, chain, errors) => AcceptDriverCertificateOrThrow(presented, chain, errors);
+        return stream.AuthenticateAsClientAsync(options, cancellationToken);
     }
 
     private static bool IsSelfSigned(X509Certificate2 authority) =>
@@ -85,22 +101,27 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
     {
         lock (sync)
         {
-            if (token.Length == 0 || time.GetElapsedTime(tokenReadTimestamp) > TokenCacheDuration)
+            if (cachedToken is null || time.GetElapsedTime(tokenReadTimestamp) > TokenCacheDuration)
             {
-                var content = File.ReadAllText(security.TokenFile!).Trim();
-                var isOneToken = content.Length > 0 && content.All(character => character is > ' ' and <= '~');
-                if (!isOneToken)
-                {
-                    throw new IOException($"{security.TokenFile} must hold one token: "
-                        + "visible ASCII characters, without spaces or line breaks inside");
-                }
-
-                token = content;
+                cachedToken = ReadTokenFile();
                 tokenReadTimestamp = time.GetTimestamp();
             }
 
-            return token;
+            return cachedToken;
         }
+    }
+
+    private string ReadTokenFile()
+    {
+        var content = File.ReadAllText(security.TokenFile!).Trim();
+        var isVisibleAscii = content.All(character => character is > ' ' and <= '~');
+        if (content.Length == 0 || !isVisibleAscii)
+        {
+            throw new IOException($"{security.TokenFile} must hold one token: "
+                + "visible ASCII characters, without spaces or line breaks inside");
+        }
+
+        return content;
     }
 
     private SslStreamCertificateContext? LoadCertificate()
@@ -114,25 +135,37 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
         {
             try
             {
-                var issuers = new X509Certificate2Collection();
-                issuers.ImportFromPem(PemFile.Read(security.CertificateFile));
-                issuers.ImportFromPem(PemFile.Read(security.CaFile));
-                var leaf = X509Certificate2.CreateFromPem(PemFile.Read(security.CertificateFile), PemFile.Read(security.KeyFile ?? security.CertificateFile));
-                certificate = SslStreamCertificateContext.Create(leaf, issuers, offline: true);
+                lastGoodCertificate = ReadCertificateFiles(security.CertificateFile);
             }
-            catch (Exception exception) when (certificate is not null && exception is IOException or CryptographicException or ArgumentException)
+            catch (Exception exception) when (lastGoodCertificate is not null && MayBeDueToFileReplacement(exception))
             {
-                // The certificate and key files may be in the middle of being replaced. Keep the old certificate; the
-                // next connection reads the files again.
+                // Keep the old certificate. The next connection reads the files again.
             }
 
-            return certificate;
+            return lastGoodCertificate;
         }
     }
 
-    private bool VerifyDriverCertificate(X509Certificate? presented, X509Chain? chain, SslPolicyErrors errors)
+    private SslStreamCertificateContext ReadCertificateFiles(string certificateFile)
     {
-        if (presented is not X509Certificate2 driverCertificate || errors.HasFlag(SslPolicyErrors.RemoteCertificateNotAvailable))
+        var issuers = new X509Certificate2Collection();
+        issuers.ImportFromPem(PemFile.Read(certificateFile));
+        issuers.ImportFromPem(PemFile.Read(security.CaFile));
+
+        var keyFile = security.KeyFile ?? certificateFile;
+        var leaf = X509Certificate2.CreateFromPem(PemFile.Read(certificateFile), PemFile.Read(keyFile));
+        return SslStreamCertificateContext.Create(leaf, issuers, offline: true);
+    }
+
+    // While the certificate and its key are being replaced, a file may be missing or partial, or the two may not match.
+    private static bool MayBeDueToFileReplacement(Exception exception) =>
+        exception is IOException or CryptographicException or ArgumentException;
+
+    // Throws instead of returning false, so that the failed call can report the reason.
+    private bool AcceptDriverCertificateOrThrow(X509Certificate? presented, X509Chain? chain, SslPolicyErrors errors)
+    {
+        var isMissing = errors.HasFlag(SslPolicyErrors.RemoteCertificateNotAvailable);
+        if (presented is not X509Certificate2 driverCertificate || isMissing)
         {
             throw new AuthenticationException("the driver presents no certificate");
         }
@@ -145,6 +178,7 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
         using var trustChain = CreateTrustChain();
         if (chain is not null)
         {
+            // The handshake's chain has the intermediate certificates that the driver sent.
             trustChain.ChainPolicy.ExtraStore.AddRange(chain.ChainPolicy.ExtraStore);
         }
 

@@ -22,14 +22,18 @@ internal sealed class DriverNode : IDisposable
         Address = address;
         var uri = NodeAddress.ToUri(address, useTls: security is not null);
         Handler = new ReconnectingHandler(
-            () => CreateHandler(options, security), MayBeFromWrongServer, (client, token) => AnswersAsync(client, uri, token), MinReconnectInterval, time);
+            createHandler: () => CreateHandler(options, security),
+            isSuspicious: MayBeFromWrongServer,
+            probe: (client, token) => AnswersAsync(client, uri, token),
+            MinReconnectInterval,
+            time);
         channel = GrpcChannel.ForAddress(uri, new GrpcChannelOptions
         {
             DisposeHttpClient = true,
             // A collection's shards or a worker's assignment list may exceed gRPC's default message size limit.
             MaxReceiveMessageSize = null,
             HttpHandler = Handler,
-            Credentials = security?.Credentials,
+            Credentials = security?.CreateCredentials(),
         });
         Placement = new PlacementService.PlacementServiceClient(channel);
         Backups = new BackupService.BackupServiceClient(channel);
@@ -69,16 +73,28 @@ internal sealed class DriverNode : IDisposable
 
     public void Dispose() => channel.Dispose();
 
-    // A node that does not serve answers UNAVAILABLE, and a follower that was mistaken for the leader answers
-    // FAILED_PRECONDITION. The other statuses come from an unrelated server.
-    private static bool MayBeFromWrongServer(StatusCode status) => status
-        is StatusCode.Unavailable or StatusCode.FailedPrecondition or StatusCode.Unimplemented or StatusCode.Unauthenticated or StatusCode.PermissionDenied;
+    private static bool MayBeFromWrongServer(StatusCode status) => status switch
+    {
+        // The name may lead to a node that does not serve.
+        StatusCode.Unavailable => true,
+
+        // The name may lead to a follower instead of the leader.
+        StatusCode.FailedPrecondition => true,
+
+        // The name may lead to an unrelated server.
+        StatusCode.Unimplemented or StatusCode.Unauthenticated or StatusCode.PermissionDenied => true,
+        _ => false,
+    };
 
     /// <summary>Tests a connection. Returns true after any answer, and throws if no answer arrives.</summary>
     /// <remarks>A node answers with 404, without checking or logging the caller.</remarks>
     public static async Task<bool> AnswersAsync(HttpClient client, Uri uri, CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Head, uri) { Version = HttpVersion.Version20, VersionPolicy = HttpVersionPolicy.RequestVersionExact };
+        using var request = new HttpRequestMessage(HttpMethod.Head, uri)
+        {
+            Version = HttpVersion.Version20,
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+        };
         using var response = await client.SendAsync(request, cancellationToken).ConfigureAwait(false);
         return true;
     }

@@ -25,7 +25,8 @@ internal static class NodeAddress
         }
 
         var defaultPrefix = useTls ? HttpsPrefix : HttpPrefix;
-        var uriText = address.Contains("://", StringComparison.Ordinal) ? address : defaultPrefix + address;
+        var hasScheme = address.Contains("://", StringComparison.Ordinal);
+        var uriText = hasScheme ? address : defaultPrefix + address;
         if (!Uri.TryCreate(uriText, UriKind.Absolute, out uri))
         {
             return false;
@@ -37,7 +38,9 @@ internal static class NodeAddress
             return false;
         }
 
-        // The port is required: a default of 80 would hide a typo.
-        return uri.Port > 0 && AddressParser.Split(uriText.TrimEnd('/')).Port == uri.Port;
+        // Uri fills in a default port, which would hide a typo. So the text itself must end with the port.
+        var writtenPort = AddressParser.Split(uriText.TrimEnd('/')).Port;
+        var hasWrittenPort = writtenPort > 0;
+        return hasWrittenPort && writtenPort == uri.Port;
     }
 }

@@ -20,9 +20,18 @@ internal sealed class NodeRing(IEnumerable<string> addresses, Func<string, Drive
     /// Returns the node that a redirect points to. That node may be unreachable from this client, so use it for
     /// the redirected call only, not for later calls.
     /// </summary>
-    public DriverNode GetRedirectTarget(string address) =>
-        Array.Find(nodes, node => node.Address.Equals(address, StringComparison.OrdinalIgnoreCase))
-        ?? redirectTargets.GetOrAdd(address, newAddress => new Lazy<DriverNode>(() => createNode(newAddress))).Value;
+    public DriverNode GetRedirectTarget(string address)
+    {
+        var configured = Array.Find(nodes, node => node.Address.Equals(address, StringComparison.OrdinalIgnoreCase));
+        if (configured is not null)
+        {
+            return configured;
+        }
+
+        // Lazy ensures that concurrent calls create only one node for an address.
+        var target = redirectTargets.GetOrAdd(address, _ => new Lazy<DriverNode>(() => createNode(address)));
+        return target.Value;
+    }
 
     /// <summary>
     /// Advances to the next node, unless another call has already moved on from the failed node. This way, many calls
@@ -31,15 +40,20 @@ internal sealed class NodeRing(IEnumerable<string> addresses, Func<string, Drive
     public void AdvancePast(DriverNode failedNode)
     {
         var failedIndex = Array.IndexOf(nodes, failedNode);
-        if (failedIndex >= 0)
+        if (failedIndex < 0)
         {
-            Interlocked.CompareExchange(ref currentIndex, (failedIndex + 1) % nodes.Length, failedIndex);
+            // A node that is known only from a redirect is not in the ring.
+            return;
         }
+
+        var nextIndex = (failedIndex + 1) % nodes.Length;
+        Interlocked.CompareExchange(ref currentIndex, nextIndex, comparand: failedIndex);
     }
 
     public void Dispose()
     {
-        foreach (var node in nodes.Concat(redirectTargets.Values.Select(leader => leader.Value)))
+        var redirectNodes = redirectTargets.Values.Select(target => target.Value);
+        foreach (var node in nodes.Concat(redirectNodes))
         {
             node.Dispose();
         }

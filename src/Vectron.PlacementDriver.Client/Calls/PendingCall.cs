@@ -8,15 +8,21 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
 {
     // The nodes that failed with a TLS configuration error, which no retry can fix.
     private readonly HashSet<string> unusableAddresses = [];
+
+    // The node of the latest attempt.
     private DriverNode? lastNode;
-    private RpcException? lastFailure;
-    private DriverNode? lastFailureNode;
+
+    // The most informative failure so far, and its node. The call's exception describes this failure.
+    private RpcException? failureToReport;
+    private DriverNode? nodeToReport;
+
+    // Whether any failed attempt may have been applied all the same.
     private bool mayHaveBeenWritten;
 
     public int Attempts { get; private set; }
 
     /// <summary>The leader's address if the last attempt was redirected; otherwise null.</summary>
-    public string? LeaderAddress { get; private set; }
+    public string? RedirectAddress { get; private set; }
 
     public void BeginAttempt(DriverNode node)
     {
@@ -25,18 +31,23 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
     }
 
     /// <summary>Records a failed attempt.</summary>
-    /// <returns>Whether the call might succeed on another node.</returns>
-    public bool RecordFailure(RpcException failure)
+    /// <param name="failure">Why the attempt failed.</param>
+    /// <param name="isNodeFailure">
+    /// Whether the failure is specific to the node that was called, so that the call might succeed on another node.
+    /// </param>
+    public void RecordFailure(RpcException failure, out bool isNodeFailure)
     {
-        LeaderAddress = CallMetadata.GetLeaderAddress(failure.Trailers);
+        RedirectAddress = CallMetadata.GetLeaderAddress(failure.Trailers);
         if (IsWorthReporting(failure))
         {
-            (lastFailure, lastFailureNode) = (failure, lastNode);
+            failureToReport = failure;
+            nodeToReport = lastNode;
         }
 
-        if (!IsNodeFailure(failure))
+        isNodeFailure = IsNodeFailure(failure);
+        if (!isNodeFailure)
         {
-            return false;
+            return;
         }
 
         if (ConnectionFault.IsPermanent(failure))
@@ -44,14 +55,12 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
             unusableAddresses.Add(lastNode!.Address);
         }
 
-        mayHaveBeenWritten |= !ProvesNothingWritten(failure);
-        return true;
+        if (!ProvesNothingWritten(failure))
+        {
+            mayHaveBeenWritten = true;
+        }
     }
 
-    /// <summary>
-    /// Whether to retry after this failure. Retries stop once every node has failed with a TLS configuration error,
-    /// because such errors are permanent.
-    /// </summary>
     public bool ShouldRetry(Exception? failure)
     {
         if (failure is not RpcException rpc || !IsNodeFailure(rpc))
@@ -59,7 +68,8 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
             return false;
         }
 
-        if (unusableAddresses.Count >= nodeCount)
+        var areAllNodesUnusable = unusableAddresses.Count >= nodeCount;
+        if (areAllNodesUnusable)
         {
             return false;
         }
@@ -68,45 +78,57 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
         return isIdempotent || ProvesNothingWritten(rpc);
     }
 
-    public PlacementDriverException ToException() => CreateException(
-        lastFailure is null || IsNodeFailure(lastFailure)
-            ? $"{method} failed at {lastNode?.Address} and cannot be retried"
-            : $"{method} was refused by {lastNode?.Address}");
+    public PlacementDriverException ToException()
+    {
+        var wasRefused = failureToReport is not null && !IsNodeFailure(failureToReport);
+        var summary = wasRefused
+            ? $"{method} was refused by {lastNode?.Address}"
+            : $"{method} failed at {lastNode?.Address} and cannot be retried";
+        return CreateException(summary);
+    }
 
-    public PlacementDriverException ToTimeoutException(TimeSpan timeout) =>
-        CreateException($"{method} got no answer within {timeout.TotalSeconds:0.###} s and {Plural.Of(Attempts, "attempt")}");
+    public PlacementDriverException ToTimeoutException(TimeSpan timeout) => CreateException(
+        $"{method} got no answer within {timeout.TotalSeconds:0.###} s and {Plural.Of(Attempts, "attempt")}");
 
-    // The error message reports the most informative failure. The call's own timeout and a redirect to the leader say
-    // less than an earlier failure, and a connection failure says less than a node's answer.
     private bool IsWorthReporting(RpcException failure)
     {
+        // A cancellation, such as by the call's own timeout, explains nothing.
         if (failure.StatusCode == StatusCode.Cancelled)
         {
             return false;
         }
 
-        if (failure.StatusCode == StatusCode.DeadlineExceeded && lastFailure is not null)
+        // A missed deadline says less than any earlier failure.
+        if (failure.StatusCode == StatusCode.DeadlineExceeded && failureToReport is not null)
         {
             return false;
         }
 
-        if (FailedToConnect(failure) && IsAnswerOfNode(lastFailure))
+        // A connection failure says less than a node's earlier answer.
+        if (FailedToConnect(failure) && IsAnswerOfNode(failureToReport))
         {
             return false;
         }
 
+        // A redirect only says which node to ask next.
         return !IsRedirect(failure);
     }
 
-    // Whether the failure is specific to the node that was called. If it is not, the driver refused the call, and every
-    // node would do the same. CANCELLED counts as a node failure only if the transport cancelled the call, not if the
-    // caller did.
-    private bool IsNodeFailure(RpcException failure) => failure.StatusCode switch
+    private bool IsNodeFailure(RpcException failure)
     {
-        StatusCode.Unavailable or StatusCode.Internal or StatusCode.DeadlineExceeded => true,
-        StatusCode.Cancelled when !callerToken.IsCancellationRequested => true,
-        _ => ConnectionFault.IsPermanent(failure) || IsRedirect(failure),
-    };
+        if (failure.StatusCode is StatusCode.Unavailable or StatusCode.Internal or StatusCode.DeadlineExceeded)
+        {
+            return true;
+        }
+
+        if (failure.StatusCode == StatusCode.Cancelled && !callerToken.IsCancellationRequested)
+        {
+            // The transport or the call's timeout ended the attempt.
+            return true;
+        }
+
+        return ConnectionFault.IsPermanent(failure) || IsRedirect(failure);
+    }
 
     private static bool ProvesNothingWritten(RpcException failure)
     {
@@ -120,22 +142,31 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
 
     private static bool IsRedirect(RpcException failure) => CallMetadata.GetLeaderAddress(failure.Trailers) is not null;
 
-    private static bool IsAnswerOfNode(RpcException? failure) =>
-        failure is { Status.Detail.Length: > 0 } && !FailedToConnect(failure);
-
-    private static bool FailedToConnect(RpcException failure) =>
-        failure.Status.DebugException is HttpRequestException
+    private static bool IsAnswerOfNode(RpcException? failure)
+    {
+        if (failure is null)
         {
-            HttpRequestError: HttpRequestError.ConnectionError
-                or HttpRequestError.NameResolutionError
-                or HttpRequestError.SecureConnectionError
+            return false;
         }
-        || ConnectionFault.IsPermanent(failure);
+
+        var hasMessage = !string.IsNullOrEmpty(failure.Status.Detail);
+        return hasMessage && !FailedToConnect(failure);
+    }
+
+    private static bool FailedToConnect(RpcException failure)
+    {
+        var httpFailure = failure.Status.DebugException as HttpRequestException;
+        var isConnectError = httpFailure?.HttpRequestError is HttpRequestError.ConnectionError
+            or HttpRequestError.NameResolutionError
+            or HttpRequestError.SecureConnectionError;
+        return isConnectError || ConnectionFault.IsPermanent(failure);
+    }
 
     private PlacementDriverException CreateException(string summary)
     {
-        var (status, detail) = DescribeLastFailure();
-        return new PlacementDriverException(PlacementDriverException.FormatMessage(summary, status, detail), status, detail, lastFailure)
+        var (status, detail) = DescribeFailure();
+        var message = PlacementDriverException.FormatMessage(summary, status, detail);
+        return new PlacementDriverException(message, status, detail, failureToReport)
         {
             Node = lastNode?.Address ?? "",
             Attempts = Attempts,
@@ -143,16 +174,20 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
         };
     }
 
-    private (StatusCode Status, string Detail) DescribeLastFailure()
+    private (StatusCode Status, string Detail) DescribeFailure()
     {
-        if (lastFailure is null)
+        if (failureToReport is null)
         {
             // The call timed out before any failure was worth reporting.
             return (StatusCode.DeadlineExceeded, "");
         }
 
-        var status = ConnectionFault.IsPermanent(lastFailure) ? StatusCode.Unavailable : lastFailure.StatusCode;
-        var fault = ConnectionFault.Describe(lastFailure);
-        return (status, fault is null ? lastFailure.Status.Detail : $"{lastFailureNode?.Address}: {fault}");
+        var status = ConnectionFault.IsPermanent(failureToReport) ? StatusCode.Unavailable : failureToReport.StatusCode;
+        if (ConnectionFault.Describe(failureToReport) is { } fault)
+        {
+            return (status, $"{nodeToReport?.Address}: {fault}");
+        }
+
+        return (status, failureToReport.Status.Detail);
     }
 }

@@ -31,7 +31,7 @@ public sealed class CollectionRoutes
     /// <param name="status">The collection's status, as returned by the driver.</param>
     /// <exception cref="ArgumentException">The shards do not cover the key space exactly once.</exception>
     public static CollectionRoutes From(GetCollectionStatusResponse status) =>
-        new(status.Name, status.Shards.Select(ToCollectionShard));
+        new(status.Name, status.Shards.Select(ConvertShardStatus));
 
     /// <summary>Builds the routes of a collection from the state that a watch delivered.</summary>
     /// <param name="collection">The collection's name.</param>
@@ -40,37 +40,65 @@ public sealed class CollectionRoutes
     /// <exception cref="ArgumentException">The shards do not cover the key space exactly once.</exception>
     internal static CollectionRoutes From(
         string collection, IEnumerable<ShardView> shards, IReadOnlyDictionary<ulong, WorkerView> workers) =>
-        new(collection, shards.Select(shard => ToCollectionShard(shard, workers)));
+        new(collection, shards.Select(shard => ConvertWatchedShard(shard, workers)));
 
     /// <summary>Returns the shard that owns a vector. Every id belongs to a shard.</summary>
     /// <param name="vectorId">The vector's id; any string is valid.</param>
-    public CollectionShard ShardOf(string vectorId) => Shards[table.PositionOf(KeyHash.Of(vectorId))];
-
-    // Use the route that the driver chose. Older drivers send no route, so fall back to the replicas.
-    private static CollectionShard ToCollectionShard(ShardView shard, IReadOnlyDictionary<ulong, WorkerView> workers)
+    public CollectionShard ShardOf(string vectorId)
     {
-        var routeWorkerIds = shard.RouteWorkerIds.Count > 0 ? shard.RouteWorkerIds : shard.Replicas;
-        var routeWorkers = routeWorkerIds.Select(id => workers.GetValueOrDefault(id)).OfType<WorkerView>().ToArray();
-        var leader = workers.GetValueOrDefault(shard.LeaderId);
-        var servingWorker = leader is { Serving: true } ? leader : routeWorkers.FirstOrDefault(worker => worker is { Serving: true, SearchOnly: false });
+        // The table and Shards are both ordered by key range, so a position means the same shard in both.
+        var position = table.PositionOf(KeyHash.Of(vectorId));
+        return Shards[position];
+    }
+
+    private static CollectionShard ConvertShardStatus(ShardStatus shard)
+    {
+        var range = new KeyRange(shard.KeyRangeStart, shard.KeyRangeEnd);
+        var servingAddress = shard.Ready ? shard.LeaderGrpcAddress : "";
         return new CollectionShard(
-            shard.ShardId,
-            new KeyRange(shard.KeyRangeStart, shard.KeyRangeEnd),
-            shard.Epoch,
-            leader?.GrpcAddress ?? "",
-            [.. routeWorkers.Select(worker => worker.GrpcAddress)])
+            shard.ShardId, range, shard.ShardEpoch, shard.LeaderGrpcAddress, [.. shard.ReplicaGrpcAddresses])
         {
-            ServingAddress = servingWorker?.GrpcAddress ?? "",
+            ServingAddress = servingAddress,
         };
     }
 
-    private static CollectionShard ToCollectionShard(ShardStatus shard) => new(
-        shard.ShardId,
-        new KeyRange(shard.KeyRangeStart, shard.KeyRangeEnd),
-        shard.ShardEpoch,
-        shard.LeaderGrpcAddress,
-        [.. shard.ReplicaGrpcAddresses])
+    private static CollectionShard ConvertWatchedShard(ShardView shard, IReadOnlyDictionary<ulong, WorkerView> workers)
     {
-        ServingAddress = shard.Ready ? shard.LeaderGrpcAddress : "",
-    };
+        var routeWorkers = FindRouteWorkers(shard, workers);
+        var leader = workers.GetValueOrDefault(shard.LeaderId);
+        var range = new KeyRange(shard.KeyRangeStart, shard.KeyRangeEnd);
+        var leaderAddress = leader?.GrpcAddress ?? "";
+        ImmutableArray<string> replicaAddresses = [.. routeWorkers.Select(worker => worker.GrpcAddress)];
+        return new CollectionShard(shard.ShardId, range, shard.Epoch, leaderAddress, replicaAddresses)
+        {
+            ServingAddress = ChooseServingAddress(leader, routeWorkers),
+        };
+    }
+
+    private static List<WorkerView> FindRouteWorkers(ShardView shard, IReadOnlyDictionary<ulong, WorkerView> workers)
+    {
+        // Use the route that the driver chose. Older drivers send no route, so fall back to the replicas.
+        var workerIds = shard.RouteWorkerIds.Count > 0 ? shard.RouteWorkerIds : shard.Replicas;
+        var routeWorkers = new List<WorkerView>(workerIds.Count);
+        foreach (var workerId in workerIds)
+        {
+            if (workers.TryGetValue(workerId, out var worker))
+            {
+                routeWorkers.Add(worker);
+            }
+        }
+
+        return routeWorkers;
+    }
+
+    private static string ChooseServingAddress(WorkerView? leader, List<WorkerView> routeWorkers)
+    {
+        if (leader is { Serving: true })
+        {
+            return leader.GrpcAddress;
+        }
+
+        var servingReplica = routeWorkers.Find(worker => worker is { Serving: true, SearchOnly: false });
+        return servingReplica?.GrpcAddress ?? "";
+    }
 }

@@ -13,14 +13,26 @@ namespace Vectron.PlacementDriver.Client.Routes;
 /// </remarks>
 public sealed class RouteCache : IAsyncDisposable
 {
+    private static readonly TimeSpan RevisionPollInterval = TimeSpan.FromMilliseconds(5);
+
     private readonly PlacementDriverClient client;
     private readonly RouteCacheOptions options;
     private readonly CancellationTokenSource stopSource = new();
     private readonly TaskCompletionSource ready = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // Only this task writes the fields below. Any thread may read them.
     private readonly Task watchTask;
+
+    // Null until the first table arrives.
     private volatile RoutingTable? currentTable;
+
+    // Why the watch was refused or has ended. The next update clears it.
     private volatile ExceptionDispatchInfo? watchFailure;
+
+    // Why the watch last had to move to another node. The next update clears it.
     private volatile PlacementDriverException? lastNodeFailure;
+
+    // When a node last confirmed that the table is up to date.
     private long confirmedTimestamp;
 
     /// <summary>Starts watching.</summary>
@@ -46,16 +58,26 @@ public sealed class RouteCache : IAsyncDisposable
     /// The time since a node last confirmed that the routing table includes every acknowledged write, not counting
     /// network delay. Null until the first table arrives. The value keeps growing while no node is up to date.
     /// </summary>
-    public TimeSpan? Staleness => currentTable is null ? null : client.Time.GetElapsedTime(Volatile.Read(ref confirmedTimestamp));
+    public TimeSpan? Staleness => currentTable is null ? null : GetTimeSinceConfirmation();
 
     /// <summary>The latest routing table.</summary>
     /// <exception cref="StaleRoutesException">
     /// The table is older than <see cref="RouteCacheOptions.MaxStaleness"/>.
     /// </exception>
-    public RoutingTable Table => currentTable is { } table && Staleness <= options.MaxStaleness
-        ? table
-        : throw new StaleRoutesException(
-            Staleness, options.MaxStaleness, watchFailure?.SourceException, lastNodeFailure);
+    public RoutingTable Table
+    {
+        get
+        {
+            var table = currentTable;
+            if (table is not null && GetTimeSinceConfirmation() <= options.MaxStaleness)
+            {
+                return table;
+            }
+
+            throw new StaleRoutesException(
+                Staleness, options.MaxStaleness, watchFailure?.SourceException, lastNodeFailure);
+        }
+    }
 
     /// <summary>Finds the shard that owns a vector, using the newest table.</summary>
     /// <param name="collection">The collection's name.</param>
@@ -78,10 +100,10 @@ public sealed class RouteCache : IAsyncDisposable
     /// <exception cref="OperationCanceledException">The caller cancelled, or the cache was disposed.</exception>
     public async Task WaitForRevisionAsync(long revision, CancellationToken cancellationToken = default)
     {
-        while (currentTable is not { } table || table.Revision < revision)
+        while (!HasReachedRevision(revision))
         {
             watchFailure?.Throw();
-            await Task.Delay(TimeSpan.FromMilliseconds(5), client.Time, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(RevisionPollInterval, client.Time, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -92,6 +114,10 @@ public sealed class RouteCache : IAsyncDisposable
         await stopSource.CancelAsync().ConfigureAwait(false);
         await watchTask.ConfigureAwait(false);
     }
+
+    private TimeSpan GetTimeSinceConfirmation() => client.Time.GetElapsedTime(Volatile.Read(ref confirmedTimestamp));
+
+    private bool HasReachedRevision(long revision) => currentTable is { } table && table.Revision >= revision;
 
     private async Task WatchAsync()
     {
@@ -106,8 +132,8 @@ public sealed class RouteCache : IAsyncDisposable
         {
             var responses = client.KeepWatchingAsync(
                 request,
-                refusal => watchFailure = ExceptionDispatchInfo.Capture(refusal),
-                failure => lastNodeFailure = failure,
+                onRefused: refusal => watchFailure = ExceptionDispatchInfo.Capture(refusal),
+                onNodeFailed: failure => lastNodeFailure = failure,
                 stopSource.Token);
             var updates = PictureUpdate.FromResponsesAsync(responses, stopSource.Token);
             await foreach (var update in updates.ConfigureAwait(false))

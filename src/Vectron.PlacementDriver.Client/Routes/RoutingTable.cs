@@ -20,7 +20,13 @@ public sealed record RoutingTable(
     /// <returns>False if there is no such collection at this revision.</returns>
     public bool TryFind(string collection, string vectorId, [NotNullWhen(true)] out CollectionShard? shard)
     {
-        shard = Collections.TryGetValue(collection, out var routes) ? routes.ShardOf(vectorId) : null;
-        return shard is not null;
+        if (!Collections.TryGetValue(collection, out var routes))
+        {
+            shard = null;
+            return false;
+        }
+
+        shard = routes.ShardOf(vectorId);
+        return true;
     }
 }

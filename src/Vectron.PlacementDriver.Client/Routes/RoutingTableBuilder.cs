@@ -11,7 +11,9 @@ internal sealed class RoutingTableBuilder
 
     // The shard ids of each collection. They are tracked here because a snapshot indexes shards only by id.
     private readonly Dictionary<string, SortedSet<ulong>> shardIdsByCollection = new(StringComparer.Ordinal);
-    private RoutingTable? currentTable;
+
+    // The immutable copy of routesByCollection in the latest table. Tables share it until a route changes.
+    private FrozenDictionary<string, CollectionRoutes>? frozenRoutes;
 
     /// <summary>Builds the table for a snapshot.</summary>
     /// <param name="update">The new snapshot, and what has changed since the previous one.</param>
@@ -23,66 +25,77 @@ internal sealed class RoutingTableBuilder
         {
             routesByCollection.Clear();
             shardIdsByCollection.Clear();
-            currentTable = null;
+            frozenRoutes = null;
         }
 
-        var (snapshot, changes) = (update.Picture, update.Changes);
-        var affected = RecordChanges(changes);
-        foreach (var name in affected)
+        var changes = update.Changes;
+
+        // The names of the collections whose routes are outdated.
+        var outdated = new HashSet<string>(changes.RemovedCollections, StringComparer.Ordinal);
+        outdated.UnionWith(changes.Collections.Select(collection => collection.Name));
+        TrackChangedShards(changes, outdated);
+        ForgetRemovedShards(changes, outdated);
+
+        var hasWorkerChanges = changes.Workers.Count > 0 || changes.RemovedWorkerIds.Count > 0;
+        if (hasWorkerChanges)
         {
-            RebuildCollection(name, snapshot);
+            // Any collection may use the worker. Workers rarely change, so all collections are rebuilt.
+            outdated.UnionWith(routesByCollection.Keys);
         }
 
-        var routes = affected.Count == 0 && currentTable is not null
-            ? currentTable.Collections
-            : routesByCollection.ToFrozenDictionary(StringComparer.Ordinal);
-        return currentTable = new RoutingTable(snapshot.Revision, snapshot.ClusterUid, routes);
+        var snapshot = update.Picture;
+        foreach (var name in outdated)
+        {
+            RebuildOrRemoveCollection(name, snapshot);
+        }
+
+        if (frozenRoutes is null || outdated.Count > 0)
+        {
+            frozenRoutes = routesByCollection.ToFrozenDictionary(StringComparer.Ordinal);
+        }
+
+        return new RoutingTable(snapshot.Revision, snapshot.ClusterUid, frozenRoutes);
     }
 
-    // Updates shardIdsByCollection, and returns the collections whose routes must be rebuilt.
-    private HashSet<string> RecordChanges(StateView changes)
+    private void TrackChangedShards(StateView changes, HashSet<string> outdatedCollections)
     {
-        var affected = new HashSet<string>(changes.RemovedCollections, StringComparer.Ordinal);
-        affected.UnionWith(changes.Collections.Select(collection => collection.Name));
         foreach (var shard in changes.Shards)
         {
-            affected.Add(shard.Collection);
+            outdatedCollections.Add(shard.Collection);
             if (!shardIdsByCollection.TryGetValue(shard.Collection, out var ids))
             {
-                shardIdsByCollection[shard.Collection] = ids = [];
+                ids = [];
+                shardIdsByCollection[shard.Collection] = ids;
             }
 
             ids.Add(shard.ShardId);
         }
-
-        if (changes.RemovedShardIds.Count > 0)
-        {
-            foreach (var (name, ids) in shardIdsByCollection)
-            {
-                var countBefore = ids.Count;
-                ids.ExceptWith(changes.RemovedShardIds);
-                if (ids.Count != countBefore)
-                {
-                    affected.Add(name);
-                }
-            }
-        }
-
-        if (changes.Workers.Count + changes.RemovedWorkerIds.Count > 0)
-        {
-            // A worker's address or health changed. This is rare, so rebuild all collections: any of them may use the
-            // worker.
-            affected.UnionWith(routesByCollection.Keys);
-        }
-
-        return affected;
     }
 
-    private void RebuildCollection(string name, ClusterPicture snapshot)
+    private void ForgetRemovedShards(StateView changes, HashSet<string> outdatedCollections)
+    {
+        if (changes.RemovedShardIds.Count == 0)
+        {
+            return;
+        }
+
+        foreach (var (name, ids) in shardIdsByCollection)
+        {
+            var countBefore = ids.Count;
+            ids.ExceptWith(changes.RemovedShardIds);
+            if (ids.Count != countBefore)
+            {
+                outdatedCollections.Add(name);
+            }
+        }
+    }
+
+    private void RebuildOrRemoveCollection(string name, ClusterPicture snapshot)
     {
         if (snapshot.Collections.ContainsKey(name) && shardIdsByCollection.TryGetValue(name, out var ids))
         {
-            routesByCollection[name] = CollectionRoutes.From(name, ids.Select(id => snapshot.Shards[id]), snapshot.Workers);
+            var shards = ids.Select(id => snapshot.Shards[id]);
+            routesByCollection[name] = CollectionRoutes.From(name, shards, snapshot.Workers);
         }
         else
         {

@@ -57,13 +57,22 @@ public sealed record ClusterPicture
         Collections = Merge(Collections, changes.Collections, collection => collection.Name, changes.RemovedCollections),
         Shards = Merge(Shards, changes.Shards, shard => shard.ShardId, changes.RemovedShardIds),
         Nodes = Merge(Nodes, changes.Nodes, node => node.NodeId, changes.RemovedNodeIds),
-        // An update has either no settings or all of them.
-        Settings = changes.Settings.Count == 0 ? Settings : Settings.Clear().AddRange(changes.Settings),
+        Settings = GetSettingsAfter(changes),
         Assignments = changes.Assignments ?? Assignments,
     };
 
     private static ImmutableSortedDictionary<TKey, T> Merge<TKey, T>(
-        ImmutableSortedDictionary<TKey, T> current, IEnumerable<T> changed, Func<T, TKey> keySelector, IEnumerable<TKey> removedKeys)
-        where TKey : notnull =>
-        current.SetItems(changed.Select(item => KeyValuePair.Create(keySelector(item), item))).RemoveRange(removedKeys);
+        ImmutableSortedDictionary<TKey, T> current,
+        IEnumerable<T> changed,
+        Func<T, TKey> keySelector,
+        IEnumerable<TKey> removedKeys)
+        where TKey : notnull
+    {
+        var changedEntries = changed.Select(item => KeyValuePair.Create(keySelector(item), item));
+        return current.SetItems(changedEntries).RemoveRange(removedKeys);
+    }
+
+    // An update has either no settings or all of them.
+    private ImmutableSortedDictionary<string, long> GetSettingsAfter(StateView changes) =>
+        changes.Settings.Count == 0 ? Settings : Settings.Clear().AddRange(changes.Settings);
 }

@@ -28,27 +28,31 @@ public sealed record PictureUpdate(WatchStep Step, ClusterPicture Picture, State
             {
                 // The whole state, which may be split across several messages.
                 case WatchStep.Picture:
-                    fullState = response.First ? new StateView() : fullState;
-                    fullState.MergeFrom(response.State);
-                    if (!response.Last)
+                    if (response.First)
                     {
-                        continue;
+                        fullState = new StateView();
                     }
 
-                    picture = ClusterPicture.Empty.WithChanges(fullState);
+                    fullState.MergeFrom(response.State);
+                    if (response.Last)
+                    {
+                        picture = ClusterPicture.Empty.WithChanges(fullState).WithRevisionFrom(response);
+                        yield return new PictureUpdate(response.Step, picture, fullState);
+                    }
+
                     break;
+
                 case WatchStep.Changes:
-                    picture = picture.WithChanges(response.State);
+                    picture = picture.WithChanges(response.State).WithRevisionFrom(response);
+                    yield return new PictureUpdate(response.Step, picture, response.State);
                     break;
+
+                // A confirmation that the snapshot is up to date.
                 default:
+                    picture = picture.WithRevisionFrom(response);
+                    yield return new PictureUpdate(response.Step, picture, NoChanges);
                     break;
             }
-
-            picture = picture.WithRevisionFrom(response);
-            yield return new PictureUpdate(
-                response.Step,
-                picture,
-                response.Step switch { WatchStep.Picture => fullState, WatchStep.Changes => response.State, _ => NoChanges });
         }
     }
 }

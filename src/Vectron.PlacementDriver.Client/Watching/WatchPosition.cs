@@ -5,6 +5,7 @@ namespace Vectron.PlacementDriver.Client.Watching;
 /// <summary>Tracks the position of a watch, so that it can resume on another node, and detects gaps between messages.</summary>
 internal sealed class WatchPosition(WatchRequest initialRequest)
 {
+    // A full snapshot arrives in one or more Picture messages. This is true while its last message is still to come.
     private bool isInPartialSnapshot;
 
     /// <summary>The request that resumes the watch from the current position.</summary>
@@ -18,11 +19,14 @@ internal sealed class WatchPosition(WatchRequest initialRequest)
     {
         var isContiguous = FollowsPreviousMessage(response);
         isInPartialSnapshot = response.Step == WatchStep.Picture && !response.Last;
-        Request = Request.Clone();
+        if (!isContiguous)
+        {
+            ResumeWithFullSnapshot();
+            return false;
+        }
 
-        // Revision 0 with an empty cluster id asks the driver for a full snapshot.
-        (Request.AfterRevision, Request.ClusterUid) = isContiguous ? (response.Revision, response.ClusterUid) : (0, "");
-        return isContiguous;
+        ResumeAfter(response.Revision, response.ClusterUid);
+        return true;
     }
 
     /// <summary>Discards an incomplete snapshot after the stream ended.</summary>
@@ -30,24 +34,46 @@ internal sealed class WatchPosition(WatchRequest initialRequest)
     {
         if (isInPartialSnapshot)
         {
-            Request = Request.Clone();
-            (Request.AfterRevision, Request.ClusterUid, isInPartialSnapshot) = (0, "", false);
+            ResumeWithFullSnapshot();
+            isInPartialSnapshot = false;
         }
     }
 
     private bool FollowsPreviousMessage(WatchResponse response)
     {
-        // A Picture message is one part of a full snapshot.
         if (response.Step == WatchStep.Picture)
         {
             var continuesSnapshot = isInPartialSnapshot && response.Revision == Request.AfterRevision;
             return response.First || continuesSnapshot;
         }
 
-        // Changes must start exactly at the current revision. A progress message may also have a later revision.
-        var fitsRevision = response.Step == WatchStep.Changes
-            ? response.FromRevision == Request.AfterRevision
-            : response.Revision >= Request.AfterRevision;
-        return !isInPartialSnapshot && fitsRevision && response.ClusterUid == Request.ClusterUid;
+        // No other kind of message may interrupt a snapshot.
+        if (isInPartialSnapshot)
+        {
+            return false;
+        }
+
+        if (response.ClusterUid != Request.ClusterUid)
+        {
+            return false;
+        }
+
+        if (response.Step == WatchStep.Changes)
+        {
+            return response.FromRevision == Request.AfterRevision;
+        }
+
+        // A progress message may skip revisions in which the watched state did not change.
+        return response.Revision >= Request.AfterRevision;
+    }
+
+    // Revision 0 with an empty cluster id asks the driver for a full snapshot.
+    private void ResumeWithFullSnapshot() => ResumeAfter(revision: 0, clusterUid: "");
+
+    private void ResumeAfter(long revision, string clusterUid)
+    {
+        Request = Request.Clone();
+        Request.AfterRevision = revision;
+        Request.ClusterUid = clusterUid;
     }
 }

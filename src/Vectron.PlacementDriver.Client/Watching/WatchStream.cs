@@ -13,11 +13,18 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
     private const int DefaultIntervalMs = 1_000;
     private const int MaxMissedProgressReports = 3;
 
+    // The latest failure, and its description for people. Each delivered message clears the failure.
     private RpcException? lastFailure;
-    private string lastDetail = "";
+    private string lastFailureDetail = "";
+
+    // The node of the latest attempt.
     private string lastNodeAddress = "";
     private int attempts;
+
+    // A node must report progress regularly, so it counts as failed if it sends nothing for this long.
     private TimeSpan maxSilence;
+
+    // Whether the caller has received a whole update. The first parts of a snapshot do not count.
     private bool hasDeliveredUpdate;
 
     /// <summary>Called with the reason each time a node fails, before the next node is tried; may be null.</summary>
@@ -35,13 +42,13 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         WatchRequest request, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var position = new WatchPosition(request);
-        var interval = TimeSpan.FromMilliseconds(request.ProgressIntervalMs > 0 ? request.ProgressIntervalMs : DefaultIntervalMs);
-        maxSilence = options.AttemptTimeout + (MaxMissedProgressReports * interval);
+        maxSilence = GetMaxSilence(request);
         var backoff = options.InitialBackoff;
         while (true)
         {
             var node = nodes.Current;
-            (lastNodeAddress, attempts) = (node.Address, attempts + 1);
+            lastNodeAddress = node.Address;
+            attempts++;
             using var silenceTimeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             using var call = node.Watch.Watch(position.Request, cancellationToken: silenceTimeout.Token);
             while (await ReadNextAsync(call, silenceTimeout, cancellationToken).ConfigureAwait(false) is { } response)
@@ -52,9 +59,8 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
                     break;
                 }
 
-                (backoff, lastFailure) = (options.InitialBackoff, null);
-                var isPartialSnapshot = response.Step == WatchStep.Picture && !response.Last;
-                hasDeliveredUpdate |= !isPartialSnapshot;
+                backoff = options.InitialBackoff;
+                RecordDelivery(response);
                 yield return response;
             }
 
@@ -63,7 +69,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
             position.DiscardPartialSnapshot();
             nodes.AdvancePast(node);
             await Task.Delay(backoff, time, cancellationToken).ConfigureAwait(false);
-            backoff = backoff * 2 < options.MaxBackoff ? backoff * 2 : options.MaxBackoff;
+            backoff = GetNextBackoff(backoff);
         }
     }
 
@@ -71,62 +77,105 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
     public PlacementDriverException CreateTimeoutException(TimeSpan timeout) =>
         CreateException($"Watch got no snapshot within {timeout.TotalSeconds:0.###} s and {Plural.Of(attempts, "attempt")}");
 
+    private TimeSpan GetMaxSilence(WatchRequest request)
+    {
+        var intervalMs = request.ProgressIntervalMs > 0 ? request.ProgressIntervalMs : DefaultIntervalMs;
+        var progressInterval = TimeSpan.FromMilliseconds(intervalMs);
+        return options.AttemptTimeout + (MaxMissedProgressReports * progressInterval);
+    }
+
+    // Returns the next message, or null if the watch must continue on another node.
+    private async Task<WatchResponse?> ReadNextAsync(
+        AsyncServerStreamingCall<WatchResponse> call,
+        CancellationTokenSource silenceTimeout,
+        CancellationToken cancellationToken)
+    {
+        using var timer = CancelAfterMaxSilence(silenceTimeout);
+        try
+        {
+            var hasMessage = await call.ResponseStream.MoveNext(silenceTimeout.Token).ConfigureAwait(false);
+            return hasMessage ? call.ResponseStream.Current : null;
+        }
+        catch (RpcException failure) when (IsTransient(failure))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            RecordTransientFailure(failure);
+            return null;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            // The node was silent for too long.
+            return null;
+        }
+        catch (RpcException refusal)
+        {
+            ReportOrThrowRefusal(refusal);
+            return null;
+        }
+    }
+
+    private ITimer CancelAfterMaxSilence(CancellationTokenSource source) => time.CreateTimer(
+        callback: static state => ((CancellationTokenSource)state!).Cancel(),
+        state: source,
+        dueTime: maxSilence,
+        period: Timeout.InfiniteTimeSpan);
+
+    private static bool IsTransient(RpcException failure) =>
+        failure.StatusCode is StatusCode.Unavailable or StatusCode.Internal or StatusCode.DeadlineExceeded
+            or StatusCode.Cancelled or StatusCode.Unknown;
+
+    private void RecordTransientFailure(RpcException failure)
+    {
+        // The silence timer causes CANCELLED. That status explains nothing, so an earlier failure is kept.
+        if (failure.StatusCode == StatusCode.Cancelled)
+        {
+            return;
+        }
+
+        lastFailure = failure;
+        var connectionFault = ConnectionFault.Describe(failure);
+        lastFailureDetail = connectionFault is null ? failure.Status.Detail : $"{lastNodeAddress}: {connectionFault}";
+    }
+
+    private void ReportOrThrowRefusal(RpcException refusal)
+    {
+        lastFailure = refusal;
+        lastFailureDetail = refusal.Status.Detail;
+        var exception = CreateException($"Watch was refused by {lastNodeAddress}");
+        if (OnRefused is null || !hasDeliveredUpdate)
+        {
+            throw exception;
+        }
+
+        OnRefused(exception);
+    }
+
+    private void RecordDelivery(WatchResponse response)
+    {
+        lastFailure = null;
+        var isPartialSnapshot = response.Step == WatchStep.Picture && !response.Last;
+        if (!isPartialSnapshot)
+        {
+            hasDeliveredUpdate = true;
+        }
+    }
+
+    private TimeSpan GetNextBackoff(TimeSpan backoff)
+    {
+        var doubled = backoff * 2;
+        return doubled < options.MaxBackoff ? doubled : options.MaxBackoff;
+    }
+
     private PlacementDriverException CreateException(string summary)
     {
-        var (status, detail) = lastFailure is null ? (StatusCode.DeadlineExceeded, "") : (lastFailure.StatusCode, lastDetail);
-        return new PlacementDriverException(
-            PlacementDriverException.FormatMessage(summary, status, detail),
-            status,
-            detail,
-            lastFailure)
+        // Without a recorded failure, such as after silence, the exception reports a timeout.
+        var status = lastFailure?.StatusCode ?? StatusCode.DeadlineExceeded;
+        var detail = lastFailure is null ? "" : lastFailureDetail;
+        var message = PlacementDriverException.FormatMessage(summary, status, detail);
+        return new PlacementDriverException(message, status, detail, lastFailure)
         {
             Node = lastNodeAddress,
             Attempts = attempts,
         };
     }
-
-    // Returns the next message, or null if the watch must continue on another node.
-    // Silence counts as a failure, because the node must report progress at regular intervals.
-    private async Task<WatchResponse?> ReadNextAsync(
-        AsyncServerStreamingCall<WatchResponse> call, CancellationTokenSource silenceTimeout, CancellationToken cancellationToken)
-    {
-        using var timer = time.CreateTimer(
-            static state => ((CancellationTokenSource)state!).Cancel(), silenceTimeout, maxSilence, Timeout.InfiniteTimeSpan);
-        try
-        {
-            return await call.ResponseStream.MoveNext(silenceTimeout.Token).ConfigureAwait(false) ? call.ResponseStream.Current : null;
-        }
-        catch (RpcException failure) when (IsTransient(failure))
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-
-            // The silence timer causes CANCELLED. That status explains nothing, so an earlier failure is kept.
-            if (failure.StatusCode != StatusCode.Cancelled)
-            {
-                lastFailure = failure;
-                lastDetail = ConnectionFault.Describe(failure) is { } fault ? $"{lastNodeAddress}: {fault}" : failure.Status.Detail;
-            }
-
-            return null;
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            return null;
-        }
-        catch (RpcException refusal)
-        {
-            (lastFailure, lastDetail) = (refusal, refusal.Status.Detail);
-            var exception = CreateException($"Watch was refused by {lastNodeAddress}");
-            if (OnRefused is null || !hasDeliveredUpdate)
-            {
-                throw exception;
-            }
-
-            OnRefused(exception);
-            return null;
-        }
-    }
-
-    private static bool IsTransient(RpcException failure) => failure.StatusCode is StatusCode.Unavailable or StatusCode.Internal
-        or StatusCode.DeadlineExceeded or StatusCode.Cancelled or StatusCode.Unknown;
 }

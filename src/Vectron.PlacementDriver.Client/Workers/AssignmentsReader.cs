@@ -29,25 +29,55 @@ internal static class AssignmentsReader
     {
         var info = element.GetProperty("shard_info");
         return new ShardAssignment(
-            ReadNumber(info, "shard_id"),
-            ReadString(info, "collection"),
-            new KeyRange(ReadNumber(info, "key_range_start"), ReadNumber(info, "key_range_end")),
-            ReadNumber(info, "epoch"),
-            (int)ReadNumber(info, "dimension"),
-            ReadString(info, "distance"),
-            FindProperty(info, "replicas") is { } replicas ? [.. replicas.EnumerateArray().Select(id => id.GetUInt64())] : [],
-            ReadNumber(info, "leader_id"),
-            FindProperty(element, "initial_members") is { } members
-                ? members.EnumerateObject().ToImmutableSortedDictionary(
-                    member => ulong.Parse(member.Name, CultureInfo.InvariantCulture), member => member.Value.GetString() ?? "")
-                : ImmutableSortedDictionary<ulong, string>.Empty,
-            FindProperty(element, "bootstrap")?.GetBoolean() ?? false);
+            ShardId: ReadNumber(info, "shard_id"),
+            Collection: ReadString(info, "collection"),
+            Range: new KeyRange(ReadNumber(info, "key_range_start"), ReadNumber(info, "key_range_end")),
+            Epoch: ReadNumber(info, "epoch"),
+            Dimension: (int)ReadNumber(info, "dimension"),
+            Distance: ReadString(info, "distance"),
+            Replicas: ReadWorkerIds(info, "replicas"),
+            LeaderId: ReadNumber(info, "leader_id"),
+            InitialMembers: ReadAddressesByWorkerId(element, "initial_members"),
+            Bootstrap: ReadBoolean(element, "bootstrap"));
     }
-
-    private static JsonElement? FindProperty(JsonElement element, string name) =>
-        element.TryGetProperty(name, out var value) && value.ValueKind != JsonValueKind.Null ? value : null;
 
     private static ulong ReadNumber(JsonElement element, string name) => FindProperty(element, name)?.GetUInt64() ?? 0;
 
-    private static string ReadString(JsonElement element, string name) => FindProperty(element, name)?.GetString() ?? "";
+    private static string ReadString(JsonElement element, string name) =>
+        FindProperty(element, name)?.GetString() ?? "";
+
+    private static ImmutableArray<ulong> ReadWorkerIds(JsonElement element, string name)
+    {
+        if (FindProperty(element, name) is not { } ids)
+        {
+            return [];
+        }
+
+        return [.. ids.EnumerateArray().Select(id => id.GetUInt64())];
+    }
+
+    private static ImmutableSortedDictionary<ulong, string> ReadAddressesByWorkerId(JsonElement element, string name)
+    {
+        if (FindProperty(element, name) is not { } members)
+        {
+            return ImmutableSortedDictionary<ulong, string>.Empty;
+        }
+
+        return members.EnumerateObject().ToImmutableSortedDictionary(
+            keySelector: member => ulong.Parse(member.Name, CultureInfo.InvariantCulture),
+            elementSelector: member => member.Value.GetString() ?? "");
+    }
+
+    private static bool ReadBoolean(JsonElement element, string name) =>
+        FindProperty(element, name)?.GetBoolean() ?? false;
+
+    private static JsonElement? FindProperty(JsonElement element, string name)
+    {
+        if (!element.TryGetProperty(name, out var value))
+        {
+            return null;
+        }
+
+        return value.ValueKind == JsonValueKind.Null ? null : value;
+    }
 }

@@ -17,7 +17,11 @@ public sealed class PlacementWorker
     private readonly PlacementDriverClient client;
     private readonly WorkerCallbacks callbacks;
     private readonly TimeSpan interval;
+
+    // The highest assignments epoch of any heartbeat response so far.
     private ulong newestEpoch;
+
+    // The last assignment list that the Apply callback took without an error.
     private string appliedAssignmentsJson = "";
 
     /// <summary>Prepares a worker; nothing is sent before <see cref="RunAsync"/>.</summary>
@@ -45,14 +49,15 @@ public sealed class PlacementWorker
         await RegisterAsync(cancellationToken).ConfigureAwait(false);
         using var assignmentsChanged = new SemaphoreSlim(0);
         using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var watchTask = WatchAsync(assignmentsChanged, stopSource.Token);
+        var watchTask = SignalAssignmentChangesAsync(assignmentsChanged, stopSource.Token);
         try
         {
             while (true)
             {
                 var startedAt = client.Time.GetTimestamp();
-                await SendHeartbeatAsync(cancellationToken).ConfigureAwait(false);
-                await WaitForNextHeartbeatAsync(interval - client.Time.GetElapsedTime(startedAt), assignmentsChanged, cancellationToken).ConfigureAwait(false);
+                await SendHeartbeatAndApplyAnswerAsync(cancellationToken).ConfigureAwait(false);
+                var remaining = interval - client.Time.GetElapsedTime(startedAt);
+                await WaitForNextHeartbeatAsync(remaining, assignmentsChanged, cancellationToken).ConfigureAwait(false);
             }
         }
         catch (Exception failure)
@@ -74,26 +79,31 @@ public sealed class PlacementWorker
         {
             try
             {
-                var response = await client.RegisterWorkerAsync(callbacks.Describe(), null, cancellationToken).ConfigureAwait(false);
-                WorkerId = ulong.Parse(response.Value.WorkerId, CultureInfo.InvariantCulture);
+                var request = callbacks.Describe();
+                var answer = await client.RegisterWorkerAsync(request, call: null, cancellationToken)
+                    .ConfigureAwait(false);
+                WorkerId = ulong.Parse(answer.Value.WorkerId, CultureInfo.InvariantCulture);
                 return;
             }
-            catch (PlacementDriverException failure) when (failure.StatusCode
-                is StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.Internal)
+            catch (PlacementDriverException failure) when (IsOutage(failure))
             {
                 await Task.Delay(RegistrationRetryDelay, client.Time, cancellationToken).ConfigureAwait(false);
             }
         }
     }
 
-    private async Task SendHeartbeatAsync(CancellationToken cancellationToken)
+    private static bool IsOutage(PlacementDriverException failure) =>
+        failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded or StatusCode.Internal;
+
+    private async Task SendHeartbeatAndApplyAnswerAsync(CancellationToken cancellationToken)
     {
         var heartbeat = callbacks.Report();
         heartbeat.WorkerId = WorkerId.ToString(CultureInfo.InvariantCulture);
         HeartbeatResponse response;
         try
         {
-            response = (await client.HeartbeatAsync(heartbeat, null, cancellationToken).ConfigureAwait(false)).Value;
+            var answer = await client.HeartbeatAsync(heartbeat, call: null, cancellationToken).ConfigureAwait(false);
+            response = answer.Value;
         }
         catch (PlacementDriverException refusal)
             when (refusal.StatusCode is StatusCode.Unauthenticated or StatusCode.PermissionDenied)
@@ -132,12 +142,15 @@ public sealed class PlacementWorker
     {
         try
         {
-            // Workers must ignore an empty list. Applying it would stop every replica.
-            if (AssignmentsReader.Read(json) is { IsEmpty: false } assignments)
+            var assignments = AssignmentsReader.Read(json);
+            if (assignments.IsEmpty)
             {
-                await callbacks.Apply(assignments, cancellationToken).ConfigureAwait(false);
-                appliedAssignmentsJson = json;
+                // Workers must ignore an empty list. Applying it would stop every replica.
+                return;
             }
+
+            await callbacks.Apply(assignments, cancellationToken).ConfigureAwait(false);
+            appliedAssignmentsJson = json;
         }
 #pragma warning disable CA1031 // Heartbeats must continue, or the worker would be considered dead. The callback is retried later.
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
@@ -148,36 +161,47 @@ public sealed class PlacementWorker
         }
     }
 
-    private async Task WaitForNextHeartbeatAsync(TimeSpan remaining, SemaphoreSlim assignmentsChanged, CancellationToken cancellationToken)
+    private async Task WaitForNextHeartbeatAsync(
+        TimeSpan remaining, SemaphoreSlim assignmentsChanged, CancellationToken cancellationToken)
     {
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var changeTask = assignmentsChanged.WaitAsync(linkedSource.Token);
-        await Task.WhenAny(changeTask, Task.Delay(remaining > TimeSpan.Zero ? remaining : TimeSpan.Zero, client.Time, linkedSource.Token)).ConfigureAwait(false);
+        var delay = remaining > TimeSpan.Zero ? remaining : TimeSpan.Zero;
+        var delayTask = Task.Delay(delay, client.Time, linkedSource.Token);
+        await Task.WhenAny(changeTask, delayTask).ConfigureAwait(false);
+
+        // End the wait that is still running.
         await linkedSource.CancelAsync().ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
     }
 
     // The watch only triggers an early heartbeat. Its content is not used.
-    private async Task WatchAsync(SemaphoreSlim assignmentsChanged, CancellationToken cancellationToken)
+    private async Task SignalAssignmentChangesAsync(
+        SemaphoreSlim assignmentsChanged, CancellationToken cancellationToken)
     {
         try
         {
             var request = new WatchRequest { Kind = WatchKind.Assignments, WorkerId = WorkerId };
 
-            // The heartbeats already report refused credentials.
-            var responses = client.KeepWatchingAsync(request, _ => { }, onNodeFailed: null, cancellationToken);
+            // Refusals are ignored here, because the heartbeats already report refused credentials.
+            var responses = client.KeepWatchingAsync(
+                request, onRefused: _ => { }, onNodeFailed: null, cancellationToken);
             await foreach (var response in responses.ConfigureAwait(false))
             {
-                if (response.Step == WatchStep.Changes && assignmentsChanged.CurrentCount == 0)
+                var isAlreadySignalled = assignmentsChanged.CurrentCount > 0;
+                if (response.Step == WatchStep.Changes && !isAlreadySignalled)
                 {
                     assignmentsChanged.Release();
                 }
             }
         }
-        catch (Exception exception) when (exception is OperationCanceledException or PlacementDriverException
-            || cancellationToken.IsCancellationRequested)
+        catch (Exception exception) when (exception is OperationCanceledException or PlacementDriverException)
         {
             // Without the watch, heartbeats continue at their normal interval.
+        }
+        catch (Exception) when (cancellationToken.IsCancellationRequested)
+        {
+            // The worker is stopping, so the failure no longer matters.
         }
     }
 }
