@@ -60,7 +60,16 @@ internal static class BuiltPrograms
 
     private static string QuoteForShell(string path)
     {
-        var isPlain = path.All(character => char.IsLetterOrDigit(character) || character is '/' or '.' or '-' or '_');
-        return isPlain ? path : $"'{path.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+        if (path.All(IsSafeInShell))
+        {
+            return path;
+        }
+
+        // To write a quote inside quotes, a shell needs a closing quote, an escaped quote and an opening quote.
+        var escaped = path.Replace("'", @"'\''", StringComparison.Ordinal);
+        return $"'{escaped}'";
     }
+
+    private static bool IsSafeInShell(char character) =>
+        char.IsLetterOrDigit(character) || character is '/' or '.' or '-' or '_';
 }

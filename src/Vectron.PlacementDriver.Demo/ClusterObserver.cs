@@ -12,10 +12,11 @@ internal sealed class ClusterObserver(PlacementDriverClient driver, Cancellation
 
     /// <summary>Waits for a status that names a leader and meets a condition.</summary>
     public Task<GetClusterStatusResponse> WaitForStatusAsync(
-        string goal, Func<GetClusterStatusResponse, bool> isReached) => PollAsync(
-        goal,
-        () => driver.Admin.GetClusterStatusAsync(cancellationToken: cancellationToken),
-        status => status.LeaderNodeId != 0 && isReached(status));
+        string goal, Func<GetClusterStatusResponse, bool> isReached) =>
+        PollAsync(
+            goal,
+            ask: () => driver.Admin.GetClusterStatusAsync(cancellationToken: cancellationToken),
+            isReached: status => HasLeader(status) && isReached(status));
 
     public Task<GetClusterStatusResponse> WaitForLeaderAsync() => WaitForStatusAsync("a leader", _ => true);
 
@@ -25,10 +26,12 @@ internal sealed class ClusterObserver(PlacementDriverClient driver, Cancellation
         var request = new GetCollectionStatusRequest { Name = Tour.Collection };
         var collection = await PollAsync(
             goal,
-            () => driver.GetCollectionStatusAsync(request, cancellationToken: cancellationToken),
-            status => isReached(status.Shards));
+            ask: () => driver.GetCollectionStatusAsync(request, cancellationToken: cancellationToken),
+            isReached: status => isReached(status.Shards));
         return collection.Shards;
     }
+
+    private static bool HasLeader(GetClusterStatusResponse status) => status.LeaderNodeId != 0;
 
     private async Task<T> PollAsync<T>(string goal, Func<Task<PlacementAnswer<T>>> ask, Func<T, bool> isReached)
     {

@@ -12,11 +12,12 @@ internal sealed class DemoCluster : IAsyncDisposable
     /// <summary>The limit of each wait. It is long enough for a very busy machine.</summary>
     public static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
+    // Completes with the cause of the first failure of a node.
     private readonly TaskCompletionSource<string> nodeFailure = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public DemoCluster(PortBlock ports, string folder)
     {
-        Nodes = [.. NodeIds.Select(id => new DemoNode(id, ports, folder, cause => nodeFailure.TrySetResult(cause)))];
+        Nodes = [.. NodeIds.Select(id => new DemoNode(id, ports, folder, ReportNodeFailure))];
         ImmutableArray<string> addresses = [.. Nodes.Select(node => node.GrpcAddress)];
         Workers = new LiveWorkers(addresses) { HeartbeatInterval = TimeSpan.FromSeconds(1) };
         Driver = new PlacementDriverClient(new PlacementDriverClientOptions
@@ -40,7 +41,8 @@ internal sealed class DemoCluster : IAsyncDisposable
     {
         using var source = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var running = action(source.Token);
-        if (await Task.WhenAny(running, nodeFailure.Task) == running)
+        var firstToEnd = await Task.WhenAny(running, nodeFailure.Task);
+        if (firstToEnd == running)
         {
             await running;
             return;
@@ -63,4 +65,6 @@ internal sealed class DemoCluster : IAsyncDisposable
             await Task.WhenAll(Nodes.Select(node => node.KillAsync()));
         }
     }
+
+    private void ReportNodeFailure(string cause) => nodeFailure.TrySetResult(cause);
 }

@@ -12,8 +12,13 @@ internal sealed class DemoNode(int id, PortBlock ports, string folder, Action<st
     // A node logs these words once it has opened all its ports.
     private const string ListeningMessage = "clients connect to";
 
+    // Null before the first start, and after a kill.
     private Process? process;
+
+    // The task that copies the process's output to the log, and reports an unexpected exit.
     private Task watching = Task.CompletedTask;
+
+    // KillAsync sets this, so that the watching task expects the exit.
     private volatile bool isKilled;
 
     public ulong Id => (ulong)id;
@@ -73,7 +78,7 @@ internal sealed class DemoNode(int id, PortBlock ports, string folder, Action<st
         {
             await using var log = new StreamWriter(Path.Combine(folder, $"node-{id}.log"), append: true);
             log.AutoFlush = true;
-            var errors = node.StandardError.ReadToEndAsync();
+            var readingErrors = node.StandardError.ReadToEndAsync();
             while (await node.StandardOutput.ReadLineAsync() is { } line)
             {
                 await log.WriteLineAsync(line);
@@ -83,11 +88,12 @@ internal sealed class DemoNode(int id, PortBlock ports, string folder, Action<st
                 }
             }
 
-            await log.WriteAsync(await errors);
+            var errors = await readingErrors;
+            await log.WriteAsync(errors);
             await node.WaitForExitAsync();
             if (!isKilled)
             {
-                reportFailure($"node {id} exited with code {node.ExitCode}.\n{await errors}".TrimEnd());
+                reportFailure($"node {id} exited with code {node.ExitCode}.\n{errors}".TrimEnd());
             }
         }
         catch (IOException failure)

@@ -51,12 +51,12 @@ internal sealed class PortBlock : IDisposable
     {
         try
         {
-            claim.Bind(Grpc(1));
-            foreach (var address in DemoCluster.NodeIds.SelectMany(id => new[] { Grpc(id), Raft(id), Http(id) }))
+            claim.Bind(Grpc(nodeId: 1));
+            foreach (var nodeId in DemoCluster.NodeIds)
             {
-                // The probe listens instead of connecting, so it disturbs nobody who has the port.
-                using var probe = new TcpListener(address);
-                probe.Start();
+                ThrowIfTaken(Grpc(nodeId));
+                ThrowIfTaken(Raft(nodeId));
+                ThrowIfTaken(Http(nodeId));
             }
 
             return true;
@@ -65,5 +65,12 @@ internal sealed class PortBlock : IDisposable
         {
             return false;
         }
+    }
+
+    private static void ThrowIfTaken(IPEndPoint address)
+    {
+        // The probe listens instead of connecting, so it disturbs nobody who has the port.
+        using var probe = new TcpListener(address);
+        probe.Start();
     }
 }

@@ -10,7 +10,7 @@ internal static class StartupHook
 
     private static void ExitWithTheDemo()
     {
-        // The demo holds the other end of this pipe, and never writes to it.
+        // The demo holds the other end of this pipe and never writes to it, so CopyTo returns when the demo has ended.
         using var input = Console.OpenStandardInput();
         input.CopyTo(Stream.Null);
         Process.GetCurrentProcess().Kill();

@@ -41,7 +41,8 @@ internal sealed class Tour(DemoCluster cluster, CancellationToken cancellationTo
 
     private async Task StartNodesAsync()
     {
-        BeginStep($"Start the nodes on {string.Join(", ", cluster.Nodes.Select(node => node.GrpcAddress))}");
+        var addresses = string.Join(", ", cluster.Nodes.Select(node => node.GrpcAddress));
+        BeginStep($"Start the nodes on {addresses}");
         await Task.WhenAll(cluster.Nodes.Select(node => node.StartAsync(cancellationToken)));
         var status = await observer.WaitForStatusAsync(
             "all nodes to serve at the newest feature level",
@@ -62,12 +63,13 @@ internal sealed class Tour(DemoCluster cluster, CancellationToken cancellationTo
     {
         BeginStep($"Create the collection '{Collection}'");
         await cluster.Workers.CreateCollectionAsync(Collection, Dimension, Distance, cancellationToken);
-        var shards = await observer.WaitForShardsAsync("all shards to be ready", all => all.All(shard => shard.Ready));
+        var shards = await observer.WaitForShardsAsync("all shards to be ready", AreAllReady);
         Report($"After {StepTime}, {shards.Count} shards are ready, with {shards[0].Replicas.Count} replicas each.");
 
-        var replicas = shards.SelectMany(shard => shard.Replicas).ToArray();
-        var counts = cluster.Workers.All.Select(worker => replicas.Count(id => id == worker.Id));
-        Report($"The {replicas.Length} replicas are spread over the workers: {string.Join(", ", counts)}.");
+        var replicaWorkerIds = shards.SelectMany(shard => shard.Replicas).ToArray();
+        var replicasPerWorker = cluster.Workers.All.Select(worker => replicaWorkerIds.Count(id => id == worker.Id));
+        var spread = string.Join(", ", replicasPerWorker);
+        Report($"The {replicaWorkerIds.Length} replicas are spread over the workers: {spread}.");
     }
 
     private async Task ShowRoutesAsync()
@@ -138,7 +140,11 @@ internal sealed class Tour(DemoCluster cluster, CancellationToken cancellationTo
     }
 
     private bool AllNodesServe(GetClusterStatusResponse status) =>
-        status.Nodes.Count(node => node is { Member: true, Problem: "", WaitingFor: "" }) == cluster.Nodes.Length;
+        status.Nodes.Count(IsServingMember) == cluster.Nodes.Length;
+
+    private static bool IsServingMember(NodeStatus node) => node is { Member: true, Problem: "", WaitingFor: "" };
+
+    private static bool AreAllReady(IList<ShardStatus> shards) => shards.All(shard => shard.Ready);
 
     private static bool IsRouted(LiveWorker worker, IList<ShardStatus> shards) =>
         shards.Any(shard => shard.ReplicaGrpcAddresses.Contains(worker.Address));

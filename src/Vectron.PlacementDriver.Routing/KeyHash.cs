@@ -19,13 +19,15 @@ public static class KeyHash
         if (maxByteCount <= MaxStackallocBytes)
         {
             Span<byte> buffer = stackalloc byte[MaxStackallocBytes];
-            return Of(buffer[..Encoding.UTF8.GetBytes(vectorId, buffer)]);
+            var byteCount = Encoding.UTF8.GetBytes(vectorId, buffer);
+            return Of(buffer[..byteCount]);
         }
 
         var rented = ArrayPool<byte>.Shared.Rent(maxByteCount);
         try
         {
-            return Of(rented.AsSpan(0, Encoding.UTF8.GetBytes(vectorId, rented)));
+            var byteCount = Encoding.UTF8.GetBytes(vectorId, rented);
+            return Of(rented.AsSpan(0, byteCount));
         }
         finally
         {

@@ -28,29 +28,31 @@ public sealed class RouteTable
     {
         var sorted = routes.OrderBy(route => route.Range.Start).ToArray();
         ulong expectedStart = 0;
-        for (var i = 0; i < sorted.Length; i++)
+        var hasReachedLastKey = false;
+        foreach (var (shardId, range) in sorted)
         {
-            var (shardId, range) = sorted[i];
-            // After the last key, the expected start wraps around to 0. Only the first range may start at 0.
-            var isPastLastKey = i > 0 && expectedStart == 0;
-            if (range.Start != expectedStart || range.End < range.Start || isPastLastKey)
+            var continuesCoverage = !hasReachedLastKey && range.Start == expectedStart;
+            var isReversed = range.End < range.Start;
+            if (!continuesCoverage || isReversed)
             {
-                // There is a gap or an overlap: this range should have started at expectedStart. Released versions
-                // store the text of this message, so it must not change.
+                // Released versions store the text of this message, so it must not change.
                 throw new ArgumentException(
-                    $"shard {shardId} covers {range.Start} to {range.End} where {expectedStart} must start", nameof(routes));
+                    $"shard {shardId} covers {range.Start} to {range.End} where {expectedStart} must start",
+                    nameof(routes));
             }
 
+            hasReachedLastKey = range.End == ulong.MaxValue;
             expectedStart = unchecked(range.End + 1);
         }
 
-        if (sorted.Length == 0 || expectedStart != 0)
+        if (!hasReachedLastKey)
         {
             throw new ArgumentException($"the ranges end before the key space does, at {expectedStart}", nameof(routes));
         }
 
         return new RouteTable(
-            Array.ConvertAll(sorted, route => route.Range.Start), Array.ConvertAll(sorted, route => route.ShardId));
+            rangeStarts: Array.ConvertAll(sorted, route => route.Range.Start),
+            shardIds: Array.ConvertAll(sorted, route => route.ShardId));
     }
 
     /// <summary>The shard that owns a hash. Never fails: the table covers every key.</summary>
@@ -60,6 +62,13 @@ public sealed class RouteTable
     public int PositionOf(ulong hash)
     {
         var position = Array.BinarySearch(rangeStarts, hash);
-        return position >= 0 ? position : ~position - 1;
+        if (position >= 0)
+        {
+            return position;
+        }
+
+        // Without an exact match, BinarySearch returns the complement of the position of the next higher start.
+        var nextRangePosition = ~position;
+        return nextRangePosition - 1;
     }
 }

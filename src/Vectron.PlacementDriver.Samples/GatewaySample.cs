@@ -29,8 +29,10 @@ internal static class GatewaySample
 
         var vectorIds = Enumerable.Range(0, VectorCount).Select(number => $"vector-{number}").ToArray();
         var (lookups, seconds) = MeasureLookups(routes, collection, vectorIds, cancellationToken);
-        Console.WriteLine(
-            $"{lookups / seconds / 1e6:0.0} million lookups/s on one thread; route table at revision {routes.Table.Revision}, confirmed {routes.Staleness?.TotalMilliseconds:0} ms ago");
+        var millionsPerSecond = lookups / seconds / 1e6;
+        Console.WriteLine($"{millionsPerSecond:0.0} million lookups/s on one thread; "
+            + $"route table at revision {routes.Table.Revision}, "
+            + $"confirmed {routes.Staleness?.TotalMilliseconds:0} ms ago");
         var mismatchCount = await CountMismatchesAsync(client, routes, collection, vectorIds, cancellationToken);
         Console.WriteLine($"{mismatchCount} of {ComparisonCount} local lookups differ from the driver's response");
     }
@@ -39,12 +41,17 @@ internal static class GatewaySample
         RouteCache routes, string collection, string[] vectorIds, CancellationToken cancellationToken)
     {
         var stopwatch = Stopwatch.StartNew();
-        var (lookups, found) = (0L, 0L);
+        var lookups = 0L;
+        var found = 0L;
         while (stopwatch.Elapsed < MeasurementDuration && !cancellationToken.IsCancellationRequested)
         {
             foreach (var vectorId in vectorIds)
             {
-                found += routes.Find(collection, vectorId) is { ServingAddress.Length: > 0 } ? 1 : 0;
+                var shard = routes.Find(collection, vectorId);
+                if (shard is { ServingAddress.Length: > 0 })
+                {
+                    found++;
+                }
             }
 
             lookups += vectorIds.Length;
@@ -60,13 +67,18 @@ internal static class GatewaySample
         var mismatchCount = 0;
         foreach (var vectorId in vectorIds.Take(ComparisonCount))
         {
-            var response = await client.GetWorkerAsync(
-                new GetWorkerRequest { Collection = collection, VectorId = vectorId }, null, cancellationToken);
+            var request = new GetWorkerRequest { Collection = collection, VectorId = vectorId };
+            var response = await client.GetWorkerAsync(request, call: null, cancellationToken);
             var shard = routes.Find(collection, vectorId);
-            var matches = shard?.Id == response.Value.ShardId && shard.ServingAddress == response.Value.GrpcAddress;
-            mismatchCount += matches ? 0 : 1;
+            if (shard is null || !IsSameRoute(shard, response.Value))
+            {
+                mismatchCount++;
+            }
         }
 
         return mismatchCount;
     }
+
+    private static bool IsSameRoute(CollectionShard shard, GetWorkerResponse response) =>
+        shard.Id == response.ShardId && shard.ServingAddress == response.GrpcAddress;
 }

@@ -9,7 +9,7 @@ internal static class OperatorSample
     public static async Task RunAsync(string[] addresses, CancellationToken cancellationToken)
     {
         await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [.. addresses] });
-        var status = await client.Admin.GetClusterStatusAsync(null, cancellationToken);
+        var status = await client.Admin.GetClusterStatusAsync(call: null, cancellationToken);
         Console.WriteLine($"node {status.Value.LeaderNodeId} is the leader; healthy workers: {status.Value.Counts.HealthyWorkers}");
         try
         {

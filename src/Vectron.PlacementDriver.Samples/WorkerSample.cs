@@ -49,7 +49,8 @@ internal static class WorkerSample
     private static Task ApplyAssignmentsAsync(ImmutableArray<ShardAssignment> assignments, CancellationToken cancellationToken)
     {
         hostedShards = assignments;
-        Console.WriteLine($"now hosting: {string.Join(", ", assignments.Select(shard => $"shard {shard.ShardId} of {shard.Collection}"))}");
+        var shardNames = assignments.Select(shard => $"shard {shard.ShardId} of {shard.Collection}");
+        Console.WriteLine($"now hosting: {string.Join(", ", shardNames)}");
         return Task.CompletedTask;
     }
 }
