@@ -15,8 +15,12 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposable
 {
     private readonly SemaphoreSlim gate = new(1);
+
+    // The term and the sequence number of the newest append. Only the holder of the gate changes them.
     private long lastTerm;
     private long lastSequence;
+
+    // Set while InstallAsync holds the gate and installs a snapshot. Appends read the flag without taking the gate.
     private volatile bool isInstalling;
     private volatile HistoryConflict? conflict;
 
@@ -43,13 +47,23 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
         if (conflict is { } knownConflict)
         {
             // The calling node displays this message, so the message describes this node in the third person.
-            throw new RpcException(new Status(StatusCode.FailedPrecondition, $"it has stopped serving and reports: {knownConflict.Describe()}"));
+            var reason = $"it has stopped serving and reports: {knownConflict.Describe()}";
+            throw new RpcException(new Status(StatusCode.FailedPrecondition, reason));
         }
     }
 
     /// <summary>Whether a later append than the given one has arrived, or a snapshot is being installed.</summary>
-    public bool HasRequestAfter(long term, long sequence) =>
-        isInstalling || (Volatile.Read(ref lastTerm), Volatile.Read(ref lastSequence)).CompareTo((term, sequence)) > 0;
+    public bool HasRequestAfter(long term, long sequence)
+    {
+        if (isInstalling)
+        {
+            return true;
+        }
+
+        var newestTerm = Volatile.Read(ref lastTerm);
+        var newestSequence = Volatile.Read(ref lastSequence);
+        return newestTerm == term ? newestSequence > sequence : newestTerm > term;
+    }
 
     /// <summary>Handles an append. Acknowledged entries are on disk.</summary>
     /// <exception cref="RpcException">
@@ -70,8 +84,10 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
         await gate.WaitAsync(cancellationToken);
         try
         {
-            RequireInOrder(request);
-            RecordAndThrowIfConflict(await HistoryCheck.FindConflictAsync(engine, request, caller.FromNodeId, cancellationToken));
+            AdvanceSequenceOrThrowIfStale(request);
+            var newConflict = await HistoryCheck.FindAppendConflictAsync(
+                engine, request, caller.FromNodeId, cancellationToken);
+            RecordAndThrowIfConflict(newConflict);
             ReplicationMetrics.AppendsReceived.Add(1);
             var overlap = await AppendOverlap.FindAsync(engine, request, cancellationToken);
             if (overlap.SkippedCount > 0)
@@ -80,17 +96,11 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
             }
 
             var result = await engine.ReceiveEntriesAsync(caller, request, overlap);
-
-            // The logs do not match if a current leader's append was rejected although this log reaches PrevIndex. Then
-            // return the commit index, so that the leader jumps straight back to it. Otherwise the leader would go back
-            // one entry per round, and a round takes a second whenever another member is unresponsive.
-            var isMismatch = result.Value.Result is HeartbeatResult.Rejected && result.Term <= request.Term
-                && request.PrevIndex <= result.Value.LastIndex;
             return new AppendEntriesResponse
             {
                 Term = result.Term,
                 Outcome = WireOutcome.ToWire(result.Value.Result),
-                LastIndex = isMismatch ? engine.CommitIndex : result.Value.LastIndex,
+                LastIndex = ChooseLastIndexToReport(request, result),
             };
         }
         finally
@@ -109,16 +119,22 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
         await gate.WaitAsync(cancellationToken);
         try
         {
-            RecordAndThrowIfConflict(await HistoryCheck.FindConflictAsync(engine, header, caller.FromNodeId, cancellationToken));
-            if (header.Term >= engine.Term && header.SnapshotIndex <= engine.CommitIndex)
+            var newConflict = await HistoryCheck.FindSnapshotConflictAsync(
+                engine, header, caller.FromNodeId, cancellationToken);
+            RecordAndThrowIfConflict(newConflict);
+            if (IsFromCurrentLeader(header) && header.SnapshotIndex <= engine.CommitIndex)
             {
                 return new InstallSnapshotResponse { Term = engine.Term, Outcome = AppendOutcome.Replicated };
             }
 
             isInstalling = true;
-            if (header.Term >= engine.Term && !await HistoryCheck.IsContinuationAsync(engine, header, cancellationToken))
+            if (IsFromCurrentLeader(header))
             {
-                ReplacingHistory?.Invoke(header);
+                var continuesHistory = await HistoryCheck.IsContinuationAsync(engine, header, cancellationToken);
+                if (!continuesHistory)
+                {
+                    ReplacingHistory?.Invoke(header);
+                }
             }
 
             var result = await engine.ReceiveSnapshotAsync(caller, header, snapshot);
@@ -150,7 +166,7 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
         RequireNoConflict();
     }
 
-    private void RequireInOrder(AppendEntriesRequest request)
+    private void AdvanceSequenceOrThrowIfStale(AppendEntriesRequest request)
     {
         if (request.Term == lastTerm && request.Sequence <= lastSequence)
         {
@@ -162,7 +178,24 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
 
         if (request.Term >= lastTerm)
         {
-            (lastTerm, lastSequence) = (request.Term, request.Sequence);
+            lastTerm = request.Term;
+            lastSequence = request.Sequence;
         }
     }
+
+    private long ChooseLastIndexToReport(AppendEntriesRequest request, Result<ReplicationStatus> result)
+    {
+        var rejectedCurrentLeader = result.Value.Result is HeartbeatResult.Rejected && result.Term <= request.Term;
+        var logReachesPrevIndex = request.PrevIndex <= result.Value.LastIndex;
+        if (rejectedCurrentLeader && logReachesPrevIndex)
+        {
+            // The logs differ, so send the leader straight back to the commit index. Otherwise the leader would go back
+            // one entry per round, and a round takes a second whenever another member is unresponsive.
+            return engine.CommitIndex;
+        }
+
+        return result.Value.LastIndex;
+    }
+
+    private bool IsFromCurrentLeader(SnapshotHeader header) => header.Term >= engine.Term;
 }

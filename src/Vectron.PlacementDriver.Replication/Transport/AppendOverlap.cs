@@ -22,7 +22,9 @@ internal readonly record struct AppendOverlap(int SkippedCount, long PrevIndex, 
     public static async ValueTask<AppendOverlap> FindAsync(
         IRaftEngine engine, AppendEntriesRequest request, CancellationToken cancellationToken)
     {
-        var overlap = new AppendOverlap(0, request.PrevIndex, request.PrevTerm);
+        var overlap = new AppendOverlap(SkippedCount: 0, request.PrevIndex, request.PrevTerm);
+
+        // Nothing is skipped if the leader is outdated, or if the request's entries all lie beyond the log's end.
         if (request.Term < engine.Term || request.PrevIndex >= engine.LastIndex)
         {
             return overlap;
@@ -41,7 +43,7 @@ internal readonly record struct AppendOverlap(int SkippedCount, long PrevIndex, 
             return overlap;
         }
 
-        var commitTerm = (await engine.ReadTermsAsync(commitIndex, commitIndex, cancellationToken))[0];
+        var commitTerm = await HistoryCheck.ReadTermAsync(engine, commitIndex, cancellationToken);
         var skipped = (int)Math.Min(commitIndex - request.PrevIndex, request.Entries.Count);
         return new AppendOverlap(skipped, commitIndex, commitTerm);
     }
@@ -49,28 +51,31 @@ internal readonly record struct AppendOverlap(int SkippedCount, long PrevIndex, 
     private static async ValueTask<AppendOverlap> SkipMatchingAsync(
         IRaftEngine engine, AppendEntriesRequest request, AppendOverlap overlap, CancellationToken cancellationToken)
     {
-        var (skipped, index, term) = overlap;
-        var lastIndex = Math.Min(engine.LastIndex, index + request.Entries.Count - skipped);
-        if (lastIndex <= index)
+        var remainingCount = request.Entries.Count - overlap.SkippedCount;
+        var lastSharedIndex = Math.Min(engine.LastIndex, overlap.PrevIndex + remainingCount);
+        if (lastSharedIndex <= overlap.PrevIndex)
         {
             return overlap;
         }
 
-        var terms = await engine.ReadTermsAsync(index + 1, lastIndex, cancellationToken);
-
-        // Index 0 is the position before the first entry, and has term 0.
-        var prevTerm = index == 0 ? 0 : (await engine.ReadTermsAsync(index, index, cancellationToken))[0];
-        if (prevTerm != term)
+        var localTerms = await engine.ReadTermsAsync(overlap.PrevIndex + 1, lastSharedIndex, cancellationToken);
+        var localPrevTerm = await HistoryCheck.ReadTermAsync(engine, overlap.PrevIndex, cancellationToken);
+        if (localPrevTerm != overlap.PrevTerm)
         {
             return overlap; // The previous entry does not match, so DotNext refuses the whole request.
         }
 
-        // Skip each entry whose term equals the local term at its index, and stop at the first difference.
-        for (var i = 0; i < terms.Length && terms[i] == request.Entries[skipped].Term; i++)
+        foreach (var localTerm in localTerms)
         {
-            (skipped, index, term) = (skipped + 1, index + 1, terms[i]);
+            var nextEntry = request.Entries[overlap.SkippedCount];
+            if (nextEntry.Term != localTerm)
+            {
+                break;
+            }
+
+            overlap = new AppendOverlap(overlap.SkippedCount + 1, overlap.PrevIndex + 1, localTerm);
         }
 
-        return new AppendOverlap(skipped, index, term);
+        return overlap;
     }
 }

@@ -27,9 +27,13 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
 
     private readonly SemaphoreSlim sendLock = new(1);
     private readonly FollowerProgress progress = new();
+
+    // StartRequestAsync raises these counters under the send lock, and lowers them without it when the request ends.
     private int requestsInFlight;
     private int requestsWithEntriesInFlight;
     private long bytesInFlight;
+
+    // Changed only under the send lock.
     private long sentCommitIndex;
 
     /// <summary>Raised when any request is answered or fails. Handlers must only wake up other tasks, and must not block.</summary>
@@ -79,16 +83,21 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             try
             {
                 // Skip the entries that the FollowerReplicator has already sent.
-                var sentIndex = GetSentIndex(term) ?? 0;
-                nextOffset = (int)Math.Clamp(sentIndex - prevIndex, min: nextOffset, max: entries.Count);
+                if (GetSentIndex(term) is { } sentIndex)
+                {
+                    var sentCount = sentIndex - prevIndex;
+                    nextOffset = (int)Math.Clamp(sentCount, min: nextOffset, max: entries.Count);
+                }
+
+                var termBeforeRequest = nextOffset == 0 ? prevTerm : entries[nextOffset - 1].Term;
                 var request = new AppendEntriesRequest
                 {
                     Term = term,
                     PrevIndex = prevIndex + nextOffset,
-                    PrevTerm = nextOffset == 0 ? prevTerm : entries[nextOffset - 1].Term,
+                    PrevTerm = termBeforeRequest,
                     CommitIndex = commitIndex,
                 };
-                await CopyAsync<TEntry, TList>(entries, nextOffset, request, cancellationToken);
+                await FillRequestAsync<TEntry, TList>(entries, nextOffset, request, cancellationToken);
                 Link.Trim(request); // A slow link gets fewer entries. The next pass sends the rest.
                 nextOffset += request.Entries.Count;
                 sendTask = StartRequestAsync(request, cancellationToken);
@@ -99,7 +108,9 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             }
 
             var result = await sendTask;
-            if (nextOffset >= entries.Count || result.Value.Result is HeartbeatResult.Rejected or HeartbeatResult.UnsupportedVersion)
+            var hasSentAll = nextOffset >= entries.Count;
+            var isRefused = result.Value.Result is HeartbeatResult.Rejected or HeartbeatResult.UnsupportedVersion;
+            if (hasSentAll || isRefused)
             {
                 return result;
             }
@@ -107,7 +118,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     }
 
     /// <summary>Sends one request.</summary>
-    public async Task<Result<ReplicationStatus>> SendAsync(AppendEntriesRequest request, CancellationToken cancellationToken)
+    public async Task<Result<ReplicationStatus>> SendRequestAsync(
+        AppendEntriesRequest request, CancellationToken cancellationToken)
     {
         Task<Result<ReplicationStatus>> sendTask;
         await sendLock.WaitAsync(cancellationToken);
@@ -140,9 +152,12 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         // new readers. A read under the send lock would then wait forever.
         var request = new AppendEntriesRequest { Term = term, PrevIndex = lastSent.Index, PrevTerm = lastSent.Term };
         var lastIndex = engine.LastIndex;
-        var hasUnsentEntries = lastIndex > lastSent.Index;
-        var areEntriesMissing = hasUnsentEntries
-            && !await engine.ReadEntriesAsync(lastSent.Index + 1, lastIndex, request, cancellationToken);
+        var areEntriesInLog = true;
+        if (lastIndex > lastSent.Index)
+        {
+            areEntriesInLog = await engine.ReadEntriesAsync(lastSent.Index + 1, lastIndex, request, cancellationToken);
+        }
+
         await sendLock.WaitAsync(cancellationToken);
         try
         {
@@ -151,10 +166,11 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             request.CommitIndex = engine.CommitIndex;
             if (engine.Term != term || progress.GetLastSentPosition(term) != lastSent)
             {
+                // The request is out of date: during the read, the term ended, or another request was sent or failed.
                 return;
             }
 
-            if (areEntriesMissing)
+            if (!areEntriesInLog)
             {
                 // A snapshot has replaced the entries that the member needs.
                 progress.RecordFailure(term);
@@ -174,7 +190,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     public void Dispose() => sendLock.Dispose();
 
     /// <summary>Copies entries into a request until it holds about one chunk.</summary>
-    public static async ValueTask CopyAsync<TEntry, TList>(
+    public static async ValueTask FillRequestAsync<TEntry, TList>(
         TList entries, int startOffset, AppendEntriesRequest request, CancellationToken cancellationToken)
         where TEntry : IRaftLogEntry
         where TList : IReadOnlyList<TEntry>
@@ -182,18 +198,18 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         var size = 0;
         for (var nextOffset = startOffset; nextOffset < entries.Count && size < PeerChannel.ChunkSize; nextOffset++)
         {
-            var entry = await CopyAsync(entries[nextOffset], cancellationToken);
+            var entry = await CopyEntryAsync(entries[nextOffset], cancellationToken);
             request.Entries.Add(entry);
             size += entry.Data.Length + EntryOverheadBytes;
         }
     }
 
-    private static async ValueTask<LogEntry> CopyAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
+    private static async ValueTask<LogEntry> CopyEntryAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
         where TEntry : IRaftLogEntry
     {
         var data = entry.TryGetMemory(out var memory)
             ? ByteString.CopyFrom(memory.Span)
-            : UnsafeByteOperations.UnsafeWrap(await entry.ToByteArrayAsync(null, cancellationToken));
+            : UnsafeByteOperations.UnsafeWrap(await entry.ToByteArrayAsync(allocator: null, cancellationToken));
         var copy = new LogEntry { Term = entry.Term, Data = data, IsConfiguration = entry.IsConfiguration };
         if (entry.CommandId is { } id)
         {
@@ -220,24 +236,22 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     {
         request.Sequence = nextSequence();
         sentCommitIndex = Math.Max(sentCommitIndex, request.CommitIndex);
-        var endIndex = request.PrevIndex + request.Entries.Count;
-        var endTerm = request.Entries is [.., var lastEntry] ? lastEntry.Term : request.PrevTerm;
-        var endPosition = new FollowerProgress.LogPosition(LeaderTerm: request.Term, endIndex, endTerm);
+        var endPosition = GetEndPosition(request);
         using var span = tracedEntries.StartAppendSpan(request.PrevIndex, request.Entries.Count, peer.NodeId);
         request.Traceparent = span?.Id ?? string.Empty;
         var startTimestamp = Stopwatch.GetTimestamp();
         var size = request.CalculateSize();
-        var entryRequestIncrement = request.Entries.Count > 0 ? 1 : 0;
-        _ = Interlocked.Increment(ref requestsInFlight);
-        _ = Interlocked.Add(ref requestsWithEntriesInFlight, entryRequestIncrement);
-        _ = Interlocked.Add(ref bytesInFlight, size);
+        var hasEntries = request.Entries.Count > 0;
+        AddInFlight(size, hasEntries);
         try
         {
             var responseTask = channel.AppendEntriesAsync(request, cancellationToken);
             progress.RecordSent(endPosition);
             var response = await responseTask;
             ReplicationMetrics.PeerAppendTime.Record(Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds, peerTag);
-            Link.RecordAnswer(hasCaughtUp: response.Outcome is AppendOutcome.ReplicatedWithLeaderTerm && endPosition.Index >= request.CommitIndex);
+            var hasCaughtUp = response.Outcome is AppendOutcome.ReplicatedWithLeaderTerm
+                && endPosition.Index >= request.CommitIndex;
+            Link.RecordAnswer(hasCaughtUp);
             return HandleResponse(response, endPosition, startTimestamp);
         }
         catch (Exception failure)
@@ -248,11 +262,38 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         }
         finally
         {
-            _ = Interlocked.Add(ref bytesInFlight, -size);
-            _ = Interlocked.Add(ref requestsWithEntriesInFlight, -entryRequestIncrement);
-            _ = Interlocked.Decrement(ref requestsInFlight);
+            RemoveInFlight(size, hasEntries);
             RequestCompleted?.Invoke();
         }
+    }
+
+    private static FollowerProgress.LogPosition GetEndPosition(AppendEntriesRequest request)
+    {
+        var endIndex = request.PrevIndex + request.Entries.Count;
+        var endTerm = request.Entries.Count == 0 ? request.PrevTerm : request.Entries[^1].Term;
+        return new FollowerProgress.LogPosition(LeaderTerm: request.Term, endIndex, endTerm);
+    }
+
+    private void AddInFlight(int size, bool hasEntries)
+    {
+        _ = Interlocked.Increment(ref requestsInFlight);
+        if (hasEntries)
+        {
+            _ = Interlocked.Increment(ref requestsWithEntriesInFlight);
+        }
+
+        _ = Interlocked.Add(ref bytesInFlight, size);
+    }
+
+    private void RemoveInFlight(int size, bool hasEntries)
+    {
+        _ = Interlocked.Add(ref bytesInFlight, -size);
+        if (hasEntries)
+        {
+            _ = Interlocked.Decrement(ref requestsWithEntriesInFlight);
+        }
+
+        _ = Interlocked.Decrement(ref requestsInFlight);
     }
 
     private Result<ReplicationStatus> HandleResponse(AppendEntriesResponse response, FollowerProgress.LogPosition endPosition, long startTimestamp)
@@ -270,7 +311,10 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             // Once DotNext on a member has answered ReplicatedWithLeaderTerm, it keeps doing so, even for entries of
             // earlier terms. For those entries, change the outcome to Replicated. Otherwise the leader would commit
             // them once a majority has them, although a newer leader may still replace them (Raft paper, figure 8).
-            outcome = endPosition.Term == endPosition.LeaderTerm ? outcome : HeartbeatResult.Replicated;
+            if (endPosition.Term != endPosition.LeaderTerm)
+            {
+                outcome = HeartbeatResult.Replicated;
+            }
         }
         else
         {

@@ -15,10 +15,16 @@ internal sealed class AppendStream : IDisposable
     private readonly AsyncDuplexStreamingCall<AppendEntriesRequest, AppendEntriesResponse> call;
     private readonly TimeSpan timeout;
     private readonly TimeProvider time;
+    private readonly ITimer timeoutTimer;
+
+    // Guards all fields below.
     private readonly Lock sync = new();
+
+    // A request joins both queues. It leaves the first when it is written, and the second when it is answered.
     private readonly Queue<AppendEntriesRequest> unsentRequests = new();
     private readonly Queue<PendingAppend> pendingAppends = new();
-    private readonly ITimer timeoutTimer;
+
+    // Set by the SendAsync call that starts the write loop, and cleared when that loop runs out of requests.
     private bool isWriting;
     private RpcException? failure;
     private long lastResponseTimestamp;
@@ -36,8 +42,12 @@ internal sealed class AppendStream : IDisposable
         this.call = call;
         this.timeout = timeout;
         this.time = time;
-        timeoutTimer = time.CreateTimer(static stream => ((AppendStream)stream!).CheckTimeout(), this, timeout, timeout / ChecksPerTimeout);
-        _ = ReadAsync();
+        timeoutTimer = time.CreateTimer(
+            static stream => ((AppendStream)stream!).FailIfTimedOut(),
+            state: this,
+            dueTime: timeout,
+            period: timeout / ChecksPerTimeout);
+        _ = ReadResponsesAsync();
     }
 
     /// <summary>Whether the stream has failed and can no longer be used.</summary>
@@ -80,18 +90,18 @@ internal sealed class AppendStream : IDisposable
             isWriting = true;
         }
 
-        _ = WriteAsync();
+        _ = WriteUnsentRequestsAsync();
         return completion.Task;
     }
 
     /// <inheritdoc />
     public void Dispose() => Fail(StatusCode.Cancelled, "the connection is closed");
 
-    private async Task WriteAsync()
+    private async Task WriteUnsentRequestsAsync()
     {
         try
         {
-            while (DequeueUnsent() is { } request)
+            while (DequeueUnsentOrStopWriting() is { } request)
             {
                 await call.RequestStream.WriteAsync(request);
             }
@@ -102,22 +112,28 @@ internal sealed class AppendStream : IDisposable
         }
     }
 
-    private AppendEntriesRequest? DequeueUnsent()
+    private AppendEntriesRequest? DequeueUnsentOrStopWriting()
     {
         lock (sync)
         {
-            isWriting = unsentRequests.TryDequeue(out var next);
-            return next;
+            if (unsentRequests.TryDequeue(out var next))
+            {
+                return next;
+            }
+
+            isWriting = false;
+            return null;
         }
     }
 
-    private async Task ReadAsync()
+    private async Task ReadResponsesAsync()
     {
         try
         {
             while (await call.ResponseStream.MoveNext(CancellationToken.None))
             {
-                DequeuePendingAppend().Completion.SetResult(call.ResponseStream.Current);
+                var answeredAppend = DequeuePendingAppend();
+                answeredAppend.Completion.SetResult(call.ResponseStream.Current);
             }
 
             Fail(StatusCode.Unavailable, "the peer closed the append stream");
@@ -137,11 +153,16 @@ internal sealed class AppendStream : IDisposable
         lock (sync)
         {
             lastResponseTimestamp = time.GetTimestamp();
-            return pendingAppends.TryDequeue(out var oldest) ? oldest : throw new InvalidOperationException("the peer sent an unexpected answer");
+            if (!pendingAppends.TryDequeue(out var oldest))
+            {
+                throw new InvalidOperationException("the peer sent an unexpected answer");
+            }
+
+            return oldest;
         }
     }
 
-    private void CheckTimeout()
+    private void FailIfTimedOut()
     {
         lock (sync)
         {
@@ -150,8 +171,8 @@ internal sealed class AppendStream : IDisposable
                 return;
             }
 
-            var silence = time.GetElapsedTime(Math.Max(oldest.StartTimestamp, lastResponseTimestamp));
-            if (silence < timeout)
+            var waitStartTimestamp = Math.Max(oldest.StartTimestamp, lastResponseTimestamp);
+            if (time.GetElapsedTime(waitStartTimestamp) < timeout)
             {
                 return;
             }

@@ -36,15 +36,25 @@ internal static class AppendStreamReceiver
                 nextRead = requests.MoveNext(readCancellation.Token);
 
                 // Merge only requests that have already arrived. Their reads are complete, so the await never waits.
-                while (mergedCount < MaxMergedRequests && nextRead.IsCompletedSuccessfully && await nextRead
-                    && TryMerge(request, requests.Current))
+                while (mergedCount < MaxMergedRequests && nextRead.IsCompletedSuccessfully)
                 {
+                    var hasNextRequest = await nextRead;
+                    if (!hasNextRequest)
+                    {
+                        break;
+                    }
+
+                    if (!TryMerge(request, requests.Current))
+                    {
+                        break; // The outer loop's next pass handles the request that did not fit.
+                    }
+
                     mergedCount++;
                     nextRead = requests.MoveNext(readCancellation.Token);
                 }
 
                 var response = await appendAsync(request);
-                for (; mergedCount > 0; mergedCount--)
+                for (var i = 0; i < mergedCount; i++)
                 {
                     await responses.WriteAsync(response, cancellationToken);
                 }
@@ -79,8 +89,13 @@ internal static class AppendStreamReceiver
         }
 
         request.Entries.Add(next.Entries);
-        request.Traceparent = request.Traceparent.Length > 0 ? request.Traceparent : next.Traceparent;
-        (request.Sequence, request.CommitIndex) = (next.Sequence, Math.Max(request.CommitIndex, next.CommitIndex));
+        if (request.Traceparent.Length == 0)
+        {
+            request.Traceparent = next.Traceparent;
+        }
+
+        request.Sequence = next.Sequence;
+        request.CommitIndex = Math.Max(request.CommitIndex, next.CommitIndex);
         return true;
     }
 }

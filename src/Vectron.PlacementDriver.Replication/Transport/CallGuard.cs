@@ -1,5 +1,6 @@
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 
@@ -27,8 +28,8 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
             throw Refuse($"{LocalNodeName} is not admitted to the cluster yet");
         }
 
-        var isListed = members.Find(caller.FromNodeId)?.Incarnation == caller.FromIncarnation;
-        return isListed ? caller : throw Refuse(DescribeUnknownCaller(caller));
+        RequireListed(caller, members);
+        return caller;
     }
 
     /// <summary>
@@ -46,13 +47,15 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
             throw Refuse($"node {caller.FromNodeId} ({caller.FromIncarnation:N}) is not admitted to the cluster and cannot lead it");
         }
 
-        if (caller.MembersVersion > members.Version || members.Count == 0)
+        var callerHasNewerList = caller.MembersVersion > members.Version;
+        var thisNodeHasNoList = members.Count == 0;
+        if (callerHasNewerList || thisNodeHasNoList)
         {
             return caller;
         }
 
-        var isListed = members.Find(caller.FromNodeId)?.Incarnation == caller.FromIncarnation;
-        return isListed ? caller : throw Refuse(DescribeUnknownCaller(caller));
+        RequireListed(caller, members);
+        return caller;
     }
 
     /// <summary>
@@ -77,7 +80,8 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
             throw Refuse($"{LocalNodeName} belongs to cluster {local.ClusterNumber}, but node {caller.FromNodeId} is calling from cluster {caller.ClusterNumber}");
         }
 
-        if (caller.ClusterUid.Length > 0 && local.ClusterUid.Length > 0 && caller.ClusterUid != local.ClusterUid)
+        var bothKnowClusterUid = caller.ClusterUid.Length > 0 && local.ClusterUid.Length > 0;
+        if (bothKnowClusterUid && caller.ClusterUid != local.ClusterUid)
         {
             throw Refuse($"{LocalNodeName} belongs to cluster {local.ClusterUid}, but node {caller.FromNodeId} is calling from cluster {caller.ClusterUid}");
         }
@@ -87,17 +91,41 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
             throw Refuse($"this is {LocalNodeName}, but the caller, node {caller.FromNodeId}, wants node {caller.ToNodeId}: correct the addresses");
         }
 
-        return caller.ToIncarnation == local.Identity.Incarnation ? caller : throw RefuseDirectoryMismatch(
-            $"this is {LocalNodeName}, but the caller, node {caller.FromNodeId}, knows it as {caller.ToIncarnation:N}: its data directory is " +
-            $"not the one that was admitted. Restore that directory, or readmit node {local.Identity.NodeId} " +
-            $"with incarnation {local.Identity.Incarnation:N}");
+        if (caller.ToIncarnation != local.Identity.Incarnation)
+        {
+            throw RefuseDirectoryMismatch(
+                $"this is {LocalNodeName}, but the caller, node {caller.FromNodeId}, "
+                + $"knows it as {caller.ToIncarnation:N}: "
+                + DescribeDirectoryMismatch(local.Identity.NodeId, local.Identity.Incarnation));
+        }
+
+        return caller;
     }
 
-    private string DescribeUnknownCaller(PeerCaller caller) => local.Members.Find(caller.FromNodeId) is { } member
-        ? $"{LocalNodeName} knows node {caller.FromNodeId} as {member.Incarnation:N}, not as {caller.FromIncarnation:N}: its data directory is " +
-          $"not the one that was admitted. Restore that directory, or readmit node {caller.FromNodeId} " +
-          $"with incarnation {caller.FromIncarnation:N}"
-        : $"node {caller.FromNodeId} ({caller.FromIncarnation:N}) is not a member of the cluster, according to {LocalNodeName}";
+    private void RequireListed(PeerCaller caller, MemberConfiguration members)
+    {
+        var member = members.Find(caller.FromNodeId);
+        if (member is null || member.Incarnation != caller.FromIncarnation)
+        {
+            throw Refuse(DescribeUnknownCaller(caller));
+        }
+    }
+
+    private string DescribeUnknownCaller(PeerCaller caller)
+    {
+        if (local.Members.Find(caller.FromNodeId) is not { } member)
+        {
+            return $"node {caller.FromNodeId} ({caller.FromIncarnation:N}) is not a member of the cluster, "
+                + $"according to {LocalNodeName}";
+        }
+
+        return $"{LocalNodeName} knows node {caller.FromNodeId} as {member.Incarnation:N}, "
+            + $"not as {caller.FromIncarnation:N}: "
+            + DescribeDirectoryMismatch(caller.FromNodeId, caller.FromIncarnation);
+    }
+
+    private static string DescribeDirectoryMismatch(ulong nodeId, Guid incarnation) =>
+        $"{DirectoryMismatchText}. Restore that directory, or readmit node {nodeId} with incarnation {incarnation:N}";
 
     /// <summary>
     /// Whether a node refused a call because the caller expected another incarnation of the node's data directory.
@@ -106,13 +134,18 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
         refusal.Trailers.Get(DirectoryMismatchKey) is not null
         || refusal.Status.Detail.Contains(DirectoryMismatchText, StringComparison.Ordinal);
 
-    private RpcException RefuseDirectoryMismatch(string reason) =>
-        new(Refuse(reason).Status, new Metadata { { DirectoryMismatchKey, local.Identity.Incarnation.ToString("N") } });
+    private RpcException RefuseDirectoryMismatch(string reason)
+    {
+        var refusal = Refuse(reason);
+        var trailers = new Metadata { { DirectoryMismatchKey, local.Identity.Incarnation.ToString("N") } };
+        return new RpcException(refusal.Status, trailers);
+    }
 
     // A refused peer retries many times a second, so log a reason only if it differs from the previous one.
     private RpcException Refuse(string reason)
     {
-        if (Interlocked.Exchange(ref lastRefusal, reason) != reason)
+        var previousReason = Interlocked.Exchange(ref lastRefusal, reason);
+        if (reason != previousReason)
         {
             TransportLog.CallRefused(logger, reason);
         }

@@ -20,7 +20,7 @@ internal sealed class EntryCopier(AppendEntriesRequest request) : ILogEntryConsu
             return false;
         }
 
-        await AppendSender.CopyAsync<TEntry, TList>(entries, startOffset: 0, request, cancellationToken);
+        await AppendSender.FillRequestAsync<TEntry, TList>(entries, startOffset: 0, request, cancellationToken);
         return true;
     }
 }

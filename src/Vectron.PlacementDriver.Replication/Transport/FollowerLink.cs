@@ -15,20 +15,35 @@ internal sealed class FollowerLink
 
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(30);
 
+    // Set by every answer, and cleared by a failure that is neither a timeout nor a cancellation.
     private volatile bool isConnected;
+
+    // Set when a large request times out, and cleared when the member has caught up.
     private volatile bool isSlow;
     private long lastAnswerTimestamp;
 
     /// <summary>
-    /// Whether the member seems to be running: it has answered recently, and the connection has not failed since. A
-    /// timeout does not count as a failed connection. On a slow link, a failed connection is ignored too, because a
-    /// large request can delay a keep-alive ping and so break the connection to a running member.
+    /// Whether the member seems to be running: it has answered recently, and nothing shows that it has stopped since.
     /// </summary>
-    public bool IsAlive => (isConnected || isSlow) && Stopwatch.GetElapsedTime(Volatile.Read(ref lastAnswerTimestamp)) < MaxSilence;
+    public bool IsAlive
+    {
+        get
+        {
+            // On a slow link, a failed connection proves nothing: a large request can delay a keep-alive ping, and so
+            // break the connection to a running member.
+            if (!isConnected && !isSlow)
+            {
+                return false;
+            }
+
+            var silence = Stopwatch.GetElapsedTime(Volatile.Read(ref lastAnswerTimestamp));
+            return silence < MaxSilence;
+        }
+    }
 
     /// <summary>
-    /// If the link is slow, ends the request with the entry that brings its size to <see cref="SmallRequestBytes"/> or
-    /// more. So the first entry always stays.
+    /// If the link is slow, keeps the request's first entries until they reach <see cref="SmallRequestBytes"/>, and
+    /// removes the rest. The first entry always stays.
     /// </summary>
     public void Trim(AppendEntriesRequest request)
     {
@@ -37,13 +52,15 @@ internal sealed class FollowerLink
             return;
         }
 
-        var count = 0;
-        for (var size = 0; count < request.Entries.Count && size < SmallRequestBytes; count++)
+        var keptCount = 0;
+        var keptBytes = 0;
+        while (keptCount < request.Entries.Count && keptBytes < SmallRequestBytes)
         {
-            size += request.Entries[count].CalculateSize();
+            keptBytes += request.Entries[keptCount].CalculateSize();
+            keptCount++;
         }
 
-        while (request.Entries.Count > count)
+        while (request.Entries.Count > keptCount)
         {
             request.Entries.RemoveAt(request.Entries.Count - 1);
         }
@@ -55,9 +72,10 @@ internal sealed class FollowerLink
     {
         Volatile.Write(ref lastAnswerTimestamp, Stopwatch.GetTimestamp());
         isConnected = true;
-
-        // A slow link counts as slow until the member has caught up.
-        isSlow &= !hasCaughtUp;
+        if (hasCaughtUp)
+        {
+            isSlow = false;
+        }
     }
 
     /// <summary>Records that a request of this size has failed.</summary>
@@ -66,7 +84,10 @@ internal sealed class FollowerLink
         if (failure is RpcException { StatusCode: StatusCode.DeadlineExceeded })
         {
             // Only the timeout of a large request shows that the link is slow.
-            isSlow |= requestBytes > SmallRequestBytes;
+            if (requestBytes > SmallRequestBytes)
+            {
+                isSlow = true;
+            }
         }
         else if (failure is not OperationCanceledException)
         {

@@ -6,9 +6,17 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// </summary>
 internal sealed class FollowerProgress
 {
+    // Leader terms start at 1, so this position belongs to no leader term.
+    private static readonly LogPosition UnknownPosition = new(LeaderTerm: 0, Index: 0, Term: 0);
+
+    // Guards all changes to the fields below.
     private readonly Lock sync = new();
-    private LogPosition matched;
-    private LogPosition sent;
+
+    // The last entry that the member has acknowledged.
+    private LogPosition matched = UnknownPosition;
+
+    // The last entry that was sent. A failure makes it unknown, until the member acknowledges a request again.
+    private LogPosition sent = UnknownPosition;
     private long lastConfirmedSendTimestamp;
 
     /// <inheritdoc cref="AppendSender.LastConfirmedSendTimestamp"/>
@@ -34,7 +42,8 @@ internal sealed class FollowerProgress
     {
         lock (sync)
         {
-            return matched.LeaderTerm == term && matched.Term == term ? matched.Index : 0;
+            var hasMatchedEntryOfTerm = matched.LeaderTerm == term && matched.Term == term;
+            return hasMatchedEntryOfTerm ? matched.Index : 0;
         }
     }
 
@@ -59,7 +68,11 @@ internal sealed class FollowerProgress
     {
         lock (sync)
         {
-            sent = sent.LeaderTerm == position.LeaderTerm && position.IsAfter(sent) ? position : sent;
+            var isSentKnownInTerm = sent.LeaderTerm == position.LeaderTerm;
+            if (isSentKnownInTerm && position.IsAfter(sent))
+            {
+                sent = position;
+            }
         }
     }
 
@@ -68,8 +81,15 @@ internal sealed class FollowerProgress
     {
         lock (sync)
         {
-            matched = position.IsAfter(matched) ? position : matched;
-            sent = position.IsAfter(sent) ? position : sent;
+            if (position.IsAfter(matched))
+            {
+                matched = position;
+            }
+
+            if (position.IsAfter(sent))
+            {
+                sent = position;
+            }
         }
     }
 
@@ -92,8 +112,10 @@ internal sealed class FollowerProgress
     {
         lock (sync)
         {
-            // The default position belongs to no leader term, so GetLastSentPosition then returns null.
-            sent = sent.LeaderTerm == term ? default : sent;
+            if (sent.LeaderTerm == term)
+            {
+                sent = UnknownPosition;
+            }
         }
     }
 
@@ -105,6 +127,6 @@ internal sealed class FollowerProgress
     {
         /// <summary>Whether this position has a newer leader term, or a higher index in the same leader term.</summary>
         public bool IsAfter(LogPosition other) =>
-            LeaderTerm > other.LeaderTerm || (LeaderTerm == other.LeaderTerm && Index > other.Index);
+            LeaderTerm == other.LeaderTerm ? Index > other.Index : LeaderTerm > other.LeaderTerm;
     }
 }

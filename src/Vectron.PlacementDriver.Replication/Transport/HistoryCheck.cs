@@ -11,21 +11,23 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 internal static class HistoryCheck
 {
     /// <summary>Returns the conflict that an append reveals; null if there is no conflict.</summary>
-    public static async ValueTask<HistoryConflict?> FindConflictAsync(
+    public static async ValueTask<HistoryConflict?> FindAppendConflictAsync(
         IRaftEngine engine, AppendEntriesRequest request, ulong leaderNodeId, CancellationToken cancellationToken)
     {
         var commitIndex = engine.CommitIndex;
-        if (request.Term < engine.Term || request.PrevIndex > commitIndex)
+        var isLeaderOutdated = request.Term < engine.Term;
+        var startsBeyondCommitIndex = request.PrevIndex > commitIndex;
+        if (isLeaderOutdated || startsBeyondCommitIndex)
         {
             return null;
         }
 
-        // Logs that agree on an entry also agree on all earlier entries, so it is enough to compare one term. Of the
-        // request's entries, use the last one whose index this node has committed.
+        // Logs that agree on an entry also agree on all earlier entries, so it is enough to compare one term: that of
+        // the last index in the request that this node has committed. This index may be the request's PrevIndex.
         var committedCount = (int)Math.Min(commitIndex - request.PrevIndex, request.Entries.Count);
         var term = committedCount == 0 ? request.PrevTerm : request.Entries[committedCount - 1].Term;
         var index = request.PrevIndex + committedCount;
-        if (await FindConflictAsync(engine, index, term, leaderNodeId, cancellationToken) is { } conflict)
+        if (await FindTermConflictAsync(engine, index, term, leaderNodeId, cancellationToken) is { } conflict)
         {
             return conflict;
         }
@@ -36,30 +38,60 @@ internal static class HistoryCheck
     }
 
     /// <summary>Returns the conflict that a snapshot reveals; null if there is no conflict.</summary>
-    public static ValueTask<HistoryConflict?> FindConflictAsync(IRaftEngine engine, SnapshotHeader header, ulong leaderNodeId, CancellationToken cancellationToken) =>
-        header.Term < engine.Term ? default : FindConflictAsync(engine, header.SnapshotIndex, header.SnapshotTerm, leaderNodeId, cancellationToken);
+    public static ValueTask<HistoryConflict?> FindSnapshotConflictAsync(
+        IRaftEngine engine, SnapshotHeader header, ulong leaderNodeId, CancellationToken cancellationToken)
+    {
+        var isLeaderOutdated = header.Term < engine.Term;
+        if (isLeaderOutdated)
+        {
+            return ValueTask.FromResult<HistoryConflict?>(null);
+        }
+
+        return FindTermConflictAsync(
+            engine, header.SnapshotIndex, header.SnapshotTerm, leaderNodeId, cancellationToken);
+    }
 
     /// <summary>
     /// Whether a snapshot beyond the commit index is known to continue this node's history. That is true if the log
-    /// contains the snapshot's last entry, or ends with an earlier entry of the same term.
+    /// is empty, contains the snapshot's last entry, or ends with an earlier entry of the same term.
     /// </summary>
-    public static async ValueTask<bool> IsContinuationAsync(IRaftEngine engine, SnapshotHeader header, CancellationToken cancellationToken) =>
-        engine.LastIndex == 0 || await ReadTermAsync(engine, Math.Min(engine.LastIndex, header.SnapshotIndex), cancellationToken) == header.SnapshotTerm;
+    public static async ValueTask<bool> IsContinuationAsync(
+        IRaftEngine engine, SnapshotHeader header, CancellationToken cancellationToken)
+    {
+        var isLogEmpty = engine.LastIndex == 0;
+        if (isLogEmpty)
+        {
+            return true;
+        }
 
-    // Checks whether the leader's entry can have this term, given that terms never decrease within a log.
-    // - At the commit index, the term must equal the local entry's term.
-    // - After the commit index, the term must be at least the term of the last committed entry.
-    // - Before the commit index, the term must be at most the local term. A lower term is no conflict, because the log
-    //   returns the snapshot's term for every entry that a snapshot has replaced.
-    private static async ValueTask<HistoryConflict?> FindConflictAsync(
+        var lastSharedIndex = Math.Min(engine.LastIndex, header.SnapshotIndex);
+        var localTerm = await ReadTermAsync(engine, lastSharedIndex, cancellationToken);
+        return localTerm == header.SnapshotTerm;
+    }
+
+    /// <summary>Reads the term of one entry in this node's log.</summary>
+    public static async ValueTask<long> ReadTermAsync(
+        IRaftEngine engine, long index, CancellationToken cancellationToken)
+    {
+        // Index 0 is the position before the first entry, and has term 0.
+        if (index == 0)
+        {
+            return 0;
+        }
+
+        var terms = await engine.ReadTermsAsync(index, index, cancellationToken);
+        return terms[0];
+    }
+
+    // Returns a conflict if this node's committed entries rule out an entry with this index and term.
+    private static async ValueTask<HistoryConflict?> FindTermConflictAsync(
         IRaftEngine engine, long index, long term, ulong leaderNodeId, CancellationToken cancellationToken)
     {
         var commitIndex = engine.CommitIndex;
-        var localTerm = await ReadTermAsync(engine, Math.Min(index, commitIndex), cancellationToken);
-        var isTermTooHigh = index <= commitIndex && term > localTerm;
-        var isTermTooLow = index >= commitIndex && term < localTerm;
-        var isTermPossible = !isTermTooHigh && !isTermTooLow;
-        if (index <= 0 || isTermPossible)
+        var nearestCommittedIndex = Math.Min(index, commitIndex);
+        var localTerm = await ReadTermAsync(engine, nearestCommittedIndex, cancellationToken);
+        var isBeforeFirstEntry = index <= 0;
+        if (isBeforeFirstEntry || IsTermPossible(index, term, commitIndex, localTerm))
         {
             return null;
         }
@@ -68,32 +100,50 @@ internal static class HistoryCheck
         return new HistoryConflict(commitIndex, commitTerm, leaderNodeId, index, term);
     }
 
+    private static bool IsTermPossible(long index, long term, long commitIndex, long localTerm)
+    {
+        if (index < commitIndex)
+        {
+            // The local term may be too high: entries that a snapshot has replaced all report the snapshot's term.
+            return term <= localTerm;
+        }
+
+        if (index > commitIndex)
+        {
+            // The local term is that of the last committed entry, and terms never decrease within a log.
+            return term >= localTerm;
+        }
+
+        return term == localTerm;
+    }
+
     // Compares the entries' bytes, because equal terms are not enough. A node that lost its vote record can help elect
     // a second leader in the same term. The two leaders' entries then differ only in content.
     private static async ValueTask<HistoryConflict?> FindContentConflictAsync(
         IRaftEngine engine, AppendEntriesRequest request, int count, ulong leaderNodeId, CancellationToken cancellationToken)
     {
+        var firstIndex = request.PrevIndex + 1;
+        var lastIndex = request.PrevIndex + count;
+
+        // The engine reads entries only into a request. This request is never sent.
         var localCopy = new AppendEntriesRequest();
-        var isInLog = await engine.ReadEntriesAsync(request.PrevIndex + 1, request.PrevIndex + count, localCopy, cancellationToken);
+        var isInLog = await engine.ReadEntriesAsync(firstIndex, lastIndex, localCopy, cancellationToken);
         if (!isInLog)
         {
-            return null;
+            return null; // A snapshot has replaced the entries, so they cannot be compared.
         }
 
         for (var i = 0; i < localCopy.Entries.Count; i++)
         {
-            if (localCopy.Entries[i].Data != request.Entries[i].Data)
+            var leaderEntry = request.Entries[i];
+            if (localCopy.Entries[i].Data != leaderEntry.Data)
             {
                 var commitIndex = engine.CommitIndex;
-                return new HistoryConflict(
-                    commitIndex, await ReadTermAsync(engine, commitIndex, cancellationToken), leaderNodeId, request.PrevIndex + 1 + i, request.Entries[i].Term);
+                var commitTerm = await ReadTermAsync(engine, commitIndex, cancellationToken);
+                return new HistoryConflict(commitIndex, commitTerm, leaderNodeId, firstIndex + i, leaderEntry.Term);
             }
         }
 
         return null;
     }
-
-    // Index 0 is the position before the first entry, and has term 0.
-    private static async ValueTask<long> ReadTermAsync(IRaftEngine engine, long index, CancellationToken cancellationToken) =>
-        index == 0 ? 0 : (await engine.ReadTermsAsync(index, index, cancellationToken))[0];
 }

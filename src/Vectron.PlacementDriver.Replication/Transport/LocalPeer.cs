@@ -13,7 +13,8 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     /// <summary>The version of the peer protocol that this program implements.</summary>
     public const uint ProtocolVersion = 1;
 
-    private readonly ConcurrentDictionary<ulong, (PeerIdentity Listed, PeerAddress Address)> movedMembers = new();
+    // The members that answer at another address than the listed one, by node id.
+    private readonly ConcurrentDictionary<ulong, MovedMember> movedMembers = new();
 
     /// <summary>This node's id, incarnation and address.</summary>
     public PeerIdentity Identity { get; } = new(options.NodeId, directory.Identity.Incarnation, options.Address);
@@ -36,7 +37,7 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     public string ClusterUid => directory.BoundClusterUid ?? string.Empty;
 
     /// <summary>
-    /// The names of other nodes' data directories that are next to this node's and that no running node has open.
+    /// The names of the other nodes' data directories next to this node's, leaving out those that are in use.
     /// Empty unless this node's data directory is new.
     /// </summary>
     public string UnusedSiblingDirectories => directory.UnusedSiblingNames;
@@ -85,12 +86,18 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
             return Identity;
         }
 
-        var hasMoved = movedMembers.TryGetValue(member.NodeId, out var move) && move.Listed == member;
-        return hasMoved ? member with { Address = move.Address } : member;
+        if (!movedMembers.TryGetValue(member.NodeId, out var moved))
+        {
+            return member;
+        }
+
+        var isListingUnchanged = moved.ListedAs == member;
+        return isListingUnchanged ? member with { Address = moved.NewAddress } : member;
     }
 
     /// <summary>Records that a member answers at another address than the listed one.</summary>
-    public void RecordMove(PeerIdentity member, PeerAddress address) => movedMembers[member.NodeId] = (member, address);
+    public void RecordMove(PeerIdentity member, PeerAddress address) =>
+        movedMembers[member.NodeId] = new MovedMember(member, address);
 
     /// <summary>
     /// Forgets each address from <see cref="RecordMove"/> whose member has since been changed in the member list or
@@ -98,9 +105,13 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     /// </summary>
     public void ForgetPublishedMoves(MemberConfiguration list)
     {
-        foreach (var move in movedMembers.Where(move => list.Find(move.Key) != move.Value.Listed))
+        foreach (var (nodeId, moved) in movedMembers)
         {
-            _ = movedMembers.TryRemove(move);
+            if (list.Find(nodeId) != moved.ListedAs)
+            {
+                // Remove exactly this pair, so that a move that was recorded meanwhile stays.
+                _ = movedMembers.TryRemove(KeyValuePair.Create(nodeId, moved));
+            }
         }
     }
 
@@ -110,7 +121,13 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
 
     /// <summary>Identifies the caller (this node) and the recipient of a call to a peer.</summary>
     public PeerCaller CreateCallerFor(PeerIdentity peer) => new(
-        ClusterNumber, ClusterUid, Identity.NodeId, Identity.Incarnation, members.Current.Version, peer.NodeId, peer.Incarnation);
+        ClusterNumber,
+        ClusterUid,
+        FromNodeId: Identity.NodeId,
+        FromIncarnation: Identity.Incarnation,
+        MembersVersion: members.Current.Version,
+        ToNodeId: peer.NodeId,
+        ToIncarnation: peer.Incarnation);
 
     /// <summary>Builds the identity that this node sends in Hello calls.</summary>
     /// <param name="isEmpty">Whether this node has never stored a vote or an entry.</param>
@@ -130,4 +147,6 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
         MaxFeatureLevel = (uint)options.MaxFeatureLevel,
         RunId = RunId,
     };
+
+    private readonly record struct MovedMember(PeerIdentity ListedAs, PeerAddress NewAddress);
 }

@@ -47,8 +47,21 @@ internal static class PeerCallFailure
     }
 
     /// <summary>Whether the other node's host name cannot be resolved, so that no connection was even tried.</summary>
-    public static bool IsUnknownHost(RpcException failure) => EnumerateCauses(failure).Any(cause => cause
-        is SocketException { SocketErrorCode: SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain });
+    public static bool IsUnknownHost(RpcException failure) => EnumerateCauses(failure).Any(IsFailedNameLookup);
+
+    /// <summary>
+    /// Returns why this node rejected the other node's certificate; null for any other failure. The result is the
+    /// message of the authentication exception alone, without the messages of the outer exceptions.
+    /// </summary>
+    public static string? FindCertificateRejection(RpcException failure)
+    {
+        var rejection = EnumerateCauses(failure).OfType<AuthenticationException>().FirstOrDefault();
+        return rejection?.Message;
+    }
+
+    private static bool IsFailedNameLookup(Exception cause) =>
+        cause is SocketException socket
+        && socket.SocketErrorCode is SocketError.HostNotFound or SocketError.NoData or SocketError.TryAgain;
 
     private static bool IsConnectFailure(Exception? cause)
     {
@@ -63,15 +76,24 @@ internal static class PeerCallFailure
     }
 
     // A listener without TLS does not answer with a handshake, so SslStream finds no valid frame.
-    private static bool IsPeerUsingPlainText(RpcException failure) =>
-        EnumerateCauses(failure).Any(cause => cause is AuthenticationException { InnerException: null }
-            && cause.Message.Contains("frame", StringComparison.Ordinal));
+    private static bool IsPeerUsingPlainText(RpcException failure) => EnumerateCauses(failure).Any(IsInvalidTlsFrame);
 
-    // A TLS listener answers plain text with INADEQUATE_SECURITY. A node that runs the first release just closes the
-    // connection instead.
-    private static bool IsTlsRequiredByPeer(RpcException failure) =>
-        EnumerateCauses(failure).Any(cause => cause is HttpProtocolException { ErrorCode: InadequateSecurity })
-        || failure.Status.DebugException is HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded };
+    private static bool IsInvalidTlsFrame(Exception cause) =>
+        cause is AuthenticationException { InnerException: null }
+        && cause.Message.Contains("frame", StringComparison.Ordinal);
+
+    private static bool IsTlsRequiredByPeer(RpcException failure)
+    {
+        // A TLS listener answers plain text with INADEQUATE_SECURITY.
+        if (EnumerateCauses(failure).Any(cause => cause is HttpProtocolException { ErrorCode: InadequateSecurity }))
+        {
+            return true;
+        }
+
+        // A node that runs the first release just closes the connection instead.
+        return failure.Status.DebugException is HttpRequestException http
+            && http.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded;
+    }
 
     private static IEnumerable<Exception> EnumerateCauses(RpcException failure)
     {
@@ -80,10 +102,4 @@ internal static class PeerCallFailure
             yield return cause;
         }
     }
-
-    /// <summary>
-    /// Returns why this node rejected the other node's certificate; null for any other failure. The result is the
-    /// message of the authentication exception alone, without the messages of the outer exceptions.
-    /// </summary>
-    public static string? FindCertificateRejection(RpcException failure) => EnumerateCauses(failure).OfType<AuthenticationException>().FirstOrDefault()?.Message;
 }

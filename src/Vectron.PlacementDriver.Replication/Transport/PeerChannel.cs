@@ -28,8 +28,12 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     private readonly Client controlClient;
     private readonly Client bulkClient;
     private readonly Lock streamLock = new();
+
+    // The append stream, and the metadata that it was opened with. GetOrOpenStream replaces both under streamLock.
     private AppendStream? stream;
     private CallerMetadata? streamMetadata;
+
+    // The metadata of the latest call. GetCallerMetadata replaces it without a lock.
     private CallerMetadata? cachedMetadata;
 
     /// <summary>Creates the channel. It connects on first use.</summary>
@@ -67,16 +71,29 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     /// <summary>Asks the peer to start an election at once. Returns false if it declines.</summary>
     /// <param name="term">The term in which this node was the leader.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    public async Task<bool> StandForElectionAsync(long term, CancellationToken cancellationToken) => (await CallAsync(
-        options => controlClient.StandForElectionAsync(new StandForElectionRequest { Term = term }, options), timings.ControlCallTimeout, cancellationToken)).Standing;
+    public async Task<bool> StandForElectionAsync(long term, CancellationToken cancellationToken)
+    {
+        var request = new StandForElectionRequest { Term = term };
+        var response = await CallAsync(
+            options => controlClient.StandForElectionAsync(request, options),
+            timings.ControlCallTimeout,
+            cancellationToken);
+        return response.Standing;
+    }
 
     /// <summary>Asks for the peer's commit index.</summary>
     public Task<SynchronizeResponse> SynchronizeAsync(SynchronizeRequest request, CancellationToken cancellationToken) =>
         CallAsync(options => controlClient.SynchronizeAsync(request, options), timings.AppendTimeout, cancellationToken);
 
     /// <summary>Asks for the peer's term.</summary>
-    public async Task<long> AskTermAsync(CancellationToken cancellationToken) =>
-        (await CallAsync(options => controlClient.AskTermAsync(EmptyAskTermRequest, options), timings.AppendTimeout, cancellationToken)).Term;
+    public async Task<long> AskTermAsync(CancellationToken cancellationToken)
+    {
+        var response = await CallAsync(
+            options => controlClient.AskTermAsync(EmptyAskTermRequest, options),
+            timings.AppendTimeout,
+            cancellationToken);
+        return response.Term;
+    }
 
     /// <summary>Asks the leader for the index that a linearizable read must wait for.</summary>
     /// <param name="term">
@@ -123,7 +140,8 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     /// <summary>Passes an operator's request to the leader. There is no deadline, because a new member may take long to catch up.</summary>
     public async Task<ChangeMembersResponse> ChangeMembersAsync(ChangeMembersRequest request, CancellationToken cancellationToken)
     {
-        using var call = bulkClient.ChangeMembersAsync(request, GetCallerMetadata().Metadata, cancellationToken: cancellationToken);
+        var metadata = GetCallerMetadata().Metadata;
+        using var call = bulkClient.ChangeMembersAsync(request, metadata, cancellationToken: cancellationToken);
         return await call.ResponseAsync;
     }
 
@@ -138,14 +156,20 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         try
         {
-            using var call = bulkClient.InstallSnapshot(new CallOptions(GetCallerMetadata().Metadata, cancellationToken: linked.Token));
-            await WriteSnapshotAsync(call, header, content, () => timeout.CancelAfter(timings.SnapshotTimeout), linked.Token);
+            var options = new CallOptions(GetCallerMetadata().Metadata, cancellationToken: linked.Token);
+            using var call = bulkClient.InstallSnapshot(options);
+            await WriteSnapshotAsync(call, header, content, onChunkWritten: RestartTimeout, linked.Token);
             return await call.ResponseAsync;
         }
-        catch (Exception e) when (e is RpcException or OperationCanceledException && timeout.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        catch (Exception e) when ((e is RpcException or OperationCanceledException) && HasTimedOut())
         {
-            throw new RpcException(new Status(StatusCode.DeadlineExceeded, $"the node made no progress for {timings.SnapshotTimeout.TotalSeconds} s"));
+            var reason = $"the node made no progress for {timings.SnapshotTimeout.TotalSeconds} s";
+            throw new RpcException(new Status(StatusCode.DeadlineExceeded, reason));
         }
+
+        void RestartTimeout() => timeout.CancelAfter(timings.SnapshotTimeout);
+
+        bool HasTimedOut() => timeout.IsCancellationRequested && !cancellationToken.IsCancellationRequested;
     }
 
     /// <summary>Writes a snapshot until it is complete or the call ends. If the peer refuses it, the response says why.</summary>
@@ -196,21 +220,22 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
     private async Task<TResponse> CallAsync<TResponse>(
         Func<CallOptions, AsyncUnaryCall<TResponse>> call, TimeSpan deadline, CancellationToken cancellationToken)
     {
-        using var activeCall = call(CreateCallOptions(deadline, cancellationToken));
+        var metadata = GetCallerMetadata().Metadata;
+        var expiresAt = time.GetUtcNow() + deadline;
+        using var activeCall = call(new CallOptions(metadata, expiresAt.UtcDateTime, cancellationToken));
         return await activeCall.ResponseAsync;
     }
 
-    // A stream's metadata is fixed when it opens. If the metadata has changed since then, replace the stream once it is
-    // idle.
     private AppendStream GetOrOpenStream()
     {
         lock (streamLock)
         {
             var callerMetadata = GetCallerMetadata();
-            if (stream is null or { HasFailed: true } || IsStreamOutdatedAndIdle(callerMetadata))
+            if (stream is null || ShouldReplace(stream, callerMetadata))
             {
                 stream?.Dispose();
-                stream = new AppendStream(controlClient.StreamEntries(new CallOptions(callerMetadata.Metadata)), timings.AppendTimeout, time);
+                var call = controlClient.StreamEntries(new CallOptions(callerMetadata.Metadata));
+                stream = new AppendStream(call, timings.AppendTimeout, time);
                 streamMetadata = callerMetadata;
             }
 
@@ -218,18 +243,24 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
         }
     }
 
-    private bool IsStreamOutdatedAndIdle(CallerMetadata callerMetadata) =>
-        streamMetadata != callerMetadata && stream!.IsIdle;
+    private bool ShouldReplace(AppendStream currentStream, CallerMetadata callerMetadata)
+    {
+        if (currentStream.HasFailed)
+        {
+            return true;
+        }
 
-    private CallOptions CreateCallOptions(TimeSpan deadline, CancellationToken cancellationToken) =>
-        new(GetCallerMetadata().Metadata, (time.GetUtcNow() + deadline).UtcDateTime, cancellationToken);
+        // A stream's metadata is fixed when it opens. Replacing a busy stream would fail its unanswered appends.
+        var hasOutdatedMetadata = streamMetadata != callerMetadata;
+        return hasOutdatedMetadata && currentStream.IsIdle;
+    }
 
     // The metadata is cached, because there may be thousands of calls per second.
     private CallerMetadata GetCallerMetadata()
     {
         var caller = local.CreateCallerFor(peer);
         var cached = Volatile.Read(ref cachedMetadata);
-        if (cached?.Caller != caller)
+        if (cached is null || cached.Caller != caller)
         {
             cached = new CallerMetadata(caller, PeerMetadata.Write(caller));
             Volatile.Write(ref cachedMetadata, cached);

@@ -18,21 +18,22 @@ internal static class PeerConnection
         Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? dial = null)
     {
         var url = configureTls is null ? $"http://{address}" : $"https://{address}";
+
+        // After any error status, connect anew, because stale DNS may have led to the wrong server. A wrong node
+        // answers FAILED_PRECONDITION, but an unrelated server may answer with any status.
+        var handler = new ReconnectingHandler(
+            createHandler: () => CreateHandler(nodeId, timings, configureTls, dial),
+            isSuspicious: status => status != StatusCode.OK,
+            probe: (client, cancellationToken) => ReachesNodeAsync(client, url, nodeId, cancellationToken),
+            MinReconnectInterval,
+            TimeProvider.System);
         return GrpcChannel.ForAddress(url, new GrpcChannelOptions
         {
             MaxReceiveMessageSize = null,
             MaxSendMessageSize = null,
             MaxRetryAttempts = 1,
             DisposeHttpClient = true,
-
-            // After any error status, connect anew, because stale DNS may have led to the wrong server. A wrong node
-            // answers FAILED_PRECONDITION, but an unrelated server may answer with any status.
-            HttpHandler = new ReconnectingHandler(
-                () => CreateHandler(nodeId, timings, configureTls, dial),
-                status => status != StatusCode.OK,
-                (client, cancellationToken) => ReachesNodeAsync(client, url, nodeId, cancellationToken),
-                MinReconnectInterval,
-                TimeProvider.System),
+            HttpHandler = handler,
         });
     }
 
@@ -41,21 +42,25 @@ internal static class PeerConnection
     private static async Task<bool> ReachesNodeAsync(HttpClient client, string url, ulong nodeId, CancellationToken cancellationToken)
     {
         using var channel = GrpcChannel.ForAddress(url, new GrpcChannelOptions { HttpClient = client });
-        var response = await new PeerService.PeerServiceClient(channel).HelloAsync(new HelloRequest(), cancellationToken: cancellationToken);
+        var peer = new PeerService.PeerServiceClient(channel);
+        var response = await peer.HelloAsync(new HelloRequest(), cancellationToken: cancellationToken);
         return response.Receiver?.NodeId == nodeId;
     }
 
     private static SocketsHttpHandler CreateHandler(
         ulong nodeId, RaftTimings timings, Action<SocketsHttpHandler, ulong>? configureTls, Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? dial)
     {
+        dial ??= Dialer.DialAsync;
+
+        // Plain text needs no timeout in the handler, because ConnectAsync has its own. With TLS, twice that time is
+        // allowed, to cover the handshake too.
+        var usesTls = configureTls is not null;
+        var handlerTimeout = usesTls ? timings.ConnectTimeout * 2 : Timeout.InfiniteTimeSpan;
         var handler = new SocketsHttpHandler
         {
             ConnectCallback = (context, cancellationToken) =>
-                ConnectAsync(dial ?? Dialer.DialAsync, context.DnsEndPoint, timings.ConnectTimeout, cancellationToken),
-
-            // Plain text needs no timeout here, because ConnectAsync has its own. With TLS, twice that time is allowed,
-            // to cover the handshake too.
-            ConnectTimeout = configureTls is null ? Timeout.InfiniteTimeSpan : timings.ConnectTimeout * 2,
+                ConnectAsync(dial, context.DnsEndPoint, timings.ConnectTimeout, cancellationToken),
+            ConnectTimeout = handlerTimeout,
             EnableMultipleHttp2Connections = false,
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
             KeepAlivePingDelay = timings.KeepAlivePingInterval,

@@ -4,9 +4,8 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Sends a candidate's pre-vote and vote requests to this member. If a majority agrees before this member answers,
-/// the response is null and counts as a rejection. The caller's token ends only the wait, and the call keeps running.
-/// A member without a channel is the candidate itself, and always grants the request.
+/// Sends a candidate's pre-vote and vote requests to this member. A member without a channel is the candidate itself.
+/// The caller's token ends only the wait for the answer, and the call keeps running.
 /// </summary>
 internal sealed partial class PeerMember
 {
@@ -16,20 +15,23 @@ internal sealed partial class PeerMember
         var request = engine.CreateVoteRequest(term, lastLogIndex, lastLogTerm);
         var response = await engine.VoteRounds.RequestVoteAsync(
             Id, term, isPreVote: true,
-            deadline => Channel is null
-                ? Task.FromResult(new PreVoteResponse { Term = term, Outcome = PreVoteOutcome.Accepted })
-                : CallMemberAsync(linkedToken => Channel.PreVoteAsync(request, deadline, linkedToken), CancellationToken.None),
-            vote => vote.Outcome is PreVoteOutcome.Accepted,
+            sendRequest: deadline => SendPreVoteAsync(request, term, deadline),
+            isGranted: vote => vote.Outcome is PreVoteOutcome.Accepted,
             cancellationToken);
+        if (response is null)
+        {
+            // A majority agreed before this member answered, so its answer no longer matters.
+            return new Result<PreVoteResult> { Term = term, Value = PreVoteResult.RejectedByFollower };
+        }
 
         // A pre-vote asks about an election in term + 1. A member whose term is even higher refuses every pre-vote
         // until this node adopts that term. DotNext ignores the term in the response, so adopt it here.
-        if (response?.Term > term + 1)
+        if (response.Term > term + 1)
         {
             await engine.EnterTermAsync(Id, response.Term, cancellationToken);
         }
 
-        return new Result<PreVoteResult> { Term = response?.Term ?? term, Value = ToPreVoteResult(response?.Outcome) };
+        return new Result<PreVoteResult> { Term = response.Term, Value = ToPreVoteResult(response.Outcome) };
     }
 
     /// <inheritdoc />
@@ -43,15 +45,39 @@ internal sealed partial class PeerMember
         var request = engine.CreateVoteRequest(term, lastLogIndex, lastLogTerm);
         var response = await engine.VoteRounds.RequestVoteAsync(
             Id, term, isPreVote: false,
-            deadline => Channel is null
-                ? Task.FromResult(new VoteResponse { Term = term, Granted = true })
-                : CallMemberAsync(linkedToken => Channel.VoteAsync(request, deadline, linkedToken), CancellationToken.None),
-            vote => vote.Granted,
+            sendRequest: deadline => SendVoteAsync(request, term, deadline),
+            isGranted: vote => vote.Granted,
             cancellationToken);
-        return new Result<bool> { Term = response?.Term ?? term, Value = response is { Granted: true } };
+        if (response is null)
+        {
+            // A majority agreed before this member answered, so its answer no longer matters.
+            return new Result<bool> { Term = term, Value = false };
+        }
+
+        return new Result<bool> { Term = response.Term, Value = response.Granted };
     }
 
-    private static PreVoteResult ToPreVoteResult(PreVoteOutcome? outcome) => outcome switch
+    private Task<PreVoteResponse> SendPreVoteAsync(VoteRequest request, long term, TimeSpan deadline)
+    {
+        if (Channel is null)
+        {
+            return Task.FromResult(new PreVoteResponse { Term = term, Outcome = PreVoteOutcome.Accepted });
+        }
+
+        return CallMemberAsync(token => Channel.PreVoteAsync(request, deadline, token), CancellationToken.None);
+    }
+
+    private Task<VoteResponse> SendVoteAsync(VoteRequest request, long term, TimeSpan deadline)
+    {
+        if (Channel is null)
+        {
+            return Task.FromResult(new VoteResponse { Term = term, Granted = true });
+        }
+
+        return CallMemberAsync(token => Channel.VoteAsync(request, deadline, token), CancellationToken.None);
+    }
+
+    private static PreVoteResult ToPreVoteResult(PreVoteOutcome outcome) => outcome switch
     {
         PreVoteOutcome.Accepted => PreVoteResult.Accepted,
         PreVoteOutcome.RejectedByLeader => PreVoteResult.RejectedByLeader,

@@ -23,8 +23,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     // In each replication round, DotNext waits until a majority has responded, and commits the median index of those
     // responses. A response is partial if it acknowledges only some of the round's entries. This happens when the
     // member was sent a snapshot, or only part of a long list of entries. If the cluster has more members than this
-    // limit, it is not safe to count partial responses towards a commit. Of the two successful results, only
-    // ReplicatedWithLeaderTerm counts towards a commit; Replicated does not.
+    // limit, it is not safe to count partial responses towards a commit.
     private const int MaxMembersForPartialResponses = 3;
 
     private readonly RaftEngine engine;
@@ -33,11 +32,16 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     private readonly AppendSender? appendSender;
     private readonly SnapshotSender? snapshotSender;
     private readonly RequestCoalescer<long?>? termRequests;
+
     private readonly LogRetention retention;
     private readonly PeerStatus status;
     private readonly KeyValuePair<string, object?> peerTag;
     private readonly CancellationTokenSource lifetime = new();
+
+    // Every call through CallMemberAsync is linked to this source. CancelPendingRequestsAsync cancels and replaces it.
     private CancellationTokenSource pendingRequestsCancellation = new();
+
+    // Holds the index at which the next round starts. DotNext changes it through the reference that State returns.
     private IRaftClusterMember.ReplicationState replicationState;
     private volatile bool isRemoved;
 
@@ -104,7 +108,15 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     /// Asks the member for its current term, or returns null if it does not answer. Concurrent callers share one
     /// request, so a member that hangs has only one pending request at a time.
     /// </summary>
-    public Task<long?> RequestTermAsync() => termRequests?.JoinAsync(CancellationToken.None) ?? Task.FromResult<long?>(engine.AuditTrail.Term);
+    public Task<long?> RequestTermAsync()
+    {
+        if (termRequests is null)
+        {
+            return Task.FromResult<long?>(engine.AuditTrail.Term); // The member is this node itself.
+        }
+
+        return termRequests.JoinAsync(CancellationToken.None);
+    }
 
     /// <summary>Records that a committed member list has dropped this member, or given it another address.</summary>
     public void MarkAsRemoved() => isRemoved = true;
@@ -127,37 +139,15 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     {
         get
         {
-            // By default, DotNext's first round starts after the new leader's first entry. No member has that entry
-            // yet, so every member would refuse the round. Start at an earlier entry instead.
-            // A match index of 0 means that the member has acknowledged no entry of this term yet.
             var term = engine.LeadershipTerm;
-            var (dotNextStartIndex, startIndex) = engine.FirstRound;
-            if (replicationState.NextIndex == dotNextStartIndex && appendSender?.GetMatchIndex(term) == 0)
-            {
-                replicationState.NextIndex = startIndex;
-            }
-
-            // Skip the entries that were already delivered. If a follower is far behind, a round sends only part of the
-            // missing entries, and our own ReplicationPipeline sends the rest. Without the skip, the follower's
-            // response would be partial in every round, so the round would wait for other nodes, even unresponsive
-            // ones. After the member refuses an append, GetSentIndex returns null. Nothing is skipped then, so DotNext
-            // can go back in the log as far as it needs to.
-            if (engine.Members.Count > MaxMembersForPartialResponses && appendSender?.GetSentIndex(term) is { } sentIndex)
-            {
-                replicationState.NextIndex = Math.Max(
-                    replicationState.NextIndex,
-                    Math.Min(sentIndex, appendSender.GetMatchIndex(term)) + 1);
-            }
-
-            // If the member has just installed a snapshot that is no longer the newest, continue after that snapshot.
-            if (snapshotSender?.OutdatedIndex is { } installedIndex && installedIndex > 0)
-            {
-                replicationState.NextIndex = Math.Max(replicationState.NextIndex, installedIndex + 1);
-            }
-
+            StartFirstRoundEarlier(term);
+            SkipDeliveredEntries(term);
+            SkipOlderInstalledSnapshot();
             return ref replicationState;
         }
     }
+
+    private bool CanCountPartialResponses => engine.Members.Count <= MaxMembersForPartialResponses;
 
     /// <inheritdoc />
     public async Task<Result<ReplicationStatus>> AppendEntriesAsync<TEntry, TList>(
@@ -170,15 +160,22 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
             return CreateResult(term, HeartbeatResult.ReplicatedWithLeaderTerm, prevLogIndex + entries.Count);
         }
 
-        snapshotSender!.ForgetOutdatedIndex();
+        snapshotSender!.ForgetOlderInstalledIndex();
         try
         {
             var result = await CallMemberAsync(
-                linkedToken => appendSender.SendAsync<TEntry, TList>(term, entries, prevLogIndex, prevLogTerm, commitIndex, linkedToken), cancellationToken);
+                linkedToken => appendSender.SendAsync<TEntry, TList>(
+                    term, entries, prevLogIndex, prevLogTerm, commitIndex, linkedToken),
+                cancellationToken);
             var mayBePartialResponse = entries.Count >= INodeLog.MaxEntriesPerRead;
-            return mayBePartialResponse
-                ? result with { Value = result.Value with { Result = ExcludeFromCommit(result.Value.Result) } }
-                : result;
+            if (!mayBePartialResponse)
+            {
+                return result;
+            }
+
+            var outcome = GetOutcomeOfPartialResponse(result.Value.Result);
+            var partialStatus = result.Value with { Result = outcome };
+            return result with { Value = partialStatus };
         }
         catch (MemberUnavailableException) when (isRemoved)
         {
@@ -199,12 +196,12 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         }
 
         var snapshotTerm = snapshot.Term;
-        var members = await configuration.ToByteArrayAsync(null, cancellationToken);
+        var members = await configuration.ToByteArrayAsync(allocator: null, cancellationToken);
         var result = await CallMemberAsync(
             linkedToken => snapshotSender.SendAsync(
                 term, snapshotIndex, snapshotTerm, members, configurationVersion, linkedToken, lifetime.Token),
             cancellationToken);
-        return result with { Value = ExcludeFromCommit(result.Value) };
+        return result with { Value = GetOutcomeOfPartialResponse(result.Value) };
     }
 
     /// <inheritdoc />
@@ -221,9 +218,16 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     }
 
     /// <inheritdoc />
-    public async Task<bool> ResignAsync(CancellationToken cancellationToken) => Channel is null
-        ? await engine.GiveUpLeadershipAsync(cancellationToken)
-        : (await CallMemberAsync(Channel.ResignAsync, cancellationToken)).Resigned;
+    public async Task<bool> ResignAsync(CancellationToken cancellationToken)
+    {
+        if (Channel is null)
+        {
+            return await engine.GiveUpLeadershipAsync(cancellationToken);
+        }
+
+        var response = await CallMemberAsync(Channel.ResignAsync, cancellationToken);
+        return response.Resigned;
+    }
 
     /// <inheritdoc />
     public ValueTask CancelPendingRequestsAsync()
@@ -252,6 +256,52 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         base.Dispose(disposing);
     }
 
+    // By default, DotNext's first round starts after the new leader's first entry. No member has that entry yet, so
+    // every member would refuse the round.
+    private void StartFirstRoundEarlier(long term)
+    {
+        var (dotNextStartIndex, startIndex) = engine.FirstRound;
+        if (appendSender is null || replicationState.NextIndex != dotNextStartIndex)
+        {
+            return;
+        }
+
+        var hasAcknowledgedEntryOfTerm = appendSender.GetMatchIndex(term) != 0;
+        if (!hasAcknowledgedEntryOfTerm)
+        {
+            replicationState.NextIndex = startIndex;
+        }
+    }
+
+    // If a follower is far behind, a round sends only part of the missing entries, and our own ReplicationPipeline
+    // sends the rest. Without the skip, the follower's response would be partial in every round. If such responses do
+    // not count, each round would then wait for other nodes, even unresponsive ones.
+    private void SkipDeliveredEntries(long term)
+    {
+        if (CanCountPartialResponses || appendSender is null)
+        {
+            return;
+        }
+
+        if (appendSender.GetSentIndex(term) is not { } sentIndex)
+        {
+            // The member's log may differ, as after a refused append. Let DotNext go back as far as it needs to.
+            return;
+        }
+
+        var deliveredIndex = Math.Min(sentIndex, appendSender.GetMatchIndex(term));
+        replicationState.NextIndex = Math.Max(replicationState.NextIndex, deliveredIndex + 1);
+    }
+
+    // If the member has just installed a snapshot that is no longer the newest, continue after that snapshot.
+    private void SkipOlderInstalledSnapshot()
+    {
+        if (snapshotSender?.OlderInstalledIndex is { } installedIndex)
+        {
+            replicationState.NextIndex = Math.Max(replicationState.NextIndex, installedIndex + 1);
+        }
+    }
+
     // Returns the index after which the leader should keep its log for this member; null to keep nothing for it.
     private long? GetRetainedIndex()
     {
@@ -278,11 +328,17 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         }
     }
 
-    // Keeps DotNext from counting a partial response towards a commit. The pipeline counts it instead.
-    private HeartbeatResult ExcludeFromCommit(HeartbeatResult result) =>
-        result is HeartbeatResult.ReplicatedWithLeaderTerm && engine.Members.Count > MaxMembersForPartialResponses
-            ? HeartbeatResult.Replicated
-            : result;
+    private HeartbeatResult GetOutcomeOfPartialResponse(HeartbeatResult outcome)
+    {
+        var countsTowardsCommit = outcome is HeartbeatResult.ReplicatedWithLeaderTerm;
+        if (countsTowardsCommit && !CanCountPartialResponses)
+        {
+            // DotNext takes Replicated as a success that commits nothing. The pipeline counts the response instead.
+            return HeartbeatResult.Replicated;
+        }
+
+        return outcome;
+    }
 
     private static Result<ReplicationStatus> CreateResult(long term, HeartbeatResult result, long lastIndex) =>
         new() { Term = term, Value = new ReplicationStatus { Result = result, LastIndex = lastIndex } };
@@ -291,8 +347,9 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     {
         try
         {
-            using var linkedToken = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, Volatile.Read(ref pendingRequestsCancellation).Token);
-            var response = await call(linkedToken.Token);
+            var pendingRequestsToken = Volatile.Read(ref pendingRequestsCancellation).Token;
+            using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, pendingRequestsToken);
+            var response = await call(linked.Token);
             status.RecordSuccess();
             return response;
         }
@@ -303,7 +360,8 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
             cancellationToken.ThrowIfCancellationRequested();
             status.RecordFailure(e);
             ReplicationMetrics.PeerFailures.Add(1, peerTag);
-            throw new MemberUnavailableException(this, e is RpcException rpc ? rpc.Status.Detail : e.Message, e);
+            var reason = e is RpcException rpc ? rpc.Status.Detail : e.Message;
+            throw new MemberUnavailableException(this, reason, e);
         }
     }
 }

@@ -24,18 +24,17 @@ internal static class PeerMetadata
     /// <exception cref="RpcException">INVALID_ARGUMENT: the metadata is missing or malformed.</exception>
     public static PeerCaller Read(Metadata metadata)
     {
-        var cluster = SplitValue(metadata, ClusterKey, 2);
-        var from = SplitValue(metadata, FromKey, 3);
-        var to = SplitValue(metadata, ToKey, 2);
-        if (ulong.TryParse(cluster[0], NumberStyles.None, CultureInfo.InvariantCulture, out var clusterNumber)
-            && TryParseNode(from, out var fromNode, out var fromIncarnation)
-            && long.TryParse(from[2], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var membersVersion)
-            && TryParseNode(to, out var toNode, out var toIncarnation))
-        {
-            return new PeerCaller(clusterNumber, cluster[1], fromNode, fromIncarnation, membersVersion, toNode, toIncarnation);
-        }
-
-        throw CreateInvalidMetadataError($"'{ClusterKey}', '{FromKey}' or '{ToKey}' is malformed");
+        var cluster = SplitValue(metadata, ClusterKey, count: 2);
+        var from = SplitValue(metadata, FromKey, count: 3);
+        var to = SplitValue(metadata, ToKey, count: 2);
+        return new PeerCaller(
+            ClusterNumber: ParseUnsigned(cluster[0]),
+            ClusterUid: cluster[1],
+            FromNodeId: ParseUnsigned(from[0]),
+            FromIncarnation: ParseIncarnation(from[1]),
+            MembersVersion: ParseSigned(from[2]),
+            ToNodeId: ParseUnsigned(to[0]),
+            ToIncarnation: ParseIncarnation(to[1]));
     }
 
     private static string[] SplitValue(Metadata metadata, string key, int count)
@@ -44,12 +43,21 @@ internal static class PeerMetadata
         return parts.Length == count ? parts : throw CreateInvalidMetadataError($"'{key}' is missing or malformed");
     }
 
-    private static bool TryParseNode(string[] parts, out ulong node, out Guid incarnation)
-    {
-        incarnation = default;
-        return ulong.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out node)
-            && Guid.TryParseExact(parts[1], "N", out incarnation);
-    }
+    private static ulong ParseUnsigned(string text) =>
+        ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : throw CreateMalformedPartError();
+
+    private static Guid ParseIncarnation(string text) =>
+        Guid.TryParseExact(text, "N", out var incarnation) ? incarnation : throw CreateMalformedPartError();
+
+    private static long ParseSigned(string text) =>
+        long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : throw CreateMalformedPartError();
+
+    private static RpcException CreateMalformedPartError() =>
+        CreateInvalidMetadataError($"'{ClusterKey}', '{FromKey}' or '{ToKey}' is malformed");
 
     private static RpcException CreateInvalidMetadataError(string problem) =>
         new(new Status(StatusCode.InvalidArgument, $"this is the peer port, and the call's metadata {problem}"));

@@ -19,7 +19,12 @@ internal static class PeerRequestValidator
         RequireRange("term", request.Term, 0, MaxIndexOrTerm);
         RequireRange("last_index", request.LastIndex, 0, MaxIndexOrTerm);
         RequireRange("last_term", request.LastTerm, 0, request.Term);
-        RequireValidConfiguration(request.ConfigurationVersion, request.Configuration.Span, isRequired: request.ConfigurationVersion > 0);
+        RequireRange("configuration_version", request.ConfigurationVersion, 0, MaxIndexOrTerm);
+        var carriesMemberList = request.ConfigurationVersion > 0;
+        if (carriesMemberList)
+        {
+            RequireValidConfiguration(request.Configuration.Span);
+        }
     }
 
     /// <summary>Checks a request to append entries.</summary>
@@ -31,15 +36,15 @@ internal static class PeerRequestValidator
         RequireRange("prev_term", request.PrevTerm, 0, request.Term);
         RequireRange("commit_index", request.CommitIndex, 0, MaxIndexOrTerm);
         RequireRange("sequence", request.Sequence, 1, long.MaxValue);
-        var term = request.PrevTerm;
+        var previousTerm = request.PrevTerm;
         for (var i = 0; i < request.Entries.Count; i++)
         {
             var entry = request.Entries[i];
-            RequireRange($"entries[{i}].term", entry.Term, term, request.Term);
-            term = entry.Term;
+            RequireRange($"entries[{i}].term", entry.Term, min: previousTerm, max: request.Term);
+            previousTerm = entry.Term;
             if (entry.IsConfiguration && !entry.Data.IsEmpty)
             {
-                RequireValidMemberList($"entries[{i}].data", entry.Data.Span);
+                RequireDecodableMemberList($"entries[{i}].data", entry.Data.Span);
             }
         }
     }
@@ -52,7 +57,8 @@ internal static class PeerRequestValidator
         RequireRange("snapshot_index", header.SnapshotIndex, 1, MaxIndexOrTerm);
         RequireRange("snapshot_term", header.SnapshotTerm, 0, header.Term);
         RequireRange("length", header.Length, SnapshotFileHeader.Size, maxSnapshotBytes);
-        RequireValidConfiguration(header.ConfigurationVersion, header.Configuration.Span, isRequired: true);
+        RequireRange("configuration_version", header.ConfigurationVersion, 0, MaxIndexOrTerm);
+        RequireValidConfiguration(header.Configuration.Span);
     }
 
     /// <summary>Creates an INVALID_ARGUMENT error with a reason.</summary>
@@ -66,17 +72,13 @@ internal static class PeerRequestValidator
         }
     }
 
-    private static void RequireValidConfiguration(long version, ReadOnlySpan<byte> members, bool isRequired)
+    private static void RequireValidConfiguration(ReadOnlySpan<byte> members)
     {
-        RequireRange("configuration_version", version, 0, MaxIndexOrTerm);
-        if (isRequired)
-        {
-            RequireRange("configuration length", members.Length, 1, MaxConfigurationBytes);
-            RequireValidMemberList("configuration", members);
-        }
+        RequireRange("configuration length", members.Length, 1, MaxConfigurationBytes);
+        RequireDecodableMemberList("configuration", members);
     }
 
-    private static void RequireValidMemberList(string field, ReadOnlySpan<byte> bytes)
+    private static void RequireDecodableMemberList(string field, ReadOnlySpan<byte> bytes)
     {
         try
         {

@@ -21,7 +21,8 @@ internal sealed class PeerServer(
     {
         unknownCallers.ReportIfUnknown(request.Sender, context.Peer);
         var members = local.Members;
-        var response = new HelloResponse { Receiver = local.CreateNodeIdentity(HasNoRaftState), MembersVersion = members.Version };
+        var identity = local.CreateNodeIdentity(isEmpty: HasNoRaftState);
+        var response = new HelloResponse { Receiver = identity, MembersVersion = members.Version };
         foreach (var member in members.SortedMembers)
         {
             response.KnownIncarnations[member.NodeId] = member.Incarnation.ToString("N");
@@ -34,26 +35,23 @@ internal sealed class PeerServer(
     public override async Task<PreVoteResponse> PreVote(VoteRequest request, ServerCallContext context)
     {
         RequireServing();
-        var caller = await RequireMemberAsync(request, context);
+        var caller = await AdoptNewerListAndRequireMemberAsync(request, context);
         elections.AllowVoteIfTransferRequested(request);
         var result = await FailIfStoppingAsync(engine.HandlePreVoteAsync(caller, request, context.CancellationToken));
-        return new PreVoteResponse
+        var outcome = result.Value switch
         {
-            Term = result.Term,
-            Outcome = result.Value switch
-            {
-                PreVoteResult.Accepted => PreVoteOutcome.Accepted,
-                PreVoteResult.RejectedByLeader => PreVoteOutcome.RejectedByLeader,
-                _ => PreVoteOutcome.RejectedByFollower,
-            },
+            PreVoteResult.Accepted => PreVoteOutcome.Accepted,
+            PreVoteResult.RejectedByLeader => PreVoteOutcome.RejectedByLeader,
+            _ => PreVoteOutcome.RejectedByFollower,
         };
+        return new PreVoteResponse { Term = result.Term, Outcome = outcome };
     }
 
     /// <inheritdoc />
     public override async Task<VoteResponse> Vote(VoteRequest request, ServerCallContext context)
     {
         RequireServing();
-        var caller = await RequireMemberAsync(request, context);
+        var caller = await AdoptNewerListAndRequireMemberAsync(request, context);
         elections.AllowVoteIfTransferRequested(request);
         var result = await FailIfStoppingAsync(engine.HandleVoteAsync(caller, request, context.CancellationToken));
         return new VoteResponse { Term = result.Term, Granted = result.Value };
@@ -63,7 +61,8 @@ internal sealed class PeerServer(
     public override async Task<AppendEntriesResponse> AppendEntries(AppendEntriesRequest request, ServerCallContext context)
     {
         RequireServing();
-        return await ReceiveAppendAsync(request, guard.RequireLeader(context), context.CancellationToken);
+        var leader = guard.RequireLeader(context);
+        return await ReceiveAppendAsync(request, leader, context.CancellationToken);
     }
 
     /// <inheritdoc />
@@ -74,6 +73,15 @@ internal sealed class PeerServer(
         RequireServing();
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, engine.Lifetime);
         AppendEntriesRequest? lastRequest = null;
+
+        Task<AppendEntriesResponse> AppendAsync(AppendEntriesRequest request)
+        {
+            RequireServing();
+            var leader = guard.RequireLeader(context);
+            lastRequest = request;
+            return ReceiveAppendAsync(request, leader, context.CancellationToken);
+        }
+
         try
         {
             await AppendStreamReceiver.RunAsync(requestStream, responseStream, AppendAsync, linked.Token);
@@ -86,16 +94,9 @@ internal sealed class PeerServer(
         {
             if (lastRequest is not null)
             {
+                // The stream may have ended because the leader's process is gone.
                 earlyElection.OnStreamEnded(lastRequest.Term, lastRequest.Sequence);
             }
-        }
-
-        Task<AppendEntriesResponse> AppendAsync(AppendEntriesRequest request)
-        {
-            RequireServing();
-            var leader = guard.RequireLeader(context);
-            lastRequest = request;
-            return ReceiveAppendAsync(request, leader, context.CancellationToken);
         }
     }
 
@@ -104,7 +105,8 @@ internal sealed class PeerServer(
         IAsyncStreamReader<InstallSnapshotRequest> requestStream, ServerCallContext context)
     {
         RequireServing();
-        return snapshotReceiver.ReceiveAsync(requestStream, guard.RequireLeader(context), context.CancellationToken);
+        var leader = guard.RequireLeader(context);
+        return snapshotReceiver.ReceiveAsync(requestStream, leader, context.CancellationToken);
     }
 
     /// <inheritdoc />
@@ -164,7 +166,8 @@ internal sealed class PeerServer(
     {
         RequireServing();
         _ = guard.RequireMember(context);
-        return (handlers.CompareState ?? throw CreateNotServingError())(request, context);
+        var handler = handlers.CompareState ?? throw CreateNotServingError();
+        return handler(request, context);
     }
 
     /// <inheritdoc />
@@ -183,14 +186,16 @@ internal sealed class PeerServer(
     {
         RequireServing();
         _ = guard.RequireMember(context);
-        return (handlers.ChangeMembers ?? throw CreateNotServingError())(request, context.CancellationToken);
+        var handler = handlers.ChangeMembers ?? throw CreateNotServingError();
+        return handler(request, context.CancellationToken);
     }
 
     /// <inheritdoc />
     public override Task<DescribeResponse> Describe(DescribeRequest request, ServerCallContext context)
     {
         guard.RequireExpectedRecipient(context);
-        return Task.FromResult((handlers.Describe ?? throw CreateNotServingError())());
+        var handler = handlers.Describe ?? throw CreateNotServingError();
+        return Task.FromResult(handler());
     }
 
     private bool HasNoRaftState => local.Members.Count == 0 && engine.AuditTrail is { LastEntryIndex: 0, Term: 0 };
@@ -204,12 +209,13 @@ internal sealed class PeerServer(
 
     // This node may have just been added to the cluster without knowing it yet. So if the candidate has a newer member
     // list, adopt that list first. Otherwise an election that needs this node's vote could never succeed.
-    private async Task<PeerCaller> RequireMemberAsync(VoteRequest request, ServerCallContext context)
+    private async Task<PeerCaller> AdoptNewerListAndRequireMemberAsync(
+        VoteRequest request, ServerCallContext context)
     {
         PeerRequestValidator.Validate(request);
 
-        // Version 0 means that the request carries no list. The local version is negative while this node has no list.
-        if (request.ConfigurationVersion > Math.Max(0, local.Members.Version))
+        var carriesMemberList = request.ConfigurationVersion > 0;
+        if (carriesMemberList && request.ConfigurationVersion > local.Members.Version)
         {
             guard.RequireExpectedRecipient(context);
             var candidateMembers = MemberConfiguration.Decode(request.Configuration.Span, "the candidate's member list");
@@ -250,6 +256,9 @@ internal sealed class PeerServer(
     }
 
     // CopyReason is set if this process stays out of Raft because it runs on a copy of a running node's data directory.
-    private RpcException CreateNotServingError() => new(new Status(
-        StatusCode.Unavailable, local.CopyReason ?? $"node {local.Identity.NodeId} is starting or stopping"));
+    private RpcException CreateNotServingError()
+    {
+        var reason = local.CopyReason ?? $"node {local.Identity.NodeId} is starting or stopping";
+        return new RpcException(new Status(StatusCode.Unavailable, reason));
+    }
 }

@@ -17,7 +17,8 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
     /// <summary>Records that the peer answered a call.</summary>
     public void RecordSuccess()
     {
-        if (TryChangeStatus(ClusterMemberStatus.Available))
+        var previousStatus = ExchangeStatus(ClusterMemberStatus.Available);
+        if (previousStatus != ClusterMemberStatus.Available)
         {
             TransportLog.PeerAnswers(logger, peer.NodeId, peer.Address);
         }
@@ -26,17 +27,29 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
     /// <summary>Records that a call failed.</summary>
     public void RecordFailure(Exception failure)
     {
-        var hasChanged = TryChangeStatus(ClusterMemberStatus.Unavailable);
+        var previousStatus = ExchangeStatus(ClusterMemberStatus.Unavailable);
         if (failure is RpcException { StatusCode: StatusCode.FailedPrecondition } refusal)
         {
-            if (Interlocked.Exchange(ref lastRefusal, refusal.Status.Detail) != refusal.Status.Detail)
-            {
-                TransportLog.PeerRefuses(logger, peer.NodeId, peer.Address, refusal.Status.Detail);
-            }
+            LogRefusalIfNew(refusal.Status.Detail);
+            return;
         }
-        else if (hasChanged && failure is not OperationCanceledException)
+
+        var hasChanged = previousStatus != ClusterMemberStatus.Unavailable;
+        if (hasChanged && failure is not OperationCanceledException)
         {
             TransportLog.PeerSilent(logger, peer.NodeId, peer.Address, Describe(failure));
+        }
+    }
+
+    private ClusterMemberStatus ExchangeStatus(ClusterMemberStatus newStatus) =>
+        (ClusterMemberStatus)Interlocked.Exchange(ref current, (int)newStatus);
+
+    private void LogRefusalIfNew(string reason)
+    {
+        var previousReason = Interlocked.Exchange(ref lastRefusal, reason);
+        if (reason != previousReason)
+        {
+            TransportLog.PeerRefuses(logger, peer.NodeId, peer.Address, reason);
         }
     }
 
@@ -49,6 +62,4 @@ internal sealed class PeerStatus(PeerIdentity peer, ILogger logger)
 
         return PeerCallFailure.FindMisconfiguration(rpc) ?? $"{rpc.StatusCode}: {rpc.Status.Detail}";
     }
-
-    private bool TryChangeStatus(ClusterMemberStatus newStatus) => Interlocked.Exchange(ref current, (int)newStatus) != (int)newStatus;
 }

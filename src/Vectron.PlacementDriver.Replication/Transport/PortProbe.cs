@@ -28,12 +28,14 @@ internal sealed class PortProbe(ReplicationOptions options, TimeProvider time)
             // and then drop it. Only such a drop leads to another attempt.
             for (var attempt = 0; attempt < MaxConnections; attempt++)
             {
-                if (await KeepsConnectionAsync(address, linked.Token))
+                var isKeptOpen = await KeepsConnectionAsync(address, linked.Token); // Throws if it is refused.
+                if (isKeptOpen)
                 {
-                    break;
+                    return false;
                 }
             }
 
+            // Every connection was dropped, but none was refused.
             return false;
         }
         catch (SocketException failure)
@@ -60,18 +62,19 @@ internal sealed class PortProbe(ReplicationOptions options, TimeProvider time)
         }
     }
 
-    // A read returns 0 bytes if the peer closes the connection. Data, or silence for a whole heartbeat interval, shows
-    // that the connection is open.
     private async Task<bool> StaysOpenAsync(Stream connection, CancellationToken cancellationToken)
     {
         using var wait = new CancellationTokenSource(options.Timings.HeartbeatInterval, time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, wait.Token);
         try
         {
-            return await connection.ReadAsync(new byte[1], linked.Token) > 0;
+            // A read returns 0 bytes if the peer closes the connection.
+            var bytesRead = await connection.ReadAsync(new byte[1], linked.Token);
+            return bytesRead > 0;
         }
         catch (OperationCanceledException) when (wait.IsCancellationRequested)
         {
+            // The connection is still open after a whole heartbeat interval.
             return true;
         }
     }

@@ -11,6 +11,8 @@ internal sealed class SnapshotReceiver(
     RaftEngine engine, AppendGate gate, SnapshotStore snapshots, long maxSnapshotBytes, ILogger logger) : IDisposable
 {
     private readonly SemaphoreSlim receiveLock = new(1);
+
+    // Each new transfer replaces this source and cancels the old one, so that the old transfer releases receiveLock.
     private CancellationTokenSource currentTransfer = new();
 
     /// <summary>
@@ -33,11 +35,12 @@ internal sealed class SnapshotReceiver(
         }
 
         var thisTransfer = new CancellationTokenSource();
-        await Interlocked.Exchange(ref currentTransfer, thisTransfer).CancelAsync();
+        var earlierTransfer = Interlocked.Exchange(ref currentTransfer, thisTransfer);
+        await earlierTransfer.CancelAsync();
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, thisTransfer.Token);
         try
         {
-            return await ReceiveAsync(stream, header, caller, linked.Token);
+            return await StoreAndInstallAsync(stream, header, caller, linked.Token);
         }
         catch (OperationCanceledException) when (thisTransfer.IsCancellationRequested)
         {
@@ -48,7 +51,7 @@ internal sealed class SnapshotReceiver(
     /// <inheritdoc />
     public void Dispose() => receiveLock.Dispose();
 
-    private async Task<InstallSnapshotResponse> ReceiveAsync(
+    private async Task<InstallSnapshotResponse> StoreAndInstallAsync(
         IAsyncStreamReader<InstallSnapshotRequest> stream, SnapshotHeader header, PeerCaller caller, CancellationToken cancellationToken)
     {
         await receiveLock.WaitAsync(cancellationToken);
@@ -68,7 +71,9 @@ internal sealed class SnapshotReceiver(
 
     private async Task<SnapshotHeader> ReadHeaderAsync(IAsyncStreamReader<InstallSnapshotRequest> stream, CancellationToken cancellationToken)
     {
-        if (!await stream.MoveNext(cancellationToken) || stream.Current.Header is not { } header)
+        var hasFirstPart = await stream.MoveNext(cancellationToken);
+        var header = hasFirstPart ? stream.Current.Header : null;
+        if (header is null)
         {
             throw PeerRequestValidator.CreateInvalidArgumentError("a snapshot must begin with its header");
         }
@@ -116,8 +121,6 @@ internal sealed class SnapshotReceiver(
         if (!snapshots.HasRoomFor(neededBytes - receivedBytes))
         {
             var reason = $"the disk has no room for the snapshot: installing it needs {neededBytes} bytes in addition to the log. Free some space";
-
-            // Refuse the leader's snapshot.
             TransportLog.SnapshotNotTaken(logger, header.SnapshotIndex, reason);
             throw new RpcException(new Status(StatusCode.ResourceExhausted, reason));
         }
@@ -132,7 +135,8 @@ internal sealed class SnapshotReceiver(
         }
         catch (DataDirectoryException e)
         {
-            throw PeerRequestValidator.CreateInvalidArgumentError(e.MessageWithoutAdvice.Replace(path, "the received snapshot", StringComparison.Ordinal));
+            var reason = e.MessageWithoutAdvice.Replace(path, "the received snapshot", StringComparison.Ordinal);
+            throw PeerRequestValidator.CreateInvalidArgumentError(reason);
         }
 
         if (fileHeader.Index != header.SnapshotIndex || fileHeader.Term != header.SnapshotTerm)

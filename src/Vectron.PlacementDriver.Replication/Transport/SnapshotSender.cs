@@ -18,24 +18,37 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 internal sealed class SnapshotSender(
     PeerIdentity peer, PeerChannel channel, AppendSender appendSender, SnapshotStore snapshots, RaftTimings timings, ILogger logger)
 {
+    private const long NoIndex = 0;
+
     private static readonly TimeSpan DiskFullRetryDelay = TimeSpan.FromSeconds(5);
 
-    private long transferIndex;
-    private long outdatedIndex;
+    // The background transfer, and the index of its snapshot. StartTransfer sets both, and CollectFinishedTransfer
+    // clears the task. The task's result is null if the transfer failed.
     private volatile Task<InstallSnapshotResponse?>? transfer;
+    private long transferIndex;
+
+    // Set by CollectFinishedTransfer, and reset to NoIndex when the next round starts.
+    private long olderInstalledIndex = NoIndex;
 
     /// <summary>Whether a transfer is running.</summary>
     public bool IsSending => transfer is { IsCompleted: false };
 
     /// <summary>
     /// The index of the snapshot that the member has just installed, if the leader wrote a newer snapshot during the
-    /// transfer; otherwise 0. The next round should continue from this index, because the leader usually still has the
-    /// entries that follow it.
+    /// transfer; otherwise null. The next round should continue from this index, because the leader usually still has
+    /// the entries that follow it.
     /// </summary>
-    public long OutdatedIndex => Volatile.Read(ref outdatedIndex);
+    public long? OlderInstalledIndex
+    {
+        get
+        {
+            var index = Volatile.Read(ref olderInstalledIndex);
+            return index == NoIndex ? null : index;
+        }
+    }
 
-    /// <summary>Resets <see cref="OutdatedIndex"/>, once a round has used it.</summary>
-    public void ForgetOutdatedIndex() => Volatile.Write(ref outdatedIndex, 0);
+    /// <summary>Resets <see cref="OlderInstalledIndex"/>, once a round has used it.</summary>
+    public void ForgetOlderInstalledIndex() => Volatile.Write(ref olderInstalledIndex, NoIndex);
 
     /// <summary>
     /// Runs one replication round. If a probe shows that the member still needs the snapshot, this method returns the
@@ -51,16 +64,18 @@ internal sealed class SnapshotSender(
     public async Task<Result<HeartbeatResult>> SendAsync(
         long term, long index, long snapshotTerm, byte[] configuration, long configurationVersion, CancellationToken cancellationToken, CancellationToken lifetimeToken)
     {
-        ForgetOutdatedIndex();
+        ForgetOlderInstalledIndex();
 
         // The file is needed only to start a transfer, so it stays null while a transfer is running.
-        var file = transfer is null or { IsCompleted: true } ? snapshots.OpenCurrent(index) : null;
+        var file = IsSending ? null : snapshots.OpenCurrent(index);
         try
         {
             var probe = await ProbeAsync(term, index, snapshotTerm, cancellationToken);
-            if (probe.Term > term || probe.Value.Result is not HeartbeatResult.Rejected)
+            var hasNewerTerm = probe.Term > term;
+            var lacksSnapshot = probe.Value.Result is HeartbeatResult.Rejected;
+            if (hasNewerTerm || !lacksSnapshot)
             {
-                return new Result<HeartbeatResult> { Term = probe.Term, Value = probe.Value.Result };
+                return CreateResult(probe.Term, probe.Value.Result);
             }
 
             // A transfer from an earlier round may have ended. If it has no usable result, a new one starts below.
@@ -80,7 +95,7 @@ internal sealed class SnapshotSender(
                 _ = await Task.WhenAny(runningTransfer, Task.Delay(timings.SnapshotWaitTime, cancellationToken));
             }
 
-            return CollectFinishedTransfer(index) ?? new Result<HeartbeatResult> { Term = probe.Term, Value = HeartbeatResult.Rejected };
+            return CollectFinishedTransfer(index) ?? CreateResult(probe.Term, HeartbeatResult.Rejected);
         }
         finally
         {
@@ -88,9 +103,18 @@ internal sealed class SnapshotSender(
         }
     }
 
-    private Task<Result<ReplicationStatus>> ProbeAsync(long term, long index, long snapshotTerm, CancellationToken cancellationToken) =>
-        appendSender.SendAsync(
-            new AppendEntriesRequest { Term = term, PrevIndex = index, PrevTerm = snapshotTerm, CommitIndex = index }, cancellationToken);
+    private Task<Result<ReplicationStatus>> ProbeAsync(
+        long term, long index, long snapshotTerm, CancellationToken cancellationToken)
+    {
+        var emptyAppend = new AppendEntriesRequest
+        {
+            Term = term,
+            PrevIndex = index,
+            PrevTerm = snapshotTerm,
+            CommitIndex = index,
+        };
+        return appendSender.SendRequestAsync(emptyAppend, cancellationToken);
+    }
 
     private void StartTransfer(
         FileStream file, long term, long index, long snapshotTerm, byte[] configuration, long configurationVersion, CancellationToken lifetimeToken)
@@ -105,7 +129,8 @@ internal sealed class SnapshotSender(
             Configuration = ByteString.CopyFrom(configuration),
         };
         TransportLog.SnapshotSending(logger, index, peer.NodeId, file.Length);
-        (transferIndex, transfer) = (index, Task.Run(() => TransferAsync(file, header, lifetimeToken), CancellationToken.None));
+        transferIndex = index;
+        transfer = Task.Run(() => TransferAsync(file, header, lifetimeToken), CancellationToken.None);
     }
 
     private async Task<InstallSnapshotResponse?> TransferAsync(FileStream file, SnapshotHeader header, CancellationToken lifetimeToken)
@@ -133,7 +158,7 @@ internal sealed class SnapshotSender(
 
     // Returns the round's result if the member has installed a snapshot. Returns null if no transfer has finished, or
     // if the transfer failed or was refused. A finished transfer is forgotten.
-    private Result<HeartbeatResult>? CollectFinishedTransfer(long index)
+    private Result<HeartbeatResult>? CollectFinishedTransfer(long newestSnapshotIndex)
     {
         if (transfer is not { IsCompletedSuccessfully: true } finishedTransfer)
         {
@@ -141,24 +166,29 @@ internal sealed class SnapshotSender(
         }
 
         transfer = null;
-        if (finishedTransfer.GetAwaiter().GetResult() is not { } response)
+        var response = finishedTransfer.GetAwaiter().GetResult();
+        if (response is null)
         {
             return null;
         }
 
         var outcome = WireOutcome.FromWire(response.Outcome);
-        if (outcome is not (HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm))
+        var isInstalled = outcome is HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm;
+        if (!isInstalled)
         {
             return null;
         }
 
-        if (transferIndex != index)
+        if (transferIndex != newestSnapshotIndex)
         {
             // The member has installed an older snapshot than this round's, so the round must not count as a success.
-            Volatile.Write(ref outdatedIndex, transferIndex);
-            return new Result<HeartbeatResult> { Term = response.Term, Value = HeartbeatResult.Rejected };
+            Volatile.Write(ref olderInstalledIndex, transferIndex);
+            return CreateResult(response.Term, HeartbeatResult.Rejected);
         }
 
-        return new Result<HeartbeatResult> { Term = response.Term, Value = outcome };
+        return CreateResult(response.Term, outcome);
     }
+
+    private static Result<HeartbeatResult> CreateResult(long term, HeartbeatResult outcome) =>
+        new() { Term = term, Value = outcome };
 }

@@ -6,6 +6,7 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// <summary>Enumerates the entries of an append request for DotNext, starting at a given offset.</summary>
 internal sealed class WireEntryProducer(IReadOnlyList<LogEntry> entries, int startOffset) : ILogEntryProducer<WireEntry>
 {
+    // The offset of the current entry. As in any enumerator, it starts just before the first entry.
     private int position = startOffset - 1;
 
     /// <inheritdoc />
@@ -15,7 +16,11 @@ internal sealed class WireEntryProducer(IReadOnlyList<LogEntry> entries, int sta
     public WireEntry Current => new(entries[position]);
 
     /// <inheritdoc />
-    public ValueTask<bool> MoveNextAsync() => new(++position < entries.Count);
+    public ValueTask<bool> MoveNextAsync()
+    {
+        position++;
+        return ValueTask.FromResult(position < entries.Count);
+    }
 
     /// <inheritdoc />
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
