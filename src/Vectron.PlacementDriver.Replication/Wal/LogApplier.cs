@@ -17,10 +17,17 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long, LogEntry?> findCommittedEntry, Action<long> onApplied)
 #pragma warning restore CA1001
 {
+    // Held while entries are applied, or while a snapshot is installed or written. Its holder changes appliedIndex.
     private readonly SemaphoreSlim applyLock = new(1);
+
+    // The list is also the lock for changes to itself and to stopError.
     private readonly List<Waiter> waiters = [];
     private readonly TaskCompletionSource<Exception> failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // The first reason to stop applying. It is never cleared.
     private volatile Exception? stopError;
+
+    // Counts the calls of Signal, so that the apply loop notices those that found applyLock taken.
     private long signalCount;
     private long appliedIndex = stateMachine.AppliedIndex;
 
@@ -49,19 +56,19 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
     public void Signal()
     {
         _ = Interlocked.Increment(ref signalCount);
-        if (applyLock.Wait(0))
+        if (TryTakeApplyLock())
         {
             _ = RunApplyLoopAsync();
         }
     }
 
-    /// <summary>Installs or writes a snapshot while no entry is being applied.</summary>
-    public async ValueTask InstallAsync(Func<ValueTask> install, CancellationToken cancellationToken)
+    /// <summary>Runs an action, such as installing or writing a snapshot, while no entry is being applied.</summary>
+    public async ValueTask RunWhilePausedAsync(Func<ValueTask> action, CancellationToken cancellationToken)
     {
         await applyLock.WaitAsync(cancellationToken);
         try
         {
-            await install();
+            await action();
             Volatile.Write(ref appliedIndex, stateMachine.AppliedIndex);
         }
         finally
@@ -93,7 +100,7 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
             waiters.Add(waiter);
         }
 
-        return new ValueTask(WaitAsync(waiter, cancellationToken));
+        return new ValueTask(WaitUnlessCancelledAsync(waiter, cancellationToken));
     }
 
     /// <summary>Stops applying, and fails all current and future waiters.</summary>
@@ -113,6 +120,8 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
         await applyLock.WaitAsync(); // The lock is never released, so nothing is applied afterwards.
     }
 
+    private bool TryTakeApplyLock() => applyLock.Wait(millisecondsTimeout: 0);
+
     private void Stop(Exception error)
     {
         Waiter[] pendingWaiters;
@@ -131,36 +140,36 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
 
     private static IOException WrapFailure(Exception error) => new($"the log or the state machine failed: {error.Message}", error);
 
-    private async Task WaitAsync(Waiter waiter, CancellationToken cancellationToken)
+    private async Task WaitUnlessCancelledAsync(Waiter waiter, CancellationToken cancellationToken)
     {
-        await using var registration = cancellationToken.UnsafeRegister(
-            (_, token) =>
-            {
-                lock (waiters)
-                {
-                    _ = waiters.Remove(waiter);
-                }
-
-                _ = waiter.TrySetCanceled(token);
-            },
-            null);
+        await using var registration =
+            cancellationToken.UnsafeRegister((_, token) => CancelWaiter(waiter, token), state: null);
         await waiter.Task;
     }
 
-    // The caller must have taken applyLock, which this method releases. A signal that arrives during a pass cannot take
-    // the lock, so the loop runs again for that signal, unless another thread has taken the lock by then.
+    private void CancelWaiter(Waiter waiter, CancellationToken cancellationToken)
+    {
+        lock (waiters)
+        {
+            _ = waiters.Remove(waiter);
+        }
+
+        _ = waiter.TrySetCanceled(cancellationToken);
+    }
+
+    // The caller must have taken applyLock, which this method releases.
     private async Task RunApplyLoopAsync()
     {
-        long handledSignalCount;
-        do
+        while (true)
         {
-            handledSignalCount = Volatile.Read(ref signalCount);
+            var handledSignalCount = Volatile.Read(ref signalCount);
             try
             {
-                while (!IsStopped && findCommittedEntry(AppliedIndex + 1) is { } entry)
+                while (FindNextEntryToApply() is { } entry)
                 {
                     var index = AppliedIndex + 1;
-                    await stateMachine.ApplyAsync(entry, index, new ReadOnlySequence<byte>(entry.Payload), entry.Context, CancellationToken.None);
+                    var payload = new ReadOnlySequence<byte>(entry.Payload);
+                    await stateMachine.ApplyAsync(entry, index, payload, entry.Context, CancellationToken.None);
                     entry.Context = null;
                     Volatile.Write(ref appliedIndex, index);
                 }
@@ -177,9 +186,22 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
             // Release the semaphore first, because the waiters continue on this thread.
             _ = applyLock.Release();
             CompleteWaiters();
+
+            // A signal that arrived during this pass could not take the lock, so it needs another pass.
+            var needsAnotherPass = !IsStopped && Volatile.Read(ref signalCount) != handledSignalCount;
+            if (!needsAnotherPass)
+            {
+                return;
+            }
+
+            if (!TryTakeApplyLock())
+            {
+                return; // The lock's new holder takes over.
+            }
         }
-        while (!IsStopped && Volatile.Read(ref signalCount) != handledSignalCount && applyLock.Wait(0));
     }
+
+    private LogEntry? FindNextEntryToApply() => IsStopped ? null : findCommittedEntry(AppliedIndex + 1);
 
     private void CompleteWaiters()
     {
@@ -190,13 +212,19 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
             {
                 if (waiters[i].Index <= AppliedIndex)
                 {
-                    (readyWaiters ??= []).Add(waiters[i]);
+                    readyWaiters ??= [];
+                    readyWaiters.Add(waiters[i]);
                     waiters.RemoveAt(i);
                 }
             }
         }
 
-        foreach (var waiter in readyWaiters ?? [])
+        if (readyWaiters is null)
+        {
+            return;
+        }
+
+        foreach (var waiter in readyWaiters)
         {
             _ = waiter.TrySetResult();
         }

@@ -6,7 +6,10 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// <summary>Deletes old segments and snapshots in the background. Deleting a large file can be slow, and writes must not wait for it.</summary>
 internal sealed class LogCleaner(ReplicatedStateMachine stateMachine, ILogger logger)
 {
+    // A segment that cannot be deleted stays queued for the next run. Only the background runs use the queue.
     private readonly Queue<string> segmentsToDelete = new();
+
+    // The newest background run. ScheduleDeletion chains each run to the previous run, so that runs never overlap.
     private volatile Task completion = Task.CompletedTask;
 
     /// <summary>Completes when all deletions requested so far have been attempted.</summary>
@@ -21,7 +24,12 @@ internal sealed class LogCleaner(ReplicatedStateMachine stateMachine, ILogger lo
     public void ScheduleDeletion(List<string>? releasedSegments, long snapshotIndex)
     {
         SnapshotIndex = snapshotIndex;
-        completion = completion.ContinueWith(_ => DeleteFiles(releasedSegments ?? [], snapshotIndex), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+        var segments = releasedSegments ?? [];
+        completion = completion.ContinueWith(
+            _ => DeleteFiles(segments, snapshotIndex),
+            CancellationToken.None,
+            TaskContinuationOptions.None,
+            TaskScheduler.Default);
     }
 
     private void DeleteFiles(List<string> releasedSegments, long snapshotIndex)

@@ -13,6 +13,8 @@ internal sealed class LogContent
     public const long MaxCachedBytes = 2 << 20;
 
     private readonly List<LogEntry> entries = [];
+
+    // The total size of the payloads that are still in memory.
     private long cachedBytes;
 
     // The number of entries at the start of the list whose payloads were dropped from memory.
@@ -34,7 +36,7 @@ internal sealed class LogContent
     public LogVote Vote { get; set; }
 
     /// <summary>The entry at an index after <see cref="BaseIndex"/>.</summary>
-    public LogEntry this[long index] => entries[(int)(index - BaseIndex - 1)];
+    public LogEntry this[long index] => entries[GetOffset(index)];
 
     /// <summary>Returns the term of the entry at an index, which must be at least <see cref="BaseIndex"/>.</summary>
     public long GetTerm(long index) => index == BaseIndex ? BaseTerm : this[index].Term;
@@ -47,17 +49,21 @@ internal sealed class LogContent
             return [];
         }
 
-        var startOffset = (int)Math.Max(0, firstIndex - BaseIndex - 1);
-        var endOffset = (int)(lastIndex - BaseIndex);
-        var range = CollectionsMarshal.AsSpan(entries)[startOffset..endOffset];
-        return firstIndex > BaseIndex ? [.. range] : [new LogEntry(default) { Term = BaseTerm }, .. range];
+        var entriesUpToLast = CollectionsMarshal.AsSpan(entries)[..CountUpTo(lastIndex)];
+        if (firstIndex > BaseIndex)
+        {
+            return entriesUpToLast[GetOffset(firstIndex)..].ToArray();
+        }
+
+        var basePlaceholder = new LogEntry(ReadOnlyMemory<byte>.Empty) { Term = BaseTerm };
+        return [basePlaceholder, .. entriesUpToLast];
     }
 
     /// <summary>Stores an entry, and removes any existing entries at or after its index.</summary>
     public void Put(long index, LogEntry entry)
     {
-        var retainedCount = (int)(index - BaseIndex - 1);
-        Remove(retainedCount, entries.Count - retainedCount);
+        var offset = GetOffset(index);
+        Remove(offset, entries.Count - offset);
         entries.Add(entry);
         cachedBytes += entry.Length;
     }
@@ -66,16 +72,19 @@ internal sealed class LogContent
     public void RemoveUpTo(long index)
     {
         var term = GetTerm(index);
-        Remove(0, (int)(index - BaseIndex));
-        (BaseIndex, BaseTerm) = (index, term);
+        Remove(offset: 0, CountUpTo(index));
+        BaseIndex = index;
+        BaseTerm = term;
     }
 
     /// <summary>Empties the log, so that it continues after the given entry.</summary>
     public void Reset(long index, long term)
     {
         entries.Clear();
-        (cachedBytes, onDiskOnlyCount) = (0, 0);
-        (BaseIndex, BaseTerm) = (index, term);
+        cachedBytes = 0;
+        onDiskOnlyCount = 0;
+        BaseIndex = index;
+        BaseTerm = term;
     }
 
     /// <summary>
@@ -83,24 +92,38 @@ internal sealed class LogContent
     /// </summary>
     public void EvictPayloads(long maxIndex, LogSegments segments)
     {
-        while (cachedBytes > MaxCachedBytes && BaseIndex + onDiskOnlyCount < maxIndex)
+        while (cachedBytes > MaxCachedBytes)
         {
-            cachedBytes -= entries[onDiskOnlyCount].Length;
-            entries[onDiskOnlyCount] = entries[onDiskOnlyCount].WithoutPayload(segments);
+            var oldestCachedIndex = BaseIndex + onDiskOnlyCount + 1;
+            if (oldestCachedIndex > maxIndex)
+            {
+                return;
+            }
+
+            var offset = GetOffset(oldestCachedIndex);
+            cachedBytes -= entries[offset].Length;
+            entries[offset] = entries[offset].WithoutPayload(segments);
             onDiskOnlyCount++;
         }
     }
 
+    // Converts an index in the log to an offset in the list of entries.
+    private int GetOffset(long index) => (int)(index - BaseIndex - 1);
+
+    private int CountUpTo(long index) => (int)(index - BaseIndex);
+
     private void Remove(int offset, int count)
     {
         var firstCachedOffset = Math.Max(offset, onDiskOnlyCount);
+        var removedCachedCount = 0;
         for (var i = firstCachedOffset; i < offset + count; i++)
         {
             cachedBytes -= entries[i].Length;
+            removedCachedCount++;
         }
 
         entries.RemoveRange(offset, count);
-        var removedOnDiskOnlyCount = Math.Clamp(onDiskOnlyCount - offset, 0, count);
+        var removedOnDiskOnlyCount = count - removedCachedCount;
         onDiskOnlyCount -= removedOnDiskOnlyCount;
     }
 }

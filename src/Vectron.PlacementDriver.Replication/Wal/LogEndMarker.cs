@@ -6,9 +6,9 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
-/// A small file that records the log's last known end position and the last applied index. Only the first write is
-/// flushed, so the file may be out of date after a power failure. If the log ends before the recorded position, the log
-/// has been truncated.
+/// A small file that records the log's last known end position and a commit index. The file is flushed only when it is
+/// created, so it may be out of date after a power failure. If the log ends before the recorded position, the log has
+/// been truncated.
 /// </summary>
 internal sealed class LogEndMarker : IDisposable
 {
@@ -16,6 +16,8 @@ internal sealed class LogEndMarker : IDisposable
     public const string FileName = "end";
 
     // The file holds three 64-bit numbers: Position, CommitIndex and a hash of both.
+    private const int CommitIndexOffset = sizeof(long);
+    private const int HashOffset = 2 * sizeof(long);
     private const int Size = 3 * sizeof(long);
 
     private readonly Lock sync = new();
@@ -28,11 +30,11 @@ internal sealed class LogEndMarker : IDisposable
         this.path = path;
         file = Open(path);
         Span<byte> bytes = stackalloc byte[Size];
-        var isComplete = RandomAccess.Read(file, bytes, 0) == Size;
-        if (isComplete && ComputeHash(bytes) == BinaryPrimitives.ReadUInt64LittleEndian(bytes[(2 * sizeof(long))..]))
+        var isComplete = RandomAccess.Read(file, bytes, fileOffset: 0) == Size;
+        if (isComplete && HasValidHash(bytes))
         {
             Position = BinaryPrimitives.ReadInt64LittleEndian(bytes);
-            CommitIndex = BinaryPrimitives.ReadInt64LittleEndian(bytes[sizeof(long)..]);
+            CommitIndex = BinaryPrimitives.ReadInt64LittleEndian(bytes[CommitIndexOffset..]);
         }
     }
 
@@ -42,7 +44,7 @@ internal sealed class LogEndMarker : IDisposable
     /// <summary>The byte position up to which the log is known to have been written.</summary>
     public long Position { get; private set; }
 
-    /// <summary>The last applied index. All entries up to this index are committed.</summary>
+    /// <summary>An index up to which all entries are committed. The log advances it as it applies entries.</summary>
     public long CommitIndex { get; private set; }
 
     /// <summary>Advances the recorded values. Smaller values are ignored.</summary>
@@ -55,14 +57,21 @@ internal sealed class LogEndMarker : IDisposable
                 return;
             }
 
-            (Position, CommitIndex) = (Math.Max(position, Position), Math.Max(commitIndex, CommitIndex));
+            Position = Math.Max(position, Position);
+            CommitIndex = Math.Max(commitIndex, CommitIndex);
             Span<byte> bytes = stackalloc byte[Size];
             BinaryPrimitives.WriteInt64LittleEndian(bytes, Position);
-            BinaryPrimitives.WriteInt64LittleEndian(bytes[sizeof(long)..], CommitIndex);
-            BinaryPrimitives.WriteUInt64LittleEndian(bytes[(2 * sizeof(long))..], ComputeHash(bytes));
-            RandomAccess.Write(file, bytes, 0);
+            BinaryPrimitives.WriteInt64LittleEndian(bytes[CommitIndexOffset..], CommitIndex);
+            BinaryPrimitives.WriteUInt64LittleEndian(bytes[HashOffset..], ComputeHash(bytes));
+            RandomAccess.Write(file, bytes, fileOffset: 0);
         }
     }
+
+    /// <summary>Advances only <see cref="Position"/>.</summary>
+    public void AdvancePosition(long position) => Advance(position, commitIndex: 0);
+
+    /// <summary>Advances only <see cref="CommitIndex"/>.</summary>
+    public void AdvanceCommitIndex(long commitIndex) => Advance(position: 0, commitIndex);
 
     /// <summary>Returns the file's path if it was deleted or emptied; otherwise null.</summary>
     public string? FindLostFile() => DataDirectory.IsLost(path) ? path : null;
@@ -72,7 +81,8 @@ internal sealed class LogEndMarker : IDisposable
     {
         lock (sync)
         {
-            Interlocked.Exchange(ref file, Open(path)).Dispose();
+            var lostFile = Interlocked.Exchange(ref file, Open(path));
+            lostFile.Dispose();
             Advance(position, CommitIndex);
             FlushToDisk();
         }
@@ -93,5 +103,8 @@ internal sealed class LogEndMarker : IDisposable
     private static SafeFileHandle Open(string path) =>
         File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
 
-    private static ulong ComputeHash(ReadOnlySpan<byte> bytes) => XxHash3.HashToUInt64(bytes[..(2 * sizeof(long))]);
+    private static bool HasValidHash(ReadOnlySpan<byte> bytes) =>
+        ComputeHash(bytes) == BinaryPrimitives.ReadUInt64LittleEndian(bytes[HashOffset..]);
+
+    private static ulong ComputeHash(ReadOnlySpan<byte> bytes) => XxHash3.HashToUInt64(bytes[..HashOffset]);
 }

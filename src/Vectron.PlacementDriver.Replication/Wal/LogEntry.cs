@@ -10,18 +10,29 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 internal sealed class LogEntry : IRaftLogEntry
 {
     private readonly ReadOnlyMemory<byte> cachedPayload;
+
+    // Set only if the payload was dropped from memory: where to read it, and the hash that verifies the read.
     private readonly LogSegments? segments;
     private readonly ulong hash;
 
     /// <summary>Creates an entry whose payload is in memory.</summary>
-    public LogEntry(ReadOnlyMemory<byte> payload) => (cachedPayload, Length) = (payload, payload.Length);
+    public LogEntry(ReadOnlyMemory<byte> payload)
+    {
+        cachedPayload = payload;
+        Length = payload.Length;
+    }
 
     [SetsRequiredMembers]
     private LogEntry(LogEntry entry, LogSegments segments)
     {
-        (this.segments, Length, Position) = (segments, entry.Length, entry.Position);
+        this.segments = segments;
+        Length = entry.Length;
+        Position = entry.Position;
         hash = XxHash3.HashToUInt64(entry.Payload.Span);
-        (Term, IsConfiguration, CommandId, Sequence) = (entry.Term, entry.IsConfiguration, entry.CommandId, entry.Sequence);
+        Term = entry.Term;
+        IsConfiguration = entry.IsConfiguration;
+        CommandId = entry.CommandId;
+        Sequence = entry.Sequence;
     }
 
     /// <inheritdoc/>
@@ -67,7 +78,11 @@ internal sealed class LogEntry : IRaftLogEntry
     public static async ValueTask<LogEntry> CopyAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
         where TEntry : IRaftLogEntry
     {
-        var payload = entry.TryGetMemory(out var memory) ? memory : await entry.ToByteArrayAsync(null, cancellationToken);
+        if (!entry.TryGetMemory(out var payload))
+        {
+            payload = await entry.ToByteArrayAsync(allocator: null, cancellationToken);
+        }
+
         return new LogEntry(payload)
         {
             Term = entry.Term,

@@ -13,6 +13,8 @@ internal static class LogFrame
     /// <summary>The size in bytes of the header that precedes the records.</summary>
     public const int HeaderSize = sizeof(int) + sizeof(ulong);
 
+    private const int HashOffset = sizeof(int);
+
     /// <summary>Creates an empty frame to write records into.</summary>
     public static ArrayBufferWriter<byte> Create()
     {
@@ -26,7 +28,7 @@ internal static class LogFrame
     {
         var records = frame[HeaderSize..];
         BinaryPrimitives.WriteInt32LittleEndian(frame, records.Length);
-        BinaryPrimitives.WriteUInt64LittleEndian(frame[sizeof(int)..], XxHash3.HashToUInt64(records, position));
+        BinaryPrimitives.WriteUInt64LittleEndian(frame[HashOffset..], XxHash3.HashToUInt64(records, seed: position));
     }
 
     /// <summary>Returns the size of the frame at the start of a buffer; 0 if there is no valid frame.</summary>
@@ -43,8 +45,8 @@ internal static class LogFrame
             return 0;
         }
 
-        var actualHash = XxHash3.HashToUInt64(bytes.Slice(HeaderSize, length), position);
-        var storedHash = BinaryPrimitives.ReadUInt64LittleEndian(bytes[sizeof(int)..]);
+        var actualHash = XxHash3.HashToUInt64(bytes.Slice(HeaderSize, length), seed: position);
+        var storedHash = BinaryPrimitives.ReadUInt64LittleEndian(bytes[HashOffset..]);
         return actualHash == storedHash ? HeaderSize + length : 0;
     }
 

@@ -16,26 +16,36 @@ internal static class LogRecords
 
     private const int MemberIdSize = 28;
 
-    // A vote record holds: record type, term, whether the node has voted, and the candidate's id.
-    private const int VoteRecordSize = 1 + sizeof(long) + 1 + MemberIdSize;
+    // Every record begins with one byte for its type. The offsets of the other fields follow.
+    private const int VoteTermOffset = 1;
+    private const int VoteHasCandidateOffset = VoteTermOffset + sizeof(long);
+    private const int VoteCandidateOffset = VoteHasCandidateOffset + sizeof(byte);
+    private const int VoteRecordSize = VoteCandidateOffset + MemberIdSize;
 
-    // An entry's header holds: record type, flags, index, term, command id and payload length.
-    private const int EntryHeaderSize = 1 + 1 + (2 * sizeof(long)) + (2 * sizeof(int));
+    private const int EntryFlagsOffset = 1;
+    private const int EntryIndexOffset = EntryFlagsOffset + sizeof(byte);
+    private const int EntryTermOffset = EntryIndexOffset + sizeof(long);
+    private const int EntryCommandIdOffset = EntryTermOffset + sizeof(long);
+    private const int EntryLengthOffset = EntryCommandIdOffset + sizeof(int);
+    private const int EntryHeaderSize = EntryLengthOffset + sizeof(int);
 
-    /// <summary>
-    /// The size of the record that begins a segment: record type, format version, base index, base term, and a vote
-    /// record.
-    /// </summary>
-    public const int StartRecordSize = 2 + (2 * sizeof(long)) + VoteRecordSize;
+    private const int StartVersionOffset = 1;
+    private const int StartIndexOffset = StartVersionOffset + sizeof(byte);
+    private const int StartTermOffset = StartIndexOffset + sizeof(long);
+    private const int StartHeaderSize = StartTermOffset + sizeof(long);
+
+    /// <summary>The size of the record that begins a segment: a header, followed by a vote record.</summary>
+    public const int StartRecordSize = StartHeaderSize + VoteRecordSize;
 
     /// <summary>Writes the record that begins a segment.</summary>
     public static void Write(IBufferWriter<byte> output, SegmentStart start)
     {
         var bytes = output.GetSpan(StartRecordSize);
-        (bytes[0], bytes[1]) = (StartRecordType, FormatVersion);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes[2..], start.BaseIndex);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes[10..], start.BaseTerm);
-        output.Advance(StartRecordSize - VoteRecordSize);
+        bytes[0] = StartRecordType;
+        bytes[StartVersionOffset] = FormatVersion;
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[StartIndexOffset..], start.BaseIndex);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[StartTermOffset..], start.BaseTerm);
+        output.Advance(StartHeaderSize);
         Write(output, start.Vote);
     }
 
@@ -45,11 +55,11 @@ internal static class LogRecords
         var bytes = output.GetSpan(VoteRecordSize)[..VoteRecordSize];
         bytes.Clear();
         bytes[0] = VoteRecordType;
-        BinaryPrimitives.WriteInt64LittleEndian(bytes[1..], vote.Term);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[VoteTermOffset..], vote.Term);
         if (vote.Candidate is { } candidate)
         {
-            bytes[9] = 1;
-            candidate.Format(bytes[10..]);
+            bytes[VoteHasCandidateOffset] = 1;
+            candidate.Format(bytes[VoteCandidateOffset..]);
         }
 
         output.Advance(VoteRecordSize);
@@ -60,11 +70,11 @@ internal static class LogRecords
     {
         var bytes = output.GetSpan(EntryHeaderSize + entry.Length);
         bytes[0] = EntryRecordType;
-        bytes[1] = (byte)((entry.IsConfiguration ? IsConfigurationFlag : 0) | (entry.CommandId is null ? 0 : HasCommandIdFlag));
-        BinaryPrimitives.WriteInt64LittleEndian(bytes[2..], index);
-        BinaryPrimitives.WriteInt64LittleEndian(bytes[10..], entry.Term);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes[18..], entry.CommandId ?? 0);
-        BinaryPrimitives.WriteInt32LittleEndian(bytes[22..], entry.Length);
+        bytes[EntryFlagsOffset] = EncodeFlags(entry);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[EntryIndexOffset..], index);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes[EntryTermOffset..], entry.Term);
+        BinaryPrimitives.WriteInt32LittleEndian(bytes[EntryCommandIdOffset..], entry.CommandId.GetValueOrDefault());
+        BinaryPrimitives.WriteInt32LittleEndian(bytes[EntryLengthOffset..], entry.Length);
         entry.Payload.Span.CopyTo(bytes[EntryHeaderSize..]);
         output.Advance(EntryHeaderSize + entry.Length);
     }
@@ -77,28 +87,48 @@ internal static class LogRecords
     /// with earlier records.</exception>
     public static void Read(ReadOnlyMemory<byte> records, long position, LogContent log)
     {
-        for (var offset = 0; offset < records.Length;)
+        var offset = 0;
+        while (offset < records.Length)
         {
             var bytes = records.Span[offset..];
-            offset += bytes[0] switch
+            var recordType = bytes[0];
+            var bytesRead = recordType switch
             {
                 StartRecordType => ReadStart(bytes, log),
                 VoteRecordType => ReadVote(bytes, log),
                 EntryRecordType => ReadEntry(records[offset..], position + offset, log),
-                _ => throw new DataDirectoryException("the log was written by a newer version of the program: start that version instead"),
+                _ => throw CreateNewerVersionError(),
             };
+            offset += bytesRead;
         }
+    }
+
+    private static byte EncodeFlags(LogEntry entry)
+    {
+        byte flags = 0;
+        if (entry.IsConfiguration)
+        {
+            flags |= IsConfigurationFlag;
+        }
+
+        if (entry.CommandId is not null)
+        {
+            flags |= HasCommandIdFlag;
+        }
+
+        return flags;
     }
 
     private static int ReadStart(ReadOnlySpan<byte> bytes, LogContent log)
     {
-        RequireLength(bytes, StartRecordSize - VoteRecordSize);
-        if (bytes[1] > FormatVersion)
+        RequireLength(bytes, StartHeaderSize);
+        if (bytes[StartVersionOffset] > FormatVersion)
         {
-            throw new DataDirectoryException("the log was written by a newer version of the program: start that version instead");
+            throw CreateNewerVersionError();
         }
 
-        var (index, term) = (BinaryPrimitives.ReadInt64LittleEndian(bytes[2..]), BinaryPrimitives.ReadInt64LittleEndian(bytes[10..]));
+        var index = BinaryPrimitives.ReadInt64LittleEndian(bytes[StartIndexOffset..]);
+        var term = BinaryPrimitives.ReadInt64LittleEndian(bytes[StartTermOffset..]);
 
         // If the segment does not continue the entries read so far, a snapshot has replaced everything before it.
         if (index != log.LastIndex || term != log.LastTerm)
@@ -107,15 +137,17 @@ internal static class LogRecords
         }
 
         // The vote that ends a start record is read next, as a record of its own.
-        return StartRecordSize - VoteRecordSize;
+        return StartHeaderSize;
     }
 
     private static int ReadVote(ReadOnlySpan<byte> bytes, LogContent log)
     {
         RequireLength(bytes, VoteRecordSize);
-        log.Vote = new LogVote(
-            BinaryPrimitives.ReadInt64LittleEndian(bytes[1..]),
-            bytes[9] == 0 ? null : new ClusterMemberId(bytes.Slice(10, MemberIdSize)));
+        var term = BinaryPrimitives.ReadInt64LittleEndian(bytes[VoteTermOffset..]);
+        var hasCandidate = bytes[VoteHasCandidateOffset] != 0;
+        var candidateBytes = bytes.Slice(VoteCandidateOffset, MemberIdSize);
+        ClusterMemberId? candidate = hasCandidate ? new ClusterMemberId(candidateBytes) : null;
+        log.Vote = new LogVote(term, candidate);
         return VoteRecordSize;
     }
 
@@ -123,9 +155,9 @@ internal static class LogRecords
     {
         var bytes = record.Span;
         RequireLength(bytes, EntryHeaderSize);
-        var index = BinaryPrimitives.ReadInt64LittleEndian(bytes[2..]);
-        var length = BinaryPrimitives.ReadInt32LittleEndian(bytes[22..]);
-        var term = BinaryPrimitives.ReadInt64LittleEndian(bytes[10..]);
+        var index = BinaryPrimitives.ReadInt64LittleEndian(bytes[EntryIndexOffset..]);
+        var length = BinaryPrimitives.ReadInt32LittleEndian(bytes[EntryLengthOffset..]);
+        var term = BinaryPrimitives.ReadInt64LittleEndian(bytes[EntryTermOffset..]);
         RequireLength(bytes[EntryHeaderSize..], length);
         if (index > log.LastIndex + 1)
         {
@@ -139,11 +171,14 @@ internal static class LogRecords
             return EntryHeaderSize + length;
         }
 
+        var flags = bytes[EntryFlagsOffset];
+        var hasCommandId = (flags & HasCommandIdFlag) != 0;
+        int? commandId = hasCommandId ? BinaryPrimitives.ReadInt32LittleEndian(bytes[EntryCommandIdOffset..]) : null;
         log.Put(index, new LogEntry(record.Slice(EntryHeaderSize, length))
         {
             Term = term,
-            IsConfiguration = (bytes[1] & IsConfigurationFlag) != 0,
-            CommandId = (bytes[1] & HasCommandIdFlag) != 0 ? BinaryPrimitives.ReadInt32LittleEndian(bytes[18..]) : null,
+            IsConfiguration = (flags & IsConfigurationFlag) != 0,
+            CommandId = commandId,
             Position = position + EntryHeaderSize,
         });
         return EntryHeaderSize + length;
@@ -156,4 +191,7 @@ internal static class LogRecords
             throw DataDirectoryException.CreateForDamage($"a record needs {length} bytes, but its frame has {bytes.Length} left");
         }
     }
+
+    private static DataDirectoryException CreateNewerVersionError() =>
+        new("the log was written by a newer version of the program: start that version instead");
 }

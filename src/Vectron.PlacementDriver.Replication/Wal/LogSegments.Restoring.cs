@@ -34,29 +34,14 @@ internal sealed partial class LogSegments
     /// <param name="entries">The entries. Their payloads must be in memory.</param>
     public void ReplaceAll(SegmentStart start, LogEntry[] entries)
     {
-        // The new segment has two frames: the start frame, which is EmptySegmentBytes long, and then the entries.
-        var (position, startFrame, entryFrame) = (EndPosition, LogFrame.Create(), LogFrame.Create());
-        LogRecords.Write(startFrame, start);
-        var payloadOffsets = new int[entries.Length];
-        for (var i = 0; i < entries.Length; i++)
-        {
-            LogRecords.Write(entryFrame, start.BaseIndex + 1 + i, entries[i]);
-            payloadOffsets[i] = EmptySegmentBytes + entryFrame.WrittenCount - entries[i].Length;
-        }
-
-        // A frame without records is invalid, so the second frame is left out if there are no entries.
-        byte[] bytes = [.. startFrame.WrittenSpan, .. entries.Length == 0 ? [] : entryFrame.WrittenSpan];
-        LogFrame.WriteHeader(bytes.AsSpan(0, EmptySegmentBytes), position);
-        if (entries.Length > 0)
-        {
-            LogFrame.WriteHeader(bytes.AsSpan(EmptySegmentBytes), position + EmptySegmentBytes);
-        }
-
+        var position = EndPosition;
+        var (bytes, payloadOffsets) = EncodeSegment(position, start, entries);
         var path = GetSegmentPath(position);
         EnsureFolder?.Invoke(folder);
         DurableFile.SynchronizeDirectory(Path.GetDirectoryName(folder)!);
         DurableFile.Write(path, bytes);
-        Interlocked.Exchange(ref file, OpenForAppending(path, FileMode.Open))?.Dispose();
+        var oldFile = Interlocked.Exchange(ref lastSegmentFile, OpenForAppending(path, FileMode.Open));
+        oldFile?.Dispose();
         for (var i = 0; i < entries.Length; i++)
         {
             entries[i].Position = position + payloadOffsets[i];
@@ -70,9 +55,45 @@ internal sealed partial class LogSegments
             CloseCachedReadHandle();
         }
 
-        foreach (var oldPath in GetSegmentFiles(folder).Where(other => other != path && Path.GetFileNameWithoutExtension(other).Length == NameDigits))
+        DeleteSegmentFilesExcept(path);
+    }
+
+    // Returns the content of a segment file, and where each entry's payload begins in that file.
+    private static (byte[] Bytes, int[] PayloadOffsets) EncodeSegment(
+        long position, SegmentStart start, LogEntry[] entries)
+    {
+        var startFrame = LogFrame.Create();
+        LogRecords.Write(startFrame, start);
+        var startBytes = CompleteFrame(startFrame, position);
+        if (entries.Length == 0)
         {
-            File.Delete(oldPath);
+            // A frame without records is invalid, so no second frame follows.
+            return (Bytes: startBytes.ToArray(), PayloadOffsets: []);
+        }
+
+        var entryFrame = LogFrame.Create();
+        var firstIndex = start.BaseIndex + 1;
+        var payloadOffsets = new int[entries.Length];
+        for (var i = 0; i < entries.Length; i++)
+        {
+            LogRecords.Write(entryFrame, firstIndex + i, entries[i]);
+            var recordEnd = startBytes.Length + entryFrame.WrittenCount;
+            payloadOffsets[i] = recordEnd - entries[i].Length; // The payload is the last part of its record.
+        }
+
+        var entryBytes = CompleteFrame(entryFrame, position + startBytes.Length);
+        return ([.. startBytes, .. entryBytes], payloadOffsets);
+    }
+
+    private void DeleteSegmentFilesExcept(string keptPath)
+    {
+        foreach (var path in GetSegmentFiles(folder))
+        {
+            var isNamedLikeSegment = Path.GetFileNameWithoutExtension(path).Length == NameDigits;
+            if (isNamedLikeSegment && path != keptPath)
+            {
+                File.Delete(path);
+            }
         }
 
         DurableFile.SynchronizeDirectory(folder);

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Globalization;
 using System.IO.Hashing;
 using System.Runtime.InteropServices;
-using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
 using Vectron.PlacementDriver.Replication.Storage;
 
@@ -12,16 +11,6 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// The segment files of the log. Each file is named after its byte position in the log and is only ever appended to,
 /// one <see cref="LogFrame"/> per write. A write does not return until its frame is on disk.
 /// </summary>
-/// <remarks>
-/// Only the last frame can be incomplete after a power failure, because each write waits for the previous write. An
-/// incomplete last frame was never acknowledged, so it is removed. Any other invalid frame means that the log is
-/// corrupt.
-/// <para>
-/// If a write fails, the kernel keeps the frame in the page cache until the next boot. So the last frame may look valid
-/// without being on disk, and rewriting it in place might not fix that. When the log is opened, the last file is
-/// therefore replaced with a fresh copy if it extends past the position that <see cref="LogEndMarker"/> recorded.
-/// </para>
-/// </remarks>
 internal sealed partial class LogSegments : IDisposable
 {
     private const string Extension = ".log";
@@ -29,11 +18,17 @@ internal sealed partial class LogSegments : IDisposable
     private const long MaxSegmentBytes = 16 << 20;
     private const int EmptySegmentBytes = LogFrame.HeaderSize + LogRecords.StartRecordSize;
 
-    private readonly Lock sync = new();
     private readonly string folder;
+
+    // One thread at a time writes, while others read. This lock guards changes to segments and cachedReadHandle.
+    private readonly Lock sync = new();
     private readonly List<Segment> segments = [];
-    private SafeFileHandle? file;
     private (long Position, SafeFileHandle File)? cachedReadHandle;
+
+    // Only the writing thread uses this handle. It is null until the log is open.
+    private SafeFileHandle? lastSegmentFile;
+
+    // The number of readers between BeginReading and EndReading.
     private int readerCount;
 
     private LogSegments(string folder) => this.folder = folder;
@@ -63,53 +58,17 @@ internal sealed partial class LogSegments : IDisposable
     /// <summary>Whether a folder holds a log.</summary>
     public static bool HasSegments(string folder) => GetSegmentFiles(folder).Length > 0;
 
-    /// <summary>Opens the log, and reads and verifies all its files.</summary>
-    /// <param name="folder">The log's folder. If it has no files, an empty log is created.</param>
-    /// <param name="knownEndPosition">
-    /// A position that the log is known to have reached; 0 for a new log, and null if its end marker file is lost.
-    /// </param>
-    /// <param name="log">Receives the records that are read from the files.</param>
-    /// <param name="logger">Where to report an incomplete write.</param>
-    /// <exception cref="DataDirectoryException">A file is missing or damaged. The message names the file.</exception>
-    public static LogSegments Open(string folder, long? knownEndPosition, LogContent log, ILogger logger)
-    {
-        var opened = new LogSegments(folder);
-        var files = GetSegmentFiles(folder);
-        var isNewLog = knownEndPosition == 0;
-        if (files.Length == 0 && !isNewLog)
-        {
-            throw new DataDirectoryException($"the log files in {folder} are missing. {DataDirectoryException.Advice}");
-        }
-
-        var positions = Array.ConvertAll(files, ParsePosition);
-        for (var i = 0; i < files.Length; i++)
-        {
-            opened.LoadAndRepair(files[i], positions[i], isLast: i == files.Length - 1, knownEndPosition, log, logger);
-        }
-
-        if (opened.segments.Count == 0)
-        {
-            opened.StartSegment(new SegmentStart(log.LastIndex, log.LastTerm, log.Vote));
-        }
-        else
-        {
-            opened.file = OpenForAppending(opened.GetSegmentPath(opened.segments[^1].Position), FileMode.Open);
-        }
-
-        return opened;
-    }
-
     /// <summary>Starts a new segment.</summary>
     public void StartSegment(SegmentStart start)
     {
         var path = GetSegmentPath(EndPosition);
         var frame = LogFrame.Create();
         LogRecords.Write(frame, start);
-        file?.Dispose();
+        lastSegmentFile?.Dispose();
 
         // Recreate the folder if it was deleted, so that the node keeps running until LostFileMonitor restores the log.
         EnsureFolder?.Invoke(folder);
-        file = OpenForAppending(path, FileMode.Create);
+        lastSegmentFile = OpenForAppending(path, FileMode.Create);
         lock (sync)
         {
             segments.Add(new Segment(EndPosition, start.BaseIndex));
@@ -124,10 +83,9 @@ internal sealed partial class LogSegments : IDisposable
     public long Write(ArrayBufferWriter<byte> frame)
     {
         var position = EndPosition;
-        _ = MemoryMarshal.TryGetArray(frame.WrittenMemory, out var bytes);
-        LogFrame.WriteHeader(bytes, position);
-        RandomAccess.Write(file!, bytes, position - segments[^1].Position);
-        EndPosition += bytes.Count;
+        var bytes = CompleteFrame(frame, position);
+        RandomAccess.Write(lastSegmentFile!, bytes, fileOffset: LastSegmentBytes);
+        EndPosition += bytes.Length;
         return position;
     }
 
@@ -139,8 +97,10 @@ internal sealed partial class LogSegments : IDisposable
         Segment segment;
         lock (sync)
         {
-            segment = segments.FindLast(candidate => candidate.Position <= position) ?? throw new IOException($"the log in {folder} no longer contains position {position}");
-            var readLength = RandomAccess.Read(OpenForReading(segment.Position), bytes, position - segment.Position);
+            segment = segments.FindLast(candidate => candidate.Position <= position)
+                ?? throw new IOException($"the log in {folder} no longer contains position {position}");
+            var file = GetOrOpenReadHandle(segment.Position);
+            var readLength = RandomAccess.Read(file, bytes, fileOffset: position - segment.Position);
             if (readLength == length && XxHash3.HashToUInt64(bytes) == hash)
             {
                 return bytes;
@@ -165,11 +125,10 @@ internal sealed partial class LogSegments : IDisposable
     public List<string>? ReleaseUpTo(long index)
     {
         List<string>? released = null;
-
-        // The oldest segment's last entry is at the base index of the second segment.
-        while (segments.Count > 1 && segments[1].BaseIndex <= index && Volatile.Read(ref readerCount) == 0)
+        while (CanReleaseOldestSegment(index))
         {
-            (released ??= []).Add(GetSegmentPath(segments[0].Position));
+            released ??= [];
+            released.Add(GetSegmentPath(segments[0].Position));
             lock (sync)
             {
                 segments.RemoveAt(0);
@@ -183,7 +142,7 @@ internal sealed partial class LogSegments : IDisposable
     /// <inheritdoc/>
     public void Dispose()
     {
-        file?.Dispose();
+        lastSegmentFile?.Dispose();
         lock (sync)
         {
             CloseCachedReadHandle();
@@ -195,27 +154,43 @@ internal sealed partial class LogSegments : IDisposable
         ? [.. Directory.EnumerateFiles(folder, "*" + Extension).Order(StringComparer.Ordinal)]
         : [];
 
-    private static long ParsePosition(string path) =>
-        Path.GetFileNameWithoutExtension(path) is { Length: NameDigits } name
-        && long.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var position)
-            ? position
-            : throw new DataDirectoryException($"{path} is not a valid log file name: move it out of that folder");
+    // Fills in the header in the frame's own buffer, and returns the frame's bytes.
+    private static ReadOnlySpan<byte> CompleteFrame(ArrayBufferWriter<byte> frame, long position)
+    {
+        var bytes = MemoryMarshal.AsMemory(frame.WrittenMemory).Span;
+        LogFrame.WriteHeader(bytes, position);
+        return bytes;
+    }
+
+    private bool CanReleaseOldestSegment(long upToIndex)
+    {
+        if (segments.Count <= 1)
+        {
+            return false; // The last segment is still being written.
+        }
+
+        var lastIndexOfOldest = segments[1].BaseIndex;
+        var hasReaders = Volatile.Read(ref readerCount) != 0;
+        return lastIndexOfOldest <= upToIndex && !hasReaders;
+    }
 
     private static SafeFileHandle OpenForAppending(string path, FileMode mode) =>
         File.OpenHandle(path, mode, FileAccess.Write, FileShare.Read, FileOptions.WriteThrough);
 
     // Entries are read one by one and mostly in order, so the file stays open for the next entry.
-    private SafeFileHandle OpenForReading(long position)
+    private SafeFileHandle GetOrOpenReadHandle(long position)
     {
-        if (cachedReadHandle?.Position != position)
+        if (cachedReadHandle is { } cached && cached.Position == position)
         {
-            CloseCachedReadHandle();
-
-            // The last segment is open for writing, so Windows refuses a reader that does not allow writes.
-            cachedReadHandle = (position, File.OpenHandle(GetSegmentPath(position), share: FileShare.ReadWrite));
+            return cached.File;
         }
 
-        return cachedReadHandle.Value.File;
+        CloseCachedReadHandle();
+
+        // The last segment is open for writing, so Windows refuses a reader that does not allow writes.
+        var file = File.OpenHandle(GetSegmentPath(position), share: FileShare.ReadWrite);
+        cachedReadHandle = (position, file);
+        return file;
     }
 
     private void CloseCachedReadHandle()
@@ -224,118 +199,12 @@ internal sealed partial class LogSegments : IDisposable
         cachedReadHandle = null;
     }
 
-    private string GetSegmentPath(long position) => Path.Combine(folder, position.ToString($"D{NameDigits}", CultureInfo.InvariantCulture) + Extension);
-
-    private void LoadAndRepair(
-        string path, long position, bool isLast, long? knownEndPosition, LogContent log, ILogger logger)
+    private string GetSegmentPath(long position)
     {
-        if (segments.Count > 0 && position != EndPosition)
-        {
-            throw DataDirectoryException.CreateForDamage(
-                $"the log has a gap before {path}: {GetSegmentPath(EndPosition)} is missing, or {GetSegmentPath(segments[^1].Position)} was truncated");
-        }
-
-        var bytes = File.ReadAllBytes(path);
-        var (validLength, baseIndex) = ReadFrames(path, bytes, position, log);
-        EndPosition = position + validLength;
-        ThrowIfDamaged(path, bytes, validLength, isLast, knownEndPosition);
-        if (validLength == 0)
-        {
-            File.Delete(path); // The power failed while this file was being created.
-            DurableFile.SynchronizeDirectory(folder);
-            return;
-        }
-
-        segments.Add(new Segment(position, baseIndex));
-        log.EvictPayloads(log.LastIndex, this);
-        if (validLength < bytes.Length)
-        {
-            StorageLog.IncompleteWriteRemoved(logger, path, bytes.Length - validLength);
-        }
-
-        var mayBeOnlyInPageCache = isLast && EndPosition > (knownEndPosition ?? 0);
-        if (validLength < bytes.Length || mayBeOnlyInPageCache)
-        {
-            DurableFile.Write(path, bytes.AsSpan(0, validLength));
-        }
+        var name = position.ToString($"D{NameDigits}", CultureInfo.InvariantCulture);
+        return Path.Combine(folder, name + Extension);
     }
 
-    private void ThrowIfDamaged(string path, byte[] bytes, int validLength, bool isLast, long? knownEndPosition)
-    {
-        var isWhollyValid = validLength > 0 && validLength == bytes.Length;
-        var isEndLost = isLast && EndPosition < knownEndPosition;
-        if (isEndLost && isWhollyValid)
-        {
-            throw DataDirectoryException.CreateForDamage(
-                $"the last {knownEndPosition - EndPosition} bytes of the log are lost: "
-                + $"{GetSegmentPath(EndPosition)} is missing, or {path} was truncated");
-        }
-
-        // Old files are deleted only after a later file has a frame. So if files were deleted, the oldest remaining
-        // file must have a valid frame.
-        var isOldestSegmentLost = validLength == 0 && segments.Count == 0 && EndPosition > 0;
-        if (isOldestSegmentLost || isEndLost || ContinuesAfterInvalidFrame(bytes, validLength, isLast))
-        {
-            throw DataDirectoryException.CreateForDamage(
-                $"the log is damaged: {path} is invalid after byte {validLength}");
-        }
-
-        if (knownEndPosition is null && !isWhollyValid)
-        {
-            var remedy = validLength == 0 ? $"remove {path}" : $"truncate {path} to {validLength} bytes";
-            throw DataDirectoryException.CreateForDamage(
-                $"{path} is invalid after byte {validLength}, and the log's end marker "
-                + $"{Path.Combine(folder, LogEndMarker.FileName)} is missing or damaged. "
-                + $"Acknowledged writes may be lost. To accept that loss, {remedy}");
-        }
-    }
-
-    private bool ContinuesAfterInvalidFrame(byte[] bytes, int validLength, bool isLast)
-    {
-        if (validLength == bytes.Length)
-        {
-            return false;
-        }
-
-        return !isLast || LogFrame.ContainsLaterFrame(bytes.AsSpan(validLength), EndPosition);
-    }
-
-    // Reads up to the first invalid frame. The first frame holds the index after which the segment begins.
-    private static (int ValidLength, long BaseIndex) ReadFrames(
-        string path, byte[] bytes, long position, LogContent log)
-    {
-        var baseIndex = log.LastIndex;
-        var offset = 0;
-        while (true)
-        {
-            var size = LogFrame.GetValidFrameSize(bytes.AsSpan(offset), position + offset);
-            if (size == 0)
-            {
-                return (offset, baseIndex);
-            }
-
-            var recordsOffset = offset + LogFrame.HeaderSize;
-            ReadRecords(path, bytes.AsMemory(recordsOffset, size - LogFrame.HeaderSize), position + recordsOffset, log);
-            if (offset == 0)
-            {
-                baseIndex = log.LastIndex;
-            }
-
-            offset += size;
-        }
-    }
-
-    private static void ReadRecords(string path, ReadOnlyMemory<byte> records, long position, LogContent log)
-    {
-        try
-        {
-            LogRecords.Read(records, position, log);
-        }
-        catch (DataDirectoryException e)
-        {
-            throw new DataDirectoryException($"{path} cannot be read: {e.Message}", e);
-        }
-    }
-
+    // Position is the byte at which the segment begins in the log. BaseIndex is the last index before the segment.
     private sealed record Segment(long Position, long BaseIndex);
 }

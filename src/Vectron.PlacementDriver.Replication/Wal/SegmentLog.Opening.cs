@@ -23,19 +23,12 @@ internal sealed partial class SegmentLog
         LogSegments? segments = null;
         try
         {
-            // A new directory has no end marker yet. So the end marker counts as lost only if the directory's own
-            // marker file or a snapshot shows that the directory was used before.
-            var isEndMarkerLost = endMarker.IsUnknown && (directory.HasMarker || stateMachine.Snapshot is not null);
-            segments = LogSegments.Open(folder, isEndMarkerLost ? null : endMarker.Position, content, logger);
+            // A new directory has no end marker yet, so only a used directory can have lost it.
+            var isEndMarkerLost = endMarker.IsUnknown && WasUsedBefore(directory, stateMachine);
+            long? knownEndPosition = isEndMarkerLost ? null : endMarker.Position;
+            segments = LogSegments.Open(folder, knownEndPosition, content, logger);
             segments.EnsureFolder = directory.EnsureFolder;
-            var snapshotIndex = stateMachine.Snapshot?.Index ?? 0;
-            if (snapshotIndex < content.BaseIndex)
-            {
-                throw DataDirectoryException.CreateForDamage(
-                    $"entries {snapshotIndex + 1} to {content.BaseIndex} are missing: either the log in {folder} has lost its oldest file, or " +
-                    $"{directory.SnapshotPath} has lost its newest snapshot");
-            }
-
+            RequireNoGapAfterSnapshot(stateMachine, content, folder, directory);
             if (isEndMarkerLost && LogSegments.HasContent(folder))
             {
                 StorageLog.EndUnknown(logger, endMarkerPath, content.LastIndex);
@@ -43,17 +36,35 @@ internal sealed partial class SegmentLog
 
             if (endMarker.IsUnknown)
             {
-                endMarker.Advance(segments.EndPosition, commitIndex: 0);
+                endMarker.AdvancePosition(segments.EndPosition);
                 endMarker.FlushToDisk();
             }
 
-            return new SegmentLog(folder, content, segments, endMarker, stateMachine, disk, new LogCleaner(stateMachine, logger), beforeFlush);
+            var cleaner = new LogCleaner(stateMachine, logger);
+            return new SegmentLog(folder, content, segments, endMarker, stateMachine, disk, cleaner, beforeFlush);
         }
         catch
         {
             segments?.Dispose();
             endMarker.Dispose();
             throw;
+        }
+    }
+
+    // HasMarker refers to the data directory's own marker file, not to the log's end marker.
+    private static bool WasUsedBefore(DataDirectory directory, ReplicatedStateMachine stateMachine) =>
+        directory.HasMarker || stateMachine.Snapshot is not null;
+
+    private static void RequireNoGapAfterSnapshot(
+        ReplicatedStateMachine stateMachine, LogContent content, string folder, DataDirectory directory)
+    {
+        var snapshotIndex = stateMachine.Snapshot?.Index ?? 0;
+        if (snapshotIndex < content.BaseIndex)
+        {
+            throw DataDirectoryException.CreateForDamage(
+                $"entries {snapshotIndex + 1} to {content.BaseIndex} are missing: "
+                + $"either the log in {folder} has lost its oldest file, or "
+                + $"{directory.SnapshotPath} has lost its newest snapshot");
         }
     }
 

@@ -10,10 +10,16 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 internal sealed partial class SegmentLog
 {
     /// <inheritdoc/>
-    public ValueTask<bool> TryCopyEntriesAsync(long firstIndex, long lastIndex, AppendEntriesRequest request, CancellationToken cancellationToken) =>
-        applier.IsStopped
-            ? throw new OperationCanceledException("the log is closed")
-            : ReadAsync(new EntryCopier(request), firstIndex, lastIndex, cancellationToken);
+    public ValueTask<bool> TryCopyEntriesAsync(
+        long firstIndex, long lastIndex, AppendEntriesRequest request, CancellationToken cancellationToken)
+    {
+        if (applier.IsStopped)
+        {
+            throw new OperationCanceledException("the log is closed");
+        }
+
+        return ReadAsync(new EntryCopier(request), firstIndex, lastIndex, cancellationToken);
+    }
 
     /// <inheritdoc/>
     public new async ValueTask<TResult> ReadAsync<TResult>(
@@ -21,34 +27,38 @@ internal sealed partial class SegmentLog
     {
         ArgumentOutOfRangeException.ThrowIfNegative(startIndex);
         LogEntry[] entries;
-        IRaftLogEntry? snapshot = null;
-        long snapshotIndex = 0;
+        StoredSnapshot? snapshot = null;
         bool isFromDisk;
         lock (sync)
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThan(endIndex, content.LastIndex);
+            var firstEntryIndex = startIndex;
             if (NeedsSnapshot(startIndex, reader))
             {
-                var newestSnapshot = stateMachine.Snapshot!;
-                (snapshot, snapshotIndex, startIndex) = (newestSnapshot, newestSnapshot.Index, newestSnapshot.Index + 1);
+                snapshot = stateMachine.Snapshot!;
+                firstEntryIndex = snapshot.Index + 1;
             }
 
-            var lastIndex = reader.LogEntryMetadataOnly
-                ? endIndex
-                : Math.Min(endIndex, startIndex + INodeLog.MaxEntriesPerRead - 1);
-            entries = content.GetRange(startIndex, lastIndex);
+            // Only a read of payloads is limited in length.
+            var lastIndexWithinLimit = firstEntryIndex + INodeLog.MaxEntriesPerRead - 1;
+            var lastEntryIndex = reader.LogEntryMetadataOnly ? endIndex : Math.Min(endIndex, lastIndexWithinLimit);
+            entries = content.GetRange(firstEntryIndex, lastEntryIndex);
             isFromDisk = Array.Exists(entries, entry => entry.IsOnDiskOnly);
             if (isFromDisk)
             {
-                segments.BeginReading();
+                segments.BeginReading(); // Keeps the segment files from being deleted during the read.
             }
         }
 
         try
         {
-            return await (snapshot is null
-                ? reader.ReadAsync<LogEntry, LogEntry[]>(entries, snapshotIndex: null, cancellationToken)
-                : reader.ReadAsync<IRaftLogEntry, IRaftLogEntry[]>([snapshot, .. entries], snapshotIndex, cancellationToken));
+            if (snapshot is null)
+            {
+                return await reader.ReadAsync<LogEntry, LogEntry[]>(entries, snapshotIndex: null, cancellationToken);
+            }
+
+            return await reader.ReadAsync<IRaftLogEntry, IRaftLogEntry[]>(
+                [snapshot, .. entries], snapshot.Index, cancellationToken);
         }
         finally
         {
@@ -61,13 +71,14 @@ internal sealed partial class SegmentLog
 
     private bool NeedsSnapshot<TResult>(long startIndex, ILogEntryConsumer<IRaftLogEntry, TResult> reader)
     {
+        // The base index is the last index that a snapshot has replaced, or 0 if no entry was replaced.
         if (startIndex < content.BaseIndex)
         {
             return true;
         }
 
-        // The base index is the last index that a snapshot has replaced. The log keeps only that entry's term, so a
-        // reader that also wants the payload gets the snapshot.
-        return startIndex == content.BaseIndex && startIndex > 0 && !reader.LogEntryMetadataOnly;
+        // The log keeps the term of the last replaced entry, but not its payload.
+        var startsAtLastReplacedEntry = content.BaseIndex > 0 && startIndex == content.BaseIndex;
+        return startsAtLastReplacedEntry && !reader.LogEntryMetadataOnly;
     }
 }

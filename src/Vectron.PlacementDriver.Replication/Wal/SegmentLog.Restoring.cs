@@ -7,29 +7,28 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 internal sealed partial class SegmentLog
 {
     /// <inheritdoc/>
-    public string? FindLostFile()
-    {
-        // A write in progress can make a segment look lost, so confirm it under the lock.
-        if (segments.FindLostFile() is not null)
-        {
-            lock (writeLock)
-            {
-                if (!applier.IsStopped && segments.FindLostFile() is { } path)
-                {
-                    return path;
-                }
-            }
-        }
-
-        return endMarker.FindLostFile() ?? stateMachine.FindLostSnapshot();
-    }
+    public string? FindLostFile() => FindLostSegment() ?? endMarker.FindLostFile() ?? stateMachine.FindLostSnapshot();
 
     /// <inheritdoc/>
     public async Task RestoreLostFilesAsync()
     {
         if (FindLostFile() is not null)
         {
-            await applier.InstallAsync(RewriteAsync, CancellationToken.None);
+            await applier.RunWhilePausedAsync(RewriteAsync, CancellationToken.None);
+        }
+    }
+
+    private string? FindLostSegment()
+    {
+        if (segments.FindLostFile() is null)
+        {
+            return null;
+        }
+
+        // A write in progress can make a segment look lost, so confirm the loss under the lock.
+        lock (writeLock)
+        {
+            return applier.IsStopped ? null : segments.FindLostFile();
         }
     }
 
@@ -68,13 +67,14 @@ internal sealed partial class SegmentLog
         {
             BeginWriting();
             WritePending();
-            isWriting = false; // Skipped if the write throws, so that BeginWriting refuses every later write.
+            EndWriting();
             lock (sync)
             {
                 if (!HasPendingRecords)
                 {
                     content.RemoveUpTo(index);
-                    segments.ReplaceAll(new SegmentStart(index, term, content.Vote), content.GetRange(index + 1, content.LastIndex));
+                    var unappliedEntries = content.GetRange(index + 1, content.LastIndex);
+                    segments.ReplaceAll(new SegmentStart(index, term, content.Vote), unappliedEntries);
                     return;
                 }
             }

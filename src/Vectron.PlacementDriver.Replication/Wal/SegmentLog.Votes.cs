@@ -7,7 +7,10 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// <summary>Stores this node's term and vote. Both are on disk before any other node learns of them.</summary>
 internal sealed partial class SegmentLog
 {
+    // The candidate whose vote request is being handled, from BeginVoteRequest to EndVoteRequest.
     private VoteCandidate? expectedCandidate;
+
+    // Set by UpdateVote until a changed vote is on disk. The node refuses pre-votes meanwhile.
     private volatile bool isWritingVote;
 
     bool INodeLog.IsWritingVote => isWritingVote;
@@ -25,23 +28,33 @@ internal sealed partial class SegmentLog
 
     void INodeLog.BeginVoteRequest(VoteCandidate candidate) => Volatile.Write(ref expectedCandidate, candidate);
 
-    void INodeLog.EndVoteRequest(VoteCandidate candidate) => Interlocked.CompareExchange(ref expectedCandidate, null, candidate);
+    // Forgets the candidate, unless a later request has already replaced it.
+    void INodeLog.EndVoteRequest(VoteCandidate candidate) =>
+        Interlocked.CompareExchange(ref expectedCandidate, value: null, comparand: candidate);
 
     // Despite its name, this method answers whether the node may vote for the member: it has voted for no other member.
     bool IPersistentState.IsVotedFor(in ClusterMemberId id)
     {
         lock (sync)
         {
-            return content.Vote.Candidate is not { } candidate || candidate.Equals(id);
+            var votedFor = content.Vote.Candidate;
+            return votedFor is null || votedFor.Value.Equals(id);
         }
     }
 
-    ValueTask<long> IPersistentState.IncrementTermAsync(ClusterMemberId member, CancellationToken token) =>
-        new(UpdateVote(vote => new LogVote(vote.Term + 1, member)));
+    ValueTask<long> IPersistentState.IncrementTermAsync(ClusterMemberId member, CancellationToken token)
+    {
+        var newVote = UpdateVote(vote => new LogVote(vote.Term + 1, member));
+        return ValueTask.FromResult(newVote.Term);
+    }
 
     ValueTask IPersistentState.UpdateTermAsync(long term, bool resetLastVote, CancellationToken token)
     {
-        _ = UpdateVote(vote => new LogVote(term, resetLastVote ? PredictVote(term) : vote.Candidate));
+        _ = UpdateVote(vote =>
+        {
+            var candidate = resetLastVote ? PredictVote(term) : vote.Candidate;
+            return new LogVote(term, candidate);
+        });
         return ValueTask.CompletedTask;
     }
 
@@ -57,18 +70,28 @@ internal sealed partial class SegmentLog
     private ClusterMemberId? PredictVote(long term)
     {
         var candidate = Volatile.Read(ref expectedCandidate);
-        if (candidate is null || candidate.Term != term || term <= content.Vote.Term)
+        if (candidate is null || candidate.Term != term)
         {
             return null;
         }
 
-        var candidateLogEnd = (candidate.LastTerm, candidate.LastIndex);
-        var isUpToDate = candidateLogEnd.CompareTo((content.LastTerm, content.LastIndex)) >= 0;
-        return isUpToDate ? candidate.Id : null;
+        var isNewTerm = term > content.Vote.Term;
+        return isNewTerm && HasUpToDateLog(candidate) ? candidate.Id : null;
     }
 
-    // DotNext never calls this concurrently.
-    private long UpdateVote(Func<LogVote, LogVote> change)
+    // A node votes only for a candidate whose log is at least as up to date as its own (Raft, section 5.4.1).
+    private bool HasUpToDateLog(VoteCandidate candidate)
+    {
+        if (candidate.LastTerm != content.LastTerm)
+        {
+            return candidate.LastTerm > content.LastTerm;
+        }
+
+        return candidate.LastIndex >= content.LastIndex;
+    }
+
+    // Returns the new vote once it is on disk. DotNext never changes the vote from two threads at once.
+    private LogVote UpdateVote(Func<LogVote, LogVote> change)
     {
         LogVote vote;
         lock (sync)
@@ -85,6 +108,6 @@ internal sealed partial class SegmentLog
         // Write even if nothing changed, because an earlier write may have failed.
         WriteToDisk();
         isWritingVote = false;
-        return vote.Term;
+        return vote;
     }
 }

@@ -2,24 +2,27 @@ using System.Diagnostics;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 
-/// <summary>Writes records to disk, commits entries, and removes the entries that a snapshot replaces.</summary>
+/// <summary>
+/// Writes records to disk, and commits entries. New records collect in the pending frame, under the <c>sync</c> lock.
+/// One thread at a time takes <c>writeLock</c> and writes them all.
+/// </summary>
 internal sealed partial class SegmentLog
 {
     private const int MaxBufferBytes = 4 << 20;
-    private const long MinRolloverBytes = 1 << 20;
 
     private bool HasPendingRecords => pendingFrame.WrittenCount != LogFrame.HeaderSize;
 
     private void AddPendingEntry(long index, LogEntry entry)
     {
-        entry.Sequence = ++lastSequence;
+        lastSequence++;
+        entry.Sequence = lastSequence;
         content.Put(index, entry);
         LogRecords.Write(pendingFrame, index, entry);
-        pendingEntries.Add((entry, pendingFrame.WrittenCount - entry.Length));
+        var payloadOffset = pendingFrame.WrittenCount - entry.Length; // The payload is the last part of its record.
+        pendingEntries.Add((entry, payloadOffset));
     }
 
-    // Adds entries that this node received as a follower.
-    private void AddPendingEntries(List<LogEntry> entries, long startIndex, bool skipCommitted)
+    private void AddEntriesFromLeader(List<LogEntry> entries, long startIndex, bool skipCommitted)
     {
         lock (sync)
         {
@@ -30,11 +33,24 @@ internal sealed partial class SegmentLog
             }
 
             isLeader = false;
-            var alreadyCommittedCount = (int)Math.Max(0, commitIndex - startIndex + 1);
-            for (var i = alreadyCommittedCount; i < entries.Count; i++)
+            for (var i = 0; i < entries.Count; i++)
             {
-                AddPendingEntry(startIndex + i, entries[i]);
+                var index = startIndex + i;
+                if (index > commitIndex)
+                {
+                    AddPendingEntry(index, entries[i]);
+                }
             }
+        }
+    }
+
+    private void ScheduleBackgroundWrite()
+    {
+        var wasScheduled = Interlocked.Exchange(ref isWriteScheduled, true);
+        if (!wasScheduled)
+        {
+            _ = ThreadPool.UnsafeQueueUserWorkItem(
+                static log => log.WriteToDiskIgnoringErrors(), this, preferLocal: false);
         }
     }
 
@@ -63,10 +79,10 @@ internal sealed partial class SegmentLog
 
                 // Clear isWriteScheduled only after taking the lock. That way, if the disk stalls, at most one
                 // background write is waiting for the lock, instead of one write per entry.
-                Volatile.Write(ref isWriteScheduled, 0);
+                Volatile.Write(ref isWriteScheduled, false);
                 WritePending();
                 CompactLog();
-                isWriting = false;
+                EndWriting();
             }
         }
         catch (Exception e)
@@ -76,32 +92,37 @@ internal sealed partial class SegmentLog
         }
         finally
         {
-            // Complete the task outside the lock, because continuations run on this thread.
-            _ = Interlocked.Exchange(ref nextWrite, new TaskCompletionSource()).TrySetResult();
+            // Wake the commits that wait for this write. They continue on this thread, so the lock must be free.
+            var finishedWrite = Interlocked.Exchange(ref nextWrite, new TaskCompletionSource());
+            _ = finishedWrite.TrySetResult();
         }
     }
 
+    // Returns the number of newly committed entries.
     private long Commit(long endIndex)
     {
         long count;
-        var shouldApplyInline = false;
+        bool shouldApplyInline;
         lock (sync)
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThan(endIndex, content.LastIndex);
-            count = Math.Max(0, endIndex - commitIndex);
-            if (count > 0)
+            count = endIndex - commitIndex;
+            if (count <= 0)
             {
-                shouldApplyInline = isLeader && count == 1 && content[endIndex].Length <= MaxInlineBytes;
-                Volatile.Write(ref commitIndex, endIndex);
+                return 0;
             }
+
+            var isOneSmallEntry = count == 1 && content[endIndex].Length <= MaxInlineBytes;
+            shouldApplyInline = isLeader && isOneSmallEntry;
+            Volatile.Write(ref commitIndex, endIndex);
         }
 
-        // Signal applies entries on the calling thread, so large entries or several entries go to the thread pool.
+        // Signal applies the entries on the thread that calls it.
         if (shouldApplyInline)
         {
             applier.Signal();
         }
-        else if (count > 0)
+        else
         {
             _ = ThreadPool.UnsafeQueueUserWorkItem(static applier => applier.Signal(), applier, preferLocal: false);
         }
@@ -121,6 +142,9 @@ internal sealed partial class SegmentLog
         isWriting = true;
     }
 
+    // Call this only after a successful write, never in a finally block.
+    private void EndWriting() => isWriting = false;
+
     // Writes the pending records as one frame. The two buffers are swapped first, so that other threads can add records
     // during the write. The caller must hold the write lock.
     private void WritePending()
@@ -136,9 +160,18 @@ internal sealed partial class SegmentLog
 
             (pendingFrame, activeFrame) = (activeFrame, pendingFrame);
             (pendingEntries, activeEntries) = (activeEntries, pendingEntries);
-            (sequence, startAfterThisFrame) = (lastSequence, CreateSegmentStart());
+            sequence = lastSequence;
+            startAfterThisFrame = CreateSegmentStart();
         }
 
+        WriteActiveFrame();
+        nextSegmentStart = startAfterThisFrame;
+        Volatile.Write(ref durableSequence, sequence);
+        ClearActiveFrame();
+    }
+
+    private void WriteActiveFrame()
+    {
         var startTimestamp = Stopwatch.GetTimestamp();
         Disk.BeginWrite();
         if (segments.IsLastSegmentFull)
@@ -148,30 +181,44 @@ internal sealed partial class SegmentLog
 
         var position = segments.Write(activeFrame);
         Disk.EndWrite();
-        foreach (var (entry, offset) in activeEntries)
+        foreach (var (entry, payloadOffset) in activeEntries)
         {
-            entry.Position = position + offset;
+            entry.Position = position + payloadOffset;
         }
 
-        endMarker.Advance(segments.EndPosition, commitIndex: 0); // 0 leaves the marker's commit index unchanged.
+        endMarker.AdvancePosition(segments.EndPosition);
         ReplicationMetrics.WalWriteTime.Record(Stopwatch.GetElapsedTime(startTimestamp).TotalMilliseconds);
         ReplicationMetrics.WalWriteSize.Record(activeFrame.WrittenCount);
-        nextSegmentStart = startAfterThisFrame;
-        Volatile.Write(ref durableSequence, sequence);
+    }
+
+    private void ClearActiveFrame()
+    {
         activeEntries.Clear();
         activeFrame.ResetWrittenCount();
         activeFrame.Advance(LogFrame.HeaderSize);
-        activeFrame = activeFrame.Capacity > MaxBufferBytes ? LogFrame.Create() : activeFrame;
+        if (activeFrame.Capacity > MaxBufferBytes)
+        {
+            activeFrame = LogFrame.Create(); // Frees the memory that an unusually large write needed.
+        }
     }
 
     private SegmentStart CreateSegmentStart() => new(content.LastIndex, content.LastTerm, content.Vote);
 
-    // Also returns true for an index beyond the log's end, so that Commit rejects that index instead of waiting for it.
-    private bool IsOnDisk(long index)
+    private bool IsWaitingForDisk(long index)
     {
         lock (sync)
         {
-            return index <= commitIndex || index > content.LastIndex || content[index].Sequence <= Volatile.Read(ref durableSequence);
+            if (index <= commitIndex)
+            {
+                return false; // Committed entries are on disk.
+            }
+
+            if (index > content.LastIndex)
+            {
+                return false; // There is no such entry to wait for. Commit rejects the index.
+            }
+
+            return content[index].Sequence > Volatile.Read(ref durableSequence);
         }
     }
 
@@ -180,84 +227,6 @@ internal sealed partial class SegmentLog
         lock (sync)
         {
             return index <= commitIndex ? content[index] : null;
-        }
-    }
-
-    // Removes the entries that the latest snapshot replaces. Snapshots are created in the background, so this method
-    // checks for a new one after each write to the log.
-    private void CompactLog()
-    {
-        // Skip a snapshot that is still being installed.
-        var snapshotIndex = stateMachine.Snapshot?.Index ?? 0;
-        if (snapshotIndex > applier.AppliedIndex)
-        {
-            return;
-        }
-
-        // BaseIndex may be read without the sync lock: it changes only under the write lock, which the caller holds.
-        // The compaction index is below the snapshot's index while a follower still needs the log.
-        var index = snapshotIndex > content.BaseIndex ? stateMachine.GetCompactionIndex(snapshotIndex) : snapshotIndex;
-        bool isCompacted;
-        lock (sync)
-        {
-            content.EvictPayloads(applier.AppliedIndex, segments);
-            isCompacted = index > content.BaseIndex;
-            if (isCompacted)
-            {
-                content.RemoveUpTo(index);
-            }
-        }
-
-        // Start a new segment, because the last segment is never deleted, even when snapshots replace its entries.
-        if (isCompacted && segments.LastSegmentBytes > MinRolloverBytes)
-        {
-            segments.StartSegment(nextSegmentStart);
-        }
-
-        var releasedSegments = segments.ReleaseUpTo(index);
-        if (snapshotIndex > cleaner.SnapshotIndex || releasedSegments is not null)
-        {
-            cleaner.ScheduleDeletion(releasedSegments, snapshotIndex);
-        }
-    }
-
-    // Aligns the log with the snapshot, at start-up and after a snapshot is installed. The snapshot may be ahead of the
-    // log or conflict with it.
-    private void AlignWithSnapshot()
-    {
-        var (index, term) = stateMachine.Snapshot is { } snapshot ? (snapshot.Index, snapshot.Term) : (0, 0);
-        lock (writeLock)
-        {
-            BeginWriting();
-            while (true)
-            {
-                WritePending();
-                lock (sync)
-                {
-                    if (index <= content.LastIndex && content.GetTerm(index) == term)
-                    {
-                        content.RemoveUpTo(index);
-                        break;
-                    }
-
-                    // Pending records must be written before the log is reset.
-                    if (!HasPendingRecords)
-                    {
-                        content.Reset(index, term);
-                        nextSegmentStart = CreateSegmentStart();
-                        segments.StartSegment(nextSegmentStart);
-                        break;
-                    }
-                }
-            }
-
-            cleaner.ScheduleDeletion(segments.ReleaseUpTo(index), index);
-            isWriting = false;
-        }
-
-        lock (sync)
-        {
-            Volatile.Write(ref commitIndex, Math.Max(commitIndex, index));
         }
     }
 }

@@ -24,8 +24,12 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     // long.
     private const int MaxInlineBytes = 64 * 1024;
 
+    // Guards the log in memory: the content, the pending records, commitIndex, lastSequence and isLeader.
     private readonly Lock sync = new();
+
+    // Held while the segment files are written. A thread that needs both locks takes this lock first.
     private readonly Lock writeLock = new();
+
     private readonly string folder;
     private readonly LogContent content;
     private readonly LogEndMarker endMarker;
@@ -39,8 +43,8 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     // New records collect in the pending frame while the active frame is written to disk. Each write swaps the two.
     private ArrayBufferWriter<byte> pendingFrame = LogFrame.Create();
     private ArrayBufferWriter<byte> activeFrame = LogFrame.Create();
-    private List<(LogEntry Entry, int Offset)> pendingEntries = [];
-    private List<(LogEntry Entry, int Offset)> activeEntries = [];
+    private List<(LogEntry Entry, int PayloadOffset)> pendingEntries = [];
+    private List<(LogEntry Entry, int PayloadOffset)> activeEntries = [];
 
     // The last entry and the vote as of the last write. A new segment begins with this record.
     private SegmentStart nextSegmentStart;
@@ -49,8 +53,14 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     // Entries are numbered as they are added, because an index can be reused. Those up to durableSequence are on disk.
     private long lastSequence;
     private long durableSequence;
+
+    // Each WriteToDisk call completes and replaces this source when it ends, even after a failure.
     private TaskCompletionSource nextWrite = new();
-    private int isWriteScheduled;
+
+    // Set when a background write is queued, and cleared when any WriteToDisk call has taken writeLock.
+    private bool isWriteScheduled;
+
+    // Set during a write, under writeLock. A failed write leaves the flag set, which forbids all later writes.
     private bool isWriting;
 
     // Whether this node appended the latest entries as the leader, rather than received them.
@@ -61,16 +71,23 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
         LogCleaner cleaner, Func<CancellationToken, Task>? beforeFlush)
         : base(new Options { Location = RecreateUnusedFolder(folder) }, new UnusedStateMachine())
     {
-        (this.folder, this.content, this.segments, this.endMarker) = (folder, content, segments, endMarker);
-        (this.stateMachine, Disk, this.cleaner, this.beforeFlush) = (stateMachine, disk, cleaner, beforeFlush);
+        this.folder = folder;
+        this.content = content;
+        this.segments = segments;
+        this.endMarker = endMarker;
+        this.stateMachine = stateMachine;
+        this.cleaner = cleaner;
+        this.beforeFlush = beforeFlush;
+        Disk = disk;
         freeSpace = new FreeSpaceGuard(folder);
         nextSegmentStart = CreateSegmentStart();
-
-        // The end marker's values never decrease, so position 0 leaves its position unchanged.
-        applier = new LogApplier(stateMachine, FindCommittedEntry, applied => endMarker.Advance(position: 0, applied));
+        applier = new LogApplier(stateMachine, FindCommittedEntry, onApplied: endMarker.AdvanceCommitIndex);
         segments.OnCorruption = applier.Fail;
         AlignWithSnapshot();
-        commitIndex = Math.Max(content.BaseIndex, Math.Min(endMarker.CommitIndex, content.LastIndex));
+
+        // The end marker may be out of date, but the entries that the snapshot has replaced are certainly committed.
+        var recordedCommitIndex = Math.Min(endMarker.CommitIndex, content.LastIndex);
+        commitIndex = Math.Max(content.BaseIndex, recordedCommitIndex);
     }
 
     /// <inheritdoc/>
@@ -136,7 +153,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
         }
     }
 
-    /// <inheritdoc/>
+    /// <summary>Appends an entry as the leader, and returns its index without waiting for the disk.</summary>
     public new async ValueTask<long> AppendAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
         where TEntry : IRaftLogEntry
     {
@@ -167,43 +184,27 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
         ReplicationMetrics.WalAppendTime.Record(Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds);
 
         // Write in the background, so that the caller can send the entry to the followers meanwhile.
-        if (Interlocked.Exchange(ref isWriteScheduled, 1) == 0)
-        {
-            _ = ThreadPool.UnsafeQueueUserWorkItem(static log => log.WriteToDiskIgnoringErrors(), this, preferLocal: false);
-        }
-
+        ScheduleBackgroundWrite();
         return index;
     }
 
-    /// <inheritdoc/>
+    /// <summary>Stores one entry from the leader, or installs the leader's snapshot, at the given index.</summary>
     public new async ValueTask AppendAsync<TEntry>(TEntry entry, long startIndex, CancellationToken cancellationToken)
         where TEntry : IRaftLogEntry
     {
         if (!entry.IsSnapshot)
         {
-            await AppendAsync(new LogEntryProducer<TEntry>([entry]), startIndex, skipCommitted: false, cancellationToken);
+            var entries = new LogEntryProducer<TEntry>([entry]);
+            await AppendAsync(entries, startIndex, skipCommitted: false, cancellationToken);
             return;
         }
 
         ThrowIfDiskFull();
-        await applier.InstallAsync(
-            async () =>
-            {
-                await stateMachine.ApplyAsync(entry, startIndex, ReadOnlySequence<byte>.Empty, context: null, cancellationToken);
-                try
-                {
-                    AlignWithSnapshot();
-                }
-                catch (Exception e)
-                {
-                    applier.Fail(e);
-                    throw;
-                }
-            },
-            cancellationToken);
+        await applier.RunWhilePausedAsync(
+            () => InstallSnapshotAsync(entry, startIndex, cancellationToken), cancellationToken);
     }
 
-    /// <inheritdoc/>
+    /// <summary>Stores entries from the leader, and returns once they are on disk.</summary>
     public new async ValueTask AppendAsync<TEntry>(
         ILogEntryProducer<TEntry> entries, long startIndex, bool skipCommitted, CancellationToken cancellationToken)
         where TEntry : IRaftLogEntry
@@ -217,7 +218,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
                 copies.Add(await LogEntry.CopyAsync(entries.Current, cancellationToken));
             }
 
-            AddPendingEntries(copies, startIndex, skipCommitted);
+            AddEntriesFromLeader(copies, startIndex, skipCommitted);
         }
 
         // Write even without new entries, because the entries of an earlier, abandoned call may not be on disk yet.
@@ -234,11 +235,12 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     /// <inheritdoc/>
     public new async ValueTask<long> CommitAsync(long endIndex, CancellationToken cancellationToken)
     {
-        // The leader counts itself toward the majority while it is still writing the entry. The commit must wait for that write, or a
-        // power failure could leave the entry on fewer nodes than a majority.
         // Read nextWrite before each check, so that a write that ends just after the check still ends the wait.
         var awaitedWrite = Volatile.Read(ref nextWrite);
-        while (!IsOnDisk(endIndex))
+
+        // The leader counts itself toward the majority while it is still writing the entry. The commit must wait for
+        // that write, or a power failure could leave the entry on fewer nodes than a majority.
+        while (IsWaitingForDisk(endIndex))
         {
             applier.ThrowIfStopped();
             await awaitedWrite.Task.WaitAsync(cancellationToken);

@@ -1,0 +1,195 @@
+using System.Globalization;
+using Microsoft.Extensions.Logging;
+using Vectron.PlacementDriver.Replication.Storage;
+
+namespace Vectron.PlacementDriver.Replication.Wal;
+
+/// <summary>Reads, verifies and repairs the segment files when the log is opened.</summary>
+/// <remarks>
+/// Only the last frame can be incomplete after a power failure, because each write waits for the previous write. An
+/// incomplete last frame was never acknowledged, so it is removed. Any other invalid frame means that the log is
+/// corrupt.
+/// <para>
+/// If a write fails, the kernel keeps the frame in the page cache until the next boot. So the last frame may look valid
+/// without being on disk, and rewriting it in place might not fix that. When the log is opened, the last file is
+/// therefore replaced with a fresh copy if it extends past the position that <see cref="LogEndMarker"/> recorded.
+/// </para>
+/// </remarks>
+internal sealed partial class LogSegments
+{
+    /// <summary>Opens the log, and reads and verifies all its files.</summary>
+    /// <param name="folder">The log's folder. If it has no files, an empty log is created.</param>
+    /// <param name="knownEndPosition">
+    /// A position that the log is known to have reached; 0 for a new log, and null if its end marker file is lost.
+    /// </param>
+    /// <param name="log">Receives the records that are read from the files.</param>
+    /// <param name="logger">Where to report an incomplete write.</param>
+    /// <exception cref="DataDirectoryException">A file is missing or damaged. The message names the file.</exception>
+    public static LogSegments Open(string folder, long? knownEndPosition, LogContent log, ILogger logger)
+    {
+        var opened = new LogSegments(folder);
+        var files = GetSegmentFiles(folder);
+        var isNewLog = knownEndPosition == 0;
+        if (files.Length == 0 && !isNewLog)
+        {
+            throw new DataDirectoryException($"the log files in {folder} are missing. {DataDirectoryException.Advice}");
+        }
+
+        var positions = Array.ConvertAll(files, ParsePosition);
+        for (var i = 0; i < files.Length; i++)
+        {
+            var isLast = i == files.Length - 1;
+            opened.LoadAndRepair(files[i], positions[i], isLast, knownEndPosition, log, logger);
+        }
+
+        if (opened.segments.Count == 0)
+        {
+            opened.StartSegment(new SegmentStart(log.LastIndex, log.LastTerm, log.Vote));
+        }
+        else
+        {
+            var lastPath = opened.GetSegmentPath(opened.segments[^1].Position);
+            opened.lastSegmentFile = OpenForAppending(lastPath, FileMode.Open);
+        }
+
+        return opened;
+    }
+
+    private static long ParsePosition(string path)
+    {
+        var name = Path.GetFileNameWithoutExtension(path);
+        var isNumber = long.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out var position);
+        if (!isNumber || name.Length != NameDigits)
+        {
+            throw new DataDirectoryException($"{path} is not a valid log file name: move it out of that folder");
+        }
+
+        return position;
+    }
+
+    private void LoadAndRepair(
+        string path, long position, bool isLast, long? knownEndPosition, LogContent log, ILogger logger)
+    {
+        if (segments.Count > 0 && position != EndPosition)
+        {
+            throw DataDirectoryException.CreateForDamage(
+                $"the log has a gap before {path}: {GetSegmentPath(EndPosition)} is missing, "
+                + $"or {GetSegmentPath(segments[^1].Position)} was truncated");
+        }
+
+        var bytes = File.ReadAllBytes(path);
+        var (validLength, baseIndex) = ReadFrames(path, bytes, position, log);
+        EndPosition = position + validLength;
+        ThrowIfDamaged(path, bytes, validLength, isLast, knownEndPosition);
+        if (validLength == 0)
+        {
+            File.Delete(path); // The power failed while this file was being created.
+            DurableFile.SynchronizeDirectory(folder);
+            return;
+        }
+
+        segments.Add(new Segment(position, baseIndex));
+        log.EvictPayloads(log.LastIndex, this);
+        var endsWithIncompleteFrame = validLength < bytes.Length;
+        if (endsWithIncompleteFrame)
+        {
+            StorageLog.IncompleteWriteRemoved(logger, path, bytes.Length - validLength);
+        }
+
+        var extendsPastKnownEnd = knownEndPosition is null || EndPosition > knownEndPosition.Value;
+        var mayBeOnlyInPageCache = isLast && extendsPastKnownEnd;
+        if (endsWithIncompleteFrame || mayBeOnlyInPageCache)
+        {
+            DurableFile.Write(path, bytes.AsSpan(0, validLength));
+        }
+    }
+
+    // Reads up to the first invalid frame.
+    private static (int ValidLength, long BaseIndex) ReadFrames(
+        string path, byte[] bytes, long position, LogContent log)
+    {
+        var baseIndex = log.LastIndex;
+        var offset = 0;
+        while (true)
+        {
+            var size = LogFrame.GetValidFrameSize(bytes.AsSpan(offset), position + offset);
+            var isValidFrame = size > 0;
+            if (!isValidFrame)
+            {
+                return (offset, baseIndex);
+            }
+
+            var recordsOffset = offset + LogFrame.HeaderSize;
+            var records = bytes.AsMemory(recordsOffset, size - LogFrame.HeaderSize);
+            ReadRecords(path, records, position + recordsOffset, log);
+            if (offset == 0)
+            {
+                // The first frame holds only the start record, so the log now ends just before the segment's entries.
+                baseIndex = log.LastIndex;
+            }
+
+            offset += size;
+        }
+    }
+
+    private static void ReadRecords(string path, ReadOnlyMemory<byte> records, long position, LogContent log)
+    {
+        try
+        {
+            LogRecords.Read(records, position, log);
+        }
+        catch (DataDirectoryException e)
+        {
+            throw new DataDirectoryException($"{path} cannot be read: {e.Message}", e);
+        }
+    }
+
+    // EndPosition must already be the end of this file's valid frames.
+    private void ThrowIfDamaged(string path, byte[] bytes, int validLength, bool isLast, long? knownEndPosition)
+    {
+        var isWhollyValid = validLength > 0 && validLength == bytes.Length;
+        var hasEndMarker = knownEndPosition is not null;
+        var isEndLost = hasEndMarker && isLast && EndPosition < knownEndPosition;
+        if (isEndLost && isWhollyValid)
+        {
+            throw DataDirectoryException.CreateForDamage(
+                $"the last {knownEndPosition - EndPosition} bytes of the log are lost: "
+                + $"{GetSegmentPath(EndPosition)} is missing, or {path} was truncated");
+        }
+
+        // Old files are deleted only after a later file has a frame. So if files were deleted, the oldest remaining
+        // file must have a valid frame.
+        var followsDeletedFiles = segments.Count == 0 && EndPosition > 0;
+        var isOldestSegmentLost = followsDeletedFiles && validLength == 0;
+        if (isOldestSegmentLost || isEndLost || ContinuesAfterInvalidFrame(bytes, validLength, isLast))
+        {
+            throw DataDirectoryException.CreateForDamage(
+                $"the log is damaged: {path} is invalid after byte {validLength}");
+        }
+
+        // Without the end marker, an interrupted write looks the same as damage to an acknowledged write.
+        if (!hasEndMarker && !isWhollyValid)
+        {
+            var remedy = validLength == 0 ? $"remove {path}" : $"truncate {path} to {validLength} bytes";
+            throw DataDirectoryException.CreateForDamage(
+                $"{path} is invalid after byte {validLength}, and the log's end marker "
+                + $"{Path.Combine(folder, LogEndMarker.FileName)} is missing or damaged. "
+                + $"Acknowledged writes may be lost. To accept that loss, {remedy}");
+        }
+    }
+
+    private bool ContinuesAfterInvalidFrame(byte[] bytes, int validLength, bool isLast)
+    {
+        if (validLength == bytes.Length)
+        {
+            return false; // The file has no invalid frame.
+        }
+
+        if (!isLast)
+        {
+            return true; // The log continues in the next file.
+        }
+
+        return LogFrame.ContainsLaterFrame(bytes.AsSpan(validLength), EndPosition);
+    }
+}

@@ -1,0 +1,129 @@
+using System.Buffers;
+using DotNext.Net.Cluster.Consensus.Raft;
+
+namespace Vectron.PlacementDriver.Replication.Wal;
+
+/// <summary>Installs a leader's snapshot, and removes the entries that a snapshot replaces.</summary>
+internal sealed partial class SegmentLog
+{
+    // After a compaction, a new segment is started only if the last segment is larger than this.
+    private const long MinRolloverBytes = 1 << 20;
+
+    private async ValueTask InstallSnapshotAsync<TEntry>(
+        TEntry snapshot, long index, CancellationToken cancellationToken)
+        where TEntry : IRaftLogEntry
+    {
+        await stateMachine.ApplyAsync(snapshot, index, ReadOnlySequence<byte>.Empty, context: null, cancellationToken);
+        try
+        {
+            AlignWithSnapshot();
+        }
+        catch (Exception e)
+        {
+            applier.Fail(e);
+            throw;
+        }
+    }
+
+    // Makes the log begin right after the snapshot. This runs at start-up and after a snapshot is installed.
+    private void AlignWithSnapshot()
+    {
+        // Without a snapshot, the log begins after index 0, which has term 0.
+        var snapshot = stateMachine.Snapshot;
+        var snapshotIndex = snapshot?.Index ?? 0;
+        var snapshotTerm = snapshot?.Term ?? 0;
+        lock (writeLock)
+        {
+            BeginWriting();
+            do
+            {
+                WritePending();
+            }
+            while (!TryBeginLogAfter(snapshotIndex, snapshotTerm));
+
+            var releasedSegments = segments.ReleaseUpTo(snapshotIndex);
+            cleaner.ScheduleDeletion(releasedSegments, snapshotIndex);
+            EndWriting();
+        }
+
+        lock (sync)
+        {
+            Volatile.Write(ref commitIndex, Math.Max(commitIndex, snapshotIndex));
+        }
+    }
+
+    // Returns false if new records have arrived that must be written first.
+    private bool TryBeginLogAfter(long snapshotIndex, long snapshotTerm)
+    {
+        lock (sync)
+        {
+            var matchesSnapshot = snapshotIndex <= content.LastIndex && content.GetTerm(snapshotIndex) == snapshotTerm;
+            if (matchesSnapshot)
+            {
+                content.RemoveUpTo(snapshotIndex);
+                return true;
+            }
+
+            if (HasPendingRecords)
+            {
+                return false;
+            }
+
+            // The snapshot is ahead of the log or conflicts with it, so no entry is kept.
+            content.Reset(snapshotIndex, snapshotTerm);
+            nextSegmentStart = CreateSegmentStart();
+            segments.StartSegment(nextSegmentStart);
+            return true;
+        }
+    }
+
+    // Removes the entries that the latest snapshot replaces. Snapshots are created in the background, so this method
+    // checks for a new snapshot after each write to the log. The caller must hold the write lock.
+    private void CompactLog()
+    {
+        var snapshotIndex = stateMachine.Snapshot?.Index ?? 0;
+        var isStillBeingInstalled = snapshotIndex > applier.AppliedIndex;
+        if (isStillBeingInstalled)
+        {
+            return;
+        }
+
+        var compactionIndex = ChooseCompactionIndex(snapshotIndex);
+        var hasRemovedEntries = false;
+        lock (sync)
+        {
+            content.EvictPayloads(applier.AppliedIndex, segments);
+            if (compactionIndex > content.BaseIndex)
+            {
+                content.RemoveUpTo(compactionIndex);
+                hasRemovedEntries = true;
+            }
+        }
+
+        // Start a new segment, because the last segment is never deleted, even when snapshots replace its entries.
+        if (hasRemovedEntries && segments.LastSegmentBytes > MinRolloverBytes)
+        {
+            segments.StartSegment(nextSegmentStart);
+        }
+
+        var releasedSegments = segments.ReleaseUpTo(compactionIndex);
+        var isNewSnapshot = snapshotIndex > cleaner.SnapshotIndex;
+        if (isNewSnapshot || releasedSegments is not null)
+        {
+            cleaner.ScheduleDeletion(releasedSegments, snapshotIndex);
+        }
+    }
+
+    private long ChooseCompactionIndex(long snapshotIndex)
+    {
+        // BaseIndex may be read without the sync lock: it changes only under the write lock, which the caller holds.
+        var isAlreadyCompacted = snapshotIndex <= content.BaseIndex;
+        if (isAlreadyCompacted)
+        {
+            return snapshotIndex;
+        }
+
+        // The result is below the snapshot's index while a follower still needs the log.
+        return stateMachine.GetCompactionIndex(snapshotIndex);
+    }
+}
