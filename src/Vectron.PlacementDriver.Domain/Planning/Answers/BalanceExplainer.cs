@@ -28,7 +28,9 @@ public static class BalanceExplainer
         var changed = snapshot.Workers.Values.FirstOrDefault(worker => WorkerChange.HoldsMoves(snapshot, worker));
         if (changed is { LastChange: { } change })
         {
-            return InvariantText.Of($"worker {changed.Id} has just changed its location or size, so balancing waits until {Wording.FormatTime(change.GetHoldEndUnixMs(snapshot))}");
+            var holdEnd = Wording.FormatTime(change.GetHoldEndUnixMs(snapshot));
+            return InvariantText.Of(
+                $"worker {changed.Id} has just changed its location or size, so balancing waits until {holdEnd}");
         }
 
         // A candidate's Load is its replica count. The source is the fullest worker that could give the target a
@@ -37,17 +39,47 @@ public static class BalanceExplainer
         var source = pool.All.Where(candidate => candidate.CanOffloadTo(target)).Max(LoadComparer.Instance);
         if (source is null)
         {
-            var (minLoad, maxLoad) = (pool.All.Min(candidate => candidate.Load), pool.All.Max(candidate => candidate.Load));
-            return InvariantText.Of($"the replicas are balanced{(pool.HasUniformCapacity ? "" : " by capacity")}: {pool.Count} eligible workers hold ")
-                + (minLoad == maxLoad ? InvariantText.Of($"{maxLoad} each") : InvariantText.Of($"{minLoad} to {maxLoad} each"))
-                + DescribeIneligible(planning)
-                + DescribeLopsidedCollection(planning);
+            return DescribeBalance(pool) + DescribeIneligible(planning) + DescribeLopsidedCollection(planning);
         }
 
-        return InvariantText.Of($"worker {source.Id} holds {source.Load} replicas and worker {target.Id} holds {target.Load}, but no replica can move: ")
-            + (planning.IsBalancingLimitReached
-                ? InvariantText.Of($"half of max_moves is reserved for repairs and drains, and the rest is in use (moves in progress: {planning.Context.InFlight.Total})")
-                : FindObstacle(planning, source, target));
+        var imbalance = InvariantText.Of(
+            $"worker {source.Id} holds {source.Load} replicas and worker {target.Id} holds {target.Load}");
+        var obstacle = planning.IsBalancingLimitReached
+            ? DescribeBalancingLimit(planning)
+            : ExplainWhyNoShardMoves(planning, source, target);
+        return $"{imbalance}, but no replica can move: {obstacle}";
+    }
+
+    private static string DescribeIneligible(MovePlanning planning)
+    {
+        var objectingDeciders = new List<IDecider>();
+        foreach (var worker in planning.Snapshot.Workers.Values)
+        {
+            var request = new PlacementRequest(planning.Context, worker);
+            if (DeciderChain.FindObjectingDecider(request) is { } decider)
+            {
+                objectingDeciders.Add(decider);
+            }
+        }
+
+        if (objectingDeciders.Count == 0)
+        {
+            return "";
+        }
+
+        var countsByReason = objectingDeciders
+            .GroupBy(decider => decider.Name, StringComparer.Ordinal)
+            .Select(refusals => InvariantText.Of($"{refusals.Count()} {refusals.First().ShortReason}"));
+        return $" (not eligible: {string.Join(", ", countsByReason)})";
+    }
+
+    private static string DescribeBalance(CandidatePool pool)
+    {
+        var minLoad = pool.All.Min(candidate => candidate.Load);
+        var maxLoad = pool.All.Max(candidate => candidate.Load);
+        var loads = minLoad == maxLoad ? InvariantText.Of($"{maxLoad}") : InvariantText.Of($"{minLoad} to {maxLoad}");
+        var balanced = pool.HasUniformCapacity ? "balanced" : "balanced by capacity";
+        return InvariantText.Of($"the replicas are {balanced}: {pool.Count} eligible workers hold {loads} each");
     }
 
     private static string DescribeLopsidedCollection(MovePlanning planning)
@@ -58,33 +90,39 @@ public static class BalanceExplainer
             return "";
         }
 
-        var obstacle = planning.Snapshot.FeatureLevel < FeatureLevels.CollectionSpread
-            ? "collections are balanced only after all driver nodes are upgraded"
-            : FindObstacle(planning, planning.Pool.Find(fullest.Id)!, planning.Pool.Find(emptier.Id)!, collection.Name);
-        return $"; collection {QuotedText.Of(collection.Name)} is lopsided, but no replica can move: {obstacle}";
+        var problem = $"; collection {QuotedText.Of(collection.Name)} is lopsided, but no replica can move";
+        if (planning.Snapshot.FeatureLevel < FeatureLevels.CollectionSpread)
+        {
+            return $"{problem}: collections are balanced only after all driver nodes are upgraded";
+        }
+
+        var source = planning.Pool.Find(fullest.Id)!;
+        var target = planning.Pool.Find(emptier.Id)!;
+        return $"{problem}: {ExplainWhyNoShardMoves(planning, source, target, collection.Name)}";
     }
 
-    private static string DescribeIneligible(MovePlanning planning)
+    private static string DescribeBalancingLimit(MovePlanning planning) =>
+        "half of max_moves is reserved for repairs and drains, and the rest is in use "
+        + InvariantText.Of($"(moves in progress: {planning.Context.InFlight.Total})");
+
+    private static string ExplainWhyNoShardMoves(
+        MovePlanning planning, Candidate source, Candidate target, string? onlyCollection = null)
     {
-        string[] reasons =
-        [
-            .. planning.Snapshot.Workers.Values
-                .Select(worker => DeciderChain.FindObjectingDecider(new PlacementRequest(planning.Context, worker)))
-                .OfType<IDecider>()
-                .GroupBy(decider => decider.Name, StringComparer.Ordinal)
-                .Select(refusals => InvariantText.Of($"{refusals.Count()} {refusals.First().ShortReason}")),
-        ];
-        return reasons.Length == 0 ? "" : $" (not eligible: {string.Join(", ", reasons)})";
-    }
+        var shards = WorkerCopies.GetShards(planning.Snapshot, source.Worker)
+            .Where(shard => onlyCollection is null || shard.Collection == onlyCollection);
 
-    // Look first at shards that the target does not hold. The other shards obviously cannot move there.
-    private static string FindObstacle(MovePlanning planning, Candidate source, Candidate target, string? collection = null) =>
-        WorkerCopies.GetShards(planning.Snapshot, source.Worker)
-            .Where(shard => collection is null || shard.Collection == collection)
-            .OrderBy(shard => shard.IsHost(target.Id))
-            .Select(shard => FindObstacle(planning, shard, source, target))
-            .FirstOrDefault(obstacle => obstacle is not null)
-        ?? "the best target is busy with other moves, or a move would put a shard's replicas in fewer zones or racks";
+        // The shards that the target already holds come last, because it is obvious why they cannot move there.
+        foreach (var shard in shards.OrderBy(shard => shard.IsHost(target.Id)))
+        {
+            if (FindObstacle(planning, shard, source, target) is { } obstacle)
+            {
+                return obstacle;
+            }
+        }
+
+        return "the best target is busy with other moves, "
+            + "or a move would put a shard's replicas in fewer zones or racks";
+    }
 
     private static string? FindObstacle(MovePlanning planning, Shard shard, Candidate source, Candidate target)
     {

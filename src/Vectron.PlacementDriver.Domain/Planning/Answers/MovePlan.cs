@@ -7,7 +7,6 @@ using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.SplitMerge;
 using Vectron.PlacementDriver.Domain.Validation;
-using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
@@ -28,11 +27,13 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     private bool IsOverBudget { get; init; }
 
     /// <summary>Plans the moves that could start now, ignoring any pauses that operators have set.</summary>
-    public static MovePlan CreateForNextMoves(PlacementSnapshot snapshot, CancellationToken cancellationToken = default) =>
+    public static MovePlan CreateForNextMoves(
+        PlacementSnapshot snapshot, CancellationToken cancellationToken = default) =>
         Create(snapshot, enforcesMoveLimits: true, cancellationToken);
 
     /// <summary>Plans all necessary moves, regardless of the limits on concurrent moves. The result may be partial.</summary>
-    public static MovePlan CreateForAllMoves(PlacementSnapshot snapshot, CancellationToken cancellationToken = default) =>
+    public static MovePlan CreateForAllMoves(
+        PlacementSnapshot snapshot, CancellationToken cancellationToken = default) =>
         Create(snapshot, enforcesMoveLimits: false, cancellationToken);
 
     /// <summary>Describes the moves that are needed after a change; empty if they are the same as before.</summary>
@@ -51,32 +52,21 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     /// <param name="hypothetical">The hypothetical state that the plan was made for; null if there is none.</param>
     public ImmutableArray<string> Describe(PlacementSnapshot snapshot, PlacementSnapshot? hypothetical = null)
     {
+        var plannedState = hypothetical ?? snapshot;
+        var (findings, needsMoves) = DescribeFindings(plannedState, isHypothetical: hypothetical is not null);
+
         var sentences = ImmutableArray.CreateBuilder<string>();
-
-        // A plan of the next moves that is over budget skips the costly findings, and assumes that moves are needed.
-        var (findings, needsMoves) = IsOverBudget && !IsPartial
-            ? ([MoveFindings.OmittedFindingsNote], true)
-            : MoveFindings.Describe(hypothetical ?? snapshot, IsPartial, isHypothetical: hypothetical is not null);
         sentences.Add(Summarize(snapshot, needsMoves));
-
-        // DescribeChange passes the hypothetical state as both arguments. Its moves in progress are hypothetical too.
         if (!snapshot.MovingShards.IsEmpty)
         {
-            sentences.Add($"Not counted: {Plural.Of(snapshot.MovingShards.Count, "move")} {(ReferenceEquals(snapshot, hypothetical) ? "that would be" : "already")} in progress.");
+            // DescribeChange passes the hypothetical state as both arguments.
+            var areMovesHypothetical = ReferenceEquals(snapshot, hypothetical);
+            var status = areMovesHypothetical ? "that would be in progress" : "already in progress";
+            sentences.Add($"Not counted: {Plural.Of(snapshot.MovingShards.Count, "move")} {status}.");
         }
 
-        var loads = LoadMap.Of(snapshot);
-        foreach (var start in ReshapePlanner.Plan(snapshot, loads))
-        {
-            sentences.Add(InvariantText.Of($"A {ReshapeName.Of(start)} is due: {start.Reason}."));
-        }
-
-        if (ReshapePlanner.FindBlockedReshape(snapshot, loads) is var (blockedReshape, obstacle))
-        {
-            sentences.Add(InvariantText.Of($"A {ReshapeName.Of(blockedReshape)} is waiting: {obstacle}."));
-        }
-
-        if (SpareWorkerWarnings.DescribeAfterMoves(hypothetical ?? snapshot, Moves) is { } spareWarning)
+        sentences.AddRange(DescribeReshapes(snapshot));
+        if (SpareWorkerWarnings.DescribeAfterMoves(plannedState, Moves) is { } spareWarning)
         {
             sentences.Add(Wording.ToSentence(spareWarning));
         }
@@ -94,57 +84,45 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     public static PlacementSnapshot CreateHypotheticalState(
         PlacementSnapshot snapshot, IReadOnlyCollection<ulong> drainingIds, IReadOnlyCollection<ulong> downIds)
     {
-        // The times below are at least 1, because 0 would mean that the worker is not draining, or not down.
-        var workers = snapshot.Workers.ToBuilder();
-        foreach (var id in drainingIds)
-        {
-            UpdateWorker(id, worker => worker with { DrainingSinceUnixMs = Math.Max(snapshot.ClockUnixMs, 1) });
-        }
-
-        var shards = snapshot.Shards.ToBuilder();
-        foreach (var id in downIds)
-        {
-            UpdateWorker(id, worker => worker with { Healthy = false, DownSinceUnixMs = Math.Max(snapshot.ClockUnixMs, 1) });
-            foreach (var shardId in snapshot.Workers.GetValueOrDefault(id)?.Shards ?? [])
-            {
-                // The remaining replicas elect a leader among themselves and no longer report the dead leader.
-                var shard = shards[shardId];
-                if (shard.LeaderId != id)
-                {
-                    continue;
-                }
-
-                var newLeaderId = shard.Replicas.FirstOrDefault(replica => !downIds.Contains(replica));
-                if (newLeaderId != 0)
-                {
-                    shards[shardId] = shard with { LeaderId = newLeaderId, LeaderViews = [] };
-                }
-            }
-        }
-
-        return snapshot with { Workers = workers.ToImmutable(), Shards = shards.ToImmutable() };
-
-        void UpdateWorker(ulong id, Func<Worker, Worker> update)
-        {
-            if (workers.GetValueOrDefault(id) is { } worker)
-            {
-                workers[id] = update(worker);
-            }
-        }
+        var withDraining = HypotheticalState.WithDrainingWorkers(snapshot, drainingIds);
+        return HypotheticalState.WithDownWorkers(withDraining, downIds);
     }
 
-    private static MovePlan Create(PlacementSnapshot snapshot, bool enforcesMoveLimits, CancellationToken cancellationToken)
+    private static MovePlan Create(
+        PlacementSnapshot snapshot, bool enforcesMoveLimits, CancellationToken cancellationToken)
     {
         var planning = new MovePlanning(snapshot with { Pauses = [] }, enforcesMoveLimits, cancellationToken);
         var moves = snapshot.Freeze is null ? MovePlanner.Plan(planning) : [];
+        return new MovePlan(snapshot.Revision, ComputeHash(moves), moves)
+        {
+            IsPartial = planning.IsPartial,
+            IsOverBudget = planning.Budget.IsExhausted,
+        };
+    }
+
+    private static string ComputeHash(ImmutableArray<MoveStart> moves)
+    {
         var text = new StringBuilder();
         foreach (var move in moves)
         {
-            text.Append(CultureInfo.InvariantCulture, $"{move.ShardId} {move.Kind} {move.SourceId} {move.TargetId} {move.Epoch}\n");
+            text.Append(
+                CultureInfo.InvariantCulture,
+                $"{move.ShardId} {move.Kind} {move.SourceId} {move.TargetId} {move.Epoch}\n");
         }
 
-        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text.ToString())));
-        return new MovePlan(snapshot.Revision, hash, moves) { IsPartial = planning.IsPartial, IsOverBudget = planning.Budget.IsExhausted };
+        var bytes = Encoding.UTF8.GetBytes(text.ToString());
+        return Convert.ToHexStringLower(SHA256.HashData(bytes));
+    }
+
+    private (string[] Lines, bool NeedsMoves) DescribeFindings(PlacementSnapshot plannedState, bool isHypothetical)
+    {
+        // A complete plan that is over budget skips the costly findings, and assumes that moves are needed.
+        if (IsOverBudget && !IsPartial)
+        {
+            return (Lines: [MoveFindings.OmittedFindingsNote], NeedsMoves: true);
+        }
+
+        return MoveFindings.Describe(plannedState, IsPartial, isHypothetical);
     }
 
     private string Summarize(PlacementSnapshot snapshot, bool needsMoves)
@@ -162,5 +140,19 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         }
 
         return needsMoves ? "No move can start now." : "Nothing has to move.";
+    }
+
+    private static IEnumerable<string> DescribeReshapes(PlacementSnapshot snapshot)
+    {
+        var loads = LoadMap.Of(snapshot);
+        foreach (var start in ReshapePlanner.Plan(snapshot, loads))
+        {
+            yield return InvariantText.Of($"A {ReshapeName.Of(start)} is due: {start.Reason}.");
+        }
+
+        if (ReshapePlanner.FindBlockedReshape(snapshot, loads) is { } blocked)
+        {
+            yield return InvariantText.Of($"A {ReshapeName.Of(blocked.Start)} is waiting: {blocked.Obstacle}.");
+        }
     }
 }

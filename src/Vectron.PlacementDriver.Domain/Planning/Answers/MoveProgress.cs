@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.SplitMerge;
 using Vectron.PlacementDriver.Domain.Validation;
@@ -19,7 +20,12 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <param name="RemainingBytes">Bytes still to be copied, estimated from the memory that members use per replica; 0 when unknown.</param>
 /// <param name="RemainingMs">Estimated milliseconds left at the recent rate; 0 when nothing is left, -1 when unknown.</param>
 public sealed record MoveProgress(
-    long Revision, ImmutableArray<Shard> MovingShards, int PlannedCount, int RecentlyCompletedCount, long RemainingBytes, long RemainingMs)
+    long Revision,
+    ImmutableArray<Shard> MovingShards,
+    int PlannedCount,
+    int RecentlyCompletedCount,
+    long RemainingBytes,
+    long RemainingMs)
 {
     /// <summary>The period in which a completed move counts as recent.</summary>
     public const long RecentPeriodMs = 600_000;
@@ -30,19 +36,17 @@ public sealed record MoveProgress(
     /// <summary>Computes the progress from a snapshot.</summary>
     public static MoveProgress Of(PlacementSnapshot snapshot, CancellationToken cancellationToken = default)
     {
-        ImmutableArray<Shard> moving = [.. snapshot.MovingShards.Select(id => snapshot.Shards[id]).Where(shard => shard.IsMoving)];
+        var moving = snapshot.MovingShards
+            .Select(id => snapshot.Shards[id])
+            .Where(shard => shard.IsMoving)
+            .ToImmutableArray();
         var plan = MovePlan.CreateForAllMoves(snapshot, cancellationToken);
-        var plannedMoves = plan.Moves;
-
-        // A move with target 0 only removes a replica, so it copies nothing.
-        var bytes = moving.Where(shard => shard.Move!.TargetId != 0).Sum(shard => EstimateReplicaBytes(snapshot, shard.Id))
-            + plannedMoves.Where(move => move.TargetId != 0).Sum(move => EstimateReplicaBytes(snapshot, move.ShardId));
         return new MoveProgress(
             snapshot.Revision,
             moving,
-            plannedMoves.Length,
-            CountCompleted(snapshot),
-            bytes,
+            PlannedCount: plan.Moves.Length,
+            CountRecentlyCompleted(snapshot),
+            EstimateRemainingBytes(snapshot, moving, plan),
             EstimateRemainingMs(snapshot, moving, plan))
         {
             IsPartial = plan.IsPartial,
@@ -57,26 +61,22 @@ public sealed record MoveProgress(
         sentences.Add(Summarize(snapshot, needsMoves));
         if (RemainingBytes > 0)
         {
-            sentences.Add($"{(IsPartial ? "At least" : "About")} {Wording.FormatBytes(RemainingBytes)} remain to be copied.");
+            var qualifier = IsPartial ? "At least" : "About";
+            sentences.Add($"{qualifier} {Wording.FormatBytes(RemainingBytes)} remain to be copied.");
         }
 
-        if (RemainingMs != 0)
+        var isTimeUnknown = RemainingMs < 0;
+        if (isTimeUnknown)
         {
-            sentences.Add(RemainingMs < 0
-                ? "The remaining time cannot be estimated yet."
-                : $"About {Wording.FormatDuration(RemainingMs)} left at the current pace.");
+            sentences.Add("The remaining time cannot be estimated yet.");
         }
-
-        foreach (var reshape in snapshot.Reshapes.Values)
+        else if (RemainingMs > 0)
         {
-            sentences.Add(InvariantText.Of($"The {ReshapeName.Of(reshape)} has been {ReshapeName.Of(reshape.Phase)} for {Wording.FormatDuration(snapshot.ClockUnixMs - reshape.PhaseSinceUnixMs)} and is waiting: {ReshapeObstacle.Find(snapshot, reshape)}."));
+            sentences.Add($"About {Wording.FormatDuration(RemainingMs)} left at the current pace.");
         }
 
-        foreach (var pause in snapshot.Pauses)
-        {
-            sentences.Add($"{Scheduling.SchedulingKindName.Of(pause.Kind)} has been paused for {Wording.FormatDuration(snapshot.ClockUnixMs - pause.SinceUnixMs)}{(pause.Reason.IsEmpty ? "" : ": " + pause.Reason)}.");
-        }
-
+        sentences.AddRange(snapshot.Reshapes.Values.Select(reshape => DescribeReshape(snapshot, reshape)));
+        sentences.AddRange(snapshot.Pauses.Select(pause => DescribePause(snapshot, pause)));
         sentences.AddRange(findings);
         if (snapshot.Freeze is { } freeze)
         {
@@ -89,6 +89,57 @@ public sealed record MoveProgress(
     /// <summary>Describes what a shard's move is waiting for.</summary>
     public static string DescribeWait(PlacementSnapshot snapshot, Shard shard) =>
         MoveObstacle.Find(snapshot, shard) ?? "the next heartbeat of the shard's leader";
+
+    private static int CountRecentlyCompleted(PlacementSnapshot snapshot)
+    {
+        var periodStartUnixMs = snapshot.ClockUnixMs - RecentPeriodMs;
+        return snapshot.History.Entries
+            .Where(entry => entry.Subject == HistorySubject.Move && entry.UnixMs > periodStartUnixMs)
+            .Count(entry => entry.Text.IndicatesCompletion);
+    }
+
+    private static long EstimateRemainingBytes(PlacementSnapshot snapshot, ImmutableArray<Shard> moving, MovePlan plan)
+    {
+        // A move with target 0 only removes a replica, so it copies nothing.
+        var bytesInProgress = moving
+            .Where(shard => shard.Move!.TargetId != 0)
+            .Sum(shard => EstimateReplicaBytes(snapshot, shard.Id));
+        var plannedBytes = plan.Moves
+            .Where(move => move.TargetId != 0)
+            .Sum(move => EstimateReplicaBytes(snapshot, move.ShardId));
+        return bytesInProgress + plannedBytes;
+    }
+
+    // Workers do not report bytes per shard, so divide a member's memory usage by its number of replicas.
+    private static long EstimateReplicaBytes(PlacementSnapshot snapshot, ulong shardId)
+    {
+        foreach (var id in snapshot.Shards[shardId].Replicas)
+        {
+            var worker = snapshot.Workers.GetValueOrDefault(id);
+            if (worker is { IsServing: true, Load.MemoryBytes: > 0, Shards.IsEmpty: false })
+            {
+                return worker.Load.MemoryBytes / worker.Shards.Count;
+            }
+        }
+
+        return 0;
+    }
+
+    private static long EstimateRemainingMs(PlacementSnapshot snapshot, ImmutableArray<Shard> moving, MovePlan plan)
+    {
+        if (moving.IsEmpty && plan.Moves.IsEmpty)
+        {
+            return 0;
+        }
+
+        var isPaused = moving.IsEmpty && !snapshot.Pauses.IsEmpty;
+        if (plan.IsPartial || isPaused)
+        {
+            return MoveTimeEstimator.Unknown;
+        }
+
+        return MoveTimeEstimator.EstimateMs(snapshot, plan.Moves.Length);
+    }
 
     private string Summarize(PlacementSnapshot snapshot, bool needsMoves)
     {
@@ -103,32 +154,18 @@ public sealed record MoveProgress(
             + InvariantText.Of($"{RecentlyCompletedCount} completed in the last {period}.");
     }
 
-    // Returns -1 if the time is unknown.
-    private static long EstimateRemainingMs(PlacementSnapshot snapshot, ImmutableArray<Shard> moving, MovePlan plan)
+    private static string DescribeReshape(PlacementSnapshot snapshot, ShardReshape reshape)
     {
-        if (moving.IsEmpty && plan.Moves.IsEmpty)
-        {
-            return 0;
-        }
-
-        var isPaused = moving.IsEmpty && !snapshot.Pauses.IsEmpty;
-        return plan.IsPartial || isPaused ? -1 : MoveTimeEstimator.EstimateMs(snapshot, plan.Moves.Length);
+        var phase = ReshapeName.Of(reshape.Phase);
+        var duration = Wording.FormatDuration(snapshot.ClockUnixMs - reshape.PhaseSinceUnixMs);
+        var obstacle = ReshapeObstacle.Find(snapshot, reshape);
+        return $"The {ReshapeName.Of(reshape)} has been {phase} for {duration} and is waiting: {obstacle}.";
     }
 
-    private static int CountCompleted(PlacementSnapshot snapshot) => snapshot.History.Entries.Count(entry =>
-        entry.Subject == HistorySubject.Move && entry.UnixMs > snapshot.ClockUnixMs - RecentPeriodMs && entry.Text.IndicatesCompletion);
-
-    // Workers do not report bytes per shard, so divide a member's memory usage by its number of replicas.
-    private static long EstimateReplicaBytes(PlacementSnapshot snapshot, ulong shardId)
+    private static string DescribePause(PlacementSnapshot snapshot, SchedulingPause pause)
     {
-        foreach (var id in snapshot.Shards[shardId].Replicas)
-        {
-            if (snapshot.Workers.GetValueOrDefault(id) is { IsServing: true, Load.MemoryBytes: > 0, Shards.IsEmpty: false } worker)
-            {
-                return worker.Load.MemoryBytes / worker.Shards.Count;
-            }
-        }
-
-        return 0;
+        var duration = Wording.FormatDuration(snapshot.ClockUnixMs - pause.SinceUnixMs);
+        var reason = pause.Reason.IsEmpty ? "" : $": {pause.Reason}";
+        return $"{SchedulingKindName.Of(pause.Kind)} has been paused for {duration}{reason}.";
     }
 }

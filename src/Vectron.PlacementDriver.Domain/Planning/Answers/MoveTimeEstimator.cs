@@ -9,82 +9,130 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// </summary>
 internal static class MoveTimeEstimator
 {
+    /// <summary>The estimate while the pace is not known, or if all moves are held up.</summary>
+    public const long Unknown = -1;
+
+    private const long MinDurationMs = 1_000;
+
     // Within a series, the scheduler starts the next move after a few seconds at most.
     private const long MaxGapInSeriesMs = 15_000;
 
     // The typical duration is the median of this many moves.
     private const int SampleSize = 5;
 
-    /// <summary>Returns the estimate in milliseconds; -1 while the pace is not known, or if all moves are held up.</summary>
+    /// <summary>Returns the estimate in milliseconds, or <see cref="Unknown"/>.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="plannedCount">The number of moves that have not started yet.</param>
     public static long EstimateMs(PlacementSnapshot snapshot, int plannedCount)
     {
-        var (now, completed) = (snapshot.ClockUnixMs, FindCompletedMoves(snapshot));
+        var completed = FindCompletedMoves(snapshot);
         if (completed.Count < SampleSize)
         {
-            return -1;
+            return Unknown;
         }
 
-        var recentDurationsMs = completed.TakeLast(SampleSize).Select(move => move.End - move.Start);
-        var typicalMs = Math.Max(recentDurationsMs.Order().ElementAt(SampleSize / 2), 1_000);
-        var heldUpAfterMs = (2 * typicalMs) + MaxGapInSeriesMs;
-        long[] agesMs = [.. snapshot.MovingShards.Select(id => now - snapshot.Shards[id].Move!.StartedUnixMs).Where(age => age <= heldUpAfterMs)];
-
-        // The series begins with the oldest move in progress, and is extended backwards through the completed moves.
-        var seriesStart = now - agesMs.DefaultIfEmpty().Max();
-        var series = new List<(long Start, long End)>();
-        foreach (var move in completed.Where(move => move.End - move.Start <= heldUpAfterMs).Reverse())
+        var typicalMs = GetTypicalDurationMs(completed);
+        var activeAgesMs = GetAgesOfActiveMoves(snapshot, typicalMs);
+        var areAllHeldUp = activeAgesMs.Length == 0 && !snapshot.MovingShards.IsEmpty;
+        var series = FindCurrentSeries(completed, activeAgesMs, typicalMs, snapshot.ClockUnixMs);
+        if (!ShowsPace(series) || areAllHeldUp)
         {
-            var isBeforeGap = seriesStart - move.End > MaxGapInSeriesMs;
-            var isTooOld = now - move.End > Math.Max(MoveProgress.RecentPeriodMs, 3 * typicalMs);
-            if (isBeforeGap || isTooOld)
-            {
-                break;
-            }
-
-            series.Add(move);
-            seriesStart = Math.Min(seriesStart, move.Start);
-        }
-
-        // Moves run in parallel, in waves. The whole first wave may have been unusually slow, so most of the sample
-        // must have started after the oldest move of the series ended.
-        var movesAfterFirstWave = series.Count(move => move.Start >= series[^1].End);
-        var areAllHeldUp = agesMs.Length == 0 && !snapshot.MovingShards.IsEmpty;
-        if (movesAfterFirstWave <= SampleSize / 2 || areAllHeldUp)
-        {
-            return -1;
+            return Unknown;
         }
 
         // Work is measured in milliseconds of a typical move.
-        var partlyDone = agesMs.Sum(age => Math.Min(age, typicalMs));
-        var done = (series.Count * typicalMs) + partlyDone;
-        var remaining = ((plannedCount + snapshot.MovingShards.Count) * typicalMs) - partlyDone;
-        var atCurrentPaceMs = (long)((Int128)remaining * (now - seriesStart) / done);
+        var partlyDoneWork = activeAgesMs.Sum(ageMs => Math.Min(ageMs, typicalMs));
+        var doneWork = (series.MovesNewestFirst.Count * typicalMs) + partlyDoneWork;
+        var unfinishedCount = plannedCount + snapshot.MovingShards.Count;
+        var remainingWork = (unfinishedCount * typicalMs) - partlyDoneWork;
+        var elapsedMs = snapshot.ClockUnixMs - series.StartUnixMs;
+        var atCurrentPaceMs = (long)((Int128)remainingWork * elapsedMs / doneWork);
 
-        // The estimate is at least the time that the last move still needs, because a single move does not get faster
-        // when fewer moves run beside it.
-        var lastMoveAgeMs = plannedCount > 0 ? 0 : agesMs.DefaultIfEmpty().Min();
-        var estimateMs = Math.Max(atCurrentPaceMs, typicalMs - lastMoveAgeMs);
-        return Math.Max(estimateMs, 1_000);
+        // A single move does not get faster when fewer moves run beside it, so the last move sets a lower bound.
+        var lastMoveAgeMs = plannedCount > 0 ? 0 : activeAgesMs.DefaultIfEmpty(0).Min();
+        var lastMoveRemainingMs = Math.Max(typicalMs - lastMoveAgeMs, MinDurationMs);
+        return Math.Max(atCurrentPaceMs, lastMoveRemainingMs);
     }
 
     // Returns the completed moves in the history, oldest first. A move starts with the previous entry about its shard.
-    private static List<(long Start, long End)> FindCompletedMoves(PlacementSnapshot snapshot)
+    private static List<CompletedMove> FindCompletedMoves(PlacementSnapshot snapshot)
     {
-        var (starts, moves) = (new SortedDictionary<ulong, long>(), new List<(long, long)>());
+        var startsByShard = new SortedDictionary<ulong, long>();
+        var moves = new List<CompletedMove>();
         foreach (var entry in snapshot.History.Entries.Where(entry => entry.Subject == HistorySubject.Move))
         {
             if (!entry.Text.IndicatesCompletion)
             {
-                starts[entry.ShardId] = entry.UnixMs;
+                startsByShard[entry.ShardId] = entry.UnixMs;
             }
-            else if (starts.TryGetValue(entry.ShardId, out var start))
+            else if (startsByShard.TryGetValue(entry.ShardId, out var startUnixMs))
             {
-                moves.Add((start, entry.UnixMs));
+                moves.Add(new CompletedMove(startUnixMs, EndUnixMs: entry.UnixMs));
             }
         }
 
         return moves;
     }
+
+    private static long GetTypicalDurationMs(List<CompletedMove> completed)
+    {
+        var recentDurationsMs = completed.TakeLast(SampleSize).Select(move => move.DurationMs);
+        var medianMs = recentDurationsMs.Order().ElementAt(SampleSize / 2);
+        return Math.Max(medianMs, MinDurationMs);
+    }
+
+    // A move is active if it is in progress and not held up.
+    private static long[] GetAgesOfActiveMoves(PlacementSnapshot snapshot, long typicalMs)
+    {
+        var moves = snapshot.MovingShards.Select(id => snapshot.Shards[id].Move!);
+        var agesMs = moves.Select(move => snapshot.ClockUnixMs - move.StartedUnixMs);
+        return [.. agesMs.Where(ageMs => !IsHeldUp(ageMs, typicalMs))];
+    }
+
+    private static bool IsHeldUp(long durationMs, long typicalMs) => durationMs > (2 * typicalMs) + MaxGapInSeriesMs;
+
+    // The series begins with the oldest active move, and is extended backwards through the completed moves.
+    private static Series FindCurrentSeries(
+        List<CompletedMove> completed, long[] activeAgesMs, long typicalMs, long nowUnixMs)
+    {
+        var lookBackMs = Math.Max(MoveProgress.RecentPeriodMs, 3 * typicalMs);
+        var startUnixMs = nowUnixMs - activeAgesMs.DefaultIfEmpty(0).Max();
+        var timelyMoves = completed.Where(move => !IsHeldUp(move.DurationMs, typicalMs));
+        var movesNewestFirst = new List<CompletedMove>();
+        foreach (var move in timelyMoves.Reverse())
+        {
+            var isBeforeGap = startUnixMs - move.EndUnixMs > MaxGapInSeriesMs;
+            var isTooOld = nowUnixMs - move.EndUnixMs > lookBackMs;
+            if (isBeforeGap || isTooOld)
+            {
+                break;
+            }
+
+            movesNewestFirst.Add(move);
+            startUnixMs = Math.Min(startUnixMs, move.StartUnixMs);
+        }
+
+        return new Series(startUnixMs, movesNewestFirst);
+    }
+
+    // Moves run in parallel, in waves. The whole first wave may have been unusually slow, so most of the sample must
+    // have started after the oldest move of the series ended.
+    private static bool ShowsPace(Series series)
+    {
+        if (series.MovesNewestFirst.Count == 0)
+        {
+            return false;
+        }
+
+        var oldestMove = series.MovesNewestFirst[^1];
+        var countAfterFirstWave = series.MovesNewestFirst.Count(move => move.StartUnixMs >= oldestMove.EndUnixMs);
+        return countAfterFirstWave > SampleSize / 2;
+    }
+
+    private readonly record struct CompletedMove(long StartUnixMs, long EndUnixMs)
+    {
+        public long DurationMs => EndUnixMs - StartUnixMs;
+    }
+
+    private readonly record struct Series(long StartUnixMs, List<CompletedMove> MovesNewestFirst);
 }

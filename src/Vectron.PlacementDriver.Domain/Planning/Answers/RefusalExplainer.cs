@@ -10,14 +10,17 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <summary>Explains why no worker is eligible for a replica, by counting the workers rejected for each reason.</summary>
 internal static class RefusalExplainer
 {
+    private static readonly Phrase AlreadyHoldsShard = new(Singular: "already holds it", Plural: "already hold it");
+
     /// <summary>Explains why a replica is still waiting for a target worker.</summary>
-    public static string Explain(PlacementSnapshot snapshot, Wait wait) => ExplainIfNoEligibleWorker(snapshot, wait) ?? "An eligible worker exists, but other moves come first.";
+    public static string Explain(PlacementSnapshot snapshot, Wait wait) =>
+        ExplainIfNoEligibleWorker(snapshot, wait) ?? "An eligible worker exists, but other moves come first.";
 
     /// <summary>Explains why no worker is eligible for the replica; null if an eligible worker exists.</summary>
     public static string? ExplainIfNoEligibleWorker(PlacementSnapshot snapshot, Wait wait)
     {
         var context = new PlacementContext(snapshot, enforcesMoveLimits: false);
-        var refusals = new List<(string Singular, string Plural)>();
+        var phrases = new List<Phrase>();
         foreach (var worker in snapshot.Workers.Values)
         {
             var refusal = FindRefusal(snapshot, context, wait, worker);
@@ -26,13 +29,13 @@ internal static class RefusalExplainer
                 return null;
             }
 
-            refusals.Add(Describe(refusal, worker));
+            phrases.Add(Describe(refusal, worker));
         }
 
         // The workers that already hold the shard are listed first.
-        var counts = refusals.GroupBy(refusal => refusal)
-            .OrderByDescending(reasonGroup => reasonGroup.Key.Plural.StartsWith("already", StringComparison.Ordinal))
-            .Select(reasonGroup => InvariantText.Of($"{reasonGroup.Count()} {(reasonGroup.Count() == 1 ? reasonGroup.Key.Singular : reasonGroup.Key.Plural)}"));
+        var counts = phrases.GroupBy(phrase => phrase)
+            .OrderByDescending(group => group.Key == AlreadyHoldsShard)
+            .Select(group => group.Key.WithCount(group.Count()));
         return $"No eligible worker: {string.Join(", ", counts)}.";
     }
 
@@ -53,23 +56,34 @@ internal static class RefusalExplainer
         return DeciderChain.FindObjectingDecider(request)?.ShortReason;
     }
 
-    private static (string Singular, string Plural) Describe(CodedMessage refusal, Worker worker) => refusal.Code switch
+    private static Phrase Describe(CodedMessage refusal, Worker worker) => refusal.Code switch
     {
-        MessageCode.WorkersHavingShard => ("already holds it", "already hold it"),
-        MessageCode.WorkersFormerMembers => ("is a former member", "are former members"),
+        MessageCode.WorkersHavingShard => AlreadyHoldsShard,
+        MessageCode.WorkersFormerMembers => new("is a former member", "are former members"),
         // A new replica on this worker might not receive the shard's data.
-        MessageCode.WorkersWithoutCopy => ("might get an empty copy", "might get an empty copy"),
-        MessageCode.WorkersWithFullDisk or MessageCode.WorkersWithoutSpace => ("has too little disk space", "have too little disk space"),
-        MessageCode.WorkersWithFullList => ("has a full assignment list", "have a full assignment list"),
-        MessageCode.WorkersThatFailed => ("recently failed to start a shard", "recently failed to start a shard"),
+        MessageCode.WorkersWithoutCopy => new("might get an empty copy", "might get an empty copy"),
+        MessageCode.WorkersWithFullDisk or MessageCode.WorkersWithoutSpace => WithHasOrHave("too little disk space"),
+        MessageCode.WorkersWithFullList => WithHasOrHave("a full assignment list"),
+        MessageCode.WorkersThatFailed => new("recently failed to start a shard", "recently failed to start a shard"),
         MessageCode.WorkersAgainstRules => WithIsOrAre("excluded by the collection's rules"),
-        // The worker is being taken out of service, so it gets no new replicas.
-        MessageCode.WorkersStaying => WithIsOrAre(worker.IsDraining ? "draining" : "in maintenance"),
+        // WorkersStaying means that the worker is being taken out of service, so it gets no new replicas.
+        MessageCode.WorkersStaying when worker.IsDraining => WithIsOrAre("draining"),
+        MessageCode.WorkersStaying => WithIsOrAre("in maintenance"),
         // WorkersOfAnotherHistory means that the worker's data does not match this cluster's state.
-        MessageCode.WorkersUnhealthy or MessageCode.WorkersJoining or MessageCode.WorkersHanging or MessageCode.WorkersOfAnotherHistory =>
-            WithIsOrAre(HealthNames.Of(HealthOf.Worker(worker))),
-        _ => WithIsOrAre(refusal),
+        MessageCode.WorkersOfAnotherHistory
+            or MessageCode.WorkersUnhealthy
+            or MessageCode.WorkersJoining
+            or MessageCode.WorkersHanging => WithIsOrAre(HealthNames.Of(HealthOf.Worker(worker))),
+        _ => WithIsOrAre(refusal.ToString()),
     };
 
-    private static (string Singular, string Plural) WithIsOrAre(string adjective) => ("is " + adjective, "are " + adjective);
+    private static Phrase WithHasOrHave(string noun) => new("has " + noun, "have " + noun);
+
+    private static Phrase WithIsOrAre(string adjective) => new("is " + adjective, "are " + adjective);
+
+    // The words that follow a number of workers, as in "1 is draining" and "2 are draining".
+    private readonly record struct Phrase(string Singular, string Plural)
+    {
+        public string WithCount(int count) => count == 1 ? $"1 {Singular}" : InvariantText.Of($"{count} {Plural}");
+    }
 }

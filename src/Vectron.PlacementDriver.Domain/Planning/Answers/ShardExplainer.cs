@@ -26,7 +26,11 @@ public static class ShardExplainer
     /// An optional worker of that state. If given, the result also explains why the shard is or is not on that worker.
     /// </param>
     /// <param name="cancellationToken">Stops the planning that finds the shard's next move.</param>
-    public static ShardExplanation Explain(PlacementSnapshot snapshot, Shard shard, Worker? candidate = null, CancellationToken cancellationToken = default)
+    public static ShardExplanation Explain(
+        PlacementSnapshot snapshot,
+        Shard shard,
+        Worker? candidate = null,
+        CancellationToken cancellationToken = default)
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
         sentences.Add(DescribeShard(snapshot, shard));
@@ -42,9 +46,12 @@ public static class ShardExplainer
             sentences.Add($"It used to be on {Wording.FormatWorkers(formerMembers)}. Former members cannot rejoin it.");
         }
 
-        if (shard.PlacedByHand?.Where(shard.Replicas.Contains).ToArray() is [_, ..] placedByHand)
+        var everPlacedByHand = shard.PlacedByHand ?? [];
+        var placedByHand = everPlacedByHand.Where(shard.Replicas.Contains).ToArray();
+        if (placedByHand.Length > 0)
         {
-            sentences.Add($"An operator placed it on {Wording.FormatWorkers(placedByHand)}, so balancing leaves it there.");
+            var workers = Wording.FormatWorkers(placedByHand);
+            sentences.Add($"An operator placed it on {workers}, so balancing leaves it there.");
         }
 
         sentences.AddRange(ShardLoadDescriber.Describe(snapshot, shard));
@@ -52,29 +59,23 @@ public static class ShardExplainer
         ImmutableArray<Decision> decisions = [];
         if (candidate is not null)
         {
-            (var summary, decisions) = ExplainWorker(snapshot, shard, candidate);
-            sentences.Add(summary);
+            var explanation = ExplainCandidate(snapshot, shard, candidate);
+            sentences.Add(explanation.Summary);
+            decisions = explanation.Decisions;
         }
 
         return new ShardExplanation(shard.Id, snapshot.Revision, sentences.ToImmutable(), decisions);
     }
 
-    private static string DescribeShard(PlacementSnapshot snapshot, Shard shard) =>
-        InvariantText.Of($"Shard {shard.Id} of collection {QuotedText.Of(shard.Collection)} is at epoch {shard.Epoch} on {Wording.FormatWorkers(shard.Replicas)}, ")
-        + $"{ShardTally.Of(snapshot, shard).Describe()}; "
-        + (shard.LeaderId == 0 ? "no leader was reported yet." : InvariantText.Of($"worker {shard.LeaderId} leads it."));
-
-    // Below feature level 5, the state does not record why a copy is unverified.
-    private static string DescribeCopy(in Replica replica) => replica switch
+    private static string DescribeShard(PlacementSnapshot snapshot, Shard shard)
     {
-        { Reason: CopyReason.Lacking } => " Its copy is incomplete: a scrub found missing vectors.",
-        { Reason: CopyReason.Stale } => " Its copy is stale: a scrub found old values or deleted vectors.",
-        { State.FeatureLevel: < FeatureLevels.CopyReasons } => replica.HasEvidence ? " Its copy is unverified and might lack vectors." : "",
-        { HasEvidence: true, Reason: CopyReason.Late } => " Its copy is unverified and might lack vectors: it started late.",
-        { HasEvidence: true } => " Its copy is unverified and might lack vectors: it has a gap.",
-        { IsProven: false } => " Its copy is in doubt until the next clean scrub.",
-        _ => "",
-    };
+        var name = InvariantText.Of($"Shard {shard.Id} of collection {QuotedText.Of(shard.Collection)}");
+        var workers = Wording.FormatWorkers(shard.Replicas);
+        var redundancy = ShardTally.Of(snapshot, shard).Describe();
+        var hasLeader = shard.LeaderId != 0;
+        var leader = hasLeader ? InvariantText.Of($"worker {shard.LeaderId} leads it") : "no leader was reported yet";
+        return InvariantText.Of($"{name} is at epoch {shard.Epoch} on {workers}, {redundancy}; {leader}.");
+    }
 
     private static string DescribeHost(PlacementSnapshot snapshot, Shard shard, ulong id)
     {
@@ -89,8 +90,10 @@ public static class ShardExplainer
         };
         var hasCopy = shard.Bootstrapped && shard.Replicas.Contains(id) && !worker.IsRetired;
         var copyNote = hasCopy ? DescribeCopy(snapshot.GetReplica(shard, worker)) : "";
-        return InvariantText.Of($"Worker {id} ({role}{zone}{status}) {DescribeReplica(snapshot, shard, worker)}.{copyNote}")
-            + (FindReasonForNoAssignments(snapshot, worker) is { } reason ? $" It gets no assignment list, {reason}." : "");
+        var health = DescribeReplicaHealth(snapshot, shard, worker);
+        var reasonForNoList = FindReasonForNoAssignments(snapshot, worker);
+        var listNote = reasonForNoList is null ? "" : $" It gets no assignment list, {reasonForNoList}.";
+        return InvariantText.Of($"Worker {id} ({role}{zone}{status}) {health}.{copyNote}{listNote}");
     }
 
     private static string DescribeRole(Shard shard, ulong id)
@@ -108,20 +111,61 @@ public static class ShardExplainer
         return id == shard.LeaderId ? "leader" : "follower";
     }
 
-    private static string DescribeReplica(PlacementSnapshot snapshot, Shard shard, Worker worker)
+    private static string DescribeCopy(in Replica replica)
     {
-        var replica = snapshot.GetReplica(shard, worker);
-        var stoppedText = $"stopped running it {Wording.FormatDuration(snapshot.ClockUnixMs - replica.StoppedSinceUnixMs)} ago";
-        return (HealthOf.Worker(worker), replica.Health) switch
+        if (replica.Reason == CopyReason.Lacking)
         {
-            (WorkerHealth.Retired, _) => "is retired: its disk is lost",
-            ((WorkerHealth.Silent or WorkerHealth.Down) and var health, _) =>
-                $"is {HealthNames.Of(health)}: its last heartbeat came {Wording.FormatDuration(snapshot.ClockUnixMs - worker.LastHeartbeatUnixMs)} ago",
-            (WorkerHealth.Joining, _) => "has restarted and has sent no heartbeat yet",
-            (_, ReplicaHealth.Stopped) when !shard.Bootstrapped || worker.Id == shard.JoiningWorkerId => "has not started it yet",
-            (_, ReplicaHealth.Stopped) => stoppedText,
-            (_, ReplicaHealth.Dead) => stoppedText + ", so the replica is dead",
-            (_, ReplicaHealth.Hung) => "sends heartbeats, but the replica is hung",
+            return " Its copy is incomplete: a scrub found missing vectors.";
+        }
+
+        if (replica.Reason == CopyReason.Stale)
+        {
+            return " Its copy is stale: a scrub found old values or deleted vectors.";
+        }
+
+        // Earlier feature levels do not record why a copy is unverified.
+        if (replica.State.FeatureLevel < FeatureLevels.CopyReasons)
+        {
+            return replica.HasEvidence ? " Its copy is unverified and might lack vectors." : "";
+        }
+
+        if (replica.HasEvidence)
+        {
+            var cause = replica.Reason == CopyReason.Late ? "it started late" : "it has a gap";
+            return $" Its copy is unverified and might lack vectors: {cause}.";
+        }
+
+        return replica.IsProven ? "" : " Its copy is in doubt until the next clean scrub.";
+    }
+
+    private static string DescribeReplicaHealth(PlacementSnapshot snapshot, Shard shard, Worker worker)
+    {
+        var workerHealth = HealthOf.Worker(worker);
+        if (workerHealth == WorkerHealth.Retired)
+        {
+            return "is retired: its disk is lost";
+        }
+
+        if (workerHealth is WorkerHealth.Silent or WorkerHealth.Down)
+        {
+            var silence = Wording.FormatDuration(snapshot.ClockUnixMs - worker.LastHeartbeatUnixMs);
+            return $"is {HealthNames.Of(workerHealth)}: its last heartbeat came {silence} ago";
+        }
+
+        if (workerHealth == WorkerHealth.Joining)
+        {
+            return "has restarted and has sent no heartbeat yet";
+        }
+
+        var replica = snapshot.GetReplica(shard, worker);
+        var isNewReplica = !shard.Bootstrapped || worker.Id == shard.JoiningWorkerId;
+        var timeSinceStop = Wording.FormatDuration(snapshot.ClockUnixMs - replica.StoppedSinceUnixMs);
+        return replica.Health switch
+        {
+            ReplicaHealth.Stopped when isNewReplica => "has not started it yet",
+            ReplicaHealth.Stopped => $"stopped running it {timeSinceStop} ago",
+            ReplicaHealth.Dead => $"stopped running it {timeSinceStop} ago, so the replica is dead",
+            ReplicaHealth.Hung => "sends heartbeats, but the replica is hung",
             _ => "is " + HealthNames.Of(replica.Health),
         };
     }
@@ -150,7 +194,7 @@ public static class ShardExplainer
             : null;
     }
 
-    private static (string Summary, ImmutableArray<Decision> Decisions) ExplainWorker(
+    private static (string Summary, ImmutableArray<Decision> Decisions) ExplainCandidate(
         PlacementSnapshot snapshot, Shard shard, Worker candidate)
     {
         if (shard.IsHost(candidate.Id))
@@ -158,16 +202,12 @@ public static class ShardExplainer
             return (InvariantText.Of($"Worker {candidate.Id} {DescribeAssignment(snapshot, candidate)}."), []);
         }
 
-        // The deciders judge the shard's most urgent move. If the shard needs no move, they judge a balancing move.
         var context = new PlacementContext(snapshot);
-        var request = new PlacementRequest(context, candidate, shard, MoveKind.Rebalance, FindMostLoadedReplica(context, shard));
-        if (FindMostUrgentMove(snapshot, shard) is { } urgentMove)
-        {
-            request = request with { Kind = urgentMove.Kind, SourceId = urgentMove.SourceId };
-        }
-
-        // CreateRange calls HidePlaceholder(decision, candidate.Load) for each decision.
-        var decisions = ImmutableArray.CreateRange(DeciderChain.Explain(request), HidePlaceholder, candidate.Load);
+        var (kind, sourceId) = ChooseMoveToJudge(snapshot, context, shard);
+        var request = new PlacementRequest(context, candidate, shard, kind, sourceId);
+        var decisions = DeciderChain.Explain(request)
+            .Select(decision => HideDiskPlaceholder(decision, candidate.Load))
+            .ToImmutableArray();
         if (decisions.FirstOrDefault(decision => decision.Verdict != Verdict.Yes) is { } refusal)
         {
             var time = refusal.Verdict == Verdict.Throttle ? " now" : "";
@@ -198,18 +238,12 @@ public static class ShardExplainer
             : "has the shard in its assignment list";
     }
 
-    // Some workers report a fixed placeholder as their disk usage. An explanation must not quote it as a measurement.
-    private static Decision HidePlaceholder(Decision decision, WorkerLoad load) =>
-        decision is { Decider: "disk" or "disk-space", Verdict: Verdict.Yes }
-        && !MeasuredLoad.HasDisk(load.CpuMilliPercent, load.DiskMilliPercent)
-            ? decision with { Reason = "the worker's disk use is not reported, so check it yourself" }
-            : decision;
-
-    // Finds the most urgent move that the shard needs: a repair, an additional replica, or a drain.
-    private static (MoveKind Kind, ulong SourceId)? FindMostUrgentMove(PlacementSnapshot snapshot, Shard shard)
+    // Chooses the most urgent move that the shard needs, or a balancing move if it needs none.
+    private static (MoveKind Kind, ulong SourceId) ChooseMoveToJudge(
+        PlacementSnapshot snapshot, PlacementContext context, Shard shard)
     {
+        // The id 0 stands for no worker.
         var deadId = shard.Replicas.FirstOrDefault(id => snapshot.IsDead(shard, id));
-        var drainingId = shard.Replicas.FirstOrDefault(id => snapshot.Workers[id].IsDraining);
         if (deadId != 0)
         {
             return (MoveKind.Repair, deadId);
@@ -220,11 +254,31 @@ public static class ShardExplainer
             return (MoveKind.FillUp, SourceId: 0);
         }
 
-        return drainingId != 0 ? (MoveKind.Drain, drainingId) : null;
+        var drainingId = shard.Replicas.FirstOrDefault(id => snapshot.Workers[id].IsDraining);
+        if (drainingId != 0)
+        {
+            return (MoveKind.Drain, drainingId);
+        }
+
+        var mostLoadedId = shard.Replicas
+            .OrderByDescending(id => GetProjectedReplicaCount(context, id))
+            .ThenBy(id => id)
+            .FirstOrDefault();
+        return (MoveKind.Rebalance, mostLoadedId);
     }
 
-    private static ulong FindMostLoadedReplica(PlacementContext context, Shard shard) => shard.Replicas
-        .OrderByDescending(id => context.State.FindWorker(id) is { } worker ? context.InFlight.GetProjectedReplicaCount(worker) : 0)
-        .ThenBy(id => id)
-        .FirstOrDefault();
+    private static int GetProjectedReplicaCount(PlacementContext context, ulong workerId) =>
+        context.State.FindWorker(workerId) is { } worker ? context.InFlight.GetProjectedReplicaCount(worker) : 0;
+
+    // Some workers report a fixed placeholder as their disk usage. An explanation must not quote it as a measurement.
+    private static Decision HideDiskPlaceholder(Decision decision, WorkerLoad load)
+    {
+        var approvesDisk = decision is { Decider: "disk" or "disk-space", Verdict: Verdict.Yes };
+        if (approvesDisk && !MeasuredLoad.HasDisk(load.CpuMilliPercent, load.DiskMilliPercent))
+        {
+            return decision with { Reason = "the worker's disk use is not reported, so check it yourself" };
+        }
+
+        return decision;
+    }
 }

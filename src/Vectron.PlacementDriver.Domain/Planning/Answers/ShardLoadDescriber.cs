@@ -15,12 +15,23 @@ internal static class ShardLoadDescriber
             yield break;
         }
 
-        var meanQueryRate = loads.MeanMilliQueriesPerSecond;
-        var queryRate = loads.GetMilliQueryRate(shard.Id);
+        var vectorCount = loads.GetVectorCount(shard.Id);
+        var size = Wording.FormatBytes(loads.GetBytes(shard.Id));
+        var queryRate = Wording.FormatQueryRate(loads.GetMilliQueryRate(shard.Id));
+        var comparison = CompareWithMean(loads, shard);
         yield return InvariantText.Of(
-            $"It holds {loads.GetVectorCount(shard.Id)} vectors ({Wording.FormatBytes(loads.GetBytes(shard.Id))}) and answers {Wording.FormatQueryRate(queryRate)}")
-            + (loads.IsHot(shard.Id)
-                ? InvariantText.Of($"; it is hot, at {queryRate / Math.Max(meanQueryRate, 1)} times the mean of {Wording.FormatQueryRate(meanQueryRate)}.")
-                : InvariantText.Of($"; the mean is {Wording.FormatQueryRate(meanQueryRate)}."));
+            $"It holds {vectorCount} vectors ({size}) and answers {queryRate}; {comparison}.");
+    }
+
+    private static string CompareWithMean(LoadMap loads, Shard shard)
+    {
+        var mean = Wording.FormatQueryRate(loads.MeanMilliQueriesPerSecond);
+        if (!loads.IsHot(shard.Id))
+        {
+            return $"the mean is {mean}";
+        }
+
+        var factor = loads.GetMilliQueryRate(shard.Id) / Math.Max(loads.MeanMilliQueriesPerSecond, 1);
+        return InvariantText.Of($"it is hot, at {factor} times the mean of {mean}");
     }
 }

@@ -9,18 +9,27 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <summary>Describes what is wrong with one shard, and what happens to it next.</summary>
 internal static class ShardOutlook
 {
-    public static IEnumerable<string> Describe(PlacementSnapshot snapshot, Shard shard, CancellationToken cancellationToken)
+    public static IEnumerable<string> Describe(
+        PlacementSnapshot snapshot, Shard shard, CancellationToken cancellationToken)
     {
         var planning = new MovePlanning(snapshot, enforcesMoveLimits: false);
-        var tally = ShardTally.Of(snapshot, shard);
-        ShardChecker[] violatedCheckers = HealthContext.ShouldCheck(shard)
-            ? [.. CheckerList.All.OfType<ShardChecker>().Where(checker => checker.IsViolated(planning.Health, tally))]
-            : [];
+        var violatedCheckers = FindViolatedCheckers(planning.Health, shard);
         var problems = violatedCheckers.Select(checker => checker.Summarize(planning.Health, [shard.Id]).Problem);
         var outlook = DescribeWorkInProgress(snapshot, shard)
             ?? DescribePlannedMove(snapshot, shard, cancellationToken)
             ?? DescribeWaits(planning, shard, violatedCheckers);
         return problems.Select(Wording.ToSentence).Concat(outlook);
+    }
+
+    private static ShardChecker[] FindViolatedCheckers(HealthContext context, Shard shard)
+    {
+        if (!HealthContext.ShouldCheck(shard))
+        {
+            return [];
+        }
+
+        var tally = ShardTally.Of(context.Snapshot, shard);
+        return [.. CheckerList.All.OfType<ShardChecker>().Where(checker => checker.IsViolated(context, tally))];
     }
 
     private static string[]? DescribeWorkInProgress(PlacementSnapshot snapshot, Shard shard)
@@ -32,43 +41,66 @@ internal static class ShardOutlook
 
         if (shard.Retiring)
         {
-            var pendingWorkerIds = shard.Hosts.Where(id => !shard.ReleasedBy.Contains(id)).ToArray();
-            return [$"{(shard.Sealed ? "Other shards took over its keys" : "Its collection was deleted")} {FormatTimeAgo(shard.RetiringSinceUnixMs)}. It is waiting for {Wording.FormatWorkers(pendingWorkerIds)} to acknowledge that."];
+            return [DescribeRetirement(snapshot, shard)];
         }
 
         if (snapshot.Reshapes.TryGetValue(shard.ReshapeId, out var reshape))
         {
-            return
-            [
-                $"A {ReshapeName.Of(reshape)} started {FormatTimeAgo(reshape.StartedUnixMs)}, because {reshape.Reason}.",
-                $"The {ReshapeName.Of(reshape.Phase)} phase started {FormatTimeAgo(reshape.PhaseSinceUnixMs)} and is waiting: {ReshapeObstacle.Find(snapshot, reshape)}.",
-                shard switch
-                {
-                    { IsForming: true } => "It gets no requests in the meantime.",
-                    { Sealed: true } => "It accepts no writes in the meantime.",
-                    _ => "The shard keeps serving in the meantime.",
-                },
-            ];
+            return DescribeReshape(snapshot, shard, reshape);
         }
 
         if (shard.Move is { } move)
         {
-            var obstacle = MoveObstacle.Find(snapshot, shard)
-                ?? "the shard's leader has yet to send its next heartbeat";
-            var phaseStart = FormatTimeAgo(move.PhaseSinceUnixMs);
-            return
-            [
-                $"A {MoveName.Of(shard.Id, move)} started {FormatTimeAgo(move.StartedUnixMs)}, because {move.Reason}.",
-                $"The {MoveName.Of(move.Phase)} phase started {phaseStart} and is waiting: {obstacle}.",
-            ];
+            return DescribeRunningMove(snapshot, shard, move);
         }
 
         return shard.Bootstrapped ? null : [WaitExplainer.ExplainLeaderless(snapshot, shard)];
-
-        string FormatTimeAgo(long unixMs) => Wording.FormatDuration(snapshot.ClockUnixMs - unixMs) + " ago";
     }
 
-    private static string[]? DescribePlannedMove(PlacementSnapshot snapshot, Shard shard, CancellationToken cancellationToken)
+    private static string DescribeRetirement(PlacementSnapshot snapshot, Shard shard)
+    {
+        var cause = shard.Sealed ? "Other shards took over its keys" : "Its collection was deleted";
+        var timeAgo = FormatTimeAgo(snapshot, shard.RetiringSinceUnixMs);
+        var pendingWorkerIds = shard.Hosts.Where(id => !shard.ReleasedBy.Contains(id)).ToArray();
+        return $"{cause} {timeAgo}. It is waiting for {Wording.FormatWorkers(pendingWorkerIds)} to acknowledge that.";
+    }
+
+    private static string[] DescribeReshape(PlacementSnapshot snapshot, Shard shard, ShardReshape reshape)
+    {
+        var start = FormatTimeAgo(snapshot, reshape.StartedUnixMs);
+        var phaseStart = FormatTimeAgo(snapshot, reshape.PhaseSinceUnixMs);
+        var obstacle = ReshapeObstacle.Find(snapshot, reshape);
+        var availability = shard switch
+        {
+            { IsForming: true } => "It gets no requests in the meantime.",
+            { Sealed: true } => "It accepts no writes in the meantime.",
+            _ => "The shard keeps serving in the meantime.",
+        };
+        return
+        [
+            $"A {ReshapeName.Of(reshape)} started {start}, because {reshape.Reason}.",
+            $"The {ReshapeName.Of(reshape.Phase)} phase started {phaseStart} and is waiting: {obstacle}.",
+            availability,
+        ];
+    }
+
+    private static string[] DescribeRunningMove(PlacementSnapshot snapshot, Shard shard, ShardMove move)
+    {
+        var start = FormatTimeAgo(snapshot, move.StartedUnixMs);
+        var phaseStart = FormatTimeAgo(snapshot, move.PhaseSinceUnixMs);
+        var obstacle = MoveObstacle.Find(snapshot, shard) ?? "the shard's leader has yet to send its next heartbeat";
+        return
+        [
+            $"A {MoveName.Of(shard.Id, move)} started {start}, because {move.Reason}.",
+            $"The {MoveName.Of(move.Phase)} phase started {phaseStart} and is waiting: {obstacle}.",
+        ];
+    }
+
+    private static string FormatTimeAgo(PlacementSnapshot snapshot, long unixMs) =>
+        Wording.FormatDuration(snapshot.ClockUnixMs - unixMs) + " ago";
+
+    private static string[]? DescribePlannedMove(
+        PlacementSnapshot snapshot, Shard shard, CancellationToken cancellationToken)
     {
         // This plan ignores pauses and limits, so it shows whether a move is due. DescribeStart says if it must wait.
         var plan = MovePlan.CreateForAllMoves(snapshot, cancellationToken);
@@ -84,11 +116,8 @@ internal static class ShardOutlook
             return null;
         }
 
-        return
-        [
-            $"A {MoveName.Of(planned.ShardId, planned.Kind, planned.SourceId, planned.TargetId)} is due: {planned.Reason}.",
-            DescribeStart(snapshot, planned, cancellationToken),
-        ];
+        var name = MoveName.Of(planned.ShardId, planned.Kind, planned.SourceId, planned.TargetId);
+        return [$"A {name} is due: {planned.Reason}.", DescribeStart(snapshot, planned, cancellationToken)];
     }
 
     private static string DescribeStart(PlacementSnapshot snapshot, MoveStart move, CancellationToken cancellationToken)
@@ -115,18 +144,40 @@ internal static class ShardOutlook
         _ => SchedulingKind.Repair,
     };
 
-    // Tries each fix on a scratch plan. PlanFix returns why the shard must wait, or null if it need not wait.
-    private static IEnumerable<string> DescribeWaits(MovePlanning planning, Shard shard, ShardChecker[] violatedCheckers)
-    {
-        var workerWaits =
-            from checker in CheckerList.All.OfType<WorkerChecker>()
-            from worker in shard.Replicas.Select(id => planning.Snapshot.Workers[id])
-            where checker.FindShardsToMove(planning, worker).Any(other => other.Id == shard.Id)
-            select checker.PlanFix(planning, worker, shard);
-        return violatedCheckers.Select(checker => checker.PlanFix(planning, shard)).Concat(workerWaits)
-            .OfType<Wait>()
+    private static IEnumerable<string> DescribeWaits(
+        MovePlanning planning, Shard shard, ShardChecker[] violatedCheckers) =>
+        FindWaits(planning, shard, violatedCheckers)
             .Select(wait => WaitExplainer.Explain(planning.Snapshot, wait))
             .Distinct(StringComparer.Ordinal)
             .DefaultIfEmpty("No move is due.");
+
+    // Tries each fix on a scratch plan. PlanFix returns why the shard must wait, or null if it need not wait.
+    private static IEnumerable<Wait> FindWaits(MovePlanning planning, Shard shard, ShardChecker[] violatedCheckers)
+    {
+        foreach (var checker in violatedCheckers)
+        {
+            if (checker.PlanFix(planning, shard) is { } wait)
+            {
+                yield return wait;
+            }
+        }
+
+        foreach (var checker in CheckerList.All.OfType<WorkerChecker>())
+        {
+            foreach (var workerId in shard.Replicas)
+            {
+                var worker = planning.Snapshot.Workers[workerId];
+                var mayHaveToLeave = checker.FindShardsToMove(planning, worker).Any(other => other.Id == shard.Id);
+                if (!mayHaveToLeave)
+                {
+                    continue;
+                }
+
+                if (checker.PlanFix(planning, worker, shard) is { } wait)
+                {
+                    yield return wait;
+                }
+            }
+        }
     }
 }

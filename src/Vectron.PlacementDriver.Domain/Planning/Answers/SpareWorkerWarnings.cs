@@ -9,9 +9,13 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 public static class SpareWorkerWarnings
 {
     /// <summary>Describes a shard without a spare worker; null if it has one.</summary>
-    public static string? DescribeShard(PlacementSnapshot snapshot, Shard shard) => new HealthContext(snapshot).HasSpareWorker(shard)
-        ? null
-        : InvariantText.Of($"shard {shard.Id} has {new ReplicaAdvice(snapshot).DescribeNoSpare([shard.Id])}");
+    public static string? DescribeShard(PlacementSnapshot snapshot, Shard shard)
+    {
+        var context = new HealthContext(snapshot);
+        return context.HasSpareWorker(shard)
+            ? null
+            : InvariantText.Of($"shard {shard.Id} has {context.Advice.DescribeNoSpare([shard.Id])}");
+    }
 
     /// <summary>
     /// Describes the shards that would have no spare worker left after the given balancing moves; null if there are

@@ -11,15 +11,18 @@ public sealed record StopForecast
     /// <summary>Number of shards with a member on these workers.</summary>
     public required int ShardCount { get; init; }
 
-    /// <summary>Shards with a live majority in which no majority would <see cref="Health.Replica.TakesPart">take part</see> afterwards, sorted by id.</summary>
+    /// <summary>
+    /// Shards that have a live majority now and would lose it, sorted by id. After the stop, only the replicas that
+    /// <see cref="Health.Replica.TakesPart">take part</see> count.
+    /// </summary>
     public required ImmutableArray<ulong> ShardsLosingQuorum { get; init; }
 
     /// <summary>Shards that would keep their quorum but have fewer live replicas, sorted by id.</summary>
     public required ImmutableArray<ulong> ShardsLosingRedundancy { get; init; }
 
     /// <summary>
-    /// Shards that have a live and complete copy on these workers, and no complete copy that takes part on any other
-    /// worker, sorted by id.
+    /// Shards that would lose their last live and complete copy, sorted by id. A copy on another worker counts only if
+    /// its replica takes part.
     /// </summary>
     public required ImmutableArray<ulong> ShardsLosingLastCopy { get; init; }
 

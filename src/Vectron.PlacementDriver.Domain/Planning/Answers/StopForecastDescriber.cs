@@ -10,55 +10,59 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <summary>Describes a <see cref="StopForecast"/> for an operator.</summary>
 internal static class StopForecastDescriber
 {
-    public static ImmutableArray<string> Describe(PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> otherWorkers)
+    private const int FullDiskMilliPercent = 100_000;
+
+    public static ImmutableArray<string> Describe(
+        PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> otherWorkers) =>
+    [
+        DescribeExtent(snapshot, forecast),
+        DescribeQuorum(forecast),
+        .. DescribeDangers(snapshot, forecast),
+        .. DescribeLesserEffects(forecast),
+        .. DescribeRepair(snapshot, forecast, otherWorkers),
+        GetAdvice(snapshot, forecast),
+    ];
+
+    private static string DescribeExtent(PlacementSnapshot snapshot, StopForecast forecast)
     {
-        var workerNames = Wording.FormatWorkers(forecast.WorkerIds);
-        var sentences = ImmutableArray.CreateBuilder<string>();
-        sentences.Add(InvariantText.Of(
-            $"If {workerNames} stopped now, {forecast.ShardCount} of {snapshot.Shards.Values.Count(shard => !shard.Retiring)} shards would lose at least one replica."));
-        sentences.Add(forecast.ShardsLosingQuorum.IsEmpty
-            ? "No shard would lose its quorum."
-            : Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsLosingQuorum, "would lose its", "would lose their")} majority and stop serving until one of the workers is back"));
-        // These workers are not absent in the sense of the glossary: they are still listed as up.
-        if (FindWorkersTakingNoPart(snapshot, forecast) is [_, ..] absentIds)
+        var workers = Wording.FormatWorkers(forecast.WorkerIds);
+        var totalCount = snapshot.Shards.Values.Count(shard => !shard.Retiring);
+        return InvariantText.Of(
+            $"If {workers} stopped now, {forecast.ShardCount} of {totalCount} shards would lose at least one replica.");
+    }
+
+    private static string DescribeQuorum(StopForecast forecast)
+    {
+        if (forecast.ShardsLosingQuorum.IsEmpty)
         {
-            sentences.Add($"The replicas on {Wording.FormatWorkers(absentIds)} do not count: their worker may have crashed, or they name no leader, as while they open after a restart.");
+            return "No shard would lose its quorum.";
+        }
+
+        var shardsWouldLose = Wording.FormatShards(forecast.ShardsLosingQuorum, "would lose its", "would lose their");
+        return Wording.ToSentence($"{shardsWouldLose} majority and stop serving until one of the workers is back");
+    }
+
+    private static IEnumerable<string> DescribeDangers(PlacementSnapshot snapshot, StopForecast forecast)
+    {
+        var uncountedIds = FindWorkersTakingNoPart(snapshot, forecast);
+        if (uncountedIds.Length > 0)
+        {
+            yield return $"The replicas on {Wording.FormatWorkers(uncountedIds)} do not count: "
+                + "their worker may have crashed, or they name no leader, as while they open after a restart.";
         }
 
         if (!forecast.ShardsLosingLastCopy.IsEmpty)
         {
-            sentences.Add(Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsLosingLastCopy)} would have no complete copy left on a live worker"));
+            var shards = Wording.FormatShards(forecast.ShardsLosingLastCopy);
+            yield return Wording.ToSentence($"{shards} would have no complete copy left on a live worker");
         }
 
-        if (forecast.ConflictingWorkerIds is [_, ..] ids)
+        if (!forecast.ConflictingWorkerIds.IsEmpty)
         {
-            sentences.Add($"Shards would have no majority while {Wording.FormatWorkers(ids)}, "
-                + $"now in maintenance, {(ids.Length == 1 ? "is" : "are")} stopped too.");
+            var workers = Wording.FormatWorkers(forecast.ConflictingWorkerIds);
+            var verb = forecast.ConflictingWorkerIds.Length == 1 ? "is" : "are";
+            yield return $"Shards would have no majority while {workers}, now in maintenance, {verb} stopped too.";
         }
-
-        if (!forecast.ShardsKeepingOneCopy.IsEmpty)
-        {
-            sentences.Add(Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsKeepingOneCopy)} would keep only one complete copy on a live worker"));
-        }
-
-        if (!forecast.ShardsWithoutQuorum.IsEmpty)
-        {
-            sentences.Add(Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsWithoutQuorum, "has", "have")} no live majority even now"));
-        }
-
-        if (!forecast.ShardsLosingRedundancy.IsEmpty)
-        {
-            sentences.Add(Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsLosingRedundancy)} would keep serving with reduced redundancy"));
-        }
-
-        if (forecast.RoutedShardCount > 0)
-        {
-            sentences.Add($"Gateways send requests to {(forecast.WorkerIds.Length == 1 ? "this worker" : "these workers")} for {Plural.Of(forecast.RoutedShardCount, "shard")}. To stop a worker without failed calls, first run 'vectron-pd worker maintenance ID TIME --wait'.");
-        }
-
-        sentences.AddRange(DescribeRepair(snapshot, forecast, otherWorkers));
-        sentences.Add(GetAdvice(snapshot, forecast));
-        return sentences.ToImmutable();
     }
 
     // Finds the other workers whose replicas are live, but do not count towards a majority. The worker list shows them
@@ -73,6 +77,34 @@ internal static class StopForecastDescriber
             .Order(),
     ];
 
+    private static IEnumerable<string> DescribeLesserEffects(StopForecast forecast)
+    {
+        if (!forecast.ShardsKeepingOneCopy.IsEmpty)
+        {
+            var shards = Wording.FormatShards(forecast.ShardsKeepingOneCopy);
+            yield return Wording.ToSentence($"{shards} would keep only one complete copy on a live worker");
+        }
+
+        if (!forecast.ShardsWithoutQuorum.IsEmpty)
+        {
+            var shardsHave = Wording.FormatShards(forecast.ShardsWithoutQuorum, "has", "have");
+            yield return Wording.ToSentence($"{shardsHave} no live majority even now");
+        }
+
+        if (!forecast.ShardsLosingRedundancy.IsEmpty)
+        {
+            var shards = Wording.FormatShards(forecast.ShardsLosingRedundancy);
+            yield return Wording.ToSentence($"{shards} would keep serving with reduced redundancy");
+        }
+
+        if (forecast.RoutedShardCount > 0)
+        {
+            var workers = forecast.WorkerIds.Length == 1 ? "this worker" : "these workers";
+            yield return $"Gateways send requests to {workers} for {Plural.Of(forecast.RoutedShardCount, "shard")}. "
+                + "To stop a worker without failed calls, first run 'vectron-pd worker maintenance ID TIME --wait'.";
+        }
+    }
+
     private static IEnumerable<string> DescribeRepair(
         PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> otherWorkers)
     {
@@ -84,23 +116,26 @@ internal static class StopForecastDescriber
         // These shards keep their replicas on the stopped workers, because a replacement might be empty.
         if (!forecast.ShardsKeepingReplicas.IsEmpty)
         {
-            yield return Wording.ToSentence($"{Wording.FormatShards(forecast.ShardsKeepingReplicas)} would never be repaired, because new replicas might be empty; run 'vectron-pd doctor' for details");
-            if (forecast.ShardsKeepingReplicas.Length == forecast.ShardCount)
-            {
-                yield break;
-            }
+            var shards = Wording.FormatShards(forecast.ShardsKeepingReplicas);
+            yield return Wording.ToSentence(
+                $"{shards} would never be repaired, because new replicas might be empty; "
+                + "run 'vectron-pd doctor' for details");
+        }
+
+        if (!WouldReplaceAnyReplica(forecast))
+        {
+            yield break;
         }
 
         yield return $"If the stopped workers did not return, {DescribeTakeover(forecast, otherWorkers.Length)}.";
-        var stopping = forecast.WorkerIds.Select(id => snapshot.Workers[id]).ToArray();
-        if (stopping.All(HasKnownDiskUsage) && otherWorkers.Length > 0 && otherWorkers.All(HasKnownDiskUsage))
+        if (DescribeDiskSpace(snapshot, forecast, otherWorkers) is { } diskSpace)
         {
-            var neededBytes = stopping.Sum(GetUsedBytes);
-            var freeBytes = otherWorkers.Sum(worker => Math.Max(0, GetFreeBytes(worker, snapshot.Settings.DiskHighWaterMilliPercent)));
-            yield return InvariantText.Of($"The selected workers use about {Wording.FormatBytes(neededBytes)} of disk; the others have {Wording.FormatBytes(freeBytes)} left below their high-water mark")
-                + (freeBytes >= neededBytes ? "." : ", which is too little.");
+            yield return diskSpace;
         }
     }
+
+    private static bool WouldReplaceAnyReplica(StopForecast forecast) =>
+        forecast.ShardsKeepingReplicas.Length != forecast.ShardCount;
 
     private static string DescribeTakeover(StopForecast forecast, int otherWorkerCount)
     {
@@ -115,27 +150,71 @@ internal static class StopForecastDescriber
         return $"{others} could take over every lost replica{scope}";
     }
 
+    private static string? DescribeDiskSpace(
+        PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> otherWorkers)
+    {
+        var stoppingWorkers = forecast.WorkerIds.Select(id => snapshot.Workers[id]).ToArray();
+        var isUsageKnown = stoppingWorkers.All(HasKnownDiskUsage) && otherWorkers.All(HasKnownDiskUsage);
+        if (!isUsageKnown || otherWorkers.IsEmpty)
+        {
+            return null;
+        }
+
+        var neededBytes = stoppingWorkers.Sum(GetUsedBytes);
+        var freeBytes = otherWorkers.Sum(worker => GetFreeBytes(worker, snapshot.Settings.DiskHighWaterMilliPercent));
+        var warning = freeBytes >= neededBytes ? "" : ", which is too little";
+        return $"The selected workers use about {Wording.FormatBytes(neededBytes)} of disk; "
+            + $"the others have {Wording.FormatBytes(freeBytes)} left below their high-water mark{warning}.";
+    }
+
+    private static bool HasKnownDiskUsage(Worker worker) =>
+        worker.Resources.DiskBytes > 0
+        && MeasuredLoad.HasDisk(worker.Load.CpuMilliPercent, worker.Load.DiskMilliPercent);
+
+    private static long GetUsedBytes(Worker worker) => ToDiskBytes(worker, (uint)worker.Load.DiskMilliPercent);
+
+    private static long GetFreeBytes(Worker worker, int highWaterMilliPercent)
+    {
+        var freeMilliPercent = highWaterMilliPercent - worker.Load.DiskMilliPercent;
+        return Math.Max(0, ToDiskBytes(worker, freeMilliPercent));
+    }
+
+    private static long ToDiskBytes(Worker worker, long milliPercent) =>
+        (long)((Int128)worker.Resources.DiskBytes * milliPercent / FullDiskMilliPercent);
+
     private static string GetAdvice(PlacementSnapshot snapshot, StopForecast forecast)
     {
-        var isOne = forecast.WorkerIds.Length == 1;
+        var isOneWorker = forecast.WorkerIds.Length == 1;
         if (!forecast.ShardsLosingQuorum.IsEmpty)
         {
-            var advice = isOne
+            var advice = isOneWorker
                 ? "Do not stop this worker: wait until the missing replicas are back"
                 : "Do not stop them together: stop one after the other";
-            var workers = isOne ? "the worker" : "them";
+            var workers = isOneWorker ? "the worker" : "them";
             return forecast.CanDrain ? $"{advice}, or drain {workers} first." : $"{advice}.";
         }
 
         if (!forecast.ShardsLosingLastCopy.IsEmpty)
         {
-            return $"Do not stop {(isOne ? "this worker" : "them together")}, except to refill the incomplete replicas, and do not empty {(isOne ? "its disk" : "their disks")}. {EnglishMessages.EmptyReplicaAdvice}.";
+            var workers = isOneWorker ? "this worker" : "them together";
+            var disks = isOneWorker ? "its disk" : "their disks";
+            return $"Do not stop {workers}, except to refill the incomplete replicas, and do not empty {disks}. "
+                + $"{EnglishMessages.EmptyReplicaAdvice}.";
         }
 
-        var seconds = snapshot.Settings.EffectiveDownAfterMs / 1000;
-        var restartAdvice = forecast.ShardsKeepingReplicas.Length == forecast.ShardCount
-            ? ""
-            : InvariantText.Of($" Before a restart, put them in maintenance; otherwise their replicas are replaced after {seconds} s of silence.");
+        return GetAdviceForSafeStop(snapshot, forecast);
+    }
+
+    private static string GetAdviceForSafeStop(PlacementSnapshot snapshot, StopForecast forecast)
+    {
+        var restartAdvice = "";
+        if (WouldReplaceAnyReplica(forecast))
+        {
+            var seconds = snapshot.Settings.EffectiveDownAfterMs / 1000;
+            restartAdvice = " Before a restart, put them in maintenance; "
+                + InvariantText.Of($"otherwise their replicas are replaced after {seconds} s of silence.");
+        }
+
         var removalAdvice = forecast switch
         {
             { ShardCount: 0 } => "",
@@ -145,12 +224,4 @@ internal static class StopForecastDescriber
         var condition = forecast.ConflictingWorkerIds.IsEmpty ? "" : " once that maintenance has ended";
         return $"The selected workers may stop{condition}.{restartAdvice}{removalAdvice}";
     }
-
-    private static bool HasKnownDiskUsage(Worker worker) => worker.Resources.DiskBytes > 0
-        && MeasuredLoad.HasDisk(worker.Load.CpuMilliPercent, worker.Load.DiskMilliPercent);
-
-    private static long GetUsedBytes(Worker worker) => (long)((UInt128)(ulong)worker.Resources.DiskBytes * (uint)worker.Load.DiskMilliPercent / 100_000U);
-
-    private static long GetFreeBytes(Worker worker, int highWaterMilliPercent) =>
-        (long)((Int128)worker.Resources.DiskBytes * (highWaterMilliPercent - worker.Load.DiskMilliPercent) / 100_000);
 }

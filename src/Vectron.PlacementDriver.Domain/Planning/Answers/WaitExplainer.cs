@@ -16,37 +16,34 @@ internal static class WaitExplainer
     /// <summary>Explains, in one or more sentences, why a shard is waiting.</summary>
     public static string Explain(PlacementSnapshot snapshot, Wait wait)
     {
-        var (shard, id) = (wait.Shard, wait.WorkerId);
+        var shard = wait.Shard;
+        var workerId = wait.WorkerId;
         return wait.Reason switch
         {
-            WaitReason.Busy when !shard.Bootstrapped => ExplainLeaderless(snapshot, shard),
-            WaitReason.Busy => MoveStartRule.FindObstacle(snapshot, shard) is { } obstacle ? Wording.ToSentence(obstacle) : "Another move comes first.",
+            WaitReason.Busy => ExplainBusy(snapshot, shard),
             WaitReason.Limit => "Too many moves are in progress.",
-            WaitReason.NoMajority => "Its members cannot change without a live majority. "
-                + Wording.ToSentence($"start {Wording.FormatWorkers([.. shard.Replicas.Where(replica => !snapshot.IsLive(shard, replica))])} again"),
-            WaitReason.NotDeadYet => ExplainMissingReplica(snapshot, shard, snapshot.Workers[id]),
-            WaitReason.CutOff => InvariantText.Of(
-                $"Worker {id} sends no heartbeats, but worker {MoveObstacle.FindLivenessWitness(snapshot, id)} still sees it as a shard's leader. Either reconnect worker {id} to the driver or stop it."),
-            WaitReason.GracePeriod => InvariantText.Of(
-                $"It has only just regained its majority, so worker {id} gets time to return. ")
-                + (DescribeFreezeOrPause(snapshot, SchedulingKind.Repair) ?? $"Repair starts in {FormatTimeUntil(snapshot, GracePeriod.FindEndUnixMs(snapshot, shard, id))}."),
-            WaitReason.NotIntact when id != 0 => InvariantText.Of($"The dead replica on worker {id} must be replaced first."),
-            WaitReason.NotIntact => $"It must have exactly {Plural.Of(shard.ReplicationFactor, "replica")} first.",
-            WaitReason.NeedsOperator => "A replica is hung or may lack vectors, and the driver does not replace running replicas.",
-            WaitReason.CopyKept => ExplainKeptReplica(snapshot, shard, id),
-            WaitReason.WorkerChanged => InvariantText.Of($"Worker {id} has just changed its location or size, which may be a mistake. ")
-                + $"The move starts in {FormatTimeUntil(snapshot, snapshot.Workers[id].LastChange!.GetHoldEndUnixMs(snapshot))}.",
-            WaitReason.SecondVoterAlone => Wording.ToSentence(MessageCode.SecondVoterAlone.With(shard.Id)) + " "
-                + Wording.ToSentence(new ReplicaAdvice(snapshot).ForNewReplicas([shard.Id], "start one more worker")),
+            WaitReason.NoMajority => ExplainNoMajority(snapshot, shard),
+            WaitReason.NotDeadYet => ExplainMissingReplica(snapshot, shard, snapshot.Workers[workerId]),
+            WaitReason.CutOff => ExplainCutOff(snapshot, workerId),
+            WaitReason.GracePeriod => ExplainGracePeriod(snapshot, shard, workerId),
+            WaitReason.NotIntact => ExplainNotIntact(shard, workerId),
+            WaitReason.NeedsOperator =>
+                "A replica is hung or may lack vectors, and the driver does not replace running replicas.",
+            WaitReason.CopyKept => ExplainKeptReplica(snapshot, shard, workerId),
+            WaitReason.WorkerChanged => ExplainChangedWorker(snapshot, workerId),
+            WaitReason.SecondVoterAlone => ExplainSecondVoterAlone(snapshot, shard),
             WaitReason.NoTarget => RefusalExplainer.Explain(snapshot, wait),
             _ => "This kind of move cannot start until all driver nodes are upgraded.",
         };
     }
 
     /// <summary>Explains why a shard is waiting, in the case where it has never had a leader.</summary>
-    public static string ExplainLeaderless(PlacementSnapshot snapshot, Shard shard) =>
-        "Its members cannot change before it has elected a leader. "
-        + Wording.ToSentence(ShardBootstrap.FindObstacle(snapshot, shard) ?? "most initial members are dead or have never started this shard, so it will be replaced by a new shard");
+    public static string ExplainLeaderless(PlacementSnapshot snapshot, Shard shard)
+    {
+        var outlook = ShardBootstrap.FindObstacle(snapshot, shard)
+            ?? "most initial members are dead or have never started this shard, so it will be replaced by a new shard";
+        return $"Its members cannot change before it has elected a leader. {Wording.ToSentence(outlook)}";
+    }
 
     /// <summary>Describes the freeze or pause that blocks a kind of move; null if there is none.</summary>
     public static string? DescribeFreezeOrPause(PlacementSnapshot snapshot, SchedulingKind kind)
@@ -59,6 +56,23 @@ internal static class WaitExplainer
         return snapshot.MaySchedule(kind)
             ? null
             : $"No move starts because an operator has paused {SchedulingKindName.Of(kind)}.";
+    }
+
+    private static string ExplainBusy(PlacementSnapshot snapshot, Shard shard)
+    {
+        if (!shard.Bootstrapped)
+        {
+            return ExplainLeaderless(snapshot, shard);
+        }
+
+        var obstacle = MoveStartRule.FindObstacle(snapshot, shard);
+        return obstacle is null ? "Another move comes first." : Wording.ToSentence(obstacle);
+    }
+
+    private static string ExplainNoMajority(PlacementSnapshot snapshot, Shard shard)
+    {
+        var missingIds = shard.Replicas.Where(id => !snapshot.IsLive(shard, id)).ToArray();
+        return $"Its members cannot change without a live majority. Start {Wording.FormatWorkers(missingIds)} again.";
     }
 
     private static string ExplainMissingReplica(PlacementSnapshot snapshot, Shard shard, Worker worker)
@@ -75,7 +89,8 @@ internal static class WaitExplainer
             return cause + ExplainKeptReplica(snapshot, shard, worker.Id);
         }
 
-        if (RefusalExplainer.ExplainIfNoEligibleWorker(snapshot, new Wait(WaitReason.NoTarget, shard, worker.Id)) is { } noTarget)
+        var waitForTarget = new Wait(WaitReason.NoTarget, shard, worker.Id);
+        if (RefusalExplainer.ExplainIfNoEligibleWorker(snapshot, waitForTarget) is { } noTarget)
         {
             return $"{cause}If it does not return, its replica cannot be replaced. {noTarget}";
         }
@@ -97,22 +112,56 @@ internal static class WaitExplainer
 
     private static string DescribeRepairStart(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {
-        // A new leader counts a worker's silence from its election, see LivenessCheck.
         var deathUnixMs = snapshot.GetReplica(shard, worker).DeathDeadlineUnixMs;
-        var repairUnixMs = worker.IsServing ? deathUnixMs : DelayForNewLeader(snapshot, deathUnixMs, snapshot.Settings.EffectiveDownAfterMs);
+        var repairUnixMs = deathUnixMs;
+        if (!worker.IsServing)
+        {
+            // A new leader of the driver counts a worker's silence only from the election, see LivenessCheck.
+            repairUnixMs = DelayForNewLeader(snapshot, deathUnixMs, snapshot.Settings.EffectiveDownAfterMs);
+        }
+
         if (repairUnixMs <= snapshot.ClockUnixMs)
         {
             var silence = Wording.FormatDuration(snapshot.Settings.EffectiveDownAfterMs);
             return $"Repair starts once the driver's current leader has not heard from it for {silence}.";
         }
 
-        var start = $"Unless it returns, repair starts in {FormatTimeUntil(snapshot, repairUnixMs)}";
+        var start = $"Unless it returns, repair starts in {FormatTimeUntilMove(snapshot, repairUnixMs)}";
         if (repairUnixMs > deathUnixMs)
         {
             return $"{start}, because the driver's new leader began the wait anew.";
         }
 
         return repairUnixMs == worker.MaintenanceUntilUnixMs ? $"{start}, when its maintenance ends." : $"{start}.";
+    }
+
+    private static string ExplainCutOff(PlacementSnapshot snapshot, ulong workerId)
+    {
+        var witnessId = MoveObstacle.FindLivenessWitness(snapshot, workerId);
+        return InvariantText.Of($"Worker {workerId} sends no heartbeats, ")
+            + InvariantText.Of($"but worker {witnessId} still sees it as a shard's leader. ")
+            + InvariantText.Of($"Either reconnect worker {workerId} to the driver or stop it.");
+    }
+
+    private static string ExplainGracePeriod(PlacementSnapshot snapshot, Shard shard, ulong workerId)
+    {
+        var cause = InvariantText.Of(
+            $"It has only just regained its majority, so worker {workerId} gets time to return.");
+        if (DescribeFreezeOrPause(snapshot, SchedulingKind.Repair) is { } freezeOrPause)
+        {
+            return $"{cause} {freezeOrPause}";
+        }
+
+        var endUnixMs = GracePeriod.FindEndUnixMs(snapshot, shard, workerId);
+        return $"{cause} Repair starts in {FormatTimeUntilMove(snapshot, endUnixMs)}.";
+    }
+
+    private static string ExplainNotIntact(Shard shard, ulong deadWorkerId)
+    {
+        var hasDeadReplica = deadWorkerId != 0;
+        return hasDeadReplica
+            ? InvariantText.Of($"The dead replica on worker {deadWorkerId} must be replaced first.")
+            : $"It must have exactly {Plural.Of(shard.ReplicationFactor, "replica")} first.";
     }
 
     private static string ExplainKeptReplica(PlacementSnapshot snapshot, Shard shard, ulong workerId)
@@ -130,11 +179,34 @@ internal static class WaitExplainer
             + InvariantText.Of($"If its disk is lost, run 'vectron-pd worker disk-lost {workerId}'{caveat}.");
     }
 
-    // A new leader starts no move until it has had time to notice silent workers.
-    private static string FormatTimeUntil(PlacementSnapshot snapshot, long unixMs) =>
-        Wording.FormatDuration(Math.Max(DelayForNewLeader(snapshot, unixMs, snapshot.Settings.UnhealthyAfterMs) - snapshot.ClockUnixMs, 1_000));
+    private static string ExplainChangedWorker(PlacementSnapshot snapshot, ulong workerId)
+    {
+        var holdEndUnixMs = snapshot.Workers[workerId].LastChange!.GetHoldEndUnixMs(snapshot);
+        return InvariantText.Of($"Worker {workerId} has just changed its location or size, which may be a mistake. ")
+            + $"The move starts in {FormatTimeUntilMove(snapshot, holdEndUnixMs)}.";
+    }
 
-    // Postpones a time until the driver's leader has led for waitMs. LeaderSinceUnixMs is 0 if it is not known.
-    private static long DelayForNewLeader(PlacementSnapshot snapshot, long unixMs, long waitMs) =>
-        snapshot.LeaderSinceUnixMs == 0 ? unixMs : Math.Max(unixMs, snapshot.LeaderSinceUnixMs + waitMs);
+    private static string ExplainSecondVoterAlone(PlacementSnapshot snapshot, Shard shard)
+    {
+        var problem = MessageCode.SecondVoterAlone.With(shard.Id);
+        var advice = new ReplicaAdvice(snapshot).ForNewReplicas([shard.Id], "start one more worker");
+        return $"{Wording.ToSentence(problem)} {Wording.ToSentence(advice)}";
+    }
+
+    private static string FormatTimeUntilMove(PlacementSnapshot snapshot, long dueUnixMs)
+    {
+        const long MinShownMs = 1_000;
+
+        // A new leader starts no move until it has had time to notice silent workers.
+        var startUnixMs = DelayForNewLeader(snapshot, dueUnixMs, snapshot.Settings.UnhealthyAfterMs);
+        var remainingMs = startUnixMs - snapshot.ClockUnixMs;
+        return Wording.FormatDuration(Math.Max(remainingMs, MinShownMs));
+    }
+
+    // Postpones a time until the driver's leader has led for waitMs.
+    private static long DelayForNewLeader(PlacementSnapshot snapshot, long unixMs, long waitMs)
+    {
+        var isElectionTimeKnown = snapshot.LeaderSinceUnixMs != 0;
+        return isElectionTimeKnown ? Math.Max(unixMs, snapshot.LeaderSinceUnixMs + waitMs) : unixMs;
+    }
 }
