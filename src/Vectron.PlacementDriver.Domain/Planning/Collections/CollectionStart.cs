@@ -15,6 +15,9 @@ public static class CollectionStart
     // earlier heartbeat that needed no log entry may have been answered before the creation was committed.
     private const long MaxCommitTimeMs = 1_000;
 
+    // Stands in for the time of an answer that no longer matters. It is earlier than every real time.
+    private const long NothingToWaitFor = 0;
+
     /// <summary>
     /// Finds the time by which all members of the collection's shards had got those shards in their assignment lists.
     /// </summary>
@@ -26,23 +29,25 @@ public static class CollectionStart
     /// </returns>
     public static long? FindLastAnswerUnixMs(PlacementSnapshot snapshot, Collection collection)
     {
-        var lastAnswerUnixMs = 0L;
+        var lastAnswerUnixMs = NothingToWaitFor;
         foreach (var id in collection.Routes.ShardIds)
         {
             // Imported and restored shards start at a higher epoch. Their workers already run them.
-            if (snapshot.Shards[id] is not { Epoch: 1 } shard)
+            var shard = snapshot.Shards[id];
+            var isNewShard = shard.Epoch == 1;
+            if (!isNewShard)
             {
                 continue;
             }
 
             foreach (var replica in snapshot.GetReplicas(shard))
             {
-                if (replica.Worker is not { Healthy: true, IsSuspect: false } worker || !BasicWorkers.IsExtended(worker))
+                if (!ShouldWaitFor(replica.Worker))
                 {
                     continue;
                 }
 
-                if (FindAnswerUnixMs(replica, worker, collection) is not { } answerUnixMs)
+                if (FindAnswerUnixMs(replica, collection) is not { } answerUnixMs)
                 {
                     return null;
                 }
@@ -63,31 +68,24 @@ public static class CollectionStart
         CollectionStatus.FindWorkersWithDeletedShards(snapshot, collection).Any(BasicWorkers.IsExtended);
 
     /// <summary>
-    /// Finds the collection names that were deleted and created again, and for which a log entry records that a worker
-    /// has dropped a shard of the deleted collection.
+    /// Finds the names of the deleted collections of which a worker has dropped a shard in one log entry. A name counts
+    /// only if a new collection has taken it.
     /// </summary>
     /// <param name="snapshot">The state after the entry.</param>
     /// <param name="changes">The changes that the entry made.</param>
-    public static IEnumerable<string> FindNamesWithDroppedShards(PlacementSnapshot snapshot, StateChanges changes)
-    {
-        // A worker drops a shard in one of two ways: it is added to the shard's ReleasedBy, or its LastShard is
-        // cleared. LastShard is a deleted shard that the worker still runs, because workers ignore an empty assignment
-        // list.
-        var releasedShards = changes.Shards
-            .Where(change => change.Before is { Retiring: true } old && old.ReleasedBy != change.After?.ReleasedBy)
-            .Select(change => change.Before);
-        var droppedLastShards = changes.Workers
-            .Where(change => change.After is { LastShard: null })
-            .Select(change => change.Before?.LastShard);
-        return releasedShards.Concat(droppedLastShards)
-            .Where(shard => shard is not null && ShardRetirement.IsSuperseded(snapshot, shard))
-            .Select(shard => shard!.Collection)
+    public static IEnumerable<string> FindNamesWithDroppedShards(PlacementSnapshot snapshot, StateChanges changes) =>
+        FindDroppedShards(changes)
+            .Where(shard => ShardRetirement.IsSuperseded(snapshot, shard))
+            .Select(shard => shard.Collection)
             .Distinct();
-    }
 
-    // Returns the time by which a member had got the shard in its assignment list; null if it has not got it yet.
-    private static long? FindAnswerUnixMs(in Replica replica, Worker worker, Collection collection)
+    private static bool ShouldWaitFor(Worker? worker) =>
+        worker is { Healthy: true, IsSuspect: false } && BasicWorkers.IsExtended(worker);
+
+    // Returns the time by which a member had got the shard in its assignment list; null if that has yet to happen.
+    private static long? FindAnswerUnixMs(in Replica replica, Collection collection)
     {
+        var worker = replica.Worker!;
         if (!worker.IsServing)
         {
             return null;
@@ -106,12 +104,43 @@ public static class CollectionStart
             return null;
         }
 
-        // The member runs the shard. Once the shard has elected a leader, 0 says that nothing is left to wait for.
-        return replica.Shard.Bootstrapped ? 0 : worker.LastHeartbeatUnixMs;
+        // The member runs the shard, so only the shard's first election can be left to wait for.
+        return replica.Shard.Bootstrapped ? NothingToWaitFor : worker.LastHeartbeatUnixMs;
     }
 
-    private static bool HasReportedSinceCreation(in Replica replica, Collection collection) =>
-        replica.LeaderView != 0
-        || replica.Shard.StartedBy.Contains(replica.WorkerId)
-        || replica.Worker!.LastHeartbeatUnixMs >= collection.CreatedUnixMs + MaxCommitTimeMs;
+    private static bool HasReportedSinceCreation(in Replica replica, Collection collection)
+    {
+        var hasNamedLeader = replica.LeaderView != 0;
+        if (hasNamedLeader || replica.Shard.StartedBy.Contains(replica.WorkerId))
+        {
+            return true;
+        }
+
+        var committedByUnixMs = collection.CreatedUnixMs + MaxCommitTimeMs;
+        return replica.Worker!.LastHeartbeatUnixMs >= committedByUnixMs;
+    }
+
+    private static IEnumerable<Shard> FindDroppedShards(StateChanges changes)
+    {
+        foreach (var (oldShard, newShard) in changes.Shards)
+        {
+            if (oldShard is { Retiring: true } && HasNewRelease(oldShard, newShard))
+            {
+                yield return oldShard;
+            }
+        }
+
+        // LastShard is a deleted shard that the worker still runs, because workers ignore an empty assignment list.
+        foreach (var (oldWorker, newWorker) in changes.Workers)
+        {
+            if (oldWorker is { LastShard: not null } && newWorker is { LastShard: null })
+            {
+                yield return oldWorker.LastShard;
+            }
+        }
+    }
+
+    // A retiring shard that has left the state counts as released too.
+    private static bool HasNewRelease(Shard oldShard, Shard? newShard) =>
+        newShard is null || newShard.ReleasedBy != oldShard.ReleasedBy;
 }

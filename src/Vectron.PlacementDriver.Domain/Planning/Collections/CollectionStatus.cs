@@ -16,7 +16,7 @@ public static class CollectionStatus
     public static ImmutableArray<ShardStatus> Of(PlacementSnapshot snapshot, Collection collection)
     {
         var routes = GetRoutes(snapshot, collection);
-        var mayFindDeletedVectors = FindWorkersWithDeletedShards(snapshot, collection, routes).Any();
+        var mayFindDeletedVectors = FindWorkersRunningNamesake(snapshot, collection, routes).Any();
         return mayFindDeletedVectors ? [.. routes.Select(route => route with { IsReady = false })] : routes;
     }
 
@@ -26,40 +26,53 @@ public static class CollectionStatus
     /// </summary>
     /// <inheritdoc cref="Of"/>
     public static IEnumerable<Worker> FindWorkersWithDeletedShards(PlacementSnapshot snapshot, Collection collection) =>
-        FindWorkersWithDeletedShards(snapshot, collection, GetRoutes(snapshot, collection));
+        FindWorkersRunningNamesake(snapshot, collection, GetRoutes(snapshot, collection));
 
     private static ImmutableArray<ShardStatus> GetRoutes(PlacementSnapshot snapshot, Collection collection) =>
         [.. collection.Routes.ShardIds.Select(id => ShardRouter.GetRoute(snapshot, snapshot.Shards[id]))];
 
-    private static IEnumerable<Worker> FindWorkersWithDeletedShards(PlacementSnapshot snapshot, Collection collection, ImmutableArray<ShardStatus> routes) =>
-        routes.SelectMany(route => route.Targets.Concat(FindServingMembers(snapshot, route.Shard)))
+    // A namesake is a shard of a deleted collection that had the same name.
+    private static IEnumerable<Worker> FindWorkersRunningNamesake(
+        PlacementSnapshot snapshot, Collection collection, ImmutableArray<ShardStatus> routes)
+    {
+        // A serving member that is not among a route's targets may enter the route at any time.
+        var workers = routes.SelectMany(route => route.Targets.Concat(FindServingMembers(snapshot, route.Shard)));
+        var candidates = workers
             .Where(worker => !worker.IsSearchOnly && HasDeletedShards(worker))
-            .DistinctBy(worker => worker.Id)
-            .Where(worker => RunsDeletedNamesake(snapshot, worker, collection));
+            .DistinctBy(worker => worker.Id);
+        return candidates.Where(worker => RunsNamesake(snapshot, worker, collection));
+    }
 
-    private static IEnumerable<Worker> FindServingMembers(PlacementSnapshot snapshot, Shard shard) =>
-        shard.Replicas.Select(snapshot.FindWorker)
-            .OfType<Worker>()
-            .Where(worker => worker is { IsServing: true, IsSuspect: false });
+    private static IEnumerable<Worker> FindServingMembers(PlacementSnapshot snapshot, Shard shard)
+    {
+        foreach (var id in shard.Replicas)
+        {
+            if (snapshot.FindWorker(id) is { IsServing: true, IsSuspect: false } worker)
+            {
+                yield return worker;
+            }
+        }
+    }
 
     // LastShard is a deleted shard that the worker still runs, because workers ignore an empty assignment list.
     private static bool HasDeletedShards(Worker worker) =>
         worker.LastShard is not null || !worker.RetiringShards.IsEmpty;
 
-    private static bool RunsDeletedNamesake(PlacementSnapshot snapshot, Worker worker, Collection collection)
+    private static bool RunsNamesake(PlacementSnapshot snapshot, Worker worker, Collection collection)
     {
         foreach (var id in worker.RetiringShards)
         {
             var shard = snapshot.Shards[id];
-            if (ShardRetirement.IsListed(snapshot, shard, worker.Id) && IsDeletedNamesake(shard))
+            var isInAssignmentList = ShardRetirement.IsListed(snapshot, shard, worker.Id);
+            if (isInAssignmentList && IsNamesake(snapshot, shard, collection))
             {
                 return true;
             }
         }
 
-        return IsDeletedNamesake(worker.LastShard);
-
-        bool IsDeletedNamesake(Shard? shard) =>
-            shard?.Collection == collection.Name && ShardRetirement.IsSuperseded(snapshot, shard);
+        return worker.LastShard is { } lastShard && IsNamesake(snapshot, lastShard, collection);
     }
+
+    private static bool IsNamesake(PlacementSnapshot snapshot, Shard shard, Collection collection) =>
+        shard.Collection == collection.Name && ShardRetirement.IsSuperseded(snapshot, shard);
 }

@@ -47,7 +47,8 @@ public static class NeededWorkers
     // successor to a stopped leader.
     private static bool IsNeeded(Replica replica)
     {
-        if (replica is not { IsLive: true, Worker.HasFullSnapshots: false })
+        var couldCrash = replica is { IsLive: true, Worker.HasFullSnapshots: false };
+        if (!couldCrash)
         {
             return false;
         }
@@ -60,18 +61,32 @@ public static class NeededWorkers
 
     // A replica is expected back only if its worker has stopped or has just restarted. Waiting for a replica that is
     // dead or cut off from its group could pause the scrub for good.
-    private static bool IsExpectedBack(Replica replica) =>
-        replica is { TakesPart: false, IsDead: false, Worker: { } worker }
-        && (IsAway(worker) || MayBeOpening(replica, worker));
+    private static bool IsExpectedBack(Replica replica)
+    {
+        if (replica.TakesPart || replica.IsDead)
+        {
+            return false;
+        }
 
-    // Whether a replica may still be opening its data after a restart. Its worker must have started recently, and after
-    // the shard was created. A replica counts as cut off from its group instead if it has applied a write, and stopped
-    // naming a leader more than UnhealthyAfterMs after that start.
+        // A replica without a worker is dead, so this replica has a worker.
+        var worker = replica.Worker!;
+        return IsAway(worker) || MayBeOpening(replica, worker);
+    }
+
+    // Whether a replica may still be opening its data after a restart.
     private static bool MayBeOpening(Replica replica, Worker worker)
     {
-        var lostLeaderAfterMs = replica.OutsideSinceUnixMs - worker.RegisteredUnixMs;
-        var wasCutOffLater = replica.AppliedIndex > 0 && lostLeaderAfterMs > replica.State.Settings.UnhealthyAfterMs;
-        return HasStartedRecently(replica.State, worker) && !replica.HasRunSinceCreation && !wasCutOffLater;
+        var hasRestartedRecently = HasStartedRecently(replica.State, worker) && !replica.HasRunSinceCreation;
+        if (!hasRestartedRecently)
+        {
+            return false;
+        }
+
+        // A replica that has applied a write, and lost its leader only well after the restart, was already open.
+        var hasAppliedWrite = replica.AppliedIndex > 0;
+        var uptimeAtLeaderLossMs = replica.OutsideSinceUnixMs - worker.RegisteredUnixMs;
+        var wasCutOffLater = hasAppliedWrite && uptimeAtLeaderLossMs > replica.State.Settings.UnhealthyAfterMs;
+        return !wasCutOffLater;
     }
 
     private static bool IsAway(Worker worker) => !worker.IsServing || worker.IsSuspect;

@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
@@ -12,24 +13,26 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// </summary>
 public static class ScrubNeeds
 {
+    // Every scrub begins at or after this revision.
+    private const long FirstRevision = 1;
+
     /// <summary>
     /// Returns the revision at or after which a scrub must begin to meet the shard's needs. Null if neither a
     /// distrusted copy nor a removal is waiting for a scrub.
     /// </summary>
     public static long? FindWantedRevision(IPlacementState state, Shard shard)
     {
-        long? revision = FindRevisionForRemoval(state, shard);
+        var highestRevision = FindRevisionForRemoval(state, shard);
         foreach (var record in shard.CopyRecords ?? [])
         {
-            if (CanScrubProve(state, shard, record.WorkerId)
-                && !WasComparedSince(shard, record.Revision, record.WorkerId))
+            if (CanScrubProve(state, shard, record.WorkerId) && !WasComparedSince(shard, record))
             {
-                // The highest revision wins. The maximum starts at 1, the first revision, which any scrub satisfies.
-                revision = Math.Max(revision ?? 1, record.Revision);
+                highestRevision ??= FirstRevision;
+                highestRevision = Math.Max(highestRevision.Value, record.Revision);
             }
         }
 
-        return revision;
+        return highestRevision;
     }
 
     /// <summary>Says whether the removal of a shard's surplus replicas still needs a scrub.</summary>
@@ -45,9 +48,13 @@ public static class ScrubNeeds
             return SurplusCheck.None;
         }
 
-        var awaitsScrub = !SurplusRule.WasCompared(state, shard)
-            || ExplainWaitingRemoval(state, shard)?.Code == MessageCode.RemovalAwaitsScrub;
-        return awaitsScrub ? SurplusCheck.Due : SurplusCheck.Done;
+        if (!SurplusRule.WasCompared(state, shard))
+        {
+            return SurplusCheck.Due;
+        }
+
+        var awaitsNewerScrub = ExplainWaitingRemoval(state, shard) is { Code: MessageCode.RemovalAwaitsScrub };
+        return awaitsNewerScrub ? SurplusCheck.Due : SurplusCheck.Done;
     }
 
     /// <summary>
@@ -79,17 +86,42 @@ public static class ScrubNeeds
         bool IsMarked,
         bool IsUnproven,
         int BetterCopyCount,
-        bool HasPoorIndex) RankForRemoval(Replica replica) => (
-        !replica.IsComplete,
-        !replica.IsNearlyComplete,
-        replica.IsNewcomer,
-        replica.IsMarked && replica.State.FeatureLevel >= Upgrades.FeatureLevels.CopyReasons,
-        !replica.IsProven,
-        SurplusRule.CountBetterCopies(replica),
-        replica.HasPoorIndex);
+        bool HasPoorIndex) RankForRemoval(Replica replica)
+    {
+        var ranksByMarks = replica.State.FeatureLevel >= FeatureLevels.CopyReasons;
+        return (
+            IsNotComplete: !replica.IsComplete,
+            IsNotNearlyComplete: !replica.IsNearlyComplete,
+            replica.IsNewcomer,
+            IsMarked: ranksByMarks && replica.IsMarked,
+            IsUnproven: !replica.IsProven,
+            BetterCopyCount: SurplusRule.CountBetterCopies(replica),
+            replica.HasPoorIndex);
+    }
 
-    private static bool WasComparedSince(Shard shard, long revision, ulong workerId) =>
-        shard.Scrub is { } scrub && scrub.Covers(revision, [workerId]);
+    // Returns the revision at or after which a scrub must begin for the next removal; null if no scrub is due.
+    private static long? FindRevisionForRemoval(IPlacementState state, Shard shard)
+    {
+        var isScrubDue = GetSurplusCheck(state, shard) == SurplusCheck.Due;
+        var isRemovalUnderWay = shard.Move is { Phase: MovePhase.Removing };
+        if (!isScrubDue || isRemovalUnderWay)
+        {
+            return null;
+        }
+
+        // The removals are making progress, so the next removal asks for a scrub that is newer than the last.
+        if (HasLostReplicaSinceComparison(state, shard))
+        {
+            return shard.Scrub!.ComparedRevision + 1;
+        }
+
+        // Without progress, the revision stays the same even if its scrub has expired. ScrubSchedule gives priority
+        // once for each revision, so newer revisions would give a paused removal priority again and again.
+        return shard.Surplus is { } surplus ? Math.Max(FirstRevision, surplus.Revision) : FirstRevision;
+    }
+
+    private static bool HasLostReplicaSinceComparison(IPlacementState state, Shard shard) =>
+        SurplusRule.WasCompared(state, shard) && !shard.Scrub!.ComparedIds.All(shard.Replicas.Contains);
 
     private static bool CanScrubProve(IPlacementState state, Shard shard, ulong workerId)
     {
@@ -102,26 +134,6 @@ public static class ScrubNeeds
         return replica is { IsCatchingUp: false, IsDiskLost: false } && CopyProof.CanScrubProve(replica);
     }
 
-    // Returns the revision at or after which a scrub must begin for the next removal; null if no scrub is due.
-    private static long? FindRevisionForRemoval(IPlacementState state, Shard shard)
-    {
-        if (GetSurplusCheck(state, shard) != SurplusCheck.Due || shard.Move is { Phase: MovePhase.Removing })
-        {
-            return null;
-        }
-
-        // A scrub is due, so an earlier comparison no longer counts. If a replica has left since that comparison, the
-        // removals are making progress, so ask for a newer revision.
-        var lostReplicaSinceScrub = SurplusRule.WasCompared(state, shard)
-            && !shard.Scrub!.ComparedIds.All(shard.Replicas.Contains);
-        if (lostReplicaSinceScrub)
-        {
-            return shard.Scrub!.ComparedRevision + 1;
-        }
-
-        // Otherwise ask for the surplus's revision, or for the first revision (1) if none is recorded. Ask for the same
-        // revision even if a scrub has met it and then expired. ScrubSchedule gives priority once for each revision, so
-        // asking for a newer one would give a paused removal priority again and again.
-        return Math.Max(1, shard.Surplus?.Revision ?? 0);
-    }
+    private static bool WasComparedSince(Shard shard, CopyRecord record) =>
+        shard.Scrub is { } scrub && scrub.Covers(record.Revision, [record.WorkerId]);
 }

@@ -27,7 +27,13 @@ public static class ShardContents
             return true;
         }
 
-        return !shard.NeedsScrub && shard.Replicas.All(id => IsLostOrKnownComplete(state.GetReplica(shard, id)));
+        // NeedsScrub means that no scrub has run since a restore, an import or the end of a freeze.
+        if (shard.NeedsScrub)
+        {
+            return false;
+        }
+
+        return shard.Replicas.All(id => IsLostOrKnownComplete(state.GetReplica(shard, id)));
     }
 
     /// <summary>
