@@ -21,71 +21,71 @@ internal sealed class FindingBuilder(MovePlanning planning)
     // Later outlooks cover the remaining shards, once the first ones have moved.
     private const int MaxShardsToPlan = 32;
 
-    public IEnumerable<Finding> Build(ClusterChecker checker)
+    public IEnumerable<Finding> BuildForCluster(ClusterChecker checker)
     {
         Violation[] violations = [.. checker.Check(planning.Health)];
         var findings = violations.Take(MaxFindingsPerChecker).Select(violation => ToFinding(checker, violation));
-        return violations.Length <= MaxFindingsPerChecker ? findings : findings.Append(SummarizeRemaining(checker, violations, "item"));
-    }
-
-    public IEnumerable<Finding> Build(WorkerChecker checker, IEnumerable<Worker> workers)
-    {
-        (Worker Worker, Violation Violation)[] violations =
-        [
-            .. workers.Select(worker => (Worker: worker, Violation: checker.Check(planning.Health, worker)!))
-                .Where(item => item.Violation is not null)
-                .OrderByDescending(item => item.Violation.Severity),
-        ];
-        foreach (var (worker, violation) in violations.Take(MaxFindingsPerChecker))
+        if (violations.Length <= MaxFindingsPerChecker)
         {
-            // If moves cannot fix the violation, its own outlook also serves as the obstacles.
-            var (outlook, obstacles) = checker.FixedBy is { } kind
-                ? DescribeOutlook(
-                    kind,
-                    worker.MovingShards.Count(id => planning.Snapshot.Shards[id].Move?.SourceId == worker.Id),
-                    checker.FindShardsToMove(planning, worker),
-                    shard => checker.PlanFix(planning, worker, shard))
-                : (violation.Outlook, violation.Outlook);
-            yield return ToFinding(checker, violation) with { WorkerIds = [worker.Id], Outlook = outlook, Obstacles = obstacles };
+            return findings;
         }
 
-        if (violations.Length > MaxFindingsPerChecker)
+        var omitted = violations[MaxFindingsPerChecker..];
+        return findings.Append(SummarizeOmitted(checker, omitted, noun: "item"));
+    }
+
+    public IEnumerable<Finding> BuildForWorkers(WorkerChecker checker, IEnumerable<Worker> workers)
+    {
+        var worstFirst = FindViolations(checker, workers).OrderByDescending(item => item.Violation.Severity).ToArray();
+        foreach (var (worker, violation) in worstFirst.Take(MaxFindingsPerChecker))
         {
-            yield return SummarizeRemaining(checker, [.. violations.Select(item => item.Violation)], "worker") with
-            {
-                WorkerIds = [.. violations.Skip(MaxFindingsPerChecker).Select(item => item.Worker.Id).Order().Take(MaxListedIds)],
-            };
+            yield return ToWorkerFinding(checker, worker, violation);
+        }
+
+        if (worstFirst.Length > MaxFindingsPerChecker)
+        {
+            var omitted = worstFirst[MaxFindingsPerChecker..];
+            var summary = SummarizeOmitted(checker, [.. omitted.Select(item => item.Violation)], noun: "worker");
+            var workerIds = omitted.Select(item => item.Worker.Id).Order().Take(MaxListedIds);
+            yield return summary with { WorkerIds = [.. workerIds] };
         }
     }
 
-    public IEnumerable<Finding> Build(ShardChecker checker, List<ulong> shardIds)
+    /// <summary>Builds one finding for all shards that violate the checker's rule, if there are any.</summary>
+    public IEnumerable<Finding> BuildForShards(ShardChecker checker, List<ulong> sortedShardIds)
     {
-        if (shardIds.Count == 0)
+        if (sortedShardIds.Count == 0)
         {
             yield break;
         }
 
-        var (outlook, obstacles) = checker.FixedBy is { } kind
-            ? DescribeOutlook(
-                kind,
-                planning.Snapshot.MovingShards.Count(id => shardIds.BinarySearch(id) >= 0),
-                shardIds.Select(id => planning.Snapshot.Shards[id]),
-                shard => checker.PlanFix(planning, shard))
-            : ("", "");
-        yield return ToFinding(checker, checker.Summarize(planning.Health, shardIds)) with
+        var outlook = new MoveOutlook(Text: "", Obstacles: "");
+        if (checker.FixedBy is { } kind)
         {
-            Count = shardIds.Count,
-            ShardIds = [.. shardIds.Take(MaxListedIds)],
-            Outlook = outlook,
-            Obstacles = obstacles,
+            var movingCount = planning.Snapshot.MovingShards.Count(id => sortedShardIds.BinarySearch(id) >= 0);
+            var shards = sortedShardIds.Select(id => planning.Snapshot.Shards[id]);
+            var fixes = PlanFixes(shards, shard => checker.PlanFix(planning, shard));
+            outlook = DescribeOutlook(kind, movingCount, fixes);
+        }
+
+        var violation = checker.Summarize(planning.Health, sortedShardIds);
+        yield return ToFinding(checker, violation) with
+        {
+            Count = sortedShardIds.Count,
+            ShardIds = [.. sortedShardIds.Take(MaxListedIds)],
+            Outlook = outlook.Text,
+            Obstacles = outlook.Obstacles,
         };
     }
 
-    private static Finding ToFinding(Checker checker, Violation violation) =>
-        new(
+    private static Finding ToFinding(Checker checker, Violation violation)
+    {
+        var isError = violation.Severity == Severity.Error;
+        var degradesCluster = isError || checker.DegradesCluster || violation.DegradesCluster;
+        return new Finding(
             checker.Name,
             violation.Severity,
-            violation.Severity == Severity.Error || checker.DegradesCluster || violation.DegradesCluster,
+            degradesCluster,
             Count: 1,
             ShardIds: [],
             WorkerIds: [],
@@ -93,26 +93,53 @@ internal sealed class FindingBuilder(MovePlanning planning)
             violation.Outlook,
             violation.Advice)
         {
+            // Without planned moves, the violation's whole outlook counts as an obstacle.
             Obstacles = violation.Outlook,
         };
-
-    private static Finding SummarizeRemaining(Checker checker, Violation[] violations, string noun)
-    {
-        var remaining = violations[MaxFindingsPerChecker..];
-        var problem = $"the check {checker.Name} also fails for {Plural.Of(remaining.Length, "more " + noun)}";
-        var summary = new Violation(
-            remaining.Max(item => item.Severity),
-            problem,
-            "fix the ones above, then check again",
-            remaining.Any(item => item.DegradesCluster));
-        return ToFinding(checker, summary) with { Count = remaining.Length };
     }
 
-    // The outlook names the moves in progress, the next moves, and a waiting shard. The obstacles are those sentences
-    // of the outlook that say why a move cannot start. planFix returns null unless the shard has to wait.
-    private (string Outlook, string Obstacles) DescribeOutlook(SchedulingKind kind, int movingShardCount, IEnumerable<Shard> shards, Func<Shard, Wait?> planFix)
+    private static Finding SummarizeOmitted(Checker checker, Violation[] omitted, string noun)
     {
-        var (waits, hasPlannedMove) = (new List<Wait>(), false);
+        var summary = new Violation(
+            Severity: omitted.Max(violation => violation.Severity),
+            Problem: $"the check {checker.Name} also fails for {Plural.Of(omitted.Length, "more " + noun)}",
+            Advice: "fix the ones above, then check again",
+            DegradesCluster: omitted.Any(violation => violation.DegradesCluster));
+        return ToFinding(checker, summary) with { Count = omitted.Length };
+    }
+
+    private IEnumerable<(Worker Worker, Violation Violation)> FindViolations(
+        WorkerChecker checker, IEnumerable<Worker> workers)
+    {
+        foreach (var worker in workers)
+        {
+            if (checker.Check(planning.Health, worker) is { } violation)
+            {
+                yield return (worker, violation);
+            }
+        }
+    }
+
+    private Finding ToWorkerFinding(WorkerChecker checker, Worker worker, Violation violation)
+    {
+        var finding = ToFinding(checker, violation) with { WorkerIds = [worker.Id] };
+        if (checker.FixedBy is not { } kind)
+        {
+            return finding;
+        }
+
+        var leavingCount = worker.MovingShards.Count(id => planning.Snapshot.Shards[id].Move?.SourceId == worker.Id);
+        var shards = checker.FindShardsToMove(planning, worker);
+        var fixes = PlanFixes(shards, shard => checker.PlanFix(planning, worker, shard));
+        var outlook = DescribeOutlook(kind, leavingCount, fixes);
+        return finding with { Outlook = outlook.Text, Obstacles = outlook.Obstacles };
+    }
+
+    // planFix adds a shard's move to the scratch plan, or returns why the shard has to wait.
+    private static PlannedFixes PlanFixes(IEnumerable<Shard> shards, Func<Shard, Wait?> planFix)
+    {
+        var waits = new List<Wait>();
+        var hasMove = false;
         foreach (var shard in shards.Where(shard => !shard.IsMoving).Take(MaxShardsToPlan))
         {
             if (planFix(shard) is { } wait)
@@ -121,37 +148,64 @@ internal sealed class FindingBuilder(MovePlanning planning)
             }
             else
             {
-                hasPlannedMove = true;
+                hasMove = true;
             }
         }
 
-        var inProgress = movingShardCount switch
+        return new PlannedFixes(hasMove, waits);
+    }
+
+    // The obstacles are the last sentences of the outlook. They say why a move cannot start.
+    private MoveOutlook DescribeOutlook(SchedulingKind kind, int movingCount, PlannedFixes fixes)
+    {
+        var progress = new List<string>();
+        var obstacles = new List<string>();
+        if (movingCount > 0)
         {
-            0 => null,
-            1 => "1 move is in progress.",
-            _ => $"{Plural.Of(movingShardCount, "move")} are in progress.",
-        };
-        string? freezeOrPause = null;
-        string? next = null;
-        if (hasPlannedMove)
-        {
-            freezeOrPause = WaitExplainer.DescribeFreezeOrPause(planning.Snapshot, kind);
-            next = freezeOrPause ?? DescribeNextMoves();
+            var verb = movingCount == 1 ? "is" : "are";
+            progress.Add($"{Plural.Of(movingCount, "move")} {verb} in progress.");
         }
 
-        // Prefer to report a wait that needs an operator over a wait that will end by itself.
-        var waiting = waits.Count == 0 ? null : DescribeWait(waits.OrderBy(EndsByItself).First());
-        return (Join(inProgress, next, waiting), Join(freezeOrPause, waiting));
+        if (fixes.HasMove)
+        {
+            if (WaitExplainer.DescribeFreezeOrPause(planning.Snapshot, kind) is { } freezeOrPause)
+            {
+                obstacles.Add(freezeOrPause);
+            }
+            else
+            {
+                progress.Add(DescribeNextMoves());
+            }
+        }
 
-        static string Join(params string?[] sentences) => string.Join(' ', sentences.OfType<string>());
+        if (fixes.Waits.Count > 0)
+        {
+            obstacles.Add(DescribeWorstWait(fixes.Waits));
+        }
+
+        var sentences = progress.Concat(obstacles);
+        return new MoveOutlook(Text: string.Join(' ', sentences), Obstacles: string.Join(' ', obstacles));
     }
 
     private string DescribeNextMoves() => planning.Snapshot.MovingShards.IsEmpty
         ? "The moves are about to start, unless the driver has only just elected its leader."
         : "Further moves start as the limits on concurrent moves allow.";
 
-    private bool EndsByItself(Wait wait) =>
-        wait.Reason is WaitReason.NotDeadYet or WaitReason.GracePeriod || planning.IsPlanned(wait.Shard);
+    private string DescribeWorstWait(List<Wait> waits)
+    {
+        // A wait that needs an operator matters more than a wait that will end by itself.
+        var worst = waits.FirstOrDefault(wait => !EndsByItself(wait), defaultValue: waits[0]);
+        var explanation = WaitExplainer.Explain(planning.Snapshot, worst);
+        return InvariantText.Of($"Shard {worst.Shard.Id} is waiting. {explanation}");
+    }
 
-    private string DescribeWait(Wait wait) => InvariantText.Of($"Shard {wait.Shard.Id} is waiting. {WaitExplainer.Explain(planning.Snapshot, wait)}");
+    private bool EndsByItself(Wait wait)
+    {
+        var endsWithTime = wait.Reason is WaitReason.NotDeadYet or WaitReason.GracePeriod;
+        return endsWithTime || planning.IsPlanned(wait.Shard);
+    }
+
+    private readonly record struct PlannedFixes(bool HasMove, List<Wait> Waits);
+
+    private readonly record struct MoveOutlook(string Text, string Obstacles);
 }

@@ -8,6 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <summary>The input of the checkers: one state, plus derived data that the checkers share. Not thread-safe.</summary>
 internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext placement)
 {
+    // These fields cache what is derived from the snapshot. Each value is computed when it is first needed.
     private readonly SortedDictionary<string, CollectionSpread> spreadsByCollection = new(StringComparer.Ordinal);
     private SortedDictionary<ulong, int>? recentRemovalsByWorker;
     private SortedDictionary<ulong, ulong>? unprovenShardByMember;
@@ -28,10 +29,12 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     public IEnumerable<Shard> Shards => snapshot.Shards.Values.Where(ShouldCheck);
 
     /// <summary>Whether any collection has placement rules.</summary>
-    public bool HasPlacementRules => hasPlacementRules ??= snapshot.Collections.Values.Any(collection => !collection.Placement.IsUnrestricted);
+    public bool HasPlacementRules =>
+        hasPlacementRules ??= snapshot.Collections.Values.Any(collection => !collection.Placement.IsUnrestricted);
 
     /// <summary>The number of workers that send heartbeats and are not search-only.</summary>
-    public int HealthyStorageWorkerCount => healthyStorageWorkerCount ??= snapshot.Workers.Values.Count(worker => worker is { Healthy: true, IsSearchOnly: false });
+    public int HealthyStorageWorkerCount =>
+        healthyStorageWorkerCount ??= snapshot.Workers.Values.Count(worker => worker.Healthy && !worker.IsSearchOnly);
 
     /// <summary>Whether to check a shard's health. Retiring and forming shards are skipped.</summary>
     public static bool ShouldCheck(Shard shard) => shard is { Retiring: false, IsForming: false };
@@ -51,9 +54,13 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     public HealthContext WithoutPlannedMoves() => new(snapshot, placement);
 
     /// <summary>The shards that serve a collection.</summary>
-    public IEnumerable<Shard> GetShards(Collection collection) => collection.Routes.ShardIds.Select(id => snapshot.Shards[id]);
+    public IEnumerable<Shard> GetShards(Collection collection) =>
+        collection.Routes.ShardIds.Select(id => snapshot.Shards[id]);
 
-    /// <summary>How a collection is spread over its workers. A plan adds its moves to the result.</summary>
+    /// <summary>
+    /// How a collection is spread over its workers. Every call for a collection returns the same object, and
+    /// <see cref="Scheduling.MovePlanning"/> adds the moves that it plans to that object.
+    /// </summary>
     public CollectionSpread GetSpread(string collectionName)
     {
         if (!spreadsByCollection.TryGetValue(collectionName, out var spread))
@@ -73,19 +80,7 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     /// </summary>
     public ulong FindShardThatMayNeedDisk(ulong workerId)
     {
-        if (unprovenShardByMember is null)
-        {
-            unprovenShardByMember = [];
-            foreach (var shard in Shards.Where(LacksProvenReplica))
-            {
-                var formerMemberIds = shard.FormerHosts.Where(host => host.WasMember).Select(host => host.WorkerId);
-                foreach (var id in shard.Replicas.Concat(formerMemberIds))
-                {
-                    unprovenShardByMember.TryAdd(id, shard.Id);
-                }
-            }
-        }
-
+        unprovenShardByMember ??= IndexUnprovenShardsByMember();
         return unprovenShardByMember.GetValueOrDefault(workerId);
     }
 
@@ -95,24 +90,43 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     /// </summary>
     public int CountRecentlyRemovedReplicas(ulong workerId)
     {
-        if (recentRemovalsByWorker is null)
+        recentRemovalsByWorker ??= CountRecentRemovalsByWorker();
+        return recentRemovalsByWorker.GetValueOrDefault(workerId);
+    }
+
+    private SortedDictionary<ulong, ulong> IndexUnprovenShardsByMember()
+    {
+        var firstShardByMember = new SortedDictionary<ulong, ulong>();
+        foreach (var shard in Shards.Where(LacksProvenReplica))
         {
-            recentRemovalsByWorker = [];
-            foreach (var shard in snapshot.Shards.Values)
+            var formerMemberIds = shard.FormerHosts.Where(host => host.WasMember).Select(host => host.WorkerId);
+            foreach (var workerId in shard.Replicas.Concat(formerMemberIds))
             {
-                foreach (var formerHost in shard.FormerHosts)
-                {
-                    if (formerHost.WasMember && snapshot.ClockUnixMs - formerHost.UnixMs < snapshot.Settings.UnhealthyAfterMs)
-                    {
-                        recentRemovalsByWorker[formerHost.WorkerId] = recentRemovalsByWorker.GetValueOrDefault(formerHost.WorkerId) + 1;
-                    }
-                }
+                firstShardByMember.TryAdd(workerId, shard.Id);
             }
         }
 
-        return recentRemovalsByWorker.GetValueOrDefault(workerId);
+        return firstShardByMember;
     }
 
     private bool LacksProvenReplica(Shard shard) =>
         shard.Bootstrapped && !snapshot.GetReplicas(shard).Any(replica => replica.IsProven);
+
+    private SortedDictionary<ulong, int> CountRecentRemovalsByWorker()
+    {
+        var counts = new SortedDictionary<ulong, int>();
+        foreach (var shard in snapshot.Shards.Values)
+        {
+            foreach (var formerHost in shard.FormerHosts)
+            {
+                var hasLeftRecently = snapshot.ClockUnixMs - formerHost.UnixMs < snapshot.Settings.UnhealthyAfterMs;
+                if (formerHost.WasMember && hasLeftRecently)
+                {
+                    counts[formerHost.WorkerId] = counts.GetValueOrDefault(formerHost.WorkerId) + 1;
+                }
+            }
+        }
+
+        return counts;
+    }
 }

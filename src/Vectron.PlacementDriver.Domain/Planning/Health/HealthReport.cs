@@ -10,6 +10,8 @@ public sealed class HealthReport
     private readonly PlacementSnapshot snapshot;
     private readonly int[] workerCountsByHealth = new int[Enum.GetValues<WorkerHealth>().Length];
     private readonly int[] shardCountsByHealth = new int[Enum.GetValues<ShardHealth>().Length];
+
+    // Each shard checker has an entry. CheckShard adds the shards that violate its rule, in ascending order of id.
     private readonly (ShardChecker Checker, List<ulong> ShardIds)[] violations;
 
     private HealthReport(PlacementSnapshot snapshot, ImmutableArray<Checker> checkers)
@@ -24,20 +26,19 @@ public sealed class HealthReport
 
         foreach (var shard in planning.Health.Shards)
         {
-            CheckShard(planning.Health, ShardTally.Of(snapshot, shard));
+            var tally = ShardTally.Of(snapshot, shard);
+            AddToStatistics(tally);
+            CheckShard(planning.Health, tally);
         }
 
         var builder = new FindingBuilder(planning);
-        Findings = [.. checkers.SelectMany(checker => checker switch
-        {
-            ShardChecker shardChecker => builder.Build(shardChecker, Array.Find(violations, entry => entry.Checker == checker).ShardIds),
-            WorkerChecker workerChecker => builder.Build(workerChecker, snapshot.Workers.Values),
-            _ => builder.Build((ClusterChecker)checker),
-        }).OrderByDescending(finding => finding.Severity)];
+        var findings = checkers.SelectMany(checker => BuildFindings(builder, checker));
+        Findings = [.. findings.OrderByDescending(finding => finding.Severity)];
     }
 
     /// <summary>The names of all checks.</summary>
-    public static ImmutableArray<string> CheckNames { get; } = [.. CheckerList.All.Select(checker => checker.Name).Distinct(StringComparer.Ordinal)];
+    public static ImmutableArray<string> CheckNames { get; } =
+        [.. CheckerList.All.Select(checker => checker.Name).Distinct(StringComparer.Ordinal)];
 
     /// <summary>What is wrong: errors first, then in the order of <see cref="CheckerList"/>.</summary>
     public ImmutableArray<Finding> Findings { get; }
@@ -75,21 +76,40 @@ public sealed class HealthReport
     public int CountOf(ShardHealth health) => shardCountsByHealth[(int)health];
 
     /// <summary>Describes each of a shard's violations in a few words; empty if there are none.</summary>
-    public ImmutableArray<string> DescribeShardProblems(ulong shardId) =>
-    [
-        .. violations.Where(entry => entry.ShardIds.BinarySearch(shardId) >= 0)
-            .Select(entry => entry.Checker.Describe(snapshot, ShardTally.Of(snapshot, snapshot.Shards[shardId])))
-            .OfType<string>(),
-    ];
+    public ImmutableArray<string> DescribeShardProblems(ulong shardId)
+    {
+        ImmutableArray<string> problems = [];
+        foreach (var (checker, shardIds) in violations)
+        {
+            var isViolated = shardIds.BinarySearch(shardId) >= 0;
+            if (!isViolated)
+            {
+                continue;
+            }
+
+            var tally = ShardTally.Of(snapshot, snapshot.Shards[shardId]);
+            if (checker.Describe(snapshot, tally) is { } problem)
+            {
+                problems = problems.Add(problem);
+            }
+        }
+
+        return problems;
+    }
 
     /// <summary>Runs only the selected checkers.</summary>
-    internal static HealthReport Of(PlacementSnapshot snapshot, Func<Checker, bool> shouldRun) => new(snapshot, [.. CheckerList.All.Where(shouldRun)]);
+    internal static HealthReport Of(PlacementSnapshot snapshot, Func<Checker, bool> shouldRun) =>
+        new(snapshot, [.. CheckerList.All.Where(shouldRun)]);
 
-    private void CheckShard(HealthContext context, in ShardTally tally)
+    private void AddToStatistics(in ShardTally tally)
     {
         var shard = tally.Shard;
         shardCountsByHealth[(int)tally.Health]++;
-        LeaderlessShardCount += tally.HasLeader ? 0 : 1;
+        if (!tally.HasLeader)
+        {
+            LeaderlessShardCount++;
+        }
+
         if (shard is { Bootstrapped: true, Move: null } && HasSuspectCopy(tally))
         {
             SuspectShardCount++;
@@ -100,16 +120,30 @@ public sealed class HealthReport
         {
             LongestUnscrubbedMs = ageMs;
         }
+    }
 
+    // FindMarkedReplica returns 0 if no replica is marked.
+    private static bool HasSuspectCopy(in ShardTally tally) =>
+        tally.UnverifiedCount > 0 || tally.Shard.FindMarkedReplica() != 0;
+
+    private void CheckShard(HealthContext context, in ShardTally tally)
+    {
         foreach (var (checker, shardIds) in violations)
         {
             if (checker.IsViolated(context, tally))
             {
-                shardIds.Add(shard.Id);
+                shardIds.Add(tally.Shard.Id);
             }
         }
     }
 
-    private static bool HasSuspectCopy(in ShardTally tally) =>
-        tally.UnverifiedCount > 0 || tally.Shard.FindMarkedReplica() != 0;
+    private IEnumerable<Finding> BuildFindings(FindingBuilder builder, Checker checker) => checker switch
+    {
+        ShardChecker shardChecker => builder.BuildForShards(shardChecker, GetViolatingShardIds(shardChecker)),
+        WorkerChecker workerChecker => builder.BuildForWorkers(workerChecker, snapshot.Workers.Values),
+        _ => builder.BuildForCluster((ClusterChecker)checker),
+    };
+
+    private List<ulong> GetViolatingShardIds(ShardChecker checker) =>
+        Array.Find(violations, entry => entry.Checker == checker).ShardIds;
 }

@@ -10,14 +10,22 @@ public static class LostState
     internal const string Advice = "keep the workers running, and run 'vectron-pd restore FILE' with the newest backup";
 
     /// <summary>Says why the cluster is frozen; empty if it is not.</summary>
-    public static string DescribeFreeze(PlacementSnapshot state) =>
-        IsCauseOfFreeze(state) ? $"{Problem}; {Advice}" : state.Freeze?.Reason ?? "";
+    public static string DescribeFreeze(PlacementSnapshot state)
+    {
+        if (IsCauseOfFreeze(state))
+        {
+            return $"{Problem}; {Advice}";
+        }
+
+        return state.Freeze?.Reason ?? "";
+    }
 
     internal static bool IsEvident(PlacementSnapshot state)
     {
         // A heartbeat of an unknown worker leaves one of two traces. It freezes a new cluster. If the cluster has
         // already raised its feature level, the driver reserves the worker's id instead.
-        var hasSeenUnknownWorker = state.Freeze?.SeenWorkerId > 0 || state.ReservedWorkerIds is not null;
+        var hasTraceInFreeze = state.Freeze is { SeenWorkerId: > 0 };
+        var hasSeenUnknownWorker = hasTraceInFreeze || state.ReservedWorkerIds is not null;
         var hasNeverRegisteredWorker = state.NextWorkerId == 1;
         return hasNeverRegisteredWorker && hasSeenUnknownWorker;
     }

@@ -19,6 +19,11 @@ internal static class PlacementForecast
     // limit allows one extra round.
     private const int MaxRounds = 8;
 
+    private const int FullDiskMilliPercent = 100_000;
+
+    // The source of a move that only adds a replica, or the target of a move that only removes a replica.
+    private const ulong NoWorker = 0;
+
     /// <summary>
     /// Returns the state as it will be after the running moves and all moves that the checkers plan have completed. The
     /// result is approximate: use it only to count replicas.
@@ -26,79 +31,72 @@ internal static class PlacementForecast
     /// <param name="snapshot">The state.</param>
     /// <param name="scope">The only shards for which moves are planned; null for all.</param>
     /// <param name="cancellationToken">Stops the planning.</param>
-    public static PlacementSnapshot Predict(PlacementSnapshot snapshot, ImmutableSortedSet<ulong>? scope, CancellationToken cancellationToken)
+    public static PlacementSnapshot Predict(
+        PlacementSnapshot snapshot, ImmutableSortedSet<ulong>? scope, CancellationToken cancellationToken)
     {
-        snapshot = AssumeCleanScrubs(SimulateCompletion(snapshot, FindRunningMoves(snapshot)));
+        var predicted = CompleteMoves(snapshot, FindRunningMoves(snapshot));
+        predicted = AssumeCleanScrubs(predicted);
         for (var round = 0; round < MaxRounds; round++)
         {
-            var moves = MovePlanner.PlanFixes(snapshot, scope, cancellationToken);
-            if (moves.IsEmpty)
+            var starts = MovePlanner.PlanFixes(predicted, scope, cancellationToken);
+            if (starts.IsEmpty)
             {
                 break;
             }
 
-            snapshot = SimulateCompletion(snapshot, moves.Select(move => (move.ShardId, move.SourceId, move.TargetId)));
+            var moves = starts.Select(start => new AssumedMove(start.ShardId, start.SourceId, start.TargetId));
+            predicted = CompleteMoves(predicted, moves);
         }
 
-        return snapshot;
+        return predicted;
     }
 
-    private static IEnumerable<(ulong ShardId, ulong SourceId, ulong TargetId)> FindRunningMoves(
-        PlacementSnapshot snapshot)
+    private static IEnumerable<AssumedMove> FindRunningMoves(PlacementSnapshot snapshot)
     {
         foreach (var shard in snapshot.MovingShards.Select(id => snapshot.Shards[id]).Where(shard => shard.IsMoving))
         {
-            // A cancelled move takes the shard away from its target again, so that target is returned as the source.
             var move = shard.Move!;
             var willBeCancelled = ObsoleteMoves.FindReason(snapshot, shard) is not null;
-            yield return willBeCancelled ? (shard.Id, move.TargetId, 0UL) : (shard.Id, move.SourceId, move.TargetId);
-        }
-    }
-
-    // After a replication factor is lowered, the surplus replicas are removed only after a scrub. The forecast assumes
-    // that this scrub has run and has found no new difference.
-    private static PlacementSnapshot AssumeCleanScrubs(PlacementSnapshot snapshot) => snapshot with
-    {
-        Shards = snapshot.Shards.SetItems(snapshot.MisreplicatedShards.Select(id => snapshot.Shards[id])
-            .Where(shard => SurplusRule.NeedsScrub(snapshot, shard))
-            .Select(shard => KeyValuePair.Create(shard.Id, shard with
+            if (willBeCancelled)
             {
-                Scrub = new ScrubRecord
-                {
-                    ComparedIds = shard.Replicas,
-                    // The highest revision makes this scrub new enough for every removal.
-                    ComparedRevision = long.MaxValue,
-                    ComparedUnixMs = snapshot.ClockUnixMs,
-                    Differences = shard.Scrub?.Differences,
-                },
-            }))),
-    };
-
-    private static PlacementSnapshot SimulateCompletion(PlacementSnapshot snapshot, IEnumerable<(ulong ShardId, ulong SourceId, ulong TargetId)> moves)
-    {
-        var (shards, workers, misreplicated) = (snapshot.Shards.ToBuilder(), snapshot.Workers.ToBuilder(), snapshot.MisreplicatedShards.ToBuilder());
-        foreach (var (id, sourceId, targetId) in moves)
-        {
-            var bytes = ReplicaSize.GetReportedBytes(snapshot, shards[id]);
-            var shard = SimulateCompletion(shards[id], sourceId, targetId).WithProof(snapshot, targetId);
-            shards[id] = shard;
-            if (shard.Replicas.Length == shard.ReplicationFactor)
-            {
-                misreplicated.Remove(id);
+                // Cancelling takes the shard away from the move's target again.
+                yield return new AssumedMove(shard.Id, SourceId: move.TargetId, TargetId: NoWorker);
             }
             else
             {
-                misreplicated.Add(id);
+                yield return new AssumedMove(shard.Id, move.SourceId, move.TargetId);
+            }
+        }
+    }
+
+    private static PlacementSnapshot CompleteMoves(PlacementSnapshot snapshot, IEnumerable<AssumedMove> moves)
+    {
+        var shards = snapshot.Shards.ToBuilder();
+        var workers = snapshot.Workers.ToBuilder();
+        var misreplicated = snapshot.MisreplicatedShards.ToBuilder();
+        foreach (var move in moves)
+        {
+            var oldShard = shards[move.ShardId];
+            var newShard = GetShardAfterMove(oldShard, move).WithProof(snapshot, move.TargetId);
+            shards[move.ShardId] = newShard;
+            if (newShard.Replicas.Length == newShard.ReplicationFactor)
+            {
+                misreplicated.Remove(move.ShardId);
+            }
+            else
+            {
+                misreplicated.Add(move.ShardId);
             }
 
-            foreach (var worker in new[] { sourceId, targetId }.Select(workerId => workers.GetValueOrDefault(workerId)).OfType<Worker>())
+            var replicaBytes = ReplicaSize.GetReportedBytes(snapshot, oldShard);
+            if (workers.GetValueOrDefault(move.SourceId) is { } source)
             {
-                workers[worker.Id] = RunningReplicas.WithoutStoppedShard(worker, id) with
-                {
-                    Shards = worker.Id == targetId ? worker.Shards.Add(id) : worker.Shards.Remove(id),
-                    Load = GetLoadAfterAdding(worker, worker.Id == targetId ? bytes : -bytes),
-                    MovingShards = worker.MovingShards.Remove(id),
-                };
+                workers[source.Id] = GetWorkerAfterMove(source, move, replicaBytes);
+            }
+
+            if (workers.GetValueOrDefault(move.TargetId) is { } target)
+            {
+                workers[target.Id] = GetWorkerAfterMove(target, move, replicaBytes);
             }
         }
 
@@ -111,33 +109,80 @@ internal static class PlacementForecast
         };
     }
 
-    // Disk usage is in thousandths of a percent, so 100,000 is a full disk. Negative bytes free space.
-    private static WorkerLoad GetLoadAfterAdding(Worker worker, long bytes) => worker.Resources.DiskBytes <= 0
-        ? worker.Load
-        : worker.Load with
-        {
-            DiskMilliPercent = (int)Int128.Clamp(worker.Load.DiskMilliPercent + ((Int128)bytes * 100_000 / worker.Resources.DiskBytes), 0, 100_000),
-        };
-
-    // The source is 0 if the move only adds a replica, and the target is 0 if it only removes one.
-    private static Shard SimulateCompletion(Shard shard, ulong sourceId, ulong targetId)
+    private static Shard GetShardAfterMove(Shard shard, AssumedMove move)
     {
-        var replicas = shard.Replicas.Remove(sourceId);
-        if (targetId != 0 && !replicas.Contains(targetId))
+        var replicas = shard.Replicas.Remove(move.SourceId);
+        if (move.TargetId != NoWorker && !replicas.Contains(move.TargetId))
         {
-            replicas = replicas.Add(targetId);
+            replicas = replicas.Add(move.TargetId);
         }
 
-        var wasSourceMember = shard.IsHost(sourceId) && sourceId != shard.JoiningWorkerId;
+        var formerHosts = shard.FormerHosts;
+        var wasSourceMember = shard.IsHost(move.SourceId) && move.SourceId != shard.JoiningWorkerId;
+        if (wasSourceMember)
+        {
+            formerHosts = formerHosts.Add(new FormerHost(move.SourceId, RaftAddress: "", WasMember: true, UnixMs: 0));
+        }
+
+        var leaderId = shard.LeaderId == move.SourceId ? replicas.FirstOrDefault() : shard.LeaderId;
         return shard with
         {
             Replicas = replicas,
-            LeaderId = shard.LeaderId == sourceId ? replicas.FirstOrDefault() : shard.LeaderId,
+            LeaderId = leaderId,
             LeaderViews = [],
             Move = null,
-            FormerHosts = wasSourceMember
-                ? shard.FormerHosts.Add(new FormerHost(sourceId, "", WasMember: true, UnixMs: 0))
-                : shard.FormerHosts,
+            FormerHosts = formerHosts,
         };
     }
+
+    private static Worker GetWorkerAfterMove(Worker worker, AssumedMove move, long replicaBytes)
+    {
+        var isTarget = worker.Id == move.TargetId;
+        var shardIds = isTarget ? worker.Shards.Add(move.ShardId) : worker.Shards.Remove(move.ShardId);
+        var diskChangeBytes = isTarget ? replicaBytes : -replicaBytes;
+        return RunningReplicas.WithoutStoppedShard(worker, move.ShardId) with
+        {
+            Shards = shardIds,
+            Load = GetLoadAfterDiskChange(worker, diskChangeBytes),
+            MovingShards = worker.MovingShards.Remove(move.ShardId),
+        };
+    }
+
+    private static WorkerLoad GetLoadAfterDiskChange(Worker worker, long changeBytes)
+    {
+        var isDiskSizeKnown = worker.Resources.DiskBytes > 0;
+        if (!isDiskSizeKnown)
+        {
+            return worker.Load;
+        }
+
+        var changeMilliPercent = (Int128)changeBytes * FullDiskMilliPercent / worker.Resources.DiskBytes;
+        var usedMilliPercent = Int128.Clamp(worker.Load.DiskMilliPercent + changeMilliPercent, 0, FullDiskMilliPercent);
+        return worker.Load with { DiskMilliPercent = (int)usedMilliPercent };
+    }
+
+    // After a replication factor is lowered, the surplus replicas are removed only after a scrub. The forecast assumes
+    // that this scrub has run and has found no new difference.
+    private static PlacementSnapshot AssumeCleanScrubs(PlacementSnapshot snapshot)
+    {
+        var scrubbedShardsById = snapshot.MisreplicatedShards
+            .Select(id => snapshot.Shards[id])
+            .Where(shard => SurplusRule.NeedsScrub(snapshot, shard))
+            .Select(shard => KeyValuePair.Create(shard.Id, WithFreshScrub(shard, snapshot.ClockUnixMs)));
+        return snapshot with { Shards = snapshot.Shards.SetItems(scrubbedShardsById) };
+    }
+
+    private static Shard WithFreshScrub(Shard shard, long nowUnixMs) => shard with
+    {
+        Scrub = new ScrubRecord
+        {
+            ComparedIds = shard.Replicas,
+            // The highest revision makes this scrub new enough for every removal.
+            ComparedRevision = long.MaxValue,
+            ComparedUnixMs = nowUnixMs,
+            Differences = shard.Scrub?.Differences,
+        },
+    };
+
+    private readonly record struct AssumedMove(ulong ShardId, ulong SourceId, ulong TargetId);
 }

@@ -29,8 +29,8 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     private readonly bool hasBasicWorkers = snapshot.Workers.Values.Any(worker => worker.IsBasic);
 
     // A single worker without full snapshots is enough, because any new replica may be placed on that worker.
-    private readonly bool mayStartEmpty = !snapshot.Settings.TrustsReplicas && snapshot.Workers.Values.Any(
-        worker => worker is { HasFullSnapshots: false, IsSearchOnly: false, IsRetired: false });
+    private readonly bool mayStartEmpty =
+        !snapshot.Settings.TrustsReplicas && snapshot.Workers.Values.Any(MayStartReplicasEmpty);
 
     /// <summary>
     /// Adapts the advice in a refused command's message before the caller gets it. The outcome that the state machine
@@ -49,34 +49,25 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
             return CommandOutcome.Rejected(refusal.Reason.Value, $"{refusal.Message}; {nextStep}");
         }
 
-        var workerId = command switch
+        var worker = command switch
         {
-            DrainWorker drain => drain.WorkerId,
-            RemoveWorker removal => removal.WorkerId,
-            _ => 0UL,
+            DrainWorker drain => state.FindWorker(drain.WorkerId),
+            RemoveWorker removal => state.FindWorker(removal.WorkerId),
+            _ => null,
         };
-        if (state.FindWorker(workerId) is not { } worker)
+        if (worker is null)
         {
             return refusal;
         }
 
-        // CannotDrain advises adding a worker, and HoldsReplicas advises a drain. Neither helps if the replicas cannot
-        // move at all, so in that case the message explains why they cannot move.
-        var (advice, message) = (new ReplicaAdvice(state), refusal.Message);
-        if (message.Code is MessageCode.CannotDrain or MessageCode.HoldsReplicas)
-        {
-            message = advice.ExplainIfUnmovable(worker) ?? message;
-        }
-
-        // A changed code means that the message now explains a refused drain, so the prefix links it to the removal.
-        var prefix = command is RemoveWorker && message.Code != refusal.Message.Code
-            ? "a worker that still holds replicas cannot be removed, and "
-            : "";
-        return CommandOutcome.Rejected(refusal.Reason.Value, advice.ForLostDisk(worker, prefix + message));
+        var advice = new ReplicaAdvice(state);
+        var message = advice.RewordIfUnmovable(command, worker, refusal.Message);
+        return CommandOutcome.Rejected(refusal.Reason.Value, advice.ForLostDisk(worker, message));
     }
 
     /// <summary>Whether a basic worker keeps one of the shards from changing its members.</summary>
-    internal bool IsBasic(IEnumerable<ulong> shardIds) => hasBasicWorkers && GetShards(shardIds).Any(IsBasic);
+    internal bool IsBasic(IEnumerable<ulong> shardIds) =>
+        hasBasicWorkers && GetShards(shardIds).Any(IsPinnedByBasicWorker);
 
     /// <summary>Says why the shards would get no complete new replicas; null if they would.</summary>
     internal string? FindLimit(IEnumerable<ulong> shardIds)
@@ -90,10 +81,15 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     }
 
     /// <summary>Says why a worker's replicas would get no complete replacements; null if they would.</summary>
-    internal string? FindLimit(Worker worker) =>
-        GetShards(worker.Shards).Any(shard => shard is { Bootstrapped: true, Replicas: [var id] } && id == worker.Id)
+    internal string? FindLimit(Worker worker)
+    {
+        var holdsOnlyReplica = GetShards(worker.Shards)
+            .Where(shard => shard is { Bootstrapped: true, Replicas.Length: 1 })
+            .Any(shard => shard.Replicas[0] == worker.Id);
+        return holdsOnlyReplica
             ? "a shard's only replica cannot be replaced: without it, load the vectors into a new collection"
             : FindLimit(worker.Shards);
+    }
 
     /// <summary>Appends the limit, if any, to advice that adds replicas to the shards.</summary>
     internal string ForNewReplicas(IEnumerable<ulong> shardIds, string advice) => Qualify(advice, FindLimit(shardIds));
@@ -102,7 +98,8 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     internal string ForLostDisk(Worker worker, string advice) => Qualify(advice, FindLimit(worker));
 
     /// <summary>
-    /// Like <see cref="ForRepairs"/>, but changes the advice only if one of the shards cannot move now.
+    /// Adapts advice that relies on moves: if one of the shards cannot move now, the operator must first switch to more
+    /// capable workers.
     /// </summary>
     internal string ForMoves(IEnumerable<ulong> shardIds, string advice) =>
         FindUnmovable(shardIds).Any() ? ForRepairs(shardIds, advice) : advice;
@@ -125,10 +122,30 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
         ? $"no spare worker, but one would repair nothing: {limit}"
         : "no spare worker: a dead replica can be replaced only after you add a worker";
 
+    private static bool MayStartReplicasEmpty(Worker worker) =>
+        worker is { HasFullSnapshots: false, IsSearchOnly: false, IsRetired: false };
+
     private static string Qualify(string advice, string? limit) => limit is null ? advice : $"{advice}. But {limit}";
 
-    private bool IsBasic(Shard shard) => hasBasicWorkers
-        && (BasicWorkers.FindBasicHost(snapshot, shard) != 0 || shard.Replicas.All(id => snapshot.Workers[id].IsBasic));
+    // If the worker's replicas cannot move at all, the result says why, instead of giving advice that needs moves.
+    private string RewordIfUnmovable(Command command, Worker worker, CodedMessage message)
+    {
+        // CannotDrain advises adding a worker, and HoldsReplicas advises a drain.
+        var advisesMoves = message.Code is MessageCode.CannotDrain or MessageCode.HoldsReplicas;
+        if (!advisesMoves)
+        {
+            return message.ToString();
+        }
+
+        if (ExplainIfUnmovable(worker) is not { } drainObstacle)
+        {
+            return message.ToString();
+        }
+
+        return command is RemoveWorker
+            ? $"a worker that still holds replicas cannot be removed, and {drainObstacle}"
+            : drainObstacle.ToString();
+    }
 
     private CodedMessage? ExplainIfUnmovable(Worker worker)
     {
@@ -144,11 +161,23 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     }
 
     private IEnumerable<Shard> FindUnmovable(IEnumerable<ulong> shardIds) =>
-        GetShards(shardIds).Where(shard => IsBasic(shard) || MayGetEmptyReplica(shard));
+        GetShards(shardIds).Where(shard => IsPinnedByBasicWorker(shard) || MayGetEmptyReplica(shard));
+
+    private bool IsPinnedByBasicWorker(Shard shard)
+    {
+        if (!hasBasicWorkers)
+        {
+            return false;
+        }
+
+        var hasBlockingHost = BasicWorkers.FindBasicHost(snapshot, shard) != 0;
+        return hasBlockingHost || shard.Replicas.All(id => snapshot.Workers[id].IsBasic);
+    }
 
     private bool MayGetEmptyReplica(Shard shard) =>
         mayStartEmpty && shard.Bootstrapped && CopyRule.NewReplicaMayBeEmpty(snapshot, shard);
 
+    // Skips unknown ids, and shards that are retiring or forming.
     private IEnumerable<Shard> GetShards(IEnumerable<ulong> shardIds) =>
         shardIds.Select(snapshot.FindShard).OfType<Shard>().Where(HealthContext.ShouldCheck);
 }

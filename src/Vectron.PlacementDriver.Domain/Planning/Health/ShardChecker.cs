@@ -29,10 +29,9 @@ internal abstract class ShardChecker : Checker
     /// <inheritdoc/>
     public sealed override void Plan(MovePlanning planning)
     {
-        // A plan can be limited to a scope of a few shards. Without a scope, this variable is null.
-        var violatingInScope = planning.Scope?.Select(id => planning.Snapshot.Shards[id])
-            .Where(shard => HealthContext.ShouldCheck(shard) && IsViolated(planning.Health, ShardTally.Of(planning.Snapshot, shard)));
-        foreach (var shard in violatingInScope ?? FindShardsToFix(planning))
+        // A plan can be limited to a scope of a few shards.
+        var shards = planning.Scope is { } scope ? FindViolatingInScope(planning, scope) : FindShardsToFix(planning);
+        foreach (var shard in shards)
         {
             if (planning.IsMoveLimitReached)
             {
@@ -49,5 +48,14 @@ internal abstract class ShardChecker : Checker
     /// implementation scans all shards, so override it with something faster if possible.
     /// </summary>
     protected virtual IEnumerable<Shard> FindShardsToFix(MovePlanning planning) =>
-        planning.Health.Shards.Where(shard => IsViolated(planning.Health, ShardTally.Of(planning.Snapshot, shard)));
+        KeepViolating(planning, planning.Health.Shards);
+
+    private IEnumerable<Shard> FindViolatingInScope(MovePlanning planning, IEnumerable<ulong> scope)
+    {
+        var shards = scope.Select(id => planning.Snapshot.Shards[id]).Where(HealthContext.ShouldCheck);
+        return KeepViolating(planning, shards);
+    }
+
+    private IEnumerable<Shard> KeepViolating(MovePlanning planning, IEnumerable<Shard> shards) =>
+        shards.Where(shard => IsViolated(planning.Health, ShardTally.Of(planning.Snapshot, shard)));
 }

@@ -20,7 +20,14 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// Replicas that are good enough for routes, but not proven, because they once seemed far behind.
 /// </param>
 /// <param name="HasLeader">Whether the shard's leader is serving, and the shard is not <see cref="Shard.Leaderless"/>.</param>
-public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableCount, int CompleteCount, int UnverifiedCount, int UnprovenCount, bool HasLeader)
+public readonly record struct ShardTally(
+    Shard Shard,
+    int LiveCount,
+    int UsableCount,
+    int CompleteCount,
+    int UnverifiedCount,
+    int UnprovenCount,
+    bool HasLeader)
 {
     /// <summary>The health of the shard.</summary>
     public ShardHealth Health
@@ -44,12 +51,20 @@ public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableC
     /// <summary>The number of live replicas that the Raft group needs in order to commit an entry.</summary>
     public int Majority => (VoterCount / 2) + 1;
 
-    private int VoterCount => FindPendingMember(Shard) == 0 ? Shard.Replicas.Length : Shard.Replicas.Length - 1;
+    // A pending member is a worker that a move is adding. It is not counted until the shard's leader reports it as a
+    // member, because the old members alone must commit the membership change.
+    private int VoterCount => HasPendingMember ? Shard.Replicas.Length - 1 : Shard.Replicas.Length;
+
+    private bool HasPendingMember => FindPendingMember(Shard) != 0;
 
     /// <summary>Counts the replicas of a shard.</summary>
     public static ShardTally Of(IPlacementState state, Shard shard)
     {
-        var (live, usable, liveAndComplete, unverified, unproven) = (0, 0, 0, 0, 0);
+        var live = 0;
+        var usable = 0;
+        var liveAndComplete = 0;
+        var unverified = 0;
+        var unproven = 0;
         var pendingMemberId = FindPendingMember(shard);
         foreach (var replica in state.GetReplicas(shard))
         {
@@ -58,17 +73,20 @@ public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableC
                 continue;
             }
 
-            var (replicaHealth, copyHealth) = (GetCountedHealth(replica), replica.Copy);
+            var replicaHealth = GetCountedHealth(replica);
+            var copyHealth = replica.Copy;
             var isLive = replicaHealth.Allows(Permission.Vote);
-            var hasCaughtUp = isLive && replicaHealth != ReplicaHealth.CatchingUp;
             var hasCompleteCopy = copyHealth.Allows(Permission.Redundancy);
             var isUsable = replicaHealth.Allows(Permission.Redundancy) && hasCompleteCopy;
+            var isLiveAndComplete = isLive && replicaHealth != ReplicaHealth.CatchingUp && hasCompleteCopy;
+            var isUnverified = copyHealth == CopyHealth.Unverified;
+            var isRoutableButUnproven = replica is { IsProven: false, IsComplete: true };
 
             live += isLive ? 1 : 0;
             usable += isUsable ? 1 : 0;
-            liveAndComplete += hasCaughtUp && hasCompleteCopy ? 1 : 0;
-            unverified += copyHealth == CopyHealth.Unverified ? 1 : 0;
-            unproven += IsRoutableButUnproven(replica) ? 1 : 0;
+            liveAndComplete += isLiveAndComplete ? 1 : 0;
+            unverified += isUnverified ? 1 : 0;
+            unproven += isRoutableButUnproven ? 1 : 0;
         }
 
         return new ShardTally(shard, live, usable, liveAndComplete, unverified, unproven, state.HasLeader(shard));
@@ -77,10 +95,11 @@ public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableC
     /// <summary>Describes the redundancy, such as "2 of 3 replicas".</summary>
     public string Describe() => InvariantText.Of($"{UsableCount} of {Shard.ReplicationFactor} replicas");
 
-    private static bool IsRoutableButUnproven(in Replica replica) => replica is { IsProven: false, IsComplete: true };
+    // Returns 0 if the shard has no pending member.
+    private static ulong FindPendingMember(Shard shard) =>
+        shard.Move is { Phase: MovePhase.Adding } move ? move.TargetId : 0;
 
-    // A replica that is about to run does not count as stopped. ExpectedHealth assumes that a replica runs until its
-    // shard has a first leader. IsStarting covers the seconds after that, until the replica's own worker reports.
+    // A replica that is about to run does not count as stopped.
     private static ReplicaHealth GetCountedHealth(in Replica replica)
     {
         var health = replica.Health;
@@ -89,16 +108,14 @@ public readonly record struct ShardTally(Shard Shard, int LiveCount, int UsableC
             return health;
         }
 
+        // ExpectedHealth assumes that a replica runs as long as its shard has never had a leader.
         var expectedHealth = replica.ExpectedHealth;
         if (expectedHealth != ReplicaHealth.Stopped)
         {
             return expectedHealth;
         }
 
+        // IsStarting covers the seconds after the first election, until the replica's own worker reports.
         return replica.IsStarting ? ReplicaHealth.Live : ReplicaHealth.Stopped;
     }
-
-    // Returns the worker that a move is adding, or 0. That worker is not counted until the shard's leader reports it as
-    // a member, because the old members alone must commit the membership change.
-    private static ulong FindPendingMember(Shard shard) => shard.Move is { Phase: MovePhase.Adding } move ? move.TargetId : 0;
 }

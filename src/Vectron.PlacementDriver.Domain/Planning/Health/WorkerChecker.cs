@@ -23,15 +23,10 @@ internal abstract class WorkerChecker : Checker
     /// <inheritdoc/>
     public sealed override void Plan(MovePlanning planning)
     {
-        var snapshot = planning.Snapshot;
-
         // A plan can be limited to a scope of a few shards. Without a scope, all workers are examined.
-        var workersInScope = planning.Scope?.SelectMany(id => snapshot.Shards[id].Replicas)
-            .Distinct()
-            .Order()
-            .Select(snapshot.FindWorker)
-            .OfType<Worker>();
-        foreach (var worker in workersInScope ?? snapshot.Workers.Values)
+        var scope = planning.Scope;
+        var workers = scope is null ? planning.Snapshot.Workers.Values : FindWorkersOfShards(planning.Snapshot, scope);
+        foreach (var worker in workers)
         {
             foreach (var shard in FindShardsToMove(planning, worker))
             {
@@ -40,7 +35,7 @@ internal abstract class WorkerChecker : Checker
                     return;
                 }
 
-                if (planning.Scope is null || planning.Scope.Contains(shard.Id))
+                if (scope is null || scope.Contains(shard.Id))
                 {
                     planning.Budget.CountStep();
                     PlanFix(planning, worker, shard);
@@ -50,18 +45,26 @@ internal abstract class WorkerChecker : Checker
     }
 
     /// <summary>Formats a worker's id and gRPC address for a finding. Tables show the same address.</summary>
-    protected static string DescribeWorker(Worker worker) => InvariantText.Of($"worker {worker.Id} at {worker.GrpcAddress}");
+    protected static string DescribeWorker(Worker worker) =>
+        InvariantText.Of($"worker {worker.Id} at {worker.GrpcAddress}");
 
     /// <summary>Advises to keep a worker's disk if it may hold a shard's last copy; otherwise null.</summary>
     protected static string? AdviseToKeepDisk(HealthContext context, Worker worker)
     {
         var shardId = context.FindShardThatMayNeedDisk(worker.Id);
-        if (shardId == 0)
+        var mayHoldLastCopy = shardId != 0;
+        if (!mayHoldLastCopy)
         {
             return null;
         }
 
         return InvariantText.Of($"keep whatever is left of its data directory: no replica of shard {shardId} ")
             + "is proven to hold all vectors, so this may be the last copy. See docs/vectron-workers.md";
+    }
+
+    private static IEnumerable<Worker> FindWorkersOfShards(PlacementSnapshot snapshot, IEnumerable<ulong> shardIds)
+    {
+        var workerIds = shardIds.SelectMany(id => snapshot.Shards[id].Replicas).Distinct().Order();
+        return workerIds.Where(snapshot.Workers.ContainsKey).Select(id => snapshot.Workers[id]);
     }
 }
