@@ -5,7 +5,10 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
-/// <summary>Finds the best balancing move for one donor: which of its replicas to move, and where.</summary>
+/// <summary>
+/// Finds the best balancing move for one donor: which of its replicas to move, and where. A worker's excess is the
+/// number of a collection's replicas that it holds beyond its share.
+/// </summary>
 /// <param name="planning">The plan.</param>
 /// <param name="donor">The worker that gives up a replica.</param>
 /// <param name="evensTotals">
@@ -14,13 +17,19 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// </param>
 internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bool evensTotals)
 {
+    // The search compares at most this many options. An option is a shard with its best target.
     private const int MaxOptions = 32;
 
     // The shards of a collection have consecutive ids and similar targets, so a few of them are enough.
     private const int MaxOptionsPerCollection = 8;
 
-    // Whether the search skipped a busy shard that would still have a spare worker after a move.
-    private bool isShardWithSparesBusy;
+    // Every worker below its share must get a replica anyway. So these workers rank equally, and before any worker with
+    // an excess of 0 or more. Among them, an idle worker comes before a busy worker.
+    private const int IdleBelowShareRank = -2;
+    private const int BusyBelowShareRank = -1;
+
+    // Set by FindOption when it skips a busy shard that would still have a spare worker after a move.
+    private bool skippedShardThatKeepsSpare;
 
     /// <summary>Whether a move may be possible, or a better one, once other moves have finished.</summary>
     public bool IsThrottled { get; private set; }
@@ -39,12 +48,13 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
             return null;
         }
 
-        // Wait if a shard that is busy now may allow a better move. Waiting costs less than a move that has to be
-        // corrected later.
-        var mayFindTargetInNeed = IsThrottled && !best.NeedsReplica;
-        var mayKeepSpare = isShardWithSparesBusy && best.UsesLastSpare;
-        var mayImprove = mayFindTargetInNeed || mayKeepSpare;
-        return planning.Context.EnforcesMoveLimits && mayImprove ? null : (best.Shard, best.Target);
+        // Waiting costs less than a move that has to be corrected later.
+        if (planning.Context.EnforcesMoveLimits && MaySkippedShardBeBetter(best))
+        {
+            return null;
+        }
+
+        return (best.Shard, best.Target);
     }
 
     private Option? FindBestOption(IEnumerable<Shard> shards)
@@ -55,25 +65,27 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
         var optionsInCollection = 0;
         foreach (var shard in shards)
         {
+            // The limit per collection applies only to evening out totals. Otherwise all shards are of one collection.
             var isSameCollection = shard.Collection == lastCollection;
-            var hasEnoughOfCollection = isSameCollection && optionsInCollection == MaxOptionsPerCollection;
-            if (hasEnoughOfCollection || FindOption(shard) is not { } option)
+            if (evensTotals && isSameCollection && optionsInCollection == MaxOptionsPerCollection)
             {
                 continue;
             }
 
-            if (best is null || option.Rank.CompareTo(best.Rank) < 0)
+            if (FindOption(shard) is not { } option)
+            {
+                continue;
+            }
+
+            if (best is null || option.IsBetterThan(best))
             {
                 best = option;
             }
 
             optionCount++;
+            optionsInCollection = isSameCollection ? optionsInCollection + 1 : 1;
             lastCollection = shard.Collection;
-
-            // The limit per collection applies only to evening out totals. Otherwise all shards are of one collection.
-            optionsInCollection = evensTotals && isSameCollection ? optionsInCollection + 1 : 1;
-            var isIdeal = option is { NeedsReplica: true, UsesLastSpare: false, MustWait: false, MovesLeader: false };
-            if (optionCount == MaxOptions || isIdeal)
+            if (optionCount == MaxOptions || option.IsIdeal)
             {
                 break;
             }
@@ -85,10 +97,11 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
     private Option? FindOption(Shard shard)
     {
         planning.Budget.CountStep();
-        if (shard.Retiring
-            || !shard.Replicas.Contains(donor.Id)
-            || !planning.CanCopySafely(shard.Id)
-            || !MoveStartRule.IsIntact(planning.Snapshot, shard))
+        var isMovable = !shard.Retiring
+            && shard.Replicas.Contains(donor.Id)
+            && planning.CanCopySafely(shard.Id)
+            && MoveStartRule.IsIntact(planning.Snapshot, shard);
+        if (!isMovable)
         {
             return null;
         }
@@ -97,94 +110,139 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
         if (planning.HasPendingMove(shard) || planning.IsMoveThrottled(shard, MoveKind.Rebalance, donor.Id))
         {
             IsThrottled = true;
-            isShardWithSparesBusy |= keepsSpare;
+            skippedShardThatKeepsSpare |= keepsSpare;
             return null;
         }
 
-        return ChooseTarget(shard, keepsSpare);
-    }
-
-    private Option? ChooseTarget(Shard shard, bool keepsSpare)
-    {
         var spread = planning.Health.GetSpread(shard.Collection);
-
-        // A worker's excess is what it holds beyond its share of the collection. If the target's excess is lower than
-        // the donor's by 1, the move leaves the collection as even as before. If it is lower by 2, the move improves
-        // it.
-        var maxExcess = spread.GetExcess(donor.Id) - (evensTotals ? 1 : 2);
-        if (!planning.CanPlanMove(shard))
+        if (ChooseTarget(shard, spread) is not { } target)
         {
             return null;
-        }
-
-        if (planning.Targets.FindForBalancing(shard, donor, evensTotals, CanReceive) is not { } target)
-        {
-            return null;
-        }
-
-        if (IsBusy(target) || HasItsShare(target))
-        {
-            target = planning.Targets.Improve(shard, donor.Id, target, GetRank, CanReceive);
         }
 
         return new Option(
             shard,
             target,
-            GetRank(target),
-            NeedsReplica(target),
+            RankTarget(shard, spread, target),
+            IsTargetInNeed: IsInNeed(spread, target),
             UsesLastSpare: !keepsSpare,
-            MustWait: planning.Evaluate(target.Worker, shard, MoveKind.Rebalance, donor.Id) == Verdict.Throttle,
+            MustWait: Evaluate(shard, target) == Verdict.Throttle,
             MovesLeader: shard.LeaderId == donor.Id);
-
-        bool CanReceive(Candidate candidate) => spread.GetExcess(candidate.Id) <= maxExcess
-            && IsLightEnough(candidate)
-            && planning.MayBalance(shard, donor.Id, candidate.Worker)
-            && planning.Evaluate(candidate.Worker, shard, MoveKind.Rebalance, donor.Id) != Verdict.No;
-
-        bool IsLightEnough(Candidate candidate) => !evensTotals || donor.CanOffloadTo(candidate);
-
-        bool HasItsShare(Candidate candidate) => !evensTotals && !NeedsReplica(candidate);
-
-        bool IsBusy(Candidate candidate) =>
-            planning.IsMoveThrottled(shard, MoveKind.Rebalance, donor.Id, candidate.Worker);
-
-        bool NeedsReplica(Candidate candidate) => evensTotals
-            ? candidate.RelativeLoad == candidate.Rack.Zone.LeastLoaded.RelativeLoad
-            : spread.GetExcess(candidate.Id) < 0;
-
-        (int Excess, UInt128 Load, bool IsBusy) GetRank(Candidate candidate)
-        {
-            var isBusy = IsBusy(candidate);
-            var excessRank = evensTotals ? 0 : RankExcess(spread.GetExcess(candidate.Id), isBusy);
-            return (excessRank, candidate.RelativeLoad, isBusy);
-        }
     }
 
-    private static int RankExcess(int excess, bool isBusy)
+    private Candidate? ChooseTarget(Shard shard, CollectionSpread spread)
     {
+        // A target whose excess is 1 below the donor's leaves the collection as even as before. A gap of 2 improves it.
+        var minExcessGap = evensTotals ? 1 : 2;
+        var maxExcess = spread.GetExcess(donor.Id) - minExcessGap;
+        if (!planning.CanPlanMove(shard))
+        {
+            return null;
+        }
+
+        bool CanReceive(Candidate candidate) =>
+            spread.GetExcess(candidate.Id) <= maxExcess && IsAllowed(shard, candidate);
+
+        var target = planning.Targets.FindForBalancing(shard, donor, mustBeLighter: evensTotals, CanReceive);
+        if (target is null)
+        {
+            return null;
+        }
+
+        if (MayBetterTargetExist(shard, spread, target))
+        {
+            return planning.Targets.Improve(
+                shard, donor.Id, target, getRank: candidate => RankTarget(shard, spread, candidate), CanReceive);
+        }
+
+        return target;
+    }
+
+    private bool IsAllowed(Shard shard, Candidate target)
+    {
+        if (evensTotals && !donor.CanOffloadTo(target))
+        {
+            return false;
+        }
+
+        return planning.MayBalance(shard, donor.Id, target.Worker) && Evaluate(shard, target) != Verdict.No;
+    }
+
+    private bool MayBetterTargetExist(Shard shard, CollectionSpread spread, Candidate target)
+    {
+        if (IsBusy(shard, target))
+        {
+            return true;
+        }
+
+        // The target was chosen by its total load, so it may already have its share of the collection.
+        return !evensTotals && spread.GetExcess(target.Id) >= 0;
+    }
+
+    // The lowest rank is the best.
+    private (int Excess, UInt128 Load, bool IsBusy) RankTarget(Shard shard, CollectionSpread spread, Candidate target)
+    {
+        var isBusy = IsBusy(shard, target);
+        if (evensTotals)
+        {
+            // The excess does not matter for this goal.
+            return (Excess: 0, target.RelativeLoad, isBusy);
+        }
+
+        var excess = spread.GetExcess(target.Id);
         if (excess >= 0)
         {
-            return excess;
+            return (excess, target.RelativeLoad, isBusy);
         }
 
-        // Every worker below its share must get a replica anyway. So these workers rank equally, except that an idle
-        // worker comes before a busy worker.
-        return isBusy ? -1 : -2;
+        var belowShareRank = isBusy ? BusyBelowShareRank : IdleBelowShareRank;
+        return (belowShareRank, target.RelativeLoad, isBusy);
     }
 
-    // A possible move. NeedsReplica means that the target must get a replica whatever other moves are made.
-    // MustWait means that other moves use up a concurrency limit or the target's disk space. IsBusy covers only limits.
+    // Whether the target must get a replica whatever other moves are made.
+    private bool IsInNeed(CollectionSpread spread, Candidate target) => evensTotals
+        ? target.RelativeLoad == target.Rack.Zone.LeastLoaded.RelativeLoad
+        : spread.GetExcess(target.Id) < 0;
+
+    private bool IsBusy(Shard shard, Candidate target) =>
+        planning.IsMoveThrottled(shard, MoveKind.Rebalance, donor.Id, target.Worker);
+
+    // The deciders throttle a busy target, and also a target whose disk space other moves use up.
+    private Verdict Evaluate(Shard shard, Candidate target) =>
+        planning.Evaluate(target.Worker, shard, MoveKind.Rebalance, donor.Id);
+
+    private bool MaySkippedShardBeBetter(Option best)
+    {
+        var mayFindTargetInNeed = IsThrottled && !best.IsTargetInNeed;
+        var mayKeepSpare = skippedShardThatKeepsSpare && best.UsesLastSpare;
+        return mayFindTargetInNeed || mayKeepSpare;
+    }
+
     private sealed record Option(
         Shard Shard,
         Candidate Target,
         (int Excess, UInt128 Load, bool IsBusy) TargetRank,
-        bool NeedsReplica,
+        bool IsTargetInNeed,
         bool UsesLastSpare,
         bool MustWait,
         bool MovesLeader)
     {
-        // The option with the lowest rank wins. On a tie, a follower moves, because that avoids an election.
-        public (bool UsesLastSpare, (int Excess, UInt128 Load, bool IsBusy) TargetRank, bool MovesLeader) Rank =>
-            (UsesLastSpare, TargetRank, MovesLeader);
+        public bool IsIdeal => IsTargetInNeed && !UsesLastSpare && !MustWait && !MovesLeader;
+
+        public bool IsBetterThan(Option other)
+        {
+            if (UsesLastSpare != other.UsesLastSpare)
+            {
+                return !UsesLastSpare;
+            }
+
+            if (TargetRank != other.TargetRank)
+            {
+                return TargetRank.CompareTo(other.TargetRank) < 0;
+            }
+
+            // Moving a follower avoids an election.
+            return !MovesLeader && other.MovesLeader;
+        }
     }
 }

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// from donors with a high excess to workers with a low excess. A worker's excess is the number of replicas that it
 /// holds beyond its share (see <see cref="CollectionSpread"/>).
 /// </summary>
-internal static class CollectionBalancer
+internal sealed class CollectionBalancer
 {
     // Planning for a collection stops once this many donors must wait for other moves. The remaining donors would most
     // likely have to wait too.
@@ -20,82 +20,139 @@ internal static class CollectionBalancer
     // The target's excess must be this much lower than the donor's. Otherwise replicas would move back and forth.
     private const int MinExcessGap = 2;
 
-    /// <summary>Plans the moves for all collections.</summary>
-    /// <returns>Whether some moves must wait for others.</returns>
-    public static bool Plan(MovePlanning planning)
-    {
-        var isThrottled = false;
-        foreach (var collection in planning.Snapshot.Collections.Values.TakeWhile(_ => !planning.IsBalancingLimitReached))
-        {
-            isThrottled |= Plan(planning, collection);
-        }
+    // Shares are rounded down, so some workers must hold one replica beyond their share.
+    private const int MaxFairExcess = 1;
 
-        return isThrottled;
+    private readonly MovePlanning planning;
+    private readonly Collection collection;
+    private readonly CollectionSpread spread;
+    private readonly Topology targets;
+
+    // The donors that are still to be tried. The best donor is the maximum.
+    private readonly SortedSet<(int Excess, UInt128 Load, ulong Id)> donors = [];
+
+    // The donors that were tried and must wait for other moves, best first.
+    private readonly List<(int Excess, UInt128 Load, ulong Id)> throttledDonors = [];
+
+    // The lowest excess among the targets. A planned move may raise it, but it is recomputed only when a donor finds
+    // no move.
+    private int lowestExcess;
+    private bool isLowestExcessStale;
+
+    private CollectionBalancer(MovePlanning planning, Collection collection)
+    {
+        this.planning = planning;
+        this.collection = collection;
+        spread = planning.Health.GetSpread(collection.Name);
+        targets = planning.Health.GetMatchingWorkers(collection.Placement).GetMoveTargets(MoveKind.Rebalance);
+        lowestExcess = spread.FindLowestExcess(targets);
     }
 
-    private static bool Plan(MovePlanning planning, Collection collection)
+    /// <summary>Plans the moves for all collections.</summary>
+    /// <param name="planning">The plan.</param>
+    /// <param name="isThrottled">Whether some moves must wait for others.</param>
+    public static void Plan(MovePlanning planning, out bool isThrottled)
     {
-        if (!collection.Routes.ShardIds.Any(planning.CanCopySafely))
+        isThrottled = false;
+        foreach (var collection in planning.Snapshot.Collections.Values)
         {
-            return false;
-        }
+            if (planning.IsBalancingLimitReached)
+            {
+                return;
+            }
 
-        var spread = planning.Health.GetSpread(collection.Name);
-        var targets = planning.Health.GetMatchingWorkers(collection.Placement).GetMoveTargets(MoveKind.Rebalance);
-        var lowestExcess = spread.FindLowestExcess(targets);
-        var donors = new SortedSet<(int Excess, UInt128 Load, ulong Id)>(
-            spread.FindHoldersWithExcess((long)lowestExcess + MinExcessGap)
-                .Select(holder => planning.Pool.Find(holder.WorkerId)).OfType<Candidate>().Select(GetRank));
+            if (collection.Routes.ShardIds.Any(planning.CanCopySafely))
+            {
+                var balancer = new CollectionBalancer(planning, collection);
+                balancer.Balance();
+                isThrottled |= balancer.throttledDonors.Count > 0;
+            }
+        }
+    }
+
+    private void Balance()
+    {
+        CollectDonors();
         if (donors.Count == 0)
         {
-            return false;
+            return;
         }
 
         var shardsByWorker = GroupByWorker(planning.Health.GetShards(collection));
-        var throttled = new List<(int Excess, UInt128 Load, ulong Id)>();
-        var isLowestExcessCurrent = true;
-        while (donors.Count > 0 && !planning.IsBalancingLimitReached && throttled.Count < MaxThrottledDonors)
+        while (donors.Count > 0 && ShouldTryBestDonor())
         {
-            var next = donors.Max;
-            var isBalanced = next.Excess - MinExcessGap < lowestExcess;
-            var isBetterDonorWaiting = throttled.Count > 0
-                && (throttled[0].Excess, throttled[0].Load) != (next.Excess, next.Load);
-            // Shares are rounded down, so an excess of 1 is fair. Such a donor leaves the targets to a better one.
-            var mustWait = next.Excess < 2 && isBetterDonorWaiting;
-            if (isBalanced || mustWait)
-            {
-                break;
-            }
-
-            donors.Remove(next);
-            var donor = planning.Pool.Find(next.Id)!;
-            var search = new BalancingSearch(planning, donor, evensTotals: false);
-            if (planning.ShouldTry(donor.Id) && search.Find(shardsByWorker[donor.Id]) is var (shard, target))
-            {
-                planning.Add(shard, MoveKind.Rebalance, donor.Id, target, ExplainMove(collection, spread, donor));
-                donors.Add(GetRank(donor));
-                isLowestExcessCurrent = false;
-            }
-            else if (!isLowestExcessCurrent)
-            {
-                // The planned moves may have raised the lowest excess. Recompute it, and try this donor again.
-                (lowestExcess, isLowestExcessCurrent) = (spread.FindLowestExcess(targets), true);
-                donors.Add(next);
-            }
-            else if (search.IsThrottled)
-            {
-                throttled.Add(next);
-            }
+            PlanForBestDonor(shardsByWorker);
         }
-
-        return throttled.Count > 0;
-
-        (int, UInt128, ulong) GetRank(Candidate candidate) => (spread.GetExcess(candidate.Id), candidate.RelativeLoad, candidate.Id);
     }
 
-    private static CodedMessage ExplainMove(Collection collection, CollectionSpread spread, Candidate donor) =>
-        MessageCode.PlanLopsidedCollection.With(
-            donor.Id, spread.GetCount(donor.Id), collection.Name, spread.GetShare(donor.Id));
+    private void CollectDonors()
+    {
+        // The sum is a long, because the lowest excess is int.MaxValue if there are no targets.
+        var minDonorExcess = (long)lowestExcess + MinExcessGap;
+        foreach (var holder in spread.FindHoldersWithExcess(minDonorExcess))
+        {
+            if (planning.Pool.Find(holder.WorkerId) is { } donor)
+            {
+                AddDonor(donor);
+            }
+        }
+    }
+
+    private void AddDonor(Candidate donor) => donors.Add((spread.GetExcess(donor.Id), donor.RelativeLoad, donor.Id));
+
+    private bool ShouldTryBestDonor()
+    {
+        if (planning.IsBalancingLimitReached || throttledDonors.Count >= MaxThrottledDonors)
+        {
+            return false;
+        }
+
+        var best = donors.Max;
+        var isBalanced = best.Excess - MinExcessGap < lowestExcess;
+        if (isBalanced)
+        {
+            return false;
+        }
+
+        if (best.Excess > MaxFairExcess || throttledDonors.Count == 0)
+        {
+            return true;
+        }
+
+        // A donor with a fair excess leaves the targets to a waiting donor, unless the two rank equally.
+        var waiting = throttledDonors[0];
+        return best.Excess == waiting.Excess && best.Load == waiting.Load;
+    }
+
+    private void PlanForBestDonor(ILookup<ulong, Shard> shardsByWorker)
+    {
+        var best = donors.Max;
+        donors.Remove(best);
+
+        var donor = planning.Pool.Find(best.Id)!;
+        var search = new BalancingSearch(planning, donor, evensTotals: false);
+        var found = planning.ShouldTry(donor.Id) ? search.Find(shardsByWorker[donor.Id]) : null;
+        if (found is { } move)
+        {
+            planning.Add(move.Shard, MoveKind.Rebalance, donor.Id, move.Target, ExplainMove(donor));
+            AddDonor(donor);
+            isLowestExcessStale = true;
+        }
+        else if (isLowestExcessStale)
+        {
+            // The collection may be balanced by now. If it is not, this donor is tried again.
+            lowestExcess = spread.FindLowestExcess(targets);
+            isLowestExcessStale = false;
+            donors.Add(best);
+        }
+        else if (search.IsThrottled)
+        {
+            throttledDonors.Add(best);
+        }
+    }
+
+    private CodedMessage ExplainMove(Candidate donor) => MessageCode.PlanLopsidedCollection.With(
+        donor.Id, spread.GetCount(donor.Id), collection.Name, spread.GetShare(donor.Id));
 
     private static ILookup<ulong, Shard> GroupByWorker(IEnumerable<Shard> shards) => shards
         .SelectMany(shard => shard.Replicas, (shard, id) => (Shard: shard, WorkerId: id))

@@ -23,6 +23,9 @@ public static class LeaderPlanner
 {
     private const long BaseWeight = 1_000;
 
+    // As a preferred leader, this id means that the shard has no preference.
+    private const ulong NoWorker = 0;
+
     /// <summary>Plans new leader preferences, and withdraws those whose preferred worker can no longer lead.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="loads">
@@ -32,29 +35,73 @@ public static class LeaderPlanner
     /// <returns>Preferences sorted by leader, then heaviest shard first, then shard id; empty if nothing should change.</returns>
     public static ImmutableArray<LeaderPreference> Plan(PlacementSnapshot snapshot, LoadMap? loads = null)
     {
-        if (!snapshot.MaySchedule(SchedulingKind.LeaderBalance)
-            || !snapshot.Workers.Values.Any(CanTransferLeadership))
+        var mayTransfer = snapshot.MaySchedule(SchedulingKind.LeaderBalance)
+            && snapshot.Workers.Values.Any(CanTransferLeadership);
+        if (!mayTransfer)
         {
             return [];
         }
 
         var shardLoads = loads ?? LoadMap.Of(snapshot);
         var leaderLoads = SumLeaderLoads(snapshot, shardLoads);
-
-        // The tolerance is a percentage of the mean leader load. The margin is half of it, so the divisor is 200.
-        var margin = shardLoads.HasAnyReports && leaderLoads.Count > 0
-            ? leaderLoads.Values.Sum() / leaderLoads.Count * snapshot.Settings.LoadTolerancePercent / 200
-            : 0;
+        var margin = GetMargin(snapshot, shardLoads, leaderLoads);
         var preferences = ImmutableArray.CreateBuilder<LeaderPreference>();
         foreach (var worker in snapshot.Workers.Values.Where(CanTransferLeadership))
         {
-            Plan(snapshot, worker, shardLoads, leaderLoads, margin, preferences);
+            PlanForLeader(snapshot, worker, shardLoads, leaderLoads, margin, preferences);
         }
 
         return preferences.ToImmutable();
     }
 
-    private static void Plan(
+    private static bool CanTransferLeadership(Worker worker) =>
+        worker.IsServing && worker.Capabilities.Contains(WorkerCapability.LeaderTransfer);
+
+    // Sums the loads as if every preferred leader had already taken over.
+    private static SortedDictionary<ulong, long> SumLeaderLoads(PlacementSnapshot snapshot, LoadMap shardLoads)
+    {
+        var leaderLoads = new SortedDictionary<ulong, long>();
+        foreach (var shard in snapshot.Shards.Values)
+        {
+            if (!shard.Retiring && shard.LeaderId != NoWorker)
+            {
+                var leaderId = HasPendingTransfer(shard) ? shard.PreferredLeaderId : shard.LeaderId;
+                leaderLoads[leaderId] = leaderLoads.GetValueOrDefault(leaderId) + GetWeight(shard, shardLoads);
+            }
+        }
+
+        return leaderLoads;
+    }
+
+    private static bool HasPendingTransfer(Shard shard) => shard.PreferredLeaderId != NoWorker;
+
+    private static long GetWeight(Shard shard, LoadMap shardLoads)
+    {
+        var meanRate = shardLoads.MeanMilliQueriesPerSecond;
+        if (meanRate == 0)
+        {
+            return BaseWeight;
+        }
+
+        var queryWeight = BaseWeight * shardLoads.GetMilliQueryRate(shard.Id) / meanRate;
+        return BaseWeight + queryWeight;
+    }
+
+    private static long GetMargin(
+        PlacementSnapshot snapshot, LoadMap shardLoads, SortedDictionary<ulong, long> leaderLoads)
+    {
+        if (!shardLoads.HasAnyReports || leaderLoads.Count == 0)
+        {
+            return 0;
+        }
+
+        var meanLoad = leaderLoads.Values.Sum() / leaderLoads.Count;
+        var tolerance = meanLoad * snapshot.Settings.LoadTolerancePercent / 100;
+        return tolerance / 2;
+    }
+
+    // Adds to the preferences, and shifts the weight of each planned transfer in leaderLoads.
+    private static void PlanForLeader(
         PlacementSnapshot snapshot,
         Worker leader,
         LoadMap shardLoads,
@@ -62,18 +109,21 @@ public static class LeaderPlanner
         long margin,
         ImmutableArray<LeaderPreference>.Builder preferences)
     {
-        Shard[] shards = [.. leader.Shards.Select(id => snapshot.Shards[id])
-            .Where(shard => shard.LeaderId == leader.Id && !shard.Retiring && shard.Move is null)];
-        var pendingTransfers = shards.Count(shard => shard.PreferredLeaderId != 0);
-        foreach (var shard in shards.OrderByDescending(shard => shardLoads.GetMilliQueryRate(shard.Id)).ThenBy(shard => shard.Id))
+        var shards = leader.Shards
+            .Select(id => snapshot.Shards[id])
+            .Where(shard => shard.LeaderId == leader.Id && !shard.Retiring && shard.Move is null)
+            .OrderByDescending(shard => shardLoads.GetMilliQueryRate(shard.Id))
+            .ThenBy(shard => shard.Id)
+            .ToArray();
+        var pendingTransfers = shards.Count(HasPendingTransfer);
+        foreach (var shard in shards)
         {
-            var weight = GetWeight(shard, shardLoads);
-            if (shard.PreferredLeaderId != 0)
+            if (HasPendingTransfer(shard))
             {
                 if (!CanLead(snapshot, shard, shard.PreferredLeaderId))
                 {
-                    // Worker id 0 withdraws the preference.
-                    preferences.Add(new LeaderPreference(shard.Id, shard.Epoch, 0));
+                    var withdrawal = new LeaderPreference(shard.Id, shard.Epoch, NoWorker);
+                    preferences.Add(withdrawal);
                 }
 
                 continue;
@@ -84,8 +134,9 @@ public static class LeaderPlanner
                 continue;
             }
 
-            var nextLeaderId = FindNextLeader(snapshot, shard, leaderLoads, weight + margin);
-            if (nextLeaderId != 0)
+            var weight = GetWeight(shard, shardLoads);
+            var nextLeaderId = FindNextLeader(snapshot, shard, leaderLoads, minLoadGap: weight + margin);
+            if (nextLeaderId != NoWorker)
             {
                 preferences.Add(new LeaderPreference(shard.Id, shard.Epoch, nextLeaderId));
                 leaderLoads[leader.Id] -= weight;
@@ -95,11 +146,11 @@ public static class LeaderPlanner
         }
     }
 
-    // Returns the least loaded replica to which a transfer is worthwhile; 0 for none.
+    // Returns the least loaded replica to which a transfer is worthwhile, or NoWorker.
     private static ulong FindNextLeader(
         PlacementSnapshot snapshot, Shard shard, SortedDictionary<ulong, long> leaderLoads, long minLoadGap)
     {
-        ulong nextLeaderId = 0;
+        var nextLeaderId = NoWorker;
         var mustStepDown = !HasDataToLead(snapshot, shard, shard.LeaderId);
         foreach (var replicaId in shard.Replicas)
         {
@@ -110,7 +161,7 @@ public static class LeaderPlanner
 
             var load = leaderLoads.GetValueOrDefault(replicaId);
             var isWorthTransfer = mustStepDown || load + minLoadGap < leaderLoads.GetValueOrDefault(shard.LeaderId);
-            var isBestSoFar = nextLeaderId == 0 || load < leaderLoads.GetValueOrDefault(nextLeaderId);
+            var isBestSoFar = nextLeaderId == NoWorker || load < leaderLoads.GetValueOrDefault(nextLeaderId);
             if (isWorthTransfer && isBestSoFar)
             {
                 nextLeaderId = replicaId;
@@ -135,30 +186,14 @@ public static class LeaderPlanner
 
     // A leader sends its data to members that are far behind. So a replica that might be empty should not lead,
     // unless all the other replicas might be empty too.
-    private static bool HasDataToLead(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
-        snapshot.GetReplica(shard, workerId).Copy.Allows(Permission.Lead)
-        || !snapshot.GetReplicas(shard).Any(replica => replica.Copy.Allows(Permission.Lead));
-
-    // Sums the loads as if every preferred leader had already taken over.
-    private static SortedDictionary<ulong, long> SumLeaderLoads(PlacementSnapshot snapshot, LoadMap shardLoads)
+    private static bool HasDataToLead(PlacementSnapshot snapshot, Shard shard, ulong workerId)
     {
-        var leaderLoads = new SortedDictionary<ulong, long>();
-        foreach (var shard in snapshot.Shards.Values)
+        if (snapshot.GetReplica(shard, workerId).Copy.Allows(Permission.Lead))
         {
-            if (!shard.Retiring && shard.LeaderId != 0)
-            {
-                var leader = shard.PreferredLeaderId == 0 ? shard.LeaderId : shard.PreferredLeaderId;
-                leaderLoads[leader] = leaderLoads.GetValueOrDefault(leader) + GetWeight(shard, shardLoads);
-            }
+            return true;
         }
 
-        return leaderLoads;
+        var hasBetterCopy = snapshot.GetReplicas(shard).Any(replica => replica.Copy.Allows(Permission.Lead));
+        return !hasBetterCopy;
     }
-
-    private static long GetWeight(Shard shard, LoadMap shardLoads) => shardLoads.MeanMilliQueriesPerSecond == 0
-        ? BaseWeight
-        : BaseWeight + (BaseWeight * shardLoads.GetMilliQueryRate(shard.Id) / shardLoads.MeanMilliQueriesPerSecond);
-
-    private static bool CanTransferLeadership(Worker worker) =>
-        worker.IsServing && worker.Capabilities.Contains(WorkerCapability.LeaderTransfer);
 }

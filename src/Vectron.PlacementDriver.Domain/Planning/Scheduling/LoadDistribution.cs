@@ -17,7 +17,7 @@ internal sealed class LoadDistribution
 
     private readonly ulong[] capacities;
     private readonly long[] loads;
-    private readonly int allowedExcessPercent;
+    private readonly int tolerancePercent;
     private readonly UInt128 totalCapacity;
     private readonly SortedSet<int> positionsByRelativeLoad;
     private readonly UInt128 totalLoad;
@@ -29,21 +29,20 @@ internal sealed class LoadDistribution
     public LoadDistribution(IReadOnlyList<Candidate> candidates, long[] loads, int tolerancePercent)
     {
         this.loads = loads;
-        // Convert capacities from bytes to mebibytes, so that the multiplications below cannot overflow.
-        capacities = [.. candidates.Select(candidate => Math.Max(candidate.Capacity >> BytesToMebibytesShift, 1))];
-        allowedExcessPercent = tolerancePercent;
+        this.tolerancePercent = tolerancePercent;
+        capacities = [.. candidates.Select(GetCapacityInMebibytes)];
         foreach (var load in loads)
         {
             totalLoad += (UInt128)load;
         }
 
-        foreach (var one in capacities)
+        foreach (var capacity in capacities)
         {
-            totalCapacity += one;
+            totalCapacity += capacity;
         }
 
         positionsByRelativeLoad = new SortedSet<int>(
-            Enumerable.Range(0, loads.Length), Comparer<int>.Create(Compare));
+            Enumerable.Range(0, loads.Length), Comparer<int>.Create(CompareRelativeLoads));
     }
 
     /// <summary>Positions of all candidates, the least loaded for its capacity first.</summary>
@@ -60,13 +59,13 @@ internal sealed class LoadDistribution
 
     /// <summary>Whether a candidate exceeds its share by more than the tolerance.</summary>
     public bool IsOverloaded(int position) =>
-        ExceedsShare(position, loads[position], FullToleranceDivisor, allowedExcessPercent);
+        ExceedsShare(position, loads[position], FullToleranceDivisor);
 
     /// <summary>
     /// Whether a candidate can take the added load without exceeding its share by more than half the tolerance.
     /// </summary>
     public bool CanAccept(int position, long addedLoad) =>
-        !ExceedsShare(position, loads[position] + addedLoad, HalfToleranceDivisor, allowedExcessPercent);
+        !ExceedsShare(position, loads[position] + addedLoad, HalfToleranceDivisor);
 
     /// <summary>
     /// Whether load may move between two candidates. True if the target can take it (see <see cref="CanAccept"/>).
@@ -79,8 +78,10 @@ internal sealed class LoadDistribution
             return true;
         }
 
-        var halfTolerance = GetFairShare(to) * allowedExcessPercent / HalfToleranceDivisor;
+        var halfTolerance = GetFairShare(to) * tolerancePercent / HalfToleranceDivisor;
         var targetLoad = (UInt128)Math.Max(loads[to] + load + halfTolerance, 0);
+
+        // Tests targetLoad / target's capacity <= source's load / source's capacity, without dividing.
         return targetLoad * capacities[from] <= (UInt128)loads[from] * capacities[to];
     }
 
@@ -89,10 +90,10 @@ internal sealed class LoadDistribution
     /// </summary>
     public bool CanSpare(int position, long removedLoad)
     {
-        // Tests remainingLoad / share >= 1 - half the tolerance, without dividing.
-        var remainingLoad = (UInt128)Math.Max(loads[position] - removedLoad, 0);
-        return remainingLoad * totalCapacity * HalfToleranceDivisor
-            >= totalLoad * capacities[position] * (uint)Math.Max(HalfToleranceDivisor - allowedExcessPercent, 0);
+        // Tests remainingLoad >= share * minNumerator / HalfToleranceDivisor, without dividing.
+        var remainingLoad = loads[position] - removedLoad;
+        var minNumerator = (uint)Math.Max(HalfToleranceDivisor - tolerancePercent, 0);
+        return ScaleLoad(remainingLoad) * HalfToleranceDivisor >= GetScaledShare(position) * minNumerator;
     }
 
     /// <summary>Moves load from one candidate to another.</summary>
@@ -102,20 +103,36 @@ internal sealed class LoadDistribution
         AdjustLoad(to, load);
     }
 
+    // Capacities in bytes could overflow the multiplications in this class.
+    private static ulong GetCapacityInMebibytes(Candidate candidate) =>
+        Math.Max(candidate.Capacity >> BytesToMebibytesShift, 1);
+
     private void AdjustLoad(int position, long delta)
     {
+        // The set is sorted by load, so the position must be out of the set while its load changes.
         positionsByRelativeLoad.Remove(position);
         loads[position] = Math.Max(loads[position] + delta, 0);
         positionsByRelativeLoad.Add(position);
     }
 
-    // Tests load / share > 1 + excessPercent / divisor, without dividing.
-    private bool ExceedsShare(int position, long load, int divisor, int excessPercent) =>
-        (UInt128)Math.Max(load, 0) * totalCapacity * (uint)divisor > totalLoad * capacities[position] * (uint)(divisor + excessPercent);
-
-    private int Compare(int one, int other)
+    private bool ExceedsShare(int position, long load, int divisor)
     {
-        var order = ((UInt128)loads[one] * capacities[other]).CompareTo((UInt128)loads[other] * capacities[one]);
+        // Tests load > share * maxNumerator / divisor, without dividing.
+        var maxNumerator = (uint)(divisor + tolerancePercent);
+        return ScaleLoad(load) * (uint)divisor > GetScaledShare(position) * maxNumerator;
+    }
+
+    // Loads and shares are both scaled by the total capacity, so that they can be compared without rounding.
+    private UInt128 ScaleLoad(long load) => (UInt128)Math.Max(load, 0) * totalCapacity;
+
+    private UInt128 GetScaledShare(int position) => totalLoad * capacities[position];
+
+    private int CompareRelativeLoads(int one, int other)
+    {
+        // Cross-multiplying compares the two ratios of load to capacity without rounding.
+        var oneProduct = (UInt128)loads[one] * capacities[other];
+        var otherProduct = (UInt128)loads[other] * capacities[one];
+        var order = oneProduct.CompareTo(otherProduct);
         return order != 0 ? order : one.CompareTo(other);
     }
 }

@@ -7,48 +7,26 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
 /// Reduces the query load of workers that cannot transfer leadership. Queries go to a shard's leader, so the planner
-/// moves the leader's replica to another worker.
+/// moves the leader's replica from the overloaded worker, the donor, to a target. Both are identified by their
+/// positions in <see cref="MovePlanning.Pool"/>.
 /// </summary>
 internal sealed partial class LoadPlanner
 {
     private bool TryMoveQueriesAway(int donor)
     {
-        var worker = planning.Pool.All[donor].Worker;
-        if (worker.Capabilities.Contains(WorkerCapability.LeaderTransfer))
+        // LeaderPlanner relieves a worker that can transfer leadership.
+        if (GetWorker(donor).Capabilities.Contains(WorkerCapability.LeaderTransfer))
         {
             return false;
         }
 
-        var minWeight = Math.Max(queryLoads.GetFairShare(donor) / MinMoveDivisor, 1);
-        var heavyShards = FindMovableShards(donor, shard => shard.LeaderId == worker.Id)
-            .Select(shard => (Shard: shard, Weight: loadMap.GetMilliQueryRate(shard.Id)))
-            .Where(entry => entry.Weight >= minWeight && queryLoads.CanSpare(donor, entry.Weight))
-            .OrderByDescending(entry => entry.Weight).ThenBy(entry => entry.Shard.Id)
-            .Take(MaxShardsToTry).ToArray();
+        var busiestShards = FindBusiestShards(donor);
         foreach (var target in queryLoads.Ascending.Take(MaxTargetsToTry))
         {
-            foreach (var (shard, weight) in heavyShards)
+            foreach (var (shard, queryRate) in busiestShards)
             {
-                var canMove = target != donor
-                    && CanEveryPossibleLeaderTakeLoad(shard, donor, target, weight)
-                    && IsAllowed(shard, donor, target);
-                if (!canMove)
+                if (TryMoveLeader(shard, queryRate, donor, target))
                 {
-                    continue;
-                }
-
-                var needsNoSwap = DonorHasOneMoreReplica(donor, target)
-                    && KeepsSpread(shard, donor, target)
-                    && KeepsBytesBalanced(donor, target, loadMap.GetBytes(shard.Id));
-                if (needsNoSwap)
-                {
-                    PlanMoveOrSwap(shard, lightShard: null, donor, target, ExplainQueryOverload(donor, shard));
-                    return true;
-                }
-
-                if (FindFollowerToSwap(shard, donor, target) is { } lightShard)
-                {
-                    PlanMoveOrSwap(shard, lightShard, donor, target, ExplainQueryOverload(donor, shard));
                     return true;
                 }
             }
@@ -57,30 +35,91 @@ internal sealed partial class LoadPlanner
         return false;
     }
 
-    private Shard? FindFollowerToSwap(Shard shard, int donor, int target)
+    private (Shard Shard, long QueryRate)[] FindBusiestShards(int donor)
     {
-        return FindMovableShards(target, other => other.LeaderId != GetWorkerId(target)).FirstOrDefault(IsPartner);
+        var minQueryRate = GetMinLoadToMove(queryLoads, donor);
+        return
+        [
+            .. FindMovableShards(donor, shard => Leads(donor, shard))
+                .Select(shard => (Shard: shard, QueryRate: loadMap.GetMilliQueryRate(shard.Id)))
+                .Where(entry => entry.QueryRate >= minQueryRate)
+                .Where(entry => queryLoads.CanSpare(donor, entry.QueryRate))
+                .OrderByDescending(entry => entry.QueryRate)
+                .ThenBy(entry => entry.Shard.Id)
+                .Take(MaxShardsToTry),
+        ];
+    }
 
-        bool IsPartner(Shard other) =>
-            other.Id != shard.Id
-            && KeepsBytesBalanced(donor, target, loadMap.GetBytes(shard.Id) - loadMap.GetBytes(other.Id))
-            && IsAllowed(other, from: target, to: donor)
-            && CanSwap(shard, other, donor, target);
+    private bool TryMoveLeader(Shard shard, long queryRate, int donor, int target)
+    {
+        var canMove = target != donor
+            && CanEveryPossibleLeaderTakeLoad(shard, queryRate, donor, target)
+            && IsAllowed(shard, donor, target);
+        if (!canMove)
+        {
+            return false;
+        }
+
+        var needsNoSwap = DonorHasOneMoreReplica(donor, target)
+            && KeepsSpread(shard, donor, target)
+            && KeepsBytesBalanced(donor, target, loadMap.GetBytes(shard.Id));
+        if (needsNoSwap)
+        {
+            PlanMove(shard, donor, target, ExplainQueryOverload(donor, shard));
+            return true;
+        }
+
+        if (FindFollowerToSwap(shard, donor, target) is { } lightShard)
+        {
+            PlanSwap(shard, lightShard, donor, target, ExplainQueryOverload(donor, shard));
+            return true;
+        }
+
+        return false;
     }
 
     // When the leader's replica moves away, any member may become the next leader and receive the shard's queries.
-    private bool CanEveryPossibleLeaderTakeLoad(Shard shard, int donor, int target, long weight)
+    private bool CanEveryPossibleLeaderTakeLoad(Shard shard, long queryRate, int donor, int target)
     {
-        return queryLoads.ImprovesBalance(donor, target, weight) && shard.Replicas.All(CanTakeLoad);
-
-        bool CanTakeLoad(ulong workerId)
+        if (!queryLoads.ImprovesBalance(donor, target, queryRate))
         {
-            var position = workerIndex.IndexOf(workerId);
-            var isOutsidePool = position < 0;
-            return position == donor || isOutsidePool || queryLoads.ImprovesBalance(donor, position, weight);
+            return false;
         }
+
+        foreach (var member in FindOtherMembersInPool(shard, except: donor))
+        {
+            if (!queryLoads.ImprovesBalance(donor, member, queryRate))
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
+    private Shard? FindFollowerToSwap(Shard shard, int donor, int target)
+    {
+        foreach (var other in FindMovableShards(target, each => !Leads(target, each)))
+        {
+            if (other.Id == shard.Id)
+            {
+                continue;
+            }
+
+            var movedBytes = loadMap.GetBytes(shard.Id) - loadMap.GetBytes(other.Id);
+            var isPartner = KeepsBytesBalanced(donor, target, movedBytes)
+                && IsAllowed(other, from: target, to: donor)
+                && CanSwap(shard, other, donor, target);
+            if (isPartner)
+            {
+                return other;
+            }
+        }
+
+        return null;
+    }
+
+    // The moved bytes are negative if a swap gives the donor more bytes than it takes away.
     private bool KeepsBytesBalanced(int donor, int target, long movedBytes) => movedBytes switch
     {
         > 0 => byteLoads.CanAccept(target, movedBytes),
@@ -88,7 +127,12 @@ internal sealed partial class LoadPlanner
         0 => true,
     };
 
-    private CodedMessage ExplainQueryOverload(int donor, Shard shard) =>
-        (loadMap.IsHot(shard.Id) ? MessageCode.PlanHotShard : MessageCode.PlanQueries).With(
-            GetWorkerId(donor), Wording.FormatQueryRate(queryLoads[donor]), Wording.FormatQueryRate(queryLoads.GetFairShare(donor)), Wording.FormatQueryRate(loadMap.GetMilliQueryRate(shard.Id)), shard.Id);
+    private CodedMessage ExplainQueryOverload(int donor, Shard shard)
+    {
+        var code = loadMap.IsHot(shard.Id) ? MessageCode.PlanHotShard : MessageCode.PlanQueries;
+        var donorRate = Wording.FormatQueryRate(queryLoads[donor]);
+        var fairShare = Wording.FormatQueryRate(queryLoads.GetFairShare(donor));
+        var shardRate = Wording.FormatQueryRate(loadMap.GetMilliQueryRate(shard.Id));
+        return code.With(GetWorkerId(donor), donorRate, fairShare, shardRate, shard.Id);
+    }
 }

@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
@@ -36,7 +37,7 @@ internal sealed partial class LoadPlanner
 
     // No load is moved off a worker that is nearly idle or nearly empty, regardless of the other workers' loads.
     private const long MinMilliQueriesPerSecond = 100_000;
-    private const long MinBytes = 64 << 20;
+    private const long MinBytes = 64 * 1024 * 1024;
 
     private readonly MovePlanning planning;
     private readonly LoadMap loadMap;
@@ -65,14 +66,76 @@ internal sealed partial class LoadPlanner
         }
     }
 
+    // Sums the loads as if all moves in progress and all moves of this plan had finished.
+    private (long[] HeldBytes, long[] LeaderQueries) SumLoads()
+    {
+        var heldBytes = new long[planning.Pool.Count];
+        var leaderQueries = new long[planning.Pool.Count];
+        for (var i = 0; i < loadMap.Shards.Length; i++)
+        {
+            var shard = loadMap.Shards[i];
+            AddToFutureReplicas(heldBytes, shard, loadMap.GetBytesAt(i));
+
+            var hasPendingTransfer = shard.PreferredLeaderId != 0;
+            var leaderId = hasPendingTransfer ? shard.PreferredLeaderId : shard.LeaderId;
+            AddLoad(leaderQueries, leaderId, loadMap.GetMilliQueryRateAt(i));
+        }
+
+        foreach (var move in planning.Moves)
+        {
+            AddLoad(heldBytes, move.SourceId, -loadMap.GetBytes(move.ShardId));
+            AddLoad(heldBytes, move.TargetId, loadMap.GetBytes(move.ShardId));
+        }
+
+        return (heldBytes, leaderQueries);
+    }
+
+    private void AddToFutureReplicas(long[] heldBytes, Shard shard, long bytes)
+    {
+        var move = shard.Move;
+        foreach (var workerId in shard.Replicas)
+        {
+            var isLeaving = move is not null && move.SourceId == workerId;
+            if (!isLeaving)
+            {
+                AddLoad(heldBytes, workerId, bytes);
+            }
+        }
+
+        if (move is not null && !shard.Replicas.Contains(move.TargetId))
+        {
+            AddLoad(heldBytes, move.TargetId, bytes);
+        }
+    }
+
+    private void AddLoad(long[] loads, ulong workerId, long load)
+    {
+        // The id is 0 if a shard has no leader, or a move has no source or no target.
+        if (workerId == 0)
+        {
+            return;
+        }
+
+        var position = workerIndex.IndexOf(workerId);
+        var isInPool = position >= 0;
+        if (isInPool)
+        {
+            loads[position] += load;
+        }
+    }
+
     // Repeatedly moves load off the most loaded candidate, until no overloaded candidate has anything to move.
     private void Balance(LoadDistribution distribution, long minLoad, Func<int, bool> tryOffload)
     {
         var stuckDonors = new SortedSet<int>();
         while (!planning.IsBalancingLimitReached)
         {
-            var donor = distribution.Descending.FirstOrDefault(position => !stuckDonors.Contains(position), -1);
-            var needsRelief = donor >= 0 && distribution.IsOverloaded(donor) && distribution[donor] > minLoad;
+            if (FindMostLoaded(distribution, except: stuckDonors) is not { } donor)
+            {
+                return;
+            }
+
+            var needsRelief = distribution.IsOverloaded(donor) && distribution[donor] > minLoad;
             if (!needsRelief)
             {
                 return;
@@ -85,87 +148,45 @@ internal sealed partial class LoadPlanner
         }
     }
 
-    private bool TryMoveBytesAway(int donor)
+    private static int? FindMostLoaded(LoadDistribution distribution, SortedSet<int> except)
     {
-        var minWeight = Math.Max(byteLoads.GetFairShare(donor) / MinMoveDivisor, 1);
-        var heavyShards = FindMovableShards(donor, shard => !LeadsHotShard(donor, shard))
-            .Select(shard => (Shard: shard, Weight: loadMap.GetBytes(shard.Id)))
-            .Where(entry => entry.Weight >= minWeight)
-            .OrderByDescending(entry => entry.Weight)
-            .ThenBy(entry => entry.Shard.LeaderId == GetWorkerId(donor)) // Moving a follower avoids an election.
-            .ThenBy(entry => entry.Shard.Id)
-            .Take(MaxShardsToTry).ToArray();
-        foreach (var target in byteLoads.Ascending.Take(MaxTargetsToTry))
+        foreach (var position in distribution.Descending)
         {
-            // The least loaded targets come first, so the search ends at the first target that is too loaded.
-            if (target == donor || !byteLoads.ImprovesBalance(donor, target, minWeight))
+            if (!except.Contains(position))
             {
-                break;
-            }
-
-            (Shard Shard, long Weight)[]? swapCandidates = null;
-            foreach (var (shard, weight) in heavyShards)
-            {
-                if (DonorHasOneMoreReplica(donor, target))
-                {
-                    if (EvensBytes(donor, target, weight)
-                        && KeepsSpread(shard, donor, target)
-                        && IsAllowed(shard, donor, target))
-                    {
-                        PlanMoveOrSwap(shard, lightShard: null, donor, target, ExplainByteOverload(donor));
-                        return true;
-                    }
-
-                    continue;
-                }
-
-                swapCandidates ??= [.. FindMovableShards(target, swap => swap.LeaderId != GetWorkerId(target))
-                    .Select(swap => (Shard: swap, Weight: loadMap.GetBytes(swap.Id)))
-                    .OrderBy(swap => swap.Weight).ThenBy(swap => swap.Shard.Id).Take(MaxShardsToTry)];
-                if (FindSwapPartner(swapCandidates, shard, weight, minWeight, donor, target) is { } lightShard)
-                {
-                    PlanMoveOrSwap(shard, lightShard, donor, target, ExplainByteOverload(donor));
-                    return true;
-                }
-            }
-        }
-
-        return false;
-    }
-
-    // The leader of a hot shard is not moved to balance bytes, because its many queries would shift to another worker.
-    private bool LeadsHotShard(int position, Shard shard) =>
-        shard.LeaderId == GetWorkerId(position) && loadMap.IsHot(shard.Id);
-
-    private Shard? FindSwapPartner(
-        (Shard Shard, long Weight)[] swapCandidates, Shard heavyShard, long heavyWeight, long minWeight, int donor, int target)
-    {
-        foreach (var (lightShard, lightWeight) in swapCandidates)
-        {
-            // The lightest candidates come first, so every later swap would shift even fewer bytes.
-            if (heavyWeight - lightWeight < minWeight)
-            {
-                return null;
-            }
-
-            var wouldHelp = lightShard.Id != heavyShard.Id && EvensBytes(donor, target, heavyWeight - lightWeight);
-            if (!wouldHelp)
-            {
-                continue;
-            }
-
-            var areBothAllowed = IsAllowed(heavyShard, donor, target) && IsAllowed(lightShard, from: target, to: donor);
-            if (areBothAllowed && CanSwap(heavyShard, lightShard, donor, target))
-            {
-                return lightShard;
+                return position;
             }
         }
 
         return null;
     }
 
-    private bool EvensBytes(int donor, int target, long bytes) =>
-        byteLoads.ImprovesBalance(donor, target, bytes) && byteLoads.CanSpare(donor, bytes);
+    private static long GetMinLoadToMove(LoadDistribution distribution, int donor) =>
+        Math.Max(distribution.GetFairShare(donor) / MinMoveDivisor, 1);
+
+    private IEnumerable<Shard> FindMovableShards(int position, Func<Shard, bool> predicate)
+    {
+        var worker = GetWorker(position);
+        foreach (var id in worker.Shards)
+        {
+            var shard = planning.Snapshot.Shards[id];
+            if (predicate(shard) && CanMoveNow(shard, worker))
+            {
+                yield return shard;
+            }
+        }
+    }
+
+    private bool CanMoveNow(Shard shard, Worker source) =>
+        planning.CanPlanMove(shard)
+        && HoldsIntactShard(source, shard)
+        && !planning.IsMoveThrottled(shard, MoveKind.Rebalance, source.Id)
+        && !CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard);
+
+    private bool HoldsIntactShard(Worker worker, Shard shard) =>
+        shard.Replicas.Length == shard.ReplicationFactor
+        && shard.Replicas.Contains(worker.Id)
+        && planning.Snapshot.CountLiveReplicas(shard) == shard.Replicas.Length;
 
     // A move must not spread a collection worse, because CollectionBalancer would undo it.
     private bool KeepsSpread(Shard shard, int from, int to)
@@ -191,128 +212,72 @@ internal sealed partial class LoadPlanner
 
     private bool CanSwap(Shard heavyShard, Shard lightShard, int donor, int target) =>
         SwapKeepsSpread(heavyShard, lightShard, donor, target)
-        && planning.HasRoomForSwap(heavyShard, lightShard, planning.Pool.All[donor].Worker, planning.Pool.All[target].Worker);
+        && planning.HasRoomForSwap(heavyShard, lightShard, GetWorker(donor), GetWorker(target));
 
     // Whether the donor has the same capacity as the target and exactly one more replica. A single move then keeps the
     // replica counts as balanced as before.
     private bool DonorHasOneMoreReplica(int donor, int target)
     {
-        var (donorCandidate, targetCandidate) = (planning.Pool.All[donor], planning.Pool.All[target]);
-        var (donorReplicaCount, targetReplicaCount) = (donorCandidate.Load, targetCandidate.Load);
-        return donorCandidate.Capacity == targetCandidate.Capacity && donorReplicaCount == targetReplicaCount + 1;
-    }
+        var donorCandidate = planning.Pool.All[donor];
+        var targetCandidate = planning.Pool.All[target];
 
-    private IEnumerable<Shard> FindMovableShards(int position, Func<Shard, bool> predicate)
-    {
-        var worker = planning.Pool.All[position].Worker;
-        foreach (var id in worker.Shards)
-        {
-            var shard = planning.Snapshot.Shards[id];
-            if (!predicate(shard) || !planning.CanPlanMove(shard))
-            {
-                continue;
-            }
-
-            var holdsIntactShard = shard.Replicas.Length == shard.ReplicationFactor
-                && shard.Replicas.Contains(worker.Id)
-                && planning.Snapshot.CountLiveReplicas(shard) == shard.Replicas.Length;
-            if (holdsIntactShard
-                && !planning.IsMoveThrottled(shard, MoveKind.Rebalance, worker.Id)
-                && !CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard))
-            {
-                yield return shard;
-            }
-        }
+        // A candidate's Load is its number of replicas.
+        return donorCandidate.Capacity == targetCandidate.Capacity && donorCandidate.Load == targetCandidate.Load + 1;
     }
 
     private bool IsAllowed(Shard shard, int from, int to) =>
-        planning.MayBalance(shard, GetWorkerId(from), planning.Pool.All[to].Worker)
-        && planning.Evaluate(planning.Pool.All[to].Worker, shard, MoveKind.Rebalance, GetWorkerId(from)) == Verdict.Yes;
+        planning.MayBalance(shard, GetWorkerId(from), GetWorker(to))
+        && planning.Evaluate(GetWorker(to), shard, MoveKind.Rebalance, GetWorkerId(from)) == Verdict.Yes;
 
-    private void PlanMoveOrSwap(Shard heavyShard, Shard? lightShard, int donor, int target, CodedMessage reason)
+    private void PlanMove(Shard shard, int donor, int target, CodedMessage overload)
     {
-        var (from, to) = (planning.Pool.All[donor], planning.Pool.All[target]);
-        var (heldBytes, queryRate) = (Wording.FormatBytes(byteLoads[target]), Wording.FormatQueryRate(queryLoads[target]));
-        // The full reason also states the target's load and, for a swap, the shard that moves in the other direction.
-        planning.AddWithFullReason(
-            heavyShard,
-            MoveKind.Rebalance,
-            from.Id,
-            to,
-            lightShard is null
-                ? MessageCode.PlanLightTarget.With(reason, to.Id, heldBytes, queryRate)
-                : MessageCode.PlanExchange.With(reason, to.Id, heldBytes, queryRate, lightShard.Id));
-        ShiftLoad(heavyShard, donor, target);
-        if (lightShard is not null)
-        {
-            planning.AddWithFullReason(
-                lightShard,
-                MoveKind.Rebalance,
-                to.Id,
-                from,
-                MessageCode.PlanReturn.With(to.Id, heavyShard.Id, from.Id)); // The second half of the swap.
-            ShiftLoad(lightShard, from: target, to: donor);
-        }
+        var (bytes, queryRate) = FormatLoads(target);
+        var reason = MessageCode.PlanLightTarget.With(overload, GetWorkerId(target), bytes, queryRate);
+        AddMove(shard, from: donor, to: target, reason);
     }
 
-    private void ShiftLoad(Shard shard, int from, int to)
+    private void PlanSwap(Shard heavyShard, Shard lightShard, int donor, int target, CodedMessage overload)
     {
+        var (bytes, queryRate) = FormatLoads(target);
+        var reason = MessageCode.PlanExchange.With(overload, GetWorkerId(target), bytes, queryRate, lightShard.Id);
+        AddMove(heavyShard, from: donor, to: target, reason);
+
+        var returnReason = MessageCode.PlanReturn.With(GetWorkerId(target), heavyShard.Id, GetWorkerId(donor));
+        AddMove(lightShard, from: target, to: donor, returnReason);
+    }
+
+    private (string Bytes, string QueryRate) FormatLoads(int position) =>
+        (Wording.FormatBytes(byteLoads[position]), Wording.FormatQueryRate(queryLoads[position]));
+
+    private void AddMove(Shard shard, int from, int to, CodedMessage reason)
+    {
+        planning.AddWithFullReason(shard, MoveKind.Rebalance, GetWorkerId(from), planning.Pool.All[to], reason);
         byteLoads.MoveLoad(from, to, loadMap.GetBytes(shard.Id));
-        if (shard.LeaderId == GetWorkerId(from))
+        if (Leads(from, shard))
         {
             // The next leader is unknown, so assume the worst: the queries go to the busiest possible leader.
-            var possibleLeaders = shard.Replicas.Select(workerIndex.IndexOf).Where(nextLeader => nextLeader >= 0 && nextLeader != from).Append(to);
-            var busiest = possibleLeaders.MaxBy(nextLeader => (queryLoads[nextLeader], nextLeader));
+            var possibleLeaders = FindOtherMembersInPool(shard, except: from).Append(to);
+            var busiest = possibleLeaders.MaxBy(position => (Load: queryLoads[position], TieBreaker: position));
             queryLoads.MoveLoad(from, busiest, loadMap.GetMilliQueryRate(shard.Id));
         }
     }
 
-    private CodedMessage ExplainByteOverload(int donor) =>
-        MessageCode.PlanBytes.With(GetWorkerId(donor), Wording.FormatBytes(byteLoads[donor]), Wording.FormatBytes(byteLoads.GetFairShare(donor)));
+    private IEnumerable<int> FindOtherMembersInPool(Shard shard, int except)
+    {
+        foreach (var workerId in shard.Replicas)
+        {
+            var position = workerIndex.IndexOf(workerId);
+            var isInPool = position >= 0;
+            if (isInPool && position != except)
+            {
+                yield return position;
+            }
+        }
+    }
+
+    private bool Leads(int position, Shard shard) => shard.LeaderId == GetWorkerId(position);
+
+    private Worker GetWorker(int position) => planning.Pool.All[position].Worker;
 
     private ulong GetWorkerId(int position) => planning.Pool.All[position].Id;
-
-    // Sums the loads as if all moves in progress and all moves of this plan had finished.
-    private (long[] HeldBytes, long[] LeaderQueries) SumLoads()
-    {
-        var heldBytes = new long[planning.Pool.Count];
-        var leaderQueries = new long[planning.Pool.Count];
-        for (var i = 0; i < loadMap.Shards.Length; i++)
-        {
-            var shard = loadMap.Shards[i];
-            foreach (var replica in shard.Replicas)
-            {
-                if (replica != shard.Move?.SourceId)
-                {
-                    AddLoad(heldBytes, replica, loadMap.GetBytesAt(i));
-                }
-            }
-
-            if (shard.Move is { } running && !shard.Replicas.Contains(running.TargetId))
-            {
-                AddLoad(heldBytes, running.TargetId, loadMap.GetBytesAt(i));
-            }
-
-            var leaderId = shard.PreferredLeaderId == 0 ? shard.LeaderId : shard.PreferredLeaderId;
-            AddLoad(leaderQueries, leaderId, loadMap.GetMilliQueryRateAt(i));
-        }
-
-        foreach (var move in planning.Moves)
-        {
-            AddLoad(heldBytes, move.SourceId, -loadMap.GetBytes(move.ShardId));
-            AddLoad(heldBytes, move.TargetId, loadMap.GetBytes(move.ShardId));
-        }
-
-        return (heldBytes, leaderQueries);
-    }
-
-    private void AddLoad(long[] loads, ulong workerId, long load)
-    {
-        // Worker id 0 names no worker, and a worker outside the pool has a negative position. Both are skipped.
-        var position = workerId == 0 ? -1 : workerIndex.IndexOf(workerId);
-        if (position >= 0)
-        {
-            loads[position] += load;
-        }
-    }
 }

@@ -28,7 +28,8 @@ public static class MovePlanner
     /// <see cref="PlanBudget"/> allows.
     /// </summary>
     /// <param name="snapshot">The state.</param>
-    public static ImmutableArray<MoveStart> PlanAll(PlacementSnapshot snapshot) => Plan(new MovePlanning(snapshot, enforcesMoveLimits: false));
+    public static ImmutableArray<MoveStart> PlanAll(PlacementSnapshot snapshot) =>
+        Plan(new MovePlanning(snapshot, enforcesMoveLimits: false));
 
     /// <summary>
     /// Plans the <see cref="SchedulingKind.Rebalance"/> moves that may start now at an operator's request, even if a
@@ -36,7 +37,8 @@ public static class MovePlanner
     /// </summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="cancellationToken">Stops the planning.</param>
-    public static ImmutableArray<MoveStart> PlanRebalance(PlacementSnapshot snapshot, CancellationToken cancellationToken = default)
+    public static ImmutableArray<MoveStart> PlanRebalance(
+        PlacementSnapshot snapshot, CancellationToken cancellationToken = default)
     {
         var planning = new MovePlanning(NewcomerWait.Ignore(snapshot), enforcesMoveLimits: true, cancellationToken);
         PlanViolationFixes(planning, kind => kind == SchedulingKind.Rebalance);
@@ -47,21 +49,19 @@ public static class MovePlanner
     /// <summary>Returns the command for an operator's request to balance; null if it would change nothing.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="cancellationToken">Stops the planning.</param>
-    public static StartMoves? CreateRebalanceCommand(PlacementSnapshot snapshot, CancellationToken cancellationToken = default)
+    public static StartMoves? CreateRebalanceCommand(
+        PlacementSnapshot snapshot, CancellationToken cancellationToken = default)
     {
         var moves = PlanRebalance(snapshot, cancellationToken);
 
-        // The request also ends the wait that keeps new workers as spare workers. Without any move to start, a command
-        // is needed only if that wait holds up balancing.
-        var endsWait = moves.IsEmpty
-            ? FindAwaitedNewcomers(new HealthContext(snapshot)).Length > 0
-            : snapshot.Workers.Values.Any(worker => NewcomerWait.GetEndUnixMs(snapshot, worker) != 0);
-        if (endsWait)
+        // The request also ends the wait that keeps new workers as spare workers.
+        if (moves.IsEmpty)
         {
-            return new StartMoves(moves) { EndsNewcomerWait = true };
+            var isBalancingHeldUp = FindAwaitedNewcomers(new HealthContext(snapshot)).Length > 0;
+            return isBalancingHeldUp ? new StartMoves(moves) { EndsNewcomerWait = true } : null;
         }
 
-        return moves.IsEmpty ? null : new StartMoves(moves);
+        return HasNewcomer(snapshot) ? new StartMoves(moves) { EndsNewcomerWait = true } : new StartMoves(moves);
     }
 
     /// <summary>
@@ -71,32 +71,43 @@ public static class MovePlanner
     internal static ulong[] FindAwaitedNewcomers(HealthContext context)
     {
         var snapshot = context.Snapshot;
+        if (!HasNewcomer(snapshot))
+        {
+            return [];
+        }
 
-        // Nothing is held back if no worker has a wait (end time 0), or if every shard would keep a spare worker.
-        if (snapshot.Workers.Values.All(worker => NewcomerWait.GetEndUnixMs(snapshot, worker) == 0)
-            || context.Shards.All(shard => context.GetMatchingWorkers(shard).KeepsSpareWorker(shard)))
+        // The wait applies only to a move that would use up a shard's last spare worker.
+        if (context.Shards.All(shard => context.GetMatchingWorkers(shard).KeepsSpareWorker(shard)))
         {
             return [];
         }
 
         var planning = new MovePlanning(NewcomerWait.Ignore(snapshot), enforcesMoveLimits: false);
         Balance(planning, loads: null);
-        return
-        [
-            .. planning.Moves.Select(move => (Shard: snapshot.Shards[move.ShardId], Target: snapshot.Workers[move.TargetId]))
-                .Where(move => NewcomerWait.Holds(snapshot, context.GetMatchingWorkers(move.Shard), move.Shard, move.Target))
-                .Select(move => move.Target.Id).Distinct().Order(),
-        ];
+
+        var awaitedIds = new SortedSet<ulong>();
+        foreach (var move in planning.Moves)
+        {
+            var shard = snapshot.Shards[move.ShardId];
+            var target = snapshot.Workers[move.TargetId];
+            if (NewcomerWait.Holds(snapshot, context.GetMatchingWorkers(shard), shard, target))
+            {
+                awaitedIds.Add(target.Id);
+            }
+        }
+
+        return [.. awaitedIds];
     }
 
     /// <summary>Plans the moves that fix violations, regardless of pauses and limits.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="scope">The only shards to fix; null for all.</param>
     /// <param name="cancellationToken">Stops the planning.</param>
-    internal static ImmutableArray<MoveStart> PlanFixes(PlacementSnapshot snapshot, ImmutableSortedSet<ulong>? scope, CancellationToken cancellationToken)
+    internal static ImmutableArray<MoveStart> PlanFixes(
+        PlacementSnapshot snapshot, ImmutableSortedSet<ulong>? scope, CancellationToken cancellationToken)
     {
         var planning = new MovePlanning(snapshot, enforcesMoveLimits: false, cancellationToken) { Scope = scope };
-        PlanViolationFixes(planning, _ => true);
+        PlanViolationFixes(planning, isAllowed: _ => true);
         return [.. planning.Moves];
     }
 
@@ -116,39 +127,58 @@ public static class MovePlanner
 
     /// <summary>
     /// Spreads the collections, then evens out the replica counts, then the loads. A step waits while the one before it
-    /// has work, so that they do not interfere with each other. A forecast is a plan that enforces no move limits. In
-    /// a forecast all steps run, unless it has already used up its budget (<c>IsPartial</c>).
+    /// has work, so that they do not interfere. Only a forecast, which enforces no move limits, runs all steps at once.
     /// </summary>
     internal static void Balance(MovePlanning planning, LoadMap? loads)
     {
-        var (snapshot, moveCountBefore) = (planning.Snapshot, planning.Moves.Count);
+        // A partial plan is a forecast that has used up its budget.
+        if (planning.IsPartial)
+        {
+            return;
+        }
 
         // Balancing waits after a worker has changed its location or size. The change may be a mistake, and it affects
         // the shares of all workers.
-        if (planning.IsPartial || snapshot.Workers.Values.Any(worker => WorkerChange.HoldsMoves(snapshot, worker)))
+        var snapshot = planning.Snapshot;
+        if (snapshot.Workers.Values.Any(worker => WorkerChange.HoldsMoves(snapshot, worker)))
         {
             return;
         }
 
-        var isSpreadingThrottled =
-            snapshot.FeatureLevel >= FeatureLevels.CollectionSpread && CollectionBalancer.Plan(planning);
-        if (isSpreadingThrottled && planning.Context.EnforcesMoveLimits)
+        var isForecast = !planning.Context.EnforcesMoveLimits;
+        var moveCountBefore = planning.Moves.Count;
+        if (snapshot.FeatureLevel >= FeatureLevels.CollectionSpread)
         {
-            return;
+            CollectionBalancer.Plan(planning, out var isThrottled);
+            if (isThrottled && !isForecast)
+            {
+                return;
+            }
         }
 
         RebalancePlanner.Plan(planning);
-        if (planning.Moves.Count == moveCountBefore || !planning.Context.EnforcesMoveLimits)
+        var hasAddedNoMoves = planning.Moves.Count == moveCountBefore;
+        if (hasAddedNoMoves || isForecast)
         {
-            LoadPlanner.Plan(planning, loads ?? LoadMap.Of(snapshot));
+            loads ??= LoadMap.Of(snapshot);
+            LoadPlanner.Plan(planning, loads);
         }
     }
+
+    // The end of the wait is 0 for a worker that is not a newcomer.
+    private static bool HasNewcomer(PlacementSnapshot snapshot) =>
+        snapshot.Workers.Values.Any(worker => NewcomerWait.GetEndUnixMs(snapshot, worker) != 0);
 
     private static void PlanViolationFixes(MovePlanning planning, Func<SchedulingKind, bool> isAllowed)
     {
         foreach (var checker in CheckerList.All)
         {
-            if (checker.FixedBy is { } kind && isAllowed(kind) && !planning.IsMoveLimitReached)
+            if (checker.FixedBy is not { } kind)
+            {
+                continue;
+            }
+
+            if (isAllowed(kind) && !planning.IsMoveLimitReached)
             {
                 checker.Plan(planning);
             }

@@ -20,7 +20,9 @@ internal sealed class MovePlanning
     // Once this many moves have found their targets busy, planning leaves the remaining shards to a later plan.
     private const int MaxBusyTargets = 1_000;
 
+    // Once the budget is used up, optional moves are tried for only one id in this many.
     private const int SamplingRatio = 64;
+    private const int MovesPerSwap = 2;
 
     private readonly List<(MatchingWorkers Workers, CandidatePool Pool)> pools = [];
     private readonly SortedSet<ulong> plannedShardIds = [];
@@ -28,17 +30,19 @@ internal sealed class MovePlanning
     private readonly CachedPredicate canCopySafely;
     private int busyTargetCount;
 
-    public MovePlanning(PlacementSnapshot snapshot, bool enforcesMoveLimits, CancellationToken cancellationToken = default)
+    public MovePlanning(
+        PlacementSnapshot snapshot, bool enforcesMoveLimits, CancellationToken cancellationToken = default)
     {
         Snapshot = snapshot;
-        Context = new PlacementContext(snapshot, enforcesMoveLimits, reservesRepairSlots: snapshot.FeatureLevel >= FeatureLevels.RepairsFirst);
+        var reservesRepairSlots = snapshot.FeatureLevel >= FeatureLevels.RepairsFirst;
+        Context = new PlacementContext(snapshot, enforcesMoveLimits, reservesRepairSlots: reservesRepairSlots);
         Budget = new PlanBudget(cancellationToken);
         Health = new HealthContext(snapshot, Context);
         Targets = new TargetSearch(this);
 
         // A witness is a worker that still sees the silent worker as a leader; 0 means that there is none.
         isCutOff = new(id => MoveObstacle.FindLivenessWitness(snapshot, id) != 0);
-        canCopySafely = new(id => snapshot.FindShard(id) is { } shard && !CopyRule.NewReplicaMayBeEmpty(snapshot, shard));
+        canCopySafely = new(WouldNewReplicaBeComplete);
     }
 
     public PlacementSnapshot Snapshot { get; }
@@ -67,7 +71,7 @@ internal sealed class MovePlanning
     public List<MoveStart> Moves { get; } = [];
 
     /// <summary>The workers that may get replicas; created when the first target is needed.</summary>
-    public CandidatePool Pool => GetPool(Context.GetMatchingWorkers(CollectionPlacement.Anywhere));
+    public CandidatePool Pool => GetOrCreatePool(Context.GetMatchingWorkers(CollectionPlacement.Anywhere));
 
     /// <summary>Whether no further move may start.</summary>
     public bool IsMoveLimitReached => IsPartial || AreTooManyTargetsBusy || IsLimitReachedFor(MoveKind.Repair);
@@ -90,10 +94,13 @@ internal sealed class MovePlanning
         Context.EnforcesMoveLimits && Context.InFlight.Total >= (Snapshot.Settings.MaxMoves + 1) / 2;
 
     /// <summary>Whether the cluster-wide limit allows no further move of a kind.</summary>
-    public bool IsLimitReachedFor(MoveKind kind) => Context.EnforcesMoveLimits && Context.InFlight.FindReachedLimit(kind) is not null;
+    public bool IsLimitReachedFor(MoveKind kind) =>
+        Context.EnforcesMoveLimits && Context.InFlight.FindReachedLimit(kind) is not null;
 
     /// <summary>The workers among which the target for a shard is searched.</summary>
-    public CandidatePool GetPool(Shard shard) => Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread ? GetPool(Context.GetMatchingWorkers(shard)) : Pool;
+    public CandidatePool GetPool(Shard shard) => Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread
+        ? GetOrCreatePool(Context.GetMatchingWorkers(shard))
+        : Pool;
 
     /// <summary>
     /// Whether to look for an optional move for the given shard id or worker id. Once the <see cref="Budget"/> is used
@@ -101,8 +108,14 @@ internal sealed class MovePlanning
     /// </summary>
     public bool ShouldTry(ulong id)
     {
-        var triesAll = !Budget.IsExhausted || Snapshot.FeatureLevel < FeatureLevels.CollectionSpread;
-        return triesAll || (id + (ulong)(Snapshot.ClockUnixMs / 1000)) % SamplingRatio == 0;
+        var isSampling = Budget.IsExhausted && Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread;
+        if (!isSampling)
+        {
+            return true;
+        }
+
+        var clockSeconds = (ulong)(Snapshot.ClockUnixMs / 1000);
+        return (id + clockSeconds) % SamplingRatio == 0;
     }
 
     /// <summary>
@@ -114,7 +127,8 @@ internal sealed class MovePlanning
         && !NewcomerWait.Holds(Snapshot, Context.GetMatchingWorkers(shard), shard, target);
 
     /// <summary>Whether a move may be planned for a shard.</summary>
-    public bool CanPlanMove(Shard shard) => !plannedShardIds.Contains(shard.Id) && MoveStartRule.FindObstacle(Snapshot, shard) is null;
+    public bool CanPlanMove(Shard shard) =>
+        !plannedShardIds.Contains(shard.Id) && MoveStartRule.FindObstacle(Snapshot, shard) is null;
 
     /// <summary>Whether a shard has a move in progress or in this plan. Another move must wait for it.</summary>
     public bool HasPendingMove(Shard shard) => plannedShardIds.Contains(shard.Id) || shard.IsMoving;
@@ -145,7 +159,8 @@ internal sealed class MovePlanning
                 return new Wait(WaitReason.NoMajority, shard);
             }
 
-            return new Wait(replica.IsDead ? WaitReason.NotIntact : WaitReason.NotDeadYet, shard, replica.WorkerId);
+            var reason = replica.IsDead ? WaitReason.NotIntact : WaitReason.NotDeadYet;
+            return new Wait(reason, shard, replica.WorkerId);
         }
 
         return null;
@@ -172,7 +187,8 @@ internal sealed class MovePlanning
             return new Wait(WaitReason.NotIntact, shard);
         }
 
-        return Context.EnforcesMoveLimits && IsBalancingLimitReached ? RecordThrottledMove(shard) : null;
+        var isThrottled = Context.EnforcesMoveLimits && IsBalancingLimitReached;
+        return isThrottled ? RecordThrottledMove(shard) : null;
     }
 
     /// <summary>Whether a silent worker has only lost contact with the driver, and still serves its shards.</summary>
@@ -188,7 +204,12 @@ internal sealed class MovePlanning
     /// the target's zone or rack. The zone counts are compared first, and the rack counts break a tie.
     /// </param>
     /// <returns>Why no move was planned; null if one was.</returns>
-    public Wait? TryAdd(Shard shard, MoveKind kind, ulong sourceId, CodedMessage reason, (int InZone, int InRack)? neighbourLimit = null)
+    public Wait? AddReplicaOrWait(
+        Shard shard,
+        MoveKind kind,
+        ulong sourceId,
+        CodedMessage reason,
+        (int InZone, int InRack)? neighbourLimit = null)
     {
         if (FindWaitForSource(shard, kind, sourceId) is { } wait)
         {
@@ -204,14 +225,18 @@ internal sealed class MovePlanning
 
         if (choice.IsThrottled)
         {
-            busyTargetCount += Snapshot.FeatureLevel >= FeatureLevels.RepairsFirst ? 1 : 0;
+            if (Snapshot.FeatureLevel >= FeatureLevels.RepairsFirst)
+            {
+                busyTargetCount++;
+            }
+
             return RecordThrottledMove(shard);
         }
 
         // A held worker could be the target if it had not just changed its location or size.
-        if (choice.HeldWorkerId != 0)
+        if (choice.HeldWorkerId is { } heldWorkerId)
         {
-            return new Wait(WaitReason.WorkerChanged, shard, choice.HeldWorkerId);
+            return new Wait(WaitReason.WorkerChanged, shard, heldWorkerId);
         }
 
         return new Wait(WaitReason.NoTarget, shard, sourceId, kind) { NeighbourLimit = neighbourLimit };
@@ -219,7 +244,7 @@ internal sealed class MovePlanning
 
     /// <summary>Plans to remove a replica without adding another.</summary>
     /// <returns>Why no move was planned; null if one was.</returns>
-    public Wait? TryRemove(Shard shard, MoveKind kind, ulong sourceId, CodedMessage reason)
+    public Wait? RemoveReplicaOrWait(Shard shard, MoveKind kind, ulong sourceId, CodedMessage reason)
     {
         var wait = FindWaitForSource(shard, kind, sourceId);
         if (wait is null)
@@ -231,8 +256,11 @@ internal sealed class MovePlanning
     }
 
     /// <summary>Plans a move to a target that was already chosen. Adds the target's load to the reason text.</summary>
-    public void Add(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage reason) =>
-        AddWithFullReason(shard, kind, sourceId, target, MessageCode.PlanTarget.With(reason, target.Id, target.Load, GetPool(shard).Count));
+    public void Add(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage reason)
+    {
+        var fullReason = MessageCode.PlanTarget.With(reason, target.Id, target.Load, GetPool(shard).Count);
+        AddWithFullReason(shard, kind, sourceId, target, fullReason);
+    }
 
     /// <summary>Plans a move to a target that was already chosen. Adds nothing to the reason text.</summary>
     public void AddWithFullReason(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage reason)
@@ -253,7 +281,8 @@ internal sealed class MovePlanning
 
     /// <summary>Whether a concurrency limit forbids a move. Without a target, the limits on targets are skipped.</summary>
     public bool IsMoveThrottled(Shard shard, MoveKind kind, ulong sourceId, Worker? target = null) =>
-        Context.EnforcesMoveLimits && Context.InFlight.FindReachedLimit(kind, shard.LeaderId, sourceId, target) is not null;
+        Context.EnforcesMoveLimits
+        && Context.InFlight.FindReachedLimit(kind, shard.LeaderId, sourceId, target) is not null;
 
     /// <summary>
     /// Whether two workers may exchange replicas. The caller has checked each of the two moves on its own. This method
@@ -266,22 +295,28 @@ internal sealed class MovePlanning
             return true;
         }
 
-        var (moves, settings) = (Context.InFlight, Snapshot.Settings);
-        return moves.Total + 2 <= settings.MaxMoves && WorkersHaveRoom() && ZonesHaveRoom() && LeadersHaveRoom();
+        var moves = Context.InFlight;
+        var settings = Snapshot.Settings;
+        var hasRoom = moves.Total + MovesPerSwap <= settings.MaxMoves
+            && CanTakePartInSwap(firstWorker)
+            && CanTakePartInSwap(secondWorker);
+        if (!hasRoom)
+        {
+            return false;
+        }
 
-        bool WorkersHaveRoom() =>
-            moves.CountForWorker(firstWorker.Id) + 2 <= settings.MaxMovesPerWorker
-            && moves.CountForWorker(secondWorker.Id) + 2 <= settings.MaxMovesPerWorker;
-
-        // Each zone needs room for both moves, even if the zones differ and each receives only one.
-        bool ZonesHaveRoom() =>
-            moves.CountIntoZone(firstWorker.Location) + 2 <= settings.MaxMovesPerZone
-            && moves.CountIntoZone(secondWorker.Location) + 2 <= settings.MaxMovesPerZone;
-
-        bool LeadersHaveRoom() =>
-            firstShard.LeaderId != secondShard.LeaderId
-            || moves.CountForLeader(firstShard.LeaderId) + 2 <= settings.MaxMovesPerLeader;
+        var haveSameLeader = firstShard.LeaderId == secondShard.LeaderId;
+        return !haveSameLeader
+            || moves.CountForLeader(firstShard.LeaderId) + MovesPerSwap <= settings.MaxMovesPerLeader;
     }
+
+    // The worker's zone needs room for both moves, even if it receives only one of them.
+    private bool CanTakePartInSwap(Worker worker) =>
+        Context.InFlight.CountForWorker(worker.Id) + MovesPerSwap <= Snapshot.Settings.MaxMovesPerWorker
+        && Context.InFlight.CountIntoZone(worker.Location) + MovesPerSwap <= Snapshot.Settings.MaxMovesPerZone;
+
+    private bool WouldNewReplicaBeComplete(ulong shardId) =>
+        Snapshot.FindShard(shardId) is { } shard && !CopyRule.NewReplicaMayBeEmpty(Snapshot, shard);
 
     private static bool WasPlacedByHand(Shard shard, ulong workerId) => shard.PlacedByHand?.Contains(workerId) == true;
 
@@ -293,8 +328,8 @@ internal sealed class MovePlanning
             return new Wait(WaitReason.CopyKept, shard, sourceId, kind);
         }
 
-        var changedId = FindChangedReplica(shard, kind, sourceId);
-        if (changedId != 0)
+        // A recent change of a worker's location or size may be a mistake, so the moves that it causes wait.
+        if (FindChangedReplica(shard, kind, sourceId) is { } changedId)
         {
             return new Wait(WaitReason.WorkerChanged, shard, changedId);
         }
@@ -302,19 +337,26 @@ internal sealed class MovePlanning
         return IsMoveThrottled(shard, kind, sourceId) ? RecordThrottledMove(shard) : null;
     }
 
-    // Returns a worker whose recent change of location or size may be the cause of the move; 0 for none. The move then
-    // waits, because the change may be a mistake. Only the source matters for a placement rule, but the spread over
-    // zones and racks depends on all replicas.
-    private ulong FindChangedReplica(Shard shard, MoveKind kind, ulong sourceId) => kind switch
+    private ulong? FindChangedReplica(Shard shard, MoveKind kind, ulong sourceId)
     {
-        MoveKind.Rule => shard.Replicas.FirstOrDefault(id => id == sourceId && HasJustChanged(id)),
-        MoveKind.Rebalance => shard.Replicas.FirstOrDefault(HasJustChanged),
-        _ => 0,
-    };
+        foreach (var id in shard.Replicas)
+        {
+            var mayHaveCausedMove = kind switch
+            {
+                MoveKind.Rule => id == sourceId,
+                MoveKind.Rebalance => true, // The spread over zones and racks depends on all replicas.
+                _ => false,
+            };
+            if (mayHaveCausedMove && WorkerChange.HoldsMoves(Snapshot, Snapshot.Workers[id]))
+            {
+                return id;
+            }
+        }
 
-    private bool HasJustChanged(ulong workerId) => WorkerChange.HoldsMoves(Snapshot, Snapshot.Workers[workerId]);
+        return null;
+    }
 
-    private CandidatePool GetPool(MatchingWorkers workers)
+    private CandidatePool GetOrCreatePool(MatchingWorkers workers)
     {
         foreach (var cached in pools)
         {
@@ -324,12 +366,13 @@ internal sealed class MovePlanning
             }
         }
 
-        pools.Add((workers, new CandidatePool(
+        var pool = new CandidatePool(
             workers.EligibleWorkers,
             Context.InFlight.GetProjectedReplicaCount,
             Context.GetCapacity,
-            Context.State.FeatureLevel)));
-        return pools[^1].Pool;
+            Context.State.FeatureLevel);
+        pools.Add((workers, pool));
+        return pool;
     }
 
     private Wait RecordThrottledMove(Shard shard)
@@ -340,7 +383,8 @@ internal sealed class MovePlanning
 
     private void RecordMove(Shard shard, MoveKind kind, ulong sourceId, ulong targetId, CodedMessage reason)
     {
-        Moves.Add(new MoveStart(shard.Id, kind, sourceId, targetId, shard.Epoch, reason.ToFeatureLevel(Snapshot.FeatureLevel)));
+        var storedReason = reason.ToFeatureLevel(Snapshot.FeatureLevel);
+        Moves.Add(new MoveStart(shard.Id, kind, sourceId, targetId, shard.Epoch, storedReason));
         plannedShardIds.Add(shard.Id);
         Context.InFlight.Add(shard, kind, sourceId, targetId);
         Budget.CountMove();

@@ -27,8 +27,10 @@ internal static class RebalancePlanner
 
         Candidate? throttledDonor = null;
         var donors = new SortedSet<Candidate>(planning.Pool.All, LoadComparer.Instance);
-        while (donors.Max is { } donor && !planning.IsBalancingLimitReached)
+        while (donors.Count > 0 && !planning.IsBalancingLimitReached)
         {
+            var donor = donors.Max!;
+
             // Once a donor is throttled, less loaded donors wait too. Moving one of their replicas now could cause an
             // unnecessary move later.
             var isHeavierDonorWaiting = throttledDonor is not null && throttledDonor.CompareLoad(donor) > 0;
@@ -50,16 +52,10 @@ internal static class RebalancePlanner
                 continue;
             }
 
-            var isThrottled = false;
-            if (FindMove(planning, donor, ref isThrottled) is var (shard, target))
+            if (FindMove(planning, donor, out var isThrottled) is { } move)
             {
-                // The target may come from its collection's own pool, so look it up in the pool of all workers. The
-                // move changes the target's load, so the target must leave the sorted set until the move is added.
-                target = planning.Pool.Find(target.Id)!;
-                donors.Remove(target);
-                planning.Add(shard, MoveKind.Rebalance, donor.Id, target, MessageCode.PlanManyReplicas.With(donor.Id, donor.Load));
+                AddMove(planning, donors, move.Shard, donor, move.Target.Id);
                 donors.Add(donor);
-                donors.Add(target);
             }
             else if (isThrottled)
             {
@@ -72,101 +68,52 @@ internal static class RebalancePlanner
     // would needlessly try to move every shard of every other worker to it.
     private static Candidate? FindLeastLoadedReceiver(MovePlanning planning, SortedSet<Candidate> candidates)
     {
-        return CanReceive(planning.Pool.LeastLoaded) ? planning.Pool.LeastLoaded : candidates.FirstOrDefault(CanReceive);
+        if (CanReceive(planning, planning.Pool.LeastLoaded))
+        {
+            return planning.Pool.LeastLoaded;
+        }
 
-        bool CanReceive(Candidate candidate) =>
-            !candidate.Worker.IsUnstableAt(planning.Snapshot.ClockUnixMs) && !DiskSpaceDecider.IsTooFullToBalance(planning.Context, candidate.Worker);
+        return candidates.FirstOrDefault(candidate => CanReceive(planning, candidate));
     }
 
-    // Prefers a shard that will still have a spare worker after the move, even if that means waiting. As a second
-    // criterion, prefers a shard whose leader is not the donor, because moving a follower avoids an election.
-    private static (Shard Shard, Candidate Target)? FindMove(MovePlanning planning, Candidate donor, ref bool isThrottled)
+    private static bool CanReceive(MovePlanning planning, Candidate candidate) =>
+        !candidate.Worker.IsUnstableAt(planning.Snapshot.ClockUnixMs)
+        && !DiskSpaceDecider.IsTooFullToBalance(planning.Context, candidate.Worker);
+
+    private static (Shard Shard, Candidate Target)? FindMove(
+        MovePlanning planning, Candidate donor, out bool isThrottled)
     {
-        if (!planning.ShouldTry(donor.Id) || !donor.Worker.Shards.Any(planning.CanCopySafely))
+        var isWorthSearching = planning.ShouldTry(donor.Id) && donor.Worker.Shards.Any(planning.CanCopySafely);
+        if (!isWorthSearching)
         {
+            isThrottled = false;
             return null;
         }
 
-        if (planning.Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread)
+        if (planning.Snapshot.FeatureLevel < FeatureLevels.CollectionSpread)
         {
-            var search = new BalancingSearch(planning, donor, evensTotals: true);
-            var best = search.Find(donor.Worker.Shards.Select(id => planning.Snapshot.Shards[id]));
-            isThrottled = search.IsThrottled;
-            return best;
+            var firstMoveSearch = new FirstMoveSearch(planning, donor);
+            var firstMove = firstMoveSearch.Find();
+            isThrottled = firstMoveSearch.IsThrottled;
+            return firstMove;
         }
 
-        // Lower feature levels take the first possible move, in the order of the two preferences.
-        foreach (var keepsSpareWorker in (ReadOnlySpan<bool>)[true, false])
-        {
-            var move = FindMove(planning, donor, keepsSpareWorker, isDonorLeader: false, ref isThrottled)
-                ?? FindMove(planning, donor, keepsSpareWorker, isDonorLeader: true, ref isThrottled);
-            if (move is not null || isThrottled)
-            {
-                return move;
-            }
-        }
-
-        return null;
+        var search = new BalancingSearch(planning, donor, evensTotals: true);
+        var bestMove = search.Find(donor.Worker.Shards.Select(id => planning.Snapshot.Shards[id]));
+        isThrottled = search.IsThrottled;
+        return bestMove;
     }
 
-    private static (Shard Shard, Candidate Target)? FindMove(
-        MovePlanning planning, Candidate donor, bool keepsSpareWorker, bool isDonorLeader, ref bool isThrottled)
+    private static void AddMove(
+        MovePlanning planning, SortedSet<Candidate> donors, Shard shard, Candidate donor, ulong targetId)
     {
-        foreach (var id in donor.Worker.Shards)
-        {
-            var shard = planning.Snapshot.Shards[id];
-            var leadsShard = shard.LeaderId == donor.Id;
-            var hasWantedRole = leadsShard == isDonorLeader && shard.Replicas.Contains(donor.Id);
-            if (!hasWantedRole || !MoveStartRule.IsIntact(planning.Snapshot, shard))
-            {
-                continue;
-            }
+        // The search may have used the collection's own pool, but the set holds candidates of the pool of all workers.
+        var target = planning.Pool.Find(targetId)!;
+        var reason = MessageCode.PlanManyReplicas.With(donor.Id, donor.Load);
 
-            // The move itself uses up one spare worker as its target.
-            var wouldKeepSpare = SpareWorkerDecider.CountSpareWorkers(planning.Context, shard) >= 2;
-            if (wouldKeepSpare != keepsSpareWorker || !planning.CanCopySafely(id))
-            {
-                continue;
-            }
-
-            if (planning.HasPendingMove(shard) || planning.IsMoveThrottled(shard, MoveKind.Rebalance, donor.Id))
-            {
-                isThrottled = true;
-            }
-            else if (planning.CanPlanMove(shard) && FindTarget(planning, shard, donor, ref isThrottled) is { } target)
-            {
-                return (shard, target);
-            }
-        }
-
-        return null;
-    }
-
-    private static Candidate? FindTarget(MovePlanning planning, Shard shard, Candidate donor, ref bool isThrottled)
-    {
-        // During the search, CanReceive stores here the first target that only a limit on moves rules out.
-        Candidate? throttledTarget = null;
-        var target = planning.Targets.FindForBalancing(shard, donor, mustBeLighter: true, CanReceive);
-
-        // Wait for the best target instead of using a worse target now.
-        var shouldWait = throttledTarget is not null && (target is null || throttledTarget.CompareLoad(target) < 0);
-        isThrottled |= shouldWait;
-        return shouldWait ? null : target;
-
-        bool CanReceive(Candidate candidate)
-        {
-            if (!donor.CanOffloadTo(candidate))
-            {
-                return false;
-            }
-
-            var verdict = planning.Evaluate(candidate.Worker, shard, MoveKind.Rebalance, donor.Id);
-            if (verdict == Verdict.Throttle)
-            {
-                throttledTarget ??= candidate;
-            }
-
-            return verdict == Verdict.Yes;
-        }
+        // The set is sorted by load, so the target must be out of the set while the move changes its load.
+        donors.Remove(target);
+        planning.Add(shard, MoveKind.Rebalance, donor.Id, target, reason);
+        donors.Add(target);
     }
 }

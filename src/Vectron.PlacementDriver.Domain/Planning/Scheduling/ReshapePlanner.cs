@@ -19,6 +19,8 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// </remarks>
 public static class ReshapePlanner
 {
+    private const long BytesPerMebibyte = 1024 * 1024;
+
     /// <summary>Plans the splits and merges that may start now.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="loads">The loads of the shards in that state.</param>
@@ -26,13 +28,17 @@ public static class ReshapePlanner
     public static ImmutableArray<ReshapeStart> Plan(PlacementSnapshot snapshot, LoadMap loads)
     {
         var context = new PlacementContext(snapshot);
-        var freeSlots = snapshot.Settings.MaxReshapes - snapshot.Reshapes.Count;
-        return [.. FindNeededReshapes(snapshot, loads).Where(start => ReshapeRule.FindObstacle(context, start) is null).Take(Math.Max(freeSlots, 0))
-            .Select(start => start with { Reason = start.Reason.ToFeatureLevel(snapshot.FeatureLevel) })];
+        var freeSlots = Math.Max(snapshot.Settings.MaxReshapes - snapshot.Reshapes.Count, 0);
+        var starts = FindNeededReshapes(snapshot, loads)
+            .Where(start => ReshapeRule.FindObstacle(context, start) is null)
+            .Take(freeSlots)
+            .Select(start => start with { Reason = start.Reason.ToFeatureLevel(snapshot.FeatureLevel) });
+        return [.. starts];
     }
 
     /// <summary>Finds the most urgent split or merge that is blocked, and the reason; null when there is none.</summary>
-    public static (ReshapeStart Start, CodedMessage Obstacle)? FindBlockedReshape(PlacementSnapshot snapshot, LoadMap loads)
+    public static (ReshapeStart Start, CodedMessage Obstacle)? FindBlockedReshape(
+        PlacementSnapshot snapshot, LoadMap loads)
     {
         var context = new PlacementContext(snapshot);
         foreach (var start in FindNeededReshapes(snapshot, loads))
@@ -48,16 +54,25 @@ public static class ReshapePlanner
 
     private static List<ReshapeStart> FindNeededReshapes(PlacementSnapshot snapshot, LoadMap loads)
     {
+        if (!loads.HasAnyReports)
+        {
+            return [];
+        }
+
         var settings = snapshot.Settings;
         var reshapes = new List<ReshapeStart>();
-        if (loads.HasAnyReports && settings.HasSplitLimit && snapshot.MaySchedule(SchedulingKind.Split))
+        if (settings.HasSplitLimit && snapshot.MaySchedule(SchedulingKind.Split))
         {
             reshapes.AddRange(FindSplits(loads, settings));
         }
 
-        if (loads.HasAnyReports && settings.MergeVectors > 0 && snapshot.MaySchedule(SchedulingKind.Merge))
+        var isMergingEnabled = settings.MergeVectors > 0;
+        if (isMergingEnabled && snapshot.MaySchedule(SchedulingKind.Merge))
         {
-            reshapes.AddRange(snapshot.Collections.Values.SelectMany(collection => FindMerges(snapshot, loads, collection)));
+            foreach (var collection in snapshot.Collections.Values)
+            {
+                reshapes.AddRange(FindMerges(snapshot, loads, collection));
+            }
         }
 
         return reshapes;
@@ -68,75 +83,99 @@ public static class ReshapePlanner
         var shardsToSplit = new List<(Shard Shard, long Vectors, CodedMessage Reason)>();
         foreach (var shard in loads.Shards)
         {
-            if (FindExceededLimit(loads, settings, shard.Id, limitDivisor: 1) is { } reason)
+            var load = GetLoad(loads, shard);
+            if (FindExceededSplitLimit(settings, shard.Id, load, limitDivisor: 1) is { } reason)
             {
-                shardsToSplit.Add((shard, loads.GetVectorCount(shard.Id), reason));
+                shardsToSplit.Add((shard, load.Vectors, reason));
             }
         }
 
-        return shardsToSplit.OrderByDescending(entry => entry.Vectors).ThenBy(entry => entry.Shard.Id).Select(entry => new ReshapeStart(
-            ReshapeKind.Split, [entry.Shard.Id], [entry.Shard.Epoch], HostsOfId: entry.Shard.Id, entry.Reason));
+        return shardsToSplit
+            .OrderByDescending(entry => entry.Vectors)
+            .ThenBy(entry => entry.Shard.Id)
+            .Select(entry => CreateSplit(entry.Shard, entry.Reason));
     }
+
+    private static ReshapeStart CreateSplit(Shard shard, CodedMessage reason) =>
+        new(ReshapeKind.Split, [shard.Id], [shard.Epoch], HostsOfId: shard.Id, reason);
 
     private static IEnumerable<ReshapeStart> FindMerges(
         PlacementSnapshot snapshot, LoadMap loads, Collections.Collection collection)
     {
+        var settings = snapshot.Settings;
         var ids = collection.Routes.ShardIds;
-        var minShards = collection.ChosenShards ?? snapshot.Settings.ShardsPerCollection;
-        var mergesLeft = ids.Length - minShards;
-        for (var i = 0; i + 1 < ids.Length && mergesLeft > 0; i++)
+        var minShards = collection.ChosenShards ?? settings.ShardsPerCollection;
+        var remainingMerges = ids.Length - minShards;
+        for (var i = 0; i + 1 < ids.Length && remainingMerges > 0; i++)
         {
             if (!loads.HasReportFor(ids[i]) || !loads.HasReportFor(ids[i + 1]))
             {
                 continue;
             }
 
-            var (left, right) = (snapshot.Shards[ids[i]], snapshot.Shards[ids[i + 1]]);
-            var combinedVectors = loads.GetVectorCount(left.Id) + loads.GetVectorCount(right.Id);
-            if (combinedVectors <= snapshot.Settings.MergeVectors && FindLimitExceededByMerge(loads, snapshot.Settings, left, right) is null)
+            var left = snapshot.Shards[ids[i]];
+            var right = snapshot.Shards[ids[i + 1]];
+            var mergedVectors = loads.GetVectorCount(left.Id) + loads.GetVectorCount(right.Id);
+            if (mergedVectors > settings.MergeVectors || WouldExceedHalfOfSplitLimit(loads, settings, left, right))
             {
-                var largerShard = loads.GetVectorCount(left.Id) >= loads.GetVectorCount(right.Id) ? left : right;
-                yield return new ReshapeStart(
-                    ReshapeKind.Merge,
-                    [left.Id, right.Id],
-                    [left.Epoch, right.Epoch],
-                    HostsOfId: largerShard.Id,
-                    MessageCode.PlanMerge.With(left.Id, right.Id, combinedVectors, snapshot.Settings.MergeVectors, collection.Name, ids.Length, minShards));
-
-                // Skip the right shard, because a shard can be part of only one merge.
-                i++;
-                mergesLeft--;
+                continue;
             }
+
+            var reason = MessageCode.PlanMerge.With(
+                left.Id, right.Id, mergedVectors, settings.MergeVectors, collection.Name, ids.Length, minShards);
+            yield return CreateMerge(loads, left, right, reason);
+            remainingMerges--;
+
+            // Skip the right shard, because a shard can be part of only one merge.
+            i++;
         }
     }
 
-    private static CodedMessage? FindLimitExceededByMerge(LoadMap loads, ClusterSettings settings, Shard left, Shard right) => FindExceededLimit(
-        settings,
-        left.Id,
-        loads.GetVectorCount(left.Id) + loads.GetVectorCount(right.Id),
-        loads.GetBytes(left.Id) + loads.GetBytes(right.Id),
-        loads.GetMilliQueryRate(left.Id) + loads.GetMilliQueryRate(right.Id),
-        limitDivisor: 2);
-
-    private static CodedMessage? FindExceededLimit(LoadMap loads, ClusterSettings settings, ulong shardId, int limitDivisor) => FindExceededLimit(
-        settings, shardId, loads.GetVectorCount(shardId), loads.GetBytes(shardId), loads.GetMilliQueryRate(shardId), limitDivisor);
-
-    // Finds a split limit that the load exceeds. Each limit is first divided by the divisor.
-    private static CodedMessage? FindExceededLimit(
-        ClusterSettings settings, ulong shardId, long vectors, long bytes, long milliQueryRate, int limitDivisor)
+    private static bool WouldExceedHalfOfSplitLimit(LoadMap loads, ClusterSettings settings, Shard left, Shard right)
     {
-        if (settings.SplitVectors > 0 && vectors > settings.SplitVectors / limitDivisor)
+        var mergedLoad = GetLoad(loads, left).Plus(GetLoad(loads, right));
+        return FindExceededSplitLimit(settings, left.Id, mergedLoad, limitDivisor: 2) is not null;
+    }
+
+    private static ReshapeStart CreateMerge(LoadMap loads, Shard left, Shard right, CodedMessage reason)
+    {
+        var larger = loads.GetVectorCount(left.Id) >= loads.GetVectorCount(right.Id) ? left : right;
+        return new(ReshapeKind.Merge, [left.Id, right.Id], [left.Epoch, right.Epoch], HostsOfId: larger.Id, reason);
+    }
+
+    // Each limit is first divided by the divisor. A limit of 0 is switched off.
+    private static CodedMessage? FindExceededSplitLimit(
+        ClusterSettings settings, ulong shardId, Load load, int limitDivisor)
+    {
+        var maxVectors = settings.SplitVectors;
+        if (maxVectors > 0 && load.Vectors > maxVectors / limitDivisor)
         {
-            return MessageCode.PlanSplitByVectors.With(shardId, vectors, settings.SplitVectors);
+            return MessageCode.PlanSplitByVectors.With(shardId, load.Vectors, maxVectors);
         }
 
-        if (settings.SplitMebibytes > 0 && bytes > (settings.SplitMebibytes << 20) / limitDivisor)
+        var maxBytes = settings.SplitMebibytes * BytesPerMebibyte;
+        if (maxBytes > 0 && load.Bytes > maxBytes / limitDivisor)
         {
-            return MessageCode.PlanSplitByBytes.With(shardId, Wording.FormatBytes(bytes), Wording.FormatBytes(settings.SplitMebibytes << 20));
+            var size = Wording.FormatBytes(load.Bytes);
+            return MessageCode.PlanSplitByBytes.With(shardId, size, Wording.FormatBytes(maxBytes));
         }
 
-        return settings.SplitQueriesPerSecond > 0 && milliQueryRate > settings.SplitQueriesPerSecond * 1_000 / limitDivisor
-            ? MessageCode.PlanSplitByQueries.With(shardId, Wording.FormatQueryRate(milliQueryRate), settings.SplitQueriesPerSecond)
-            : null;
+        var maxMilliQueryRate = settings.SplitQueriesPerSecond * 1_000;
+        if (maxMilliQueryRate > 0 && load.MilliQueryRate > maxMilliQueryRate / limitDivisor)
+        {
+            var queryRate = Wording.FormatQueryRate(load.MilliQueryRate);
+            return MessageCode.PlanSplitByQueries.With(shardId, queryRate, settings.SplitQueriesPerSecond);
+        }
+
+        return null;
+    }
+
+    private static Load GetLoad(LoadMap loads, Shard shard) =>
+        new(loads.GetVectorCount(shard.Id), loads.GetBytes(shard.Id), loads.GetMilliQueryRate(shard.Id));
+
+    private readonly record struct Load(long Vectors, long Bytes, long MilliQueryRate)
+    {
+        public Load Plus(Load other) =>
+            new(Vectors + other.Vectors, Bytes + other.Bytes, MilliQueryRate + other.MilliQueryRate);
     }
 }

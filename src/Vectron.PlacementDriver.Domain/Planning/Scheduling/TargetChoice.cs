@@ -16,25 +16,30 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <param name="kind">The kind of move.</param>
 /// <param name="sourceId">The worker whose replica is replaced; 0 for none.</param>
 /// <param name="neighbourLimit">The target must have fewer neighbours than this; null for no limit.</param>
-internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind kind, ulong sourceId, (int InZone, int InRack)? neighbourLimit)
+internal sealed class TargetChoice(
+    MovePlanning planning, Shard shard, MoveKind kind, ulong sourceId, (int InZone, int InRack)? neighbourLimit)
 {
     private readonly PlacementSnapshot snapshot = planning.Snapshot;
 
     // Whether the worker of a remaining replica has just changed its location or size.
     private readonly bool hasChangedReplica =
-        shard.Replicas.Any(id => id != sourceId && planning.Snapshot.FindWorker(id) is { } worker && WorkerChange.HoldsMoves(planning.Snapshot, worker));
+        shard.Replicas.Any(id => id != sourceId && HasJustChanged(planning.Snapshot, id));
 
     /// <summary>Whether a limit on concurrent moves is the reason why no target was chosen.</summary>
     public bool IsThrottled { get; private set; }
 
     /// <summary>
-    /// A worker that could be the target if it had not just changed its location or size; 0 for none. See
-    /// <see cref="WorkerChange"/>.
+    /// A worker that could be the target if it had not just changed its location or size; null for none. See
+    /// <see cref="WorkerChange"/>. <see cref="Evaluate"/> sets this when it rejects such a worker.
     /// </summary>
-    public ulong HeldWorkerId { get; private set; }
+    public ulong? HeldWorkerId { get; private set; }
 
     /// <summary>Returns the target; null if the move must wait.</summary>
-    public Candidate? Choose() => snapshot.FeatureLevel >= FeatureLevels.RepairsFirst ? ChooseBySpread() : ChooseFirstFree();
+    public Candidate? Choose() =>
+        snapshot.FeatureLevel >= FeatureLevels.RepairsFirst ? ChooseBySpread() : ChooseFirstFree();
+
+    private static bool HasJustChanged(PlacementSnapshot state, ulong workerId) =>
+        state.FindWorker(workerId) is { } worker && WorkerChange.HoldsMoves(state, worker);
 
     // Chooses the target with the fewest neighbours. Ties go to a reliable worker (see ShouldAvoid), then to a worker
     // that is free to start a move, then to the worker furthest below its share of the collection, and then to the
@@ -49,52 +54,32 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
         var neighbours = CountNeighbours(target);
         if (ShouldAvoid(target))
         {
-            target = Find(IsReliableAndAsGood, neighbours) ?? target;
+            target = FindReliable(neighbours) ?? target;
         }
 
-        var isAvoided = ShouldAvoid(target);
-        var free = Evaluate(target) == Verdict.Yes ? target : Find(IsFreeAndAsGood, neighbours);
+        var needsReliable = !ShouldAvoid(target);
+        bool IsAcceptable(Candidate other) => IsFreeAndAsGood(other, neighbours, needsReliable);
+
+        var isTargetFree = Evaluate(target) == Verdict.Yes;
+        var free = isTargetFree ? target : Find(IsAcceptable, neighbours);
         if (free is null)
         {
-            // All targets with the best spread are busy, so the move normally waits. But a shard that lacks a replica
-            // does not wait for a slow worker, because a missing replica is worse than a crowded zone.
             IsThrottled = true;
-            var isReplicaMissing = kind is MoveKind.Repair or MoveKind.FillUp;
-            var cannotWait = isReplicaMissing && planning.Context.InFlight.IsSlowTarget(target.Id);
-            return cannotWait ? Find(other => !ShouldAvoid(other) && Evaluate(other) == Verdict.Yes) : null;
+            return FindWorseSpreadIfUrgent(busyTarget: target);
         }
 
-        if (!planning.SpreadsCollections)
-        {
-            return free;
-        }
-
-        var spread = planning.Health.GetSpread(shard.Collection);
-
-        // With equal capacities, a reliable worker that holds nothing of the collection needs no further search.
-        var isBest = !isAvoided && spread.GetCount(free.Id) == 0 && planning.GetPool(shard).HasUniformCapacity;
-        return isBest ? free : planning.Targets.Improve(shard, sourceId, free, GetRank, IsFreeAndAsGood);
-
-        (int Excess, UInt128 Load) GetRank(Candidate other) => (spread.GetExcess(other.Id), other.RelativeLoad);
-
-        bool IsSpreadAsWell(Candidate other) => CountNeighbours(other).CompareTo(neighbours) <= 0;
-
-        bool IsAsReliable(Candidate other) => isAvoided || !ShouldAvoid(other);
-
-        bool IsReliableAndAsGood(Candidate other) =>
-            !ShouldAvoid(other) && IsSpreadAsWell(other) && Evaluate(other) != Verdict.No;
-
-        bool IsFreeAndAsGood(Candidate other) =>
-            !planning.IsMoveThrottled(shard, kind, sourceId, other.Worker)
-            && IsAsReliable(other)
-            && IsSpreadAsWell(other)
-            && Evaluate(other) == Verdict.Yes;
+        return planning.SpreadsCollections ? PreferLowestExcess(free, needsReliable, IsAcceptable) : free;
     }
 
     private Candidate? FindBestSpread()
     {
         var target = Find(candidate => Evaluate(candidate) != Verdict.No);
-        while (target is not null && FindHiddenBetterTarget(target) is { } better)
+        if (target is null)
+        {
+            return null;
+        }
+
+        while (FindHiddenBetterTarget(target) is { } better)
         {
             target = better;
         }
@@ -121,53 +106,128 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
         return Find(other => CountNeighbours(other).CompareTo(neighbours) < 0 && Evaluate(other) != Verdict.No);
     }
 
+    private Candidate? FindReliable((int InZone, int InRack) neighbours)
+    {
+        bool CanReceive(Candidate other) => IsReliableAndAsGood(other, neighbours) && Evaluate(other) != Verdict.No;
+
+        return Find(CanReceive, neighbours);
+    }
+
+    private bool IsFreeAndAsGood(Candidate candidate, (int InZone, int InRack) neighbours, bool needsReliable)
+    {
+        if (planning.IsMoveThrottled(shard, kind, sourceId, candidate.Worker))
+        {
+            return false;
+        }
+
+        if (needsReliable && ShouldAvoid(candidate))
+        {
+            return false;
+        }
+
+        return HasAtMostNeighbours(candidate, neighbours) && Evaluate(candidate) == Verdict.Yes;
+    }
+
+    // If all targets with the best spread are busy, the move normally waits. But a shard that lacks a replica does not
+    // wait for a slow worker, because a missing replica is worse than a crowded zone.
+    private Candidate? FindWorseSpreadIfUrgent(Candidate busyTarget)
+    {
+        var isReplicaMissing = kind is MoveKind.Repair or MoveKind.FillUp;
+        if (isReplicaMissing && planning.Context.InFlight.IsSlowTarget(busyTarget.Id))
+        {
+            return Find(other => !ShouldAvoid(other) && Evaluate(other) == Verdict.Yes);
+        }
+
+        return null;
+    }
+
+    private Candidate PreferLowestExcess(Candidate target, bool isReliable, Func<Candidate, bool> isAcceptable)
+    {
+        // With equal capacities, a reliable worker that holds nothing of the collection needs no further search.
+        var spread = planning.Health.GetSpread(shard.Collection);
+        if (isReliable && spread.GetCount(target.Id) == 0 && planning.GetPool(shard).HasUniformCapacity)
+        {
+            return target;
+        }
+
+        (int Excess, UInt128 Load) GetRank(Candidate other) => (spread.GetExcess(other.Id), other.RelativeLoad);
+
+        return planning.Targets.Improve(shard, sourceId, target, GetRank, isAcceptable);
+    }
+
     // The choice below FeatureLevels.RepairsFirst: the first worker that is free to start a move.
     private Candidate? ChooseFirstFree()
     {
-        var target = Find(IsFree);
+        var target = FindFreeAndUpdateThrottled(filter: _ => true);
         if (target is null || !ShouldAvoid(target))
         {
             return target;
         }
 
         var neighbours = CountNeighbours(target);
-
-        // Look for a reliable alternative. IsFree sets IsThrottled if an alternative is busy, and the move then waits.
-        IsThrottled = false;
-        if (Find(IsAlternative) is { } alternative)
+        var reliable = FindFreeAndUpdateThrottled(other => IsReliableAndAsGood(other, neighbours));
+        if (reliable is not null)
         {
-            return alternative;
+            return reliable;
         }
 
+        // If a reliable worker is only busy, the move waits for that worker.
         return IsThrottled ? null : target;
-
-        bool IsAlternative(Candidate other) =>
-            !ShouldAvoid(other) && CountNeighbours(other).CompareTo(neighbours) <= 0 && IsFree(other);
-
-        bool IsFree(Candidate candidate)
-        {
-            var verdict = Evaluate(candidate);
-            IsThrottled |= verdict == Verdict.Throttle;
-            return verdict == Verdict.Yes;
-        }
     }
 
-    // A worker that failed to start one shard or is slow with it will probably do the same again.
+    private Candidate? FindFreeAndUpdateThrottled(Func<Candidate, bool> filter)
+    {
+        IsThrottled = false;
+        return Find(candidate =>
+        {
+            if (!filter(candidate))
+            {
+                return false;
+            }
+
+            var verdict = Evaluate(candidate);
+            if (verdict == Verdict.Throttle)
+            {
+                IsThrottled = true;
+            }
+
+            return verdict == Verdict.Yes;
+        });
+    }
+
+    private bool IsReliableAndAsGood(Candidate candidate, (int InZone, int InRack) neighbours) =>
+        !ShouldAvoid(candidate) && HasAtMostNeighbours(candidate, neighbours);
+
+    private bool HasAtMostNeighbours(Candidate candidate, (int InZone, int InRack) neighbours) =>
+        CountNeighbours(candidate).CompareTo(neighbours) <= 0;
+
+    // A worker is unreliable if it failed to start a shard, is slow with one, or has just changed its location or size.
     private bool ShouldAvoid(Candidate candidate) => FailedStartDecider.ShouldAvoid(snapshot, candidate.Worker)
         || planning.Context.InFlight.IsSlowTarget(candidate.Id)
         || WorkerChange.HoldsMoves(snapshot, candidate.Worker);
 
-    // A location that has only just changed may be wrong, so the former one counts.
-    private (int InZone, int InRack) CountNeighbours(Candidate candidate) =>
-        Topology.CountNeighbours(snapshot, shard, WorkerChange.GetSettledLocation(snapshot, candidate.Worker), sourceId, usesSettledLocations: hasChangedReplica);
+    private (int InZone, int InRack) CountNeighbours(Candidate candidate)
+    {
+        // A location that has only just changed may be wrong, so the former location counts.
+        var location = WorkerChange.GetSettledLocation(snapshot, candidate.Worker);
+        return Topology.CountNeighbours(snapshot, shard, location, sourceId, usesSettledLocations: hasChangedReplica);
+    }
 
     private Verdict Evaluate(Candidate candidate)
     {
-        var verdict = Topology.IsBelowNeighbourLimit(snapshot, shard, candidate.Worker.Location, sourceId, neighbourLimit)
-            ? planning.Evaluate(candidate.Worker, shard, kind, sourceId)
-            : Verdict.No;
+        if (!Topology.IsBelowNeighbourLimit(snapshot, shard, candidate.Worker.Location, sourceId, neighbourLimit))
+        {
+            return Verdict.No;
+        }
+
+        var verdict = planning.Evaluate(candidate.Worker, shard, kind, sourceId);
+        if (verdict == Verdict.No)
+        {
+            return Verdict.No;
+        }
+
         var canWait = kind is MoveKind.Rule or MoveKind.Rebalance;
-        if (verdict != Verdict.No && canWait && WorkerChange.HoldsMoves(snapshot, candidate.Worker))
+        if (canWait && WorkerChange.HoldsMoves(snapshot, candidate.Worker))
         {
             HeldWorkerId = candidate.Id;
             return Verdict.No;
@@ -180,18 +240,30 @@ internal sealed class TargetChoice(MovePlanning planning, Shard shard, MoveKind 
     // compare the neighbours itself.
     private Candidate? Find(Func<Candidate, bool> canReceive, (int InZone, int InRack)? neighboursToMatch = null)
     {
-        // Search only zones without another replica in two cases. The limit (1, 0) is exclusive, so it allows no
-        // neighbour in the zone. To match (0, 0), a target must have no neighbours either.
-        var needsOwnZone = neighbourLimit is (InZone: 1, InRack: 0);
-        var competesWithOwnZone = neighboursToMatch is (InZone: 0, InRack: 0) && !hasChangedReplica;
-        var minSeparation = needsOwnZone || competesWithOwnZone ? Separation.Zone : Separation.Worker;
-        return planning.Targets.Find(
-            shard,
-            kind,
-            sourceId,
-            neighbourLimit,
-            canReceive,
-            search: isAcceptable => planning.GetPool(shard).FindBest(
-                planning.Targets.GetOtherReplicaLocations(shard, sourceId), minSeparation, donor: null, isAcceptable));
+        var minSeparation = NeedsOwnZone(neighboursToMatch) ? Separation.Zone : Separation.Worker;
+        return planning.Targets.Find(shard, kind, sourceId, neighbourLimit, canReceive, search: isAcceptable =>
+        {
+            var pool = planning.GetPool(shard);
+            var others = planning.Targets.GetOtherReplicaLocations(shard, sourceId);
+            return pool.FindBest(others, minSeparation, donor: null, isAcceptable);
+        });
+    }
+
+    // Whether the search can skip the zones that hold another replica of the shard.
+    private bool NeedsOwnZone((int InZone, int InRack)? neighboursToMatch)
+    {
+        // The limit is exclusive, so this limit allows no neighbour in the zone.
+        if (neighbourLimit is (InZone: 1, InRack: 0))
+        {
+            return true;
+        }
+
+        // The pool would skip a changed replica's new zone, although the replica still counts in its former zone.
+        if (hasChangedReplica)
+        {
+            return false;
+        }
+
+        return neighboursToMatch is (InZone: 0, InRack: 0);
     }
 }

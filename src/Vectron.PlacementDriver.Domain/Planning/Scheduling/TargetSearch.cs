@@ -17,6 +17,7 @@ internal sealed class TargetSearch(MovePlanning planning)
     private const int RejectionsBeforeSampling = 30_000;
     private const int SampleSize = 4;
 
+    // The workers that full searches have rejected during this plan. The count stops once sampling begins.
     private int rejectionCount;
 
     private bool IsSampling => rejectionCount >= RejectionsBeforeSampling;
@@ -69,8 +70,11 @@ internal sealed class TargetSearch(MovePlanning planning)
         where TRank : IComparable<TRank>
     {
         var others = GetOtherReplicaLocations(shard, sourceId);
-        var (best, bestRank) = (target, getRank(target));
-        var hasOwnZone = !others.Exists(other => other.Rack.Zone == target.Rack.Zone);
+        var best = target;
+        var bestRank = getRank(target);
+
+        // If the target is alone in its zone, the zones of the other replicas need not be sampled.
+        var hasOwnZone = others.TrueForAll(other => other.Rack.Zone != target.Rack.Zone);
         foreach (var candidate in planning.GetPool(shard).Sample(others, skipsTheirZones: hasOwnZone))
         {
             var rank = getRank(candidate);
@@ -88,12 +92,15 @@ internal sealed class TargetSearch(MovePlanning planning)
     /// <param name="donor">The worker whose replica leaves.</param>
     /// <param name="mustBeLighter">Whether the move must even out the loads of donor and target.</param>
     /// <param name="canReceive">Whether a worker is acceptable.</param>
-    public Candidate? FindForBalancing(Shard shard, Candidate donor, bool mustBeLighter, Func<Candidate, bool> canReceive) =>
-        Find(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, canReceive, isAcceptable =>
+    public Candidate? FindForBalancing(
+        Shard shard, Candidate donor, bool mustBeLighter, Func<Candidate, bool> canReceive) =>
+        Find(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, canReceive, search: isAcceptable =>
         {
-            var (pool, others) = (planning.GetPool(shard), GetOtherReplicaLocations(shard, donor.Id));
+            var pool = planning.GetPool(shard);
+            var others = GetOtherReplicaLocations(shard, donor.Id);
             var minSeparation = GetSeparation(pool.FindCandidateAtLocationOf(donor.Worker), others);
-            return pool.FindBest(others, minSeparation, mustBeLighter ? donor : null, isAcceptable);
+            var donorToCompareWith = mustBeLighter ? donor : null;
+            return pool.FindBest(others, minSeparation, donorToCompareWith, isAcceptable);
         });
 
     /// <summary>
@@ -105,7 +112,13 @@ internal sealed class TargetSearch(MovePlanning planning)
         var others = new List<Candidate>(shard.Replicas.Length);
         foreach (var id in shard.Replicas)
         {
-            if (id != sourceId && planning.GetPool(shard).FindCandidateAtLocationOf(planning.Snapshot.Workers[id]) is { } other)
+            if (id == sourceId)
+            {
+                continue;
+            }
+
+            // A replica in a zone without candidates is left out, because no target can be its neighbour.
+            if (planning.GetPool(shard).FindCandidateAtLocationOf(planning.Snapshot.Workers[id]) is { } other)
             {
                 others.Add(other);
             }
@@ -118,18 +131,25 @@ internal sealed class TargetSearch(MovePlanning planning)
     // worker.
     private static Separation GetSeparation(Candidate? replica, List<Candidate> others)
     {
-        var rack = replica?.Rack;
+        // The replica's zone has no candidates, so none of the listed locations is in that zone.
+        if (replica is null)
+        {
+            return Separation.Zone;
+        }
+
+        var rack = replica.Rack;
         if (others.Exists(other => other.Rack == rack))
         {
             return Separation.Worker;
         }
 
-        return others.Exists(other => other.Rack.Zone == rack?.Zone) ? Separation.Rack : Separation.Zone;
+        return others.Exists(other => other.Rack.Zone == rack.Zone) ? Separation.Rack : Separation.Zone;
     }
 
     private bool AcceptsAnySampledWorker(Shard shard, Topology eligibleWorkers, Func<Candidate, bool> isAcceptable)
     {
-        var sampleStart = (shard.Id + (ulong)(planning.Snapshot.ClockUnixMs / 1000)) * SampleSize;
+        var clockSeconds = (ulong)(planning.Snapshot.ClockUnixMs / 1000);
+        var sampleStart = (shard.Id + clockSeconds) * SampleSize;
         for (var i = 0u; i < Math.Min(SampleSize, eligibleWorkers.Count); i++)
         {
             planning.Budget.CountStep();

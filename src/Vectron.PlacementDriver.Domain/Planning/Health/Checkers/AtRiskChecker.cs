@@ -7,15 +7,26 @@ internal sealed class AtRiskChecker : ShardChecker
 {
     public override string Name => "shards-at-risk";
 
-    public override bool IsViolated(HealthContext context, in ShardTally tally) => tally.Majority > 1 && tally.LiveCount == tally.Majority;
+    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
+        tally.Majority > 1 && tally.LiveCount == tally.Majority;
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => null;
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Error,
         $"{Wording.FormatShards(shardIds, "loses its", "lose their")} majority if one more worker fails",
-        shardIds.All(id => context.Snapshot.Shards[id].ReplicationFactor == 2)
-            ? context.Advice.ForMoves(shardIds, "run 'vectron-pd placement set' to raise the replication factor to 3: "
-                + "a shard with two replicas needs both for a majority")
-            : "bring the missing workers back before you stop another");
+        GetAdvice(context, shardIds));
+
+    private static string GetAdvice(HealthContext context, IReadOnlyList<ulong> shardIds)
+    {
+        if (shardIds.All(id => context.Snapshot.Shards[id].ReplicationFactor == 2))
+        {
+            return context.Advice.ForMoves(
+                shardIds,
+                "run 'vectron-pd placement set' to raise the replication factor to 3: "
+                    + "a shard with two replicas needs both for a majority");
+        }
+
+        return "bring the missing workers back before you stop another";
+    }
 }

@@ -15,15 +15,16 @@ internal sealed class BasicWorkerChecker : ClusterChecker
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {
-        ulong[] workers =
-        [
-            .. context.Snapshot.Workers.Values.Where(worker => worker is { IsBasic: true, IsSearchOnly: false, IsRetired: false }).Select(worker => worker.Id),
-        ];
-        if (workers.Length > 0)
+        var workerIds = context.Snapshot.Workers.Values
+            .Where(worker => worker is { IsBasic: true, IsSearchOnly: false, IsRetired: false })
+            .Select(worker => worker.Id)
+            .ToArray();
+        if (workerIds.Length > 0)
         {
             yield return new Violation(
                 Severity.Warning,
-                $"repairs, drains and balancing are blocked for the shards on {Wording.FormatWorkers(workers)}: the heartbeats report only shard leaders, so membership changes cannot be verified",
+                $"repairs, drains and balancing are blocked for the shards on {Wording.FormatWorkers(workerIds)}: "
+                    + "the heartbeats report only shard leaders, so membership changes cannot be verified",
                 $"{ReplicaAdvice.BasicManual} for the settings that these workers need, "
                     + "or use workers that send running_shards, shard_membership and shard_progress");
         }

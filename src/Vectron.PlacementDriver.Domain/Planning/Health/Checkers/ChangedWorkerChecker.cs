@@ -13,20 +13,30 @@ internal sealed class ChangedWorkerChecker : WorkerChecker
 
     public override Violation? Check(HealthContext context, Worker worker)
     {
-        var (snapshot, holdsMoves) = (context.Snapshot, WorkerChange.HoldsMoves(context.Snapshot, worker));
+        var snapshot = context.Snapshot;
+        var holdsMoves = WorkerChange.HoldsMoves(snapshot, worker);
+
+        // A former location is reported until a day after the hold on moves has ended.
         var formerLocation = worker.LastChange?.FindReportedLocation(snapshot);
         if (formerLocation is null && !holdsMoves)
         {
             return null;
         }
 
-        var change = formerLocation is null ? "location or size" : $"location from {WorkerChange.Describe(formerLocation)} to {WorkerChange.Describe(worker.Location)}";
-        return new Violation(
+        var change = formerLocation is null
+            ? "location or size"
+            : $"location from {WorkerChange.Describe(formerLocation)} to {WorkerChange.Describe(worker.Location)}";
+        var violation = new Violation(
             Severity.Warning,
             $"{DescribeWorker(worker)} changed its {change}",
-            InvariantText.Of($"if that is a mistake, restart the worker with its former settings; 'vectron-pd history --worker {worker.Id}' shows them"))
+            "if that is a mistake, restart the worker with its former settings; "
+                + InvariantText.Of($"'vectron-pd history --worker {worker.Id}' shows them"));
+        if (!holdsMoves)
         {
-            Outlook = holdsMoves ? $"Balancing and the moves that this causes wait until {Wording.FormatTime(worker.LastChange!.GetHoldEndUnixMs(snapshot))}." : "",
-        };
+            return violation;
+        }
+
+        var holdEnd = Wording.FormatTime(worker.LastChange!.GetHoldEndUnixMs(snapshot));
+        return violation with { Outlook = $"Balancing and the moves that this causes wait until {holdEnd}." };
     }
 }

@@ -17,24 +17,19 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
 
     // A move between two workers whose excesses differ by only one would just swap the excesses.
     private const int MinExcessGap = 2;
+
+    // The search for an emptier worker gives up after this many pairs of a worker and a shard.
     private const int MaxPairsToTry = 1_000;
 
     public override string Name => "collection-spread";
 
     /// <summary>Finds the lopsided collections, each with its fullest worker and a worker that could take a replica.</summary>
-    public static IEnumerable<(Collection Collection, Worker Fullest, Worker Emptier)> FindLopsided(HealthContext context)
+    public static IEnumerable<(Collection Collection, Worker Fullest, Worker Emptier)> FindLopsided(
+        HealthContext context)
     {
         foreach (var collection in context.Snapshot.Collections.Values)
         {
-            var spread = context.GetSpread(collection.Name);
-            var workers = context.GetMatchingWorkers(collection.Placement).Eligible;
-
-            // The id is 0, which names no worker, if no eligible worker holds too many replicas.
-            var (workerId, _) = spread.FindHoldersWithExcess(MinExcess)
-                .Where(holder => holder.Excess * 100 > spread.GetShare(holder.WorkerId) * TolerancePercent)
-                .Where(holder => workers.Contains(holder.WorkerId))
-                .DefaultIfEmpty().MaxBy(holder => holder.Excess);
-            if (context.Snapshot.FindWorker(workerId) is not { } fullest)
+            if (FindFullestOverloadedWorker(context, collection) is not { } fullest)
             {
                 continue;
             }
@@ -46,46 +41,90 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
         }
     }
 
-    // Other checkers add trial moves to the shared context to predict what the driver will do. Those moves may never
-    // start, so this check ignores them.
-    public override IEnumerable<Violation> Check(HealthContext context) => Describe(context.WithoutPlannedMoves());
-
-    private static IEnumerable<Violation> Describe(HealthContext context)
+    public override IEnumerable<Violation> Check(HealthContext context)
     {
-        foreach (var (collection, fullest, emptier) in FindLopsided(context))
-        {
-            var spread = context.GetSpread(collection.Name);
-            yield return new Violation(
-                Severity.Warning,
-                InvariantText.Of($"collection {QuotedText.Of(collection.Name)} is lopsided: worker {fullest.Id} holds {spread.GetCount(fullest.Id)} of its replicas ")
-                    + InvariantText.Of($"although its share is {spread.GetShare(fullest.Id)}, and worker {emptier.Id} holds {spread.GetCount(emptier.Id)}"),
-                context.Advice.ForMoves(
-                    collection.Routes.ShardIds,
-                    "run 'vectron-pd rebalance', which evens this out or says why no replica can move"));
-        }
+        // Other checkers add trial moves to the shared context to predict what the driver will do. Those moves may
+        // never start, so this check ignores them.
+        var current = context.WithoutPlannedMoves();
+        return FindLopsided(current).Select(found => Describe(current, found.Collection, found.Fullest, found.Emptier));
     }
 
-    // Finds a worker that could take a replica without worsening the shard's spread over zones and racks. Skips a new
-    // worker that balancing keeps as a shard's last spare worker (see NewcomerWait), because the advised rebalance
-    // would leave that shard without a spare worker.
+    private static Worker? FindFullestOverloadedWorker(HealthContext context, Collection collection)
+    {
+        var spread = context.GetSpread(collection.Name);
+        var eligibleWorkers = context.GetMatchingWorkers(collection.Placement).Eligible;
+        Worker? fullest = null;
+        var highestExcess = int.MinValue;
+        foreach (var (workerId, excess) in spread.FindHoldersWithExcess(MinExcess))
+        {
+            var exceedsTolerance = excess * 100 > spread.GetShare(workerId) * TolerancePercent;
+            if (exceedsTolerance && eligibleWorkers.Contains(workerId) && excess > highestExcess)
+            {
+                fullest = context.Snapshot.FindWorker(workerId);
+                highestExcess = excess;
+            }
+        }
+
+        return fullest;
+    }
+
     private static Worker? FindEmptierWorker(HealthContext context, Collection collection, Worker fullest)
     {
-        var (snapshot, spread) = (context.Snapshot, context.GetSpread(collection.Name));
+        var spread = context.GetSpread(collection.Name);
         var shards = context.GetShards(collection).Where(shard => shard.Replicas.Contains(fullest.Id)).ToArray();
         var maxExcess = spread.GetExcess(fullest.Id) - MinExcessGap;
-        return context.GetMatchingWorkers(collection.Placement).Eligible.Workers
-            .Where(worker => spread.GetExcess(worker.Id) <= maxExcess)
-            .SelectMany(_ => shards, (worker, shard) => (Worker: worker, Shard: shard))
-            .Take(MaxPairsToTry)
-            .FirstOrDefault(pair => CanTake(pair.Worker, pair.Shard))
-            .Worker;
+        var emptierWorkers = context.GetMatchingWorkers(collection.Placement).Eligible.Workers
+            .Where(worker => spread.GetExcess(worker.Id) <= maxExcess);
+        var triedPairs = 0;
+        foreach (var worker in emptierWorkers)
+        {
+            foreach (var shard in shards)
+            {
+                if (CanMove(context, shard, source: fullest, target: worker))
+                {
+                    return worker;
+                }
 
-        bool CanTake(Worker worker, Shard shard) =>
-            !shard.IsHost(worker.Id)
-            && !NewcomerWait.Holds(snapshot, context.GetMatchingWorkers(shard), shard, worker)
-            && CountNeighbours(worker, shard).CompareTo(CountNeighbours(fullest, shard)) <= 0;
+                triedPairs++;
+                if (triedPairs == MaxPairsToTry)
+                {
+                    return null;
+                }
+            }
+        }
 
-        (int InZone, int InRack) CountNeighbours(Worker worker, Shard shard) =>
-            Topology.CountNeighbours(snapshot, shard, worker.Location, fullest.Id);
+        return null;
+    }
+
+    private static bool CanMove(HealthContext context, Shard shard, Worker source, Worker target)
+    {
+        if (shard.IsHost(target.Id))
+        {
+            return false;
+        }
+
+        // A new worker that is the shard's last spare worker is skipped, because the advised rebalance would use it up.
+        if (NewcomerWait.Holds(context.Snapshot, context.GetMatchingWorkers(shard), shard, target))
+        {
+            return false;
+        }
+
+        // The move must not worsen the shard's spread over zones and racks.
+        var neighboursAtTarget = Topology.CountNeighbours(context.Snapshot, shard, target.Location, source.Id);
+        var neighboursAtSource = Topology.CountNeighbours(context.Snapshot, shard, source.Location, source.Id);
+        return neighboursAtTarget.CompareTo(neighboursAtSource) <= 0;
+    }
+
+    private static Violation Describe(HealthContext context, Collection collection, Worker fullest, Worker emptier)
+    {
+        var spread = context.GetSpread(collection.Name);
+        var problem = $"collection {QuotedText.Of(collection.Name)} is lopsided: "
+            + InvariantText.Of($"worker {fullest.Id} holds {spread.GetCount(fullest.Id)} of its replicas ")
+            + InvariantText.Of($"although its share is {spread.GetShare(fullest.Id)}, ")
+            + InvariantText.Of($"and worker {emptier.Id} holds {spread.GetCount(emptier.Id)}");
+        var advice = context.Advice.ForMoves(
+            collection.Routes.ShardIds,
+            "run 'vectron-pd rebalance', which evens this out or says why no replica can move");
+        return new Violation(Severity.Warning, problem, advice);
     }
 }

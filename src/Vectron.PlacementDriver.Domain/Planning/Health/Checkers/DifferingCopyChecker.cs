@@ -15,8 +15,11 @@ internal sealed class DifferingCopyChecker : ShardChecker
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
         tally.Shard.Scrub?.Differences is not null && FindWorkerIds(context.Snapshot, tally.Shard).Any();
 
-    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
-        $"copies differ on {Wording.FormatWorkers(new SortedSet<ulong>(FindWorkerIds(snapshot, tally.Shard)))}";
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally)
+    {
+        var workerIds = new SortedSet<ulong>(FindWorkerIds(snapshot, tally.Shard));
+        return $"copies differ on {Wording.FormatWorkers(workerIds)}";
+    }
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
@@ -24,13 +27,15 @@ internal sealed class DifferingCopyChecker : ShardChecker
         var workerIds = new SortedSet<ulong>(shards.SelectMany(shard => FindWorkerIds(context.Snapshot, shard)));
         return new Violation(
             Severity.Warning,
-            $"a scrub found that the copies of {Wording.FormatShards(shardIds)} differ on {Wording.FormatWorkers(workerIds)}, and could not tell which are right",
+            $"a scrub found that the copies of {Wording.FormatShards(shardIds)} differ on "
+                + $"{Wording.FormatWorkers(workerIds)}, and could not tell which are right",
             "refill nothing yet: a lost insert and a missed delete look the same. Run 'vectron-pd scrub --all', "
                 + "which says what to do in each case, for example in collection "
                 + $"{QuotedText.Of(shards[0].Collection)}. Repair as docs/scrub.md describes, then scrub again"
                 + ScrubDifferences.DescribeRefillLosses(context.Snapshot, workerIds));
     }
 
+    // Returns both sides of each difference: the worker that lacks something, and the worker that holds it.
     // Leaves out what a marked replica lacks, because MarkedCopyChecker reports that.
     private static IEnumerable<ulong> FindWorkerIds(PlacementSnapshot snapshot, Shard shard) =>
         ScrubDifferences.FindLacks(snapshot, shard)

@@ -49,20 +49,27 @@ internal sealed class DiskChecker : WorkerChecker
             return [];
         }
 
-        // Shards that would lose their last spare worker come last. Otherwise large replicas come first, so that fewer
-        // have to move. Their sizes are estimated from vector counts. The caller plans each move before it takes the
-        // next shard, and each move lowers the expected disk usage.
-        // So TakeWhile ends the sequence once enough moves are planned.
-        return WorkerCopies.GetShards(planning.Snapshot, worker)
-            .OrderBy(shard => WouldLeaveNoSpareWorker(planning, shard))
+        // Large replicas are preferred, so that fewer have to move.
+        var preferredFirst = WorkerCopies.GetShards(planning.Snapshot, worker)
+            .OrderBy(shard => WouldLeaveNoSpareWorker(planning, shard)) // Shards that keep a spare worker go first.
             .ThenByDescending(shard => ReplicaSize.GetReportedBytes(planning.Snapshot, shard))
-            .ThenBy(shard => shard.LeaderId == worker.Id)
-            .TakeWhile(_ => WillStayAboveHighWaterMark(planning, worker));
+            .ThenBy(shard => shard.LeaderId == worker.Id); // Followers go before leaders.
+
+        // The caller plans each move before it takes the next shard, and each move lowers the expected disk usage.
+        return preferredFirst.TakeWhile(_ => WillStayAboveHighWaterMark(planning, worker));
     }
 
-    public override Wait? PlanFix(MovePlanning planning, Worker worker, Shard shard) =>
-        planning.FindWaitForOptionalMove(shard)
-        ?? planning.TryAdd(shard, MoveKind.Rebalance, worker.Id, MessageCode.PlanFullDisk.With(worker.Id, worker.Load.DiskMilliPercent / 1000));
+    public override Wait? PlanFix(MovePlanning planning, Worker worker, Shard shard)
+    {
+        if (planning.FindWaitForOptionalMove(shard) is { } wait)
+        {
+            return wait;
+        }
+
+        var percent = worker.Load.DiskMilliPercent / 1000;
+        var reason = MessageCode.PlanFullDisk.With(worker.Id, percent);
+        return planning.AddReplicaOrWait(shard, MoveKind.Rebalance, worker.Id, reason);
+    }
 
     // The move itself uses up one spare worker as its target.
     private static bool WouldLeaveNoSpareWorker(MovePlanning planning, Shard shard) =>
@@ -72,10 +79,11 @@ internal sealed class DiskChecker : WorkerChecker
         !worker.IsDown && worker.Load.DiskMilliPercent >= snapshot.Settings.DiskHighWaterMilliPercent;
 
     // Workers report no disk usage per replica, so each replica is assumed to free an equal share of the disk.
-    // Recently removed replicas count as measured, because heartbeats might not show their freed space yet.
     private static bool WillStayAboveHighWaterMark(MovePlanning planning, Worker worker)
     {
         long futureCount = planning.Context.InFlight.GetProjectedReplicaCount(worker);
+
+        // The reported usage may still include recently removed replicas.
         long measuredCount = worker.Shards.Count + planning.Health.CountRecentlyRemovedReplicas(worker.Id);
         var highWaterMark = planning.Snapshot.Settings.DiskHighWaterMilliPercent;
 

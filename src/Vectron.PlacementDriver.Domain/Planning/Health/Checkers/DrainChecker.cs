@@ -21,7 +21,7 @@ internal sealed class DrainChecker : WorkerChecker
     public override Violation? Check(HealthContext context, Worker worker)
     {
         var replicaCount = worker.Shards.Count - worker.RetiringShards.Count;
-        if (!IsDraining(worker) || replicaCount <= 0)
+        if (!IsDrainingAndNotDown(worker) || replicaCount <= 0)
         {
             return null;
         }
@@ -33,8 +33,15 @@ internal sealed class DrainChecker : WorkerChecker
                 + InvariantText.Of($". To stop the drain, run 'vectron-pd worker undrain {worker.Id}'"));
     }
 
-    public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker) =>
-        IsDraining(worker) ? WorkerCopies.GetShards(planning.Snapshot, worker).Where(shard => shard.Replicas.Contains(worker.Id)) : [];
+    public override IEnumerable<Shard> FindShardsToMove(MovePlanning planning, Worker worker)
+    {
+        if (!IsDrainingAndNotDown(worker))
+        {
+            return [];
+        }
+
+        return WorkerCopies.GetShards(planning.Snapshot, worker).Where(shard => shard.Replicas.Contains(worker.Id));
+    }
 
     public override Wait? PlanFix(MovePlanning planning, Worker worker, Shard shard)
     {
@@ -49,9 +56,9 @@ internal sealed class DrainChecker : WorkerChecker
             return new Wait(WaitReason.NotIntact, shard);
         }
 
-        return planning.TryAdd(shard, MoveKind.Drain, worker.Id, MessageCode.DeciderDraining.With(worker.Id));
+        return planning.AddReplicaOrWait(shard, MoveKind.Drain, worker.Id, MessageCode.DeciderDraining.With(worker.Id));
     }
 
-    // A worker that is down does not count as draining: its replicas are replaced by repairs instead.
-    private static bool IsDraining(Worker worker) => worker is { IsDraining: true, IsDown: false };
+    // The replicas of a worker that is down are replaced by repairs instead.
+    private static bool IsDrainingAndNotDown(Worker worker) => worker is { IsDraining: true, IsDown: false };
 }

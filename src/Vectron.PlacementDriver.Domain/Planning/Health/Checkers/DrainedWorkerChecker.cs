@@ -8,10 +8,20 @@ internal sealed class DrainedWorkerChecker : WorkerChecker
 {
     public override string Name => "worker-drained";
 
-    public override Violation? Check(HealthContext context, Worker worker) => worker is { IsDraining: true, IsServing: true, Shards.IsEmpty: true }
-        ? new Violation(
-            Severity.Warning,
-            $"{DescribeWorker(worker)} is drained and holds no replicas",
-            AdviseToKeepDisk(context, worker) ?? InvariantText.Of($"stop it and run 'vectron-pd worker remove {worker.Id}'. If you want to reuse the worker instead, stop it, empty its data directory, run 'vectron-pd worker disk-lost {worker.Id}', and start it"))
-        : null;
+    public override Violation? Check(HealthContext context, Worker worker)
+    {
+        var isDrained = worker is { IsDraining: true, IsServing: true, Shards.IsEmpty: true };
+        if (!isDrained)
+        {
+            return null;
+        }
+
+        var advice = AdviseToKeepDisk(context, worker) ?? AdviseToRemoveOrReuse(worker);
+        return new Violation(Severity.Warning, $"{DescribeWorker(worker)} is drained and holds no replicas", advice);
+    }
+
+    private static string AdviseToRemoveOrReuse(Worker worker) =>
+        InvariantText.Of($"stop it and run 'vectron-pd worker remove {worker.Id}'. ")
+        + "If you want to reuse the worker instead, stop it, empty its data directory, "
+        + InvariantText.Of($"run 'vectron-pd worker disk-lost {worker.Id}', and start it");
 }

@@ -17,7 +17,8 @@ internal sealed class EmptySnapshotChecker : ShardChecker
 
     public override bool IsViolated(HealthContext context, in ShardTally tally)
     {
-        var (snapshot, shard) = (context.Snapshot, tally.Shard);
+        var snapshot = context.Snapshot;
+        var shard = tally.Shard;
         if (!shard.Bootstrapped)
         {
             return false;
@@ -31,22 +32,34 @@ internal sealed class EmptySnapshotChecker : ShardChecker
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
-        $"new replicas of {Wording.FormatShards(shardIds)} might be empty, so the current replicas stay where they are, even if their worker is down; see docs/vectron-workers.md",
+        $"new replicas of {Wording.FormatShards(shardIds)} might be empty, "
+            + "so the current replicas stay where they are, even if their worker is down; see docs/vectron-workers.md",
         "use workers that announce full_snapshots; once all do, run 'vectron-pd scrub --all'");
-
-    // Whether the leader is gone, but every other replica could send all vectors once it is elected. Such a shard is
-    // not reported here, because other checks report the missing leader.
-    private static bool NeedsOnlyAnElection(PlacementSnapshot snapshot, Shard shard) =>
-        !snapshot.IsLive(shard, shard.LeaderId)
-        && !snapshot.GetReplicas(shard).Any(MaySendTooLittle, exceptId: shard.LeaderId)
-        && shard.Replicas.Length > 1;
-
-    private static bool MaySendTooLittle(Replica replica) =>
-        !CopyProof.CanSendAllVectors(replica.State, replica.Shard, replica.WorkerId);
 
     private static bool KeepsDeadReplica(PlacementSnapshot snapshot, in ShardTally tally) =>
         tally.LiveCount < tally.Shard.Replicas.Length && snapshot.GetReplicas(tally.Shard).Any(IsDeadButKept);
 
     private static bool IsDeadButKept(Replica replica) =>
         replica.IsDead && CopyRule.IsKeptWhileSilent(replica.State, replica.Shard, replica.WorkerId);
+
+    // Whether the leader is gone, but every other replica could send all vectors once it is elected. Such a shard is
+    // not reported here, because other checks report the missing leader.
+    private static bool NeedsOnlyAnElection(PlacementSnapshot snapshot, Shard shard)
+    {
+        if (snapshot.IsLive(shard, shard.LeaderId))
+        {
+            return false;
+        }
+
+        if (snapshot.GetReplicas(shard).Any(MaySendTooLittle, exceptId: shard.LeaderId))
+        {
+            return false;
+        }
+
+        var hasReplicaToElect = shard.Replicas.Length > 1;
+        return hasReplicaToElect;
+    }
+
+    private static bool MaySendTooLittle(Replica replica) =>
+        !CopyProof.CanSendAllVectors(replica.State, replica.Shard, replica.WorkerId);
 }

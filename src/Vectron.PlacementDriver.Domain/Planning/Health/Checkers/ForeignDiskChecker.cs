@@ -12,14 +12,27 @@ internal sealed class ForeignDiskChecker : WorkerChecker
 
     public override bool DegradesCluster => true;
 
-    // A worker that has seen a newer state than the driver's is skipped here, because NewerStateChecker reports it.
-    public override Violation? Check(HealthContext context, Worker worker) => worker is { StrangeShardId: not 0, ShowsLaterState: not true }
-        ? new Violation(
+    public override Violation? Check(HealthContext context, Worker worker)
+    {
+        var runsStrangeShard = worker.StrangeShardId != 0;
+        if (!runsStrangeShard)
+        {
+            return null;
+        }
+
+        // NewerStateChecker reports a worker that has seen a newer state than the driver's.
+        if (worker.ShowsLaterState == true)
+        {
+            return null;
+        }
+
+        return new Violation(
             Severity.Error,
-            InvariantText.Of($"{DescribeWorker(worker)} is impaired: it runs shard {worker.StrangeShardId}, which was never assigned to it"),
+            $"{DescribeWorker(worker)} is impaired: "
+                + InvariantText.Of($"it runs shard {worker.StrangeShardId}, which was never assigned to it"),
             DescribeOtherCause(context.Snapshot, worker)
-            + "its data directory belongs to another worker or cluster: mount the right one")
-        : null;
+                + "its data directory belongs to another worker or cluster: mount the right one");
+    }
 
     private static string DescribeOtherCause(PlacementSnapshot snapshot, Worker worker)
     {

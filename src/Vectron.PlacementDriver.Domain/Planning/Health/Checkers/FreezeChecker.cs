@@ -19,12 +19,12 @@ internal sealed class FreezeChecker : ClusterChecker
         else if (context.Snapshot.Freeze is { } freeze)
         {
             var obstacles = FreezeReview.Of(context.Snapshot, freeze).Obstacles;
-            yield return new Violation(
-                Severity.Error,
-                $"the cluster has been frozen since {Wording.FormatTime(freeze.SinceUnixMs)}, so nothing is placed, moved or removed: {freeze.Reason}",
-                obstacles.Any()
-                    ? $"resolve this before you run 'vectron-pd freeze leave': {string.Join("; ", obstacles)}"
-                    : "check that every worker is back, then run 'vectron-pd freeze leave'");
+            var problem = $"the cluster has been frozen since {Wording.FormatTime(freeze.SinceUnixMs)}, "
+                + $"so nothing is placed, moved or removed: {freeze.Reason}";
+            var advice = obstacles.Any()
+                ? $"resolve this before you run 'vectron-pd freeze leave': {string.Join("; ", obstacles)}"
+                : "check that every worker is back, then run 'vectron-pd freeze leave'";
+            yield return new Violation(Severity.Error, problem, advice);
         }
     }
 }

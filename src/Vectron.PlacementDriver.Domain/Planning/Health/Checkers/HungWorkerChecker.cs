@@ -10,10 +10,18 @@ internal sealed class HungWorkerChecker : WorkerChecker
 
     public override bool DegradesCluster => true;
 
-    public override Violation? Check(HealthContext context, Worker worker) => worker.GetHungShardIds() is { IsEmpty: false } hungShardIds
-        ? new Violation(
+    public override Violation? Check(HealthContext context, Worker worker)
+    {
+        var hungShardIds = worker.GetHungShardIds();
+        if (hungShardIds.IsEmpty)
+        {
+            return null;
+        }
+
+        return new Violation(
             Severity.Error,
-            $"{DescribeWorker(worker)} is impaired: it sends heartbeats, but does not serve {Wording.FormatShards(hungShardIds)}",
-            "check its log and restart it; meanwhile, requests go to other replicas")
-        : null;
+            $"{DescribeWorker(worker)} is impaired: it sends heartbeats, "
+                + $"but does not serve {Wording.FormatShards(hungShardIds)}",
+            "check its log and restart it; meanwhile, requests go to other replicas");
+    }
 }

@@ -9,10 +9,16 @@ internal sealed class JoiningWorkerChecker : WorkerChecker
 
     public override bool DegradesCluster => true;
 
-    public override Violation? Check(HealthContext context, Worker worker) => HealthOf.Worker(worker) == WorkerHealth.Joining
-        ? new Violation(
+    public override Violation? Check(HealthContext context, Worker worker)
+    {
+        if (HealthOf.Worker(worker) != WorkerHealth.Joining)
+        {
+            return null;
+        }
+
+        return new Violation(
             Severity.Warning,
             $"{DescribeWorker(worker)} is joining: it has registered, but has not sent a heartbeat since then",
-            "check its log: a worker should send a heartbeat every 5 s")
-        : null;
+            "check its log: a worker should send a heartbeat every 5 s");
+    }
 }

@@ -30,6 +30,8 @@ internal sealed class LastCopyChecker : ShardChecker
             return "no complete copy on a live worker";
         }
 
-        return $"{(withoutCompleteCopy == 0 ? "only" : "at most")} one complete copy left on a live worker";
+        return withoutCompleteCopy == 0
+            ? "only one complete copy left on a live worker"
+            : "at most one complete copy left on a live worker";
     }
 }

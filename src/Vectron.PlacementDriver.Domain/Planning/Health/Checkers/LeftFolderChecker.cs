@@ -11,23 +11,33 @@ internal sealed class LeftFolderChecker : WorkerChecker
 
     public override Violation? Check(HealthContext context, Worker worker)
     {
-        if (worker is not { IsRetired: false, LeftFolders: { } left })
+        var left = worker.LeftFolders;
+        if (worker.IsRetired || left is null)
         {
             return null;
         }
 
-        var collections = left.Folders.GroupBy(folder => folder.Collection, folder => InvariantText.Of($"shard-{folder.ShardId}"))
-            .Select(folders => $"collection {QuotedText.Of(folders.Key)} ({string.Join(", ", folders)})");
-        var rest = left.Folders.Length < LeftFolders.MaxFolders ? "" : ", and perhaps of more";
-        return new Violation(
-            Severity.Warning,
-            $"{DescribeWorker(worker)} was away during a deletion, and keeps the folders of {string.Join(" and ", collections)}{rest}",
-            "delete these folders from the worker's data directory; the worker no longer opens them")
+        var collections = left.Folders
+            .GroupBy(folder => folder.Collection, folder => folder.ShardId)
+            .Select(group => DescribeFolders(collectionName: group.Key, shardIds: group));
+        var problem = $"{DescribeWorker(worker)} was away during a deletion, "
+            + $"and keeps the folders of {string.Join(" and ", collections)}";
+        if (left.Folders.Length >= LeftFolders.MaxFolders)
         {
-            // UntilUnixMs is 0 until the worker has returned.
-            Outlook = left.UntilUnixMs == 0
-                ? "If the worker returns without a restart, it deletes them itself."
-                : $"The driver cannot see folders, so it reports them until {Wording.FormatTime(left.UntilUnixMs)}.",
-        };
+            problem += ", and perhaps of more";
+        }
+
+        var advice = "delete these folders from the worker's data directory; the worker no longer opens them";
+        var isStillAway = left.UntilUnixMs == 0;
+        var outlook = isStillAway
+            ? "If the worker returns without a restart, it deletes them itself."
+            : $"The driver cannot see folders, so it reports them until {Wording.FormatTime(left.UntilUnixMs)}.";
+        return new Violation(Severity.Warning, problem, advice) { Outlook = outlook };
+    }
+
+    private static string DescribeFolders(string collectionName, IEnumerable<ulong> shardIds)
+    {
+        var folderNames = shardIds.Select(id => InvariantText.Of($"shard-{id}"));
+        return $"collection {QuotedText.Of(collectionName)} ({string.Join(", ", folderNames)})";
     }
 }

@@ -12,11 +12,13 @@ internal sealed class ListSizeChecker : ClusterChecker
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {
-        if (AssignmentListSize.FindUndeliverable(context.Snapshot) is [_, ..] workers)
+        var workerIds = AssignmentListSize.FindUndeliverable(context.Snapshot);
+        if (workerIds.Length > 0)
         {
             yield return new Violation(
                 Severity.Error,
-                $"no assignment list can be delivered to {Wording.FormatWorkers(workers)}, because such a list would be longer than the 4 MiB that clients accept",
+                $"no assignment list can be delivered to {Wording.FormatWorkers(workerIds)}, "
+                    + "because such a list would be longer than the 4 MiB that clients accept",
                 "delete collections and lower shards_per_collection for new ones, or "
                     + context.Advice.ForMoves(context.Snapshot.Shards.Keys, "add workers to take over some shards"));
         }

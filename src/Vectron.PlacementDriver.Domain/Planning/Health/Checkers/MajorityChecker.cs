@@ -13,18 +13,30 @@ internal sealed class MajorityChecker : ShardChecker
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
         tally.Health is ShardHealth.NoMajority or ShardHealth.None;
 
-    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => tally.LiveCount == 0 ? "no live replica" : "no live majority";
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
+        tally.LiveCount == 0 ? "no live replica" : "no live majority";
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Error,
         $"{Wording.FormatShards(shardIds, "has", "have")} {DescribeFailure(context.Snapshot, shardIds)}",
         "bring the missing workers back: a shard without a majority cannot replace its replicas");
 
-    private static string DescribeFailure(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds) =>
-        shardIds.Count(id => ShardTally.Of(snapshot, snapshot.Shards[id]).Health == ShardHealth.None) switch
+    private static string DescribeFailure(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
+    {
+        var withoutLiveReplica = shardIds
+            .Select(id => ShardTally.Of(snapshot, snapshot.Shards[id]))
+            .Count(tally => tally.Health == ShardHealth.None);
+        if (withoutLiveReplica == 0)
         {
-            0 => "no live majority, so writes fail",
-            var count when count == shardIds.Count => "no live replica, so reads and writes fail",
-            var count => $"no live majority, so writes fail; reads fail too on {Plural.Of(count, "shard")} without a live replica",
-        };
+            return "no live majority, so writes fail";
+        }
+
+        if (withoutLiveReplica == shardIds.Count)
+        {
+            return "no live replica, so reads and writes fail";
+        }
+
+        return "no live majority, so writes fail; "
+            + $"reads fail too on {Plural.Of(withoutLiveReplica, "shard")} without a live replica";
+    }
 }

@@ -28,26 +28,34 @@ internal sealed class MarkedCopyChecker : ShardChecker
 
     /// <summary>The workers that hold a marked copy of a shard, sorted by id.</summary>
     public static ulong[] FindWorkersWithMarkedCopy(PlacementSnapshot snapshot, Shard shard) =>
-        [.. shard.GetMarkedWorkerIds().Where(id => shard.Replicas.Contains(id) || snapshot.SearchOnlyWorkerIds.Contains(id))];
+        [.. shard.GetMarkedWorkerIds().Where(id => IsReplicaOrSearchOnly(snapshot, shard, id))];
 
-    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
-        !tally.Shard.GetMarkedWorkerIds().IsEmpty && FindWorkersWithMarkedCopy(context.Snapshot, tally.Shard).Length > 0;
+    public override bool IsViolated(HealthContext context, in ShardTally tally)
+    {
+        var hasMarks = !tally.Shard.GetMarkedWorkerIds().IsEmpty;
+        return hasMarks && FindWorkersWithMarkedCopy(context.Snapshot, tally.Shard).Length > 0;
+    }
 
-    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => $"incomplete copy on {Wording.FormatWorkers(FindWorkersWithMarkedCopy(snapshot, tally.Shard))}";
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
+        $"incomplete copy on {Wording.FormatWorkers(FindWorkersWithMarkedCopy(snapshot, tally.Shard))}";
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
-        Shard[] shards = [.. shardIds.Select(id => context.Snapshot.Shards[id])];
-        var workers = new SortedSet<ulong>(shards.SelectMany(shard => FindWorkersWithMarkedCopy(context.Snapshot, shard)));
-        ulong[] fullyMarkedShardIds = [.. shards.Where(shard => CopyRule.AreAllMarked(context.Snapshot, shard)).Select(shard => shard.Id)];
-        var hasStaleCopy = shards.Any(shard => shard.CopyRecords?.Any(record => record.Reason == CopyReason.Stale) == true);
+        var snapshot = context.Snapshot;
+        Shard[] shards = [.. shardIds.Select(id => snapshot.Shards[id])];
+        var workerIds = new SortedSet<ulong>(shards.SelectMany(shard => FindWorkersWithMarkedCopy(snapshot, shard)));
+        var hasStaleCopy = shards.Any(HasStaleCopy);
+        var missingData = hasStaleCopy ? "vectors or later changes" : "vectors";
         var problem = $"a scrub found that {Wording.FormatShards(shardIds, "lacks", "lack")} "
-            + $"{(hasStaleCopy ? "vectors or later changes" : "vectors")} on {Wording.FormatWorkers(workers)}";
+            + $"{missingData} on {Wording.FormatWorkers(workerIds)}";
 
         // Advise against a refill if a marked worker may hold vectors that the others lack. The scrub records do not
         // show whether the others deleted those vectors or lost them.
-        var losses = ScrubDifferences.DescribeRefillLosses(context.Snapshot, workers);
-        var advice = hasStaleCopy || losses.Length > 0 ? UndecidedAdvice : RefillAdvice;
+        var lossWarning = ScrubDifferences.DescribeRefillLosses(snapshot, workerIds);
+        var mayRefillLoseVectors = hasStaleCopy || lossWarning.Length > 0;
+        var advice = mayRefillLoseVectors ? UndecidedAdvice : RefillAdvice;
+
+        var fullyMarkedShardIds = shardIds.Where(id => CopyRule.AreAllMarked(snapshot, snapshot.Shards[id])).ToArray();
         if (fullyMarkedShardIds.Length > 0)
         {
             problem += $"; {Wording.FormatShards(fullyMarkedShardIds, "has", "have")} no complete replica, "
@@ -55,6 +63,12 @@ internal sealed class MarkedCopyChecker : ShardChecker
             advice = NoDonorAdvice + advice;
         }
 
-        return new Violation(Severity.Error, problem, advice + losses);
+        return new Violation(Severity.Error, problem, advice + lossWarning);
     }
+
+    private static bool IsReplicaOrSearchOnly(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
+        shard.Replicas.Contains(workerId) || snapshot.SearchOnlyWorkerIds.Contains(workerId);
+
+    private static bool HasStaleCopy(Shard shard) =>
+        shard.CopyRecords is { } records && records.Any(record => record.Reason == CopyReason.Stale);
 }

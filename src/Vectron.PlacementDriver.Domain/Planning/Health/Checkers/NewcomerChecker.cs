@@ -12,12 +12,15 @@ internal sealed class NewcomerChecker : ClusterChecker
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {
-        if (MovePlanner.FindAwaitedNewcomers(context) is [_, ..] workerIds)
+        var snapshot = context.Snapshot;
+        var workerIds = MovePlanner.FindAwaitedNewcomers(context);
+        if (workerIds.Length > 0)
         {
-            var endUnixMs = workerIds.Max(id => NewcomerWait.GetEndUnixMs(context.Snapshot, context.Snapshot.Workers[id]));
+            var endUnixMs = workerIds.Max(id => NewcomerWait.GetEndUnixMs(snapshot, snapshot.Workers[id]));
             yield return new Violation(
                 Severity.Warning,
-                $"balancing does not use up {Wording.FormatWorkers(workerIds)} yet: a new worker that is a shard's last spare worker may be needed to replace an old one",
+                $"balancing does not use up {Wording.FormatWorkers(workerIds)} yet: "
+                    + "a new worker that is a shard's last spare worker may be needed to replace an old one",
                 "to replace a worker, drain it now; to grow the cluster, wait or run 'vectron-pd rebalance'")
             {
                 Outlook = $"Balancing waits until {Wording.FormatTime(endUnixMs)}; 'vectron-pd rebalance' starts it at once.",

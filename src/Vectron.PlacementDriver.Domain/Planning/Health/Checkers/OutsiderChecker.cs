@@ -22,14 +22,16 @@ internal sealed class OutsiderChecker : ShardChecker
         return replicas.Any(replica => replica.StaysOutside) && replicas.Any(replica => replica.TakesPart);
     }
 
-    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => $"{FormatOutsiders(snapshot, [tally.Shard.Id])} outside the group";
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
+        $"{FormatWhoStays(snapshot, [tally.Shard.Id])} outside the group";
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
-        $"{FormatOutsiders(context.Snapshot, shardIds)} outside the group of {Wording.FormatShards(shardIds)}: a replica that names no leader neither votes nor serves",
+        $"{FormatWhoStays(context.Snapshot, shardIds)} outside the group of {Wording.FormatShards(shardIds)}: "
+            + "a replica that names no leader neither votes nor serves",
         "after a restart, wait until the worker has opened its shards; otherwise check that it and the other workers reach each other at their raft addresses");
 
-    private static string FormatOutsiders(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
+    private static string FormatWhoStays(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
     {
         ulong[] workerIds =
         [
@@ -39,6 +41,7 @@ internal sealed class OutsiderChecker : ShardChecker
                 .Distinct()
                 .Order(),
         ];
-        return $"{Wording.FormatWorkers(workerIds)} {(workerIds.Length == 1 ? "stays" : "stay")}";
+        var verb = workerIds.Length == 1 ? "stays" : "stay";
+        return $"{Wording.FormatWorkers(workerIds)} {verb}";
     }
 }

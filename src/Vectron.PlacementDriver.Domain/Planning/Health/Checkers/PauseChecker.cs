@@ -8,8 +8,16 @@ internal sealed class PauseChecker : ClusterChecker
 {
     public override string Name => "paused";
 
-    public override IEnumerable<Violation> Check(HealthContext context) => context.Snapshot.Pauses.Select(pause => new Violation(
-        Severity.Warning,
-        $"{SchedulingKindName.Of(pause.Kind)} has been paused since {Wording.FormatTime(pause.SinceUnixMs)}{(pause.Reason.IsEmpty ? "" : ": " + pause.Reason)}",
-        $"when the reason no longer applies, run 'vectron-pd scheduling resume {SchedulingKindName.Of(pause.Kind)}'"));
+    public override IEnumerable<Violation> Check(HealthContext context)
+    {
+        foreach (var pause in context.Snapshot.Pauses)
+        {
+            var kind = SchedulingKindName.Of(pause.Kind);
+            var reasonSuffix = pause.Reason.IsEmpty ? "" : ": " + pause.Reason;
+            yield return new Violation(
+                Severity.Warning,
+                $"{kind} has been paused since {Wording.FormatTime(pause.SinceUnixMs)}{reasonSuffix}",
+                $"when the reason no longer applies, run 'vectron-pd scheduling resume {kind}'");
+        }
+    }
 }

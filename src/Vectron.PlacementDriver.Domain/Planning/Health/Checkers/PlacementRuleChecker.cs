@@ -15,10 +15,14 @@ internal sealed class PlacementRuleChecker : ShardChecker
     public override SchedulingKind? FixedBy => SchedulingKind.Rebalance;
 
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
-        context.HasPlacementRules && BreaksRules(context.Snapshot, tally.Shard, context.GetMatchingWorkers(tally.Shard).Rules);
+        context.HasPlacementRules
+        && BreaksRules(context.Snapshot, tally.Shard, context.GetMatchingWorkers(tally.Shard).Rules);
 
-    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
-        $"the collection's rules forbid {Wording.FormatWorkers([.. FindViolatingReplicas(snapshot, tally.Shard, GetRules(snapshot, tally.Shard)).Select(replica => replica.WorkerId)])}";
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally)
+    {
+        var workerIds = FindViolatingReplicas(snapshot, tally.Shard).Select(replica => replica.WorkerId).ToArray();
+        return $"the collection's rules forbid {Wording.FormatWorkers(workerIds)}";
+    }
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
@@ -33,14 +37,14 @@ internal sealed class PlacementRuleChecker : ShardChecker
             return notReady;
         }
 
-        // A shard makes one move at a time, so stop at the first planned move, for which TryAdd returns null.
         Wait? firstWait = null;
-        foreach (var (workerId, unmetRequirement) in FindViolatingReplicas(planning.Snapshot, shard, GetRules(planning.Snapshot, shard)))
+        foreach (var (workerId, unmetRequirement) in FindViolatingReplicas(planning.Snapshot, shard))
         {
             var reason = MessageCode.PlanLack.With(workerId, unmetRequirement);
-            var wait = planning.TryAdd(shard, MoveKind.Rule, workerId, reason);
+            var wait = planning.AddReplicaOrWait(shard, MoveKind.Rule, workerId, reason);
             if (wait is null)
             {
+                // The move is planned, and a shard makes only one move at a time.
                 return null;
             }
 
@@ -53,9 +57,14 @@ internal sealed class PlacementRuleChecker : ShardChecker
     // The caller plans each move before it takes the next shard, so TakeWhile stops once those moves reach the limit.
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) => planning.Snapshot.Collections.Values
         .Where(collection => !collection.Placement.IsUnrestricted)
-        .SelectMany(collection => collection.Routes.ShardIds.Where(planning.ShouldTry).Select(id => planning.Snapshot.Shards[id])
-            .Where(shard => BreaksRules(planning.Snapshot, shard, collection.Placement)))
+        .SelectMany(collection => FindViolatingShards(planning, collection))
         .TakeWhile(_ => !planning.IsLimitReachedFor(MoveKind.Rule));
+
+    private static IEnumerable<Shard> FindViolatingShards(MovePlanning planning, Collection collection) =>
+        collection.Routes.ShardIds
+            .Where(planning.ShouldTry)
+            .Select(id => planning.Snapshot.Shards[id])
+            .Where(shard => BreaksRules(planning.Snapshot, shard, collection.Placement));
 
     private static bool BreaksRules(PlacementSnapshot snapshot, Shard shard, CollectionPlacement rules)
     {
@@ -70,10 +79,10 @@ internal sealed class PlacementRuleChecker : ShardChecker
         return false;
     }
 
-    private static CollectionPlacement GetRules(PlacementSnapshot snapshot, Shard shard) => snapshot.Collections[shard.Collection].Placement;
-
-    private static IEnumerable<(ulong WorkerId, CodedMessage UnmetRequirement)> FindViolatingReplicas(PlacementSnapshot snapshot, Shard shard, CollectionPlacement rules)
+    private static IEnumerable<(ulong WorkerId, CodedMessage UnmetRequirement)> FindViolatingReplicas(
+        PlacementSnapshot snapshot, Shard shard)
     {
+        var rules = snapshot.Collections[shard.Collection].Placement;
         if (rules.IsUnrestricted)
         {
             yield break;

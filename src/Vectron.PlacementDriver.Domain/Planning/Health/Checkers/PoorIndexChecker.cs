@@ -10,16 +10,20 @@ internal sealed class PoorIndexChecker : ShardChecker
 
     public override bool DegradesCluster => true;
 
-    public override bool IsViolated(HealthContext context, in ShardTally tally) => !tally.Shard.GetPoorIndexWorkerIds().IsEmpty;
+    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
+        !tally.Shard.GetPoorIndexWorkerIds().IsEmpty;
 
-    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => $"poor index on {Wording.FormatWorkers(tally.Shard.GetPoorIndexWorkerIds())}";
+    public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
+        $"poor index on {Wording.FormatWorkers(tally.Shard.GetPoorIndexWorkerIds())}";
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
-        var workers = new SortedSet<ulong>(shardIds.SelectMany(id => context.Snapshot.Shards[id].GetPoorIndexWorkerIds()));
+        var shards = shardIds.Select(id => context.Snapshot.Shards[id]);
+        var workerIds = new SortedSet<ulong>(shards.SelectMany(shard => shard.GetPoorIndexWorkerIds()));
         return new Violation(
             Severity.Error,
-            $"a scrub found that {Wording.FormatShards(shardIds, "has", "have")} a poor index on {Wording.FormatWorkers(workers)}, where searches miss stored vectors",
+            $"a scrub found that {Wording.FormatShards(shardIds, "has", "have")} a poor index on "
+                + $"{Wording.FormatWorkers(workerIds)}, where searches miss stored vectors",
             "repair the index as docs/vectron-workers.md describes, then scrub again");
     }
 }

@@ -23,12 +23,17 @@ internal sealed class RackSpreadChecker : SpreadChecker
     // If each zone has only one rack, this check is skipped, because it would only duplicate ZoneSpreadChecker.
     protected override bool HasEnoughLocations(Topology workers) => workers.RackCount > workers.ZoneCount;
 
-    protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated) => colocated.InRack > 1;
+    protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated) =>
+        colocated.InRack > 1;
 
     // After the move, the replica must have fewer neighbours than it has now. Its neighbours are the shard's other
     // replicas in the same zone or rack.
     protected override (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours) => neighbours;
 
-    protected override CodedMessage DescribeMoveReason(Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours) =>
-        MessageCode.PlanCrowdedRack.With(shard.Id, neighbours.InRack + 1, location.Rack);
+    protected override CodedMessage DescribeMoveReason(
+        Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours)
+    {
+        var replicasInRack = neighbours.InRack + 1;
+        return MessageCode.PlanCrowdedRack.With(shard.Id, replicasInRack, location.Rack);
+    }
 }

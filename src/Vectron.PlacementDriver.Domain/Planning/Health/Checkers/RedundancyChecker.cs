@@ -43,7 +43,8 @@ internal sealed class RedundancyChecker : ShardChecker
                 .Where(replica => replica.Health != ReplicaHealth.Live)
                 .Select(replica => InvariantText.Of($"{HealthNames.Of(replica.Health)} on worker {replica.WorkerId}")),
         ];
-        return tally.Describe() + (notLive.Length == 0 ? "" : $" ({string.Join(", ", notLive)})");
+        var details = notLive.Length == 0 ? "" : $" ({string.Join(", ", notLive)})";
+        return tally.Describe() + details;
     }
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
@@ -81,31 +82,117 @@ internal sealed class RedundancyChecker : ShardChecker
         }
 
         var reason = MessageCode.PlanReplicasWanted.With(shard.Id, liveCount, shard.ReplicationFactor);
-        return planning.TryAdd(shard, MoveKind.FillUp, sourceId: 0, reason);
+        return planning.AddReplicaOrWait(shard, MoveKind.FillUp, sourceId: 0, reason);
     }
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)
     {
         var snapshot = planning.Snapshot;
-        var missingReplicas = snapshot.MisreplicatedShards.Select(id => snapshot.Shards[id])
-            .Where(shard => shard.Replicas.Length < shard.ReplicationFactor && snapshot.CountLiveReplicas(shard) == shard.Replicas.Length);
-        return FindShardsToRepair(planning).Concat(missingReplicas.OrderBy(shard => shard.Replicas.Length));
+        var shardsToFillUp = snapshot.MisreplicatedShards
+            .Select(id => snapshot.Shards[id])
+            .Where(shard => shard.Replicas.Length < shard.ReplicationFactor)
+            .Where(shard => snapshot.CountLiveReplicas(shard) == shard.Replicas.Length)
+            .OrderBy(shard => shard.Replicas.Length);
+        return FindShardsToRepair(planning).Concat(shardsToFillUp);
+    }
+
+    private static Wait? PlanRepair(MovePlanning planning, Shard shard, int liveCount)
+    {
+        var deadCount = 0;
+        ulong? firstRemovableId = null;
+        Wait? firstWait = null;
+        foreach (var id in shard.Replicas.Sort())
+        {
+            if (planning.Snapshot.IsLive(shard, id))
+            {
+                continue;
+            }
+
+            var reasonToKeep = FindReasonToKeep(planning, shard, id);
+            var mayBeAlive = reasonToKeep is WaitReason.NotDeadYet or WaitReason.CutOff;
+            if (!mayBeAlive)
+            {
+                deadCount++;
+            }
+
+            if (reasonToKeep is null)
+            {
+                firstRemovableId ??= id;
+            }
+            else
+            {
+                firstWait ??= new Wait(reasonToKeep.Value, shard, id);
+            }
+        }
+
+        if (firstRemovableId is not { } sourceId)
+        {
+            return firstWait;
+        }
+
+        return RemoveOrReplace(planning, shard, sourceId, liveCount, deadCount);
+    }
+
+    private static Wait? RemoveOrReplace(
+        MovePlanning planning, Shard shard, ulong sourceId, int liveCount, int deadCount)
+    {
+        var explanation = MessageCode.PlanDeadReplica.With(sourceId, liveCount, shard.Replicas.Length);
+        if (deadCount > 1)
+        {
+            var reason = MessageCode.PlanMoreDead.With(explanation, deadCount);
+            return planning.RemoveReplicaOrWait(shard, MoveKind.Repair, sourceId, reason);
+        }
+
+        if (shard.Replicas.Length > shard.ReplicationFactor)
+        {
+            var reason = MessageCode.PlanFewerWanted.With(explanation, shard.ReplicationFactor);
+            return planning.RemoveReplicaOrWait(shard, MoveKind.Repair, sourceId, reason);
+        }
+
+        return planning.AddReplicaOrWait(shard, MoveKind.Repair, sourceId, explanation);
+    }
+
+    private static WaitReason? FindReasonToKeep(MovePlanning planning, Shard shard, ulong workerId)
+    {
+        if (!planning.Snapshot.IsDead(shard, workerId))
+        {
+            return WaitReason.NotDeadYet;
+        }
+
+        if (planning.IsCutOff(workerId))
+        {
+            return WaitReason.CutOff;
+        }
+
+        if (!CopyRule.MayReplace(planning.Snapshot, shard, MoveKind.Repair, workerId, target: null))
+        {
+            return WaitReason.CopyKept;
+        }
+
+        var isInGracePeriod = GracePeriod.FindEndUnixMs(planning.Snapshot, shard, workerId) != 0;
+        return isInGracePeriod ? WaitReason.GracePeriod : null;
     }
 
     // A shard with one replica gets a second replica only if there is also a worker for a third. A group of two stops
-    // when either member fails, and the survivor cannot remove the failed member. If there is no target at all, this
-    // method returns false, so that TryAdd reports the lack of targets. Suspect workers count as targets, but not as
-    // the two workers that are needed.
+    // when either member fails, and the survivor cannot remove the failed member.
     private static bool WouldStopAtTwoVoters(MovePlanning planning, Shard shard)
     {
-        if (shard is not { Replicas.Length: 1, ReplicationFactor: > 2 } || planning.Snapshot.FeatureLevel < FeatureLevels.FirstPlacement)
+        var needsSecondAndThird = shard is { Replicas.Length: 1, ReplicationFactor: > 2 };
+        if (!needsSecondAndThird || planning.Snapshot.FeatureLevel < FeatureLevels.FirstPlacement)
         {
             return false;
         }
 
         var targets = planning.Context.GetMatchingWorkers(shard).EligibleWorkers
             .Where(worker => planning.Evaluate(worker, shard, MoveKind.FillUp, sourceId: 0) != Verdict.No);
-        return targets.Any() && targets.Where(worker => !worker.IsSuspect).Take(2).Count() < 2;
+        if (!targets.Any())
+        {
+            // The shard gets no second replica either. Planning goes on, and reports that there is no target.
+            return false;
+        }
+
+        var hasTwoReliableTargets = targets.Where(worker => !worker.IsSuspect).Take(2).Count() == 2;
+        return !hasTwoReliableTargets;
     }
 
     // Yields the most urgent shards during the scan, and the others after it. The caller stops enumerating when its
@@ -117,18 +204,7 @@ internal sealed class RedundancyChecker : ShardChecker
         var failing = snapshot.Workers.Values.Where(worker => worker.IsDown || !RunningReplicas.RunsAllShards(worker));
         foreach (var shard in WorkerCopies.GetShardsToScan(snapshot, [.. failing]))
         {
-            var (liveCount, isRepairable) = (0, false);
-            foreach (var replica in snapshot.GetReplicas(shard))
-            {
-                var health = replica.Health;
-                liveCount += health.Allows(Permission.Vote) ? 1 : 0;
-                if (!isRepairable && health.Allows(Permission.Remove))
-                {
-                    isRepairable =
-                        CopyRule.MayReplace(snapshot, shard, MoveKind.Repair, replica.WorkerId, target: null);
-                }
-            }
-
+            var (liveCount, isRepairable) = ExamineReplicas(snapshot, shard);
             if (isRepairable && liveCount <= FewestLiveReplicasForRepair)
             {
                 yield return shard;
@@ -150,76 +226,26 @@ internal sealed class RedundancyChecker : ShardChecker
         }
     }
 
-    private static Wait? PlanRepair(MovePlanning planning, Shard shard, int liveCount)
+    // A shard is repairable if at least one of its dead replicas may be replaced.
+    private static (int LiveCount, bool IsRepairable) ExamineReplicas(PlacementSnapshot snapshot, Shard shard)
     {
-        var deadCount = 0;
-
-        // The source is the first replica that may be removed; 0 while none is found.
-        ulong sourceId = 0;
-        Wait? firstWait = null;
-        foreach (var id in shard.Replicas.Sort())
+        var liveCount = 0;
+        var isRepairable = false;
+        foreach (var replica in snapshot.GetReplicas(shard))
         {
-            if (planning.Snapshot.IsLive(shard, id))
+            var health = replica.Health;
+            if (health.Allows(Permission.Vote))
             {
-                continue;
+                liveCount++;
             }
 
-            var reasonToKeep = FindReasonToKeep(planning, shard, id);
-            var mayBeAlive = reasonToKeep is WaitReason.NotDeadYet or WaitReason.CutOff;
-            if (!mayBeAlive)
+            var isDead = health.Allows(Permission.Remove);
+            if (isDead && !isRepairable)
             {
-                deadCount++;
-            }
-
-            if (reasonToKeep is not null)
-            {
-                firstWait ??= new Wait(reasonToKeep.Value, shard, id);
-            }
-            else if (sourceId == 0)
-            {
-                sourceId = id;
+                isRepairable = CopyRule.MayReplace(snapshot, shard, MoveKind.Repair, replica.WorkerId, target: null);
             }
         }
 
-        if (sourceId == 0)
-        {
-            return firstWait;
-        }
-
-        var explanation = MessageCode.PlanDeadReplica.With(sourceId, liveCount, shard.Replicas.Length);
-        if (deadCount > 1)
-        {
-            var reason = MessageCode.PlanMoreDead.With(explanation, deadCount);
-            return planning.TryRemove(shard, MoveKind.Repair, sourceId, reason);
-        }
-
-        if (shard.Replicas.Length > shard.ReplicationFactor)
-        {
-            var reason = MessageCode.PlanFewerWanted.With(explanation, shard.ReplicationFactor);
-            return planning.TryRemove(shard, MoveKind.Repair, sourceId, reason);
-        }
-
-        return planning.TryAdd(shard, MoveKind.Repair, sourceId, explanation);
-    }
-
-    private static WaitReason? FindReasonToKeep(MovePlanning planning, Shard shard, ulong workerId)
-    {
-        if (!planning.Snapshot.IsDead(shard, workerId))
-        {
-            return WaitReason.NotDeadYet;
-        }
-
-        if (planning.IsCutOff(workerId))
-        {
-            return WaitReason.CutOff;
-        }
-
-        if (!CopyRule.MayReplace(planning.Snapshot, shard, MoveKind.Repair, workerId, target: null))
-        {
-            return WaitReason.CopyKept;
-        }
-
-        // The end time is 0 if no grace period is running.
-        return GracePeriod.FindEndUnixMs(planning.Snapshot, shard, workerId) != 0 ? WaitReason.GracePeriod : null;
+        return (liveCount, isRepairable);
     }
 }

@@ -9,12 +9,17 @@ internal sealed class RepairHeadroomChecker : ClusterChecker
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {
-        var maxReplicationFactor = context.Snapshot.Collections.Values.Select(collection => collection.ReplicationFactor).DefaultIfEmpty().Max();
+        var maxReplicationFactor = context.Snapshot.Collections.Values
+            .Select(collection => collection.ReplicationFactor)
+            .DefaultIfEmpty(0)
+            .Max();
         if (maxReplicationFactor > 1 && context.HealthyStorageWorkerCount == maxReplicationFactor)
         {
             yield return new Violation(
                 Severity.Warning,
-                InvariantText.Of($"each shard needs {maxReplicationFactor} replicas and there are only {maxReplicationFactor} healthy workers, so no worker is left for a repair"),
+                InvariantText.Of($"each shard needs {maxReplicationFactor} replicas ")
+                    + InvariantText.Of($"and there are only {maxReplicationFactor} healthy workers, ")
+                    + "so no worker is left for a repair",
                 context.Advice.ForRepairs(context.Snapshot.Shards.Keys, "add at least one worker"));
         }
     }

@@ -1,4 +1,5 @@
 using Vectron.PlacementDriver.Domain.Validation;
+using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
@@ -10,8 +11,12 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {
-        var (snapshot, workerCount) = (context.Snapshot, context.HealthyStorageWorkerCount);
-        var maxReplicationFactor = snapshot.Collections.Values.Select(collection => collection.ReplicationFactor).Append(snapshot.Settings.ReplicationFactor).Max();
+        var snapshot = context.Snapshot;
+        var workerCount = context.HealthyStorageWorkerCount;
+        var maxReplicationFactor = snapshot.Collections.Values
+            .Select(collection => collection.ReplicationFactor)
+            .Append(snapshot.Settings.ReplicationFactor)
+            .Max();
         if (LostState.IsEvident(snapshot))
         {
             yield return new Violation(
@@ -23,13 +28,12 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
         {
             yield return new Violation(
                 Severity.Error,
-                $"shards should have {Plural.Of(maxReplicationFactor, "replica")}, but the cluster has {Plural.Of(workerCount, "healthy worker")} that can hold replicas",
+                $"shards should have {Plural.Of(maxReplicationFactor, "replica")}, "
+                    + $"but the cluster has {Plural.Of(workerCount, "healthy worker")} that can hold replicas",
                 GetAdvice(snapshot, context.Advice, workerCount));
         }
     }
 
-    // A lower replication factor is not advised during an outage, because lowering it deletes copies for good. The
-    // setting replication_factor applies only to new collections, so existing collections need their own command.
     private static string GetAdvice(PlacementSnapshot snapshot, ReplicaAdvice advice, int workerCount)
     {
         if (snapshot.Workers.Count == 0)
@@ -37,36 +41,48 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
             return ReplicaAdvice.FirstWorkers;
         }
 
-        if (workerCount == 0 || snapshot.Workers.Values.Any(worker => worker is { Healthy: false, IsRetired: false, Shards.IsEmpty: false }))
+        // A lower replication factor is not advised during an outage, because lowering it deletes copies for good.
+        var isOutage = workerCount == 0 || snapshot.Workers.Values.Any(IsMissingWithReplicas);
+        if (isOutage)
         {
-            // More workers help only if nothing keeps the shards from getting complete new replicas.
-            return advice.FindLimit(snapshot.Shards.Keys) is null
+            var wouldNewReplicasBeComplete = advice.FindLimit(snapshot.Shards.Keys) is null;
+            return wouldNewReplicasBeComplete
                 ? "bring the missing workers back, or start more"
                 : "bring the missing workers back";
         }
 
-        // The advised factor is odd, because an even factor survives no more failures than the odd factor below it.
-        var isBasic = advice.IsBasic(snapshot.Shards.Keys);
-        var largestOddCount = int.IsOddInteger(workerCount) ? workerCount : workerCount - 1;
-
         // Basic workers should use a single replica, because they crash when they must send a snapshot to another.
-        var oddFactor = isBasic ? 1 : largestOddCount;
+        if (advice.IsBasic(snapshot.Shards.Keys))
+        {
+            return $"{AdviseLowering(snapshot, workerCount, factor: 1)}; {ReplicaAdvice.BasicManual}";
+        }
+
+        // An even factor survives no more failures than the odd factor below it.
+        var oddFactor = int.IsOddInteger(workerCount) ? workerCount : workerCount - 1;
+        var lowering = AdviseLowering(snapshot, workerCount, oddFactor);
+        return advice.ForNewReplicas(snapshot.Shards.Keys, $"start more workers, or {lowering}");
+    }
+
+    private static bool IsMissingWithReplicas(Worker worker) =>
+        worker is { Healthy: false, IsRetired: false, Shards.IsEmpty: false };
+
+    private static string AdviseLowering(PlacementSnapshot snapshot, int workerCount, int factor)
+    {
         var steps = new List<string>();
         if (snapshot.Settings.ReplicationFactor > workerCount)
         {
-            steps.Add(InvariantText.Of($"'vectron-pd settings set replication_factor={oddFactor}' for new collections"));
+            steps.Add(InvariantText.Of($"'vectron-pd settings set replication_factor={factor}' for new collections"));
         }
 
+        // The setting applies only to new collections, so existing collections need their own command.
         var collections = snapshot.Collections.Values.Where(each => each.ReplicationFactor > workerCount).ToArray();
-        if (collections is [var first, ..])
+        if (collections.Length > 0)
         {
-            steps.Add(InvariantText.Of($"'vectron-pd placement set COLLECTION --replication-factor {oddFactor}' for {QuotedText.Of(first.Name)}")
-                + (collections.Length == 1 ? "" : $" and {Plural.Of(collections.Length - 1, "other")}"));
+            var command = InvariantText.Of($"'vectron-pd placement set COLLECTION --replication-factor {factor}'");
+            var others = collections.Length == 1 ? "" : $" and {Plural.Of(collections.Length - 1, "other")}";
+            steps.Add($"{command} for {QuotedText.Of(collections[0].Name)}{others}");
         }
 
-        var lowering = $"run {string.Join(", and ", steps)}";
-        return isBasic
-            ? $"{lowering}; {ReplicaAdvice.BasicManual}"
-            : advice.ForNewReplicas(snapshot.Shards.Keys, $"start more workers, or {lowering}");
+        return $"run {string.Join(", and ", steps)}";
     }
 }

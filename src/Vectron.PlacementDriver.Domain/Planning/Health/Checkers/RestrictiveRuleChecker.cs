@@ -38,7 +38,12 @@ internal sealed class RestrictiveRuleChecker : ClusterChecker
     {
         foreach (var collection in context.Snapshot.Collections.Values)
         {
-            if (!collection.Placement.IsUnrestricted && Describe(context, collection.Placement, collection.ReplicationFactor) is { } problem)
+            if (collection.Placement.IsUnrestricted)
+            {
+                continue;
+            }
+
+            if (Describe(context, collection.Placement, collection.ReplicationFactor) is { } problem)
             {
                 yield return new Violation(
                     Severity.Error,

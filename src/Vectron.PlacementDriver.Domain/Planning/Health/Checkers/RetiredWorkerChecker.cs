@@ -13,12 +13,18 @@ internal sealed class RetiredWorkerChecker : WorkerChecker
 
     public override bool DegradesCluster => true;
 
-    public override Violation? Check(HealthContext context, Worker worker) => HealthOf.Worker(worker) == WorkerHealth.Retired
-        ? new Violation(
-            Severity.Warning,
-            $"{DescribeWorker(worker)} is retired, with {Plural.Of(worker.Shards.Count, "replica")} still to replace",
-            AdviseToKeepDisk(context, worker) ?? AdviseRepair(context.Advice, worker))
-        : null;
+    public override Violation? Check(HealthContext context, Worker worker)
+    {
+        if (HealthOf.Worker(worker) != WorkerHealth.Retired)
+        {
+            return null;
+        }
+
+        var replicas = Plural.Of(worker.Shards.Count, "replica");
+        var problem = $"{DescribeWorker(worker)} is retired, with {replicas} still to replace";
+        var advice = AdviseToKeepDisk(context, worker) ?? AdviseRepair(context.Advice, worker);
+        return new Violation(Severity.Warning, problem, advice);
+    }
 
     // A shard on basic workers cannot be repaired at all, so the advice then begins with switching to other workers.
     private static string AdviseRepair(ReplicaAdvice advice, Worker worker) => advice.IsBasic(worker.Shards)

@@ -17,16 +17,29 @@ internal sealed class ScrubDueChecker : ShardChecker
     /// Returns a sentence to append to the advice to scrub if the feature level is too low to record scrubs; otherwise
     /// an empty string.
     /// </summary>
-    public static string DescribeLevelLimit(PlacementSnapshot snapshot) => snapshot.FeatureLevel >= FeatureLevels.ScrubRecords
-        ? ""
-        : InvariantText.Of($". Below feature level {FeatureLevels.ScrubRecords} scrubs are not recorded, so this warning stays");
+    public static string DescribeLevelLimit(PlacementSnapshot snapshot)
+    {
+        if (snapshot.FeatureLevel >= FeatureLevels.ScrubRecords)
+        {
+            return "";
+        }
 
-    public override bool IsViolated(HealthContext context, in ShardTally tally) => tally.Shard.NeedsScrub && ScrubSchedule.HasSeveralCopies(context.Snapshot, tally.Shard);
+        return InvariantText.Of(
+            $". Below feature level {FeatureLevels.ScrubRecords} scrubs are not recorded, so this warning stays");
+    }
+
+    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
+        tally.Shard.NeedsScrub && ScrubSchedule.HasSeveralCopies(context.Snapshot, tally.Shard);
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => null;
 
-    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
-        Severity.Warning,
-        $"no scrub has checked {Wording.FormatShards(shardIds)} since the restore or import, so gateways may be using incomplete copies",
-        (context.Snapshot.Freeze is null ? "" : "after the freeze has ended, ") + "run 'vectron-pd scrub --all'" + DescribeLevelLimit(context.Snapshot));
+    public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
+    {
+        var problem = $"no scrub has checked {Wording.FormatShards(shardIds)} since the restore or import, "
+            + "so gateways may be using incomplete copies";
+        var advice = context.Snapshot.Freeze is null
+            ? "run 'vectron-pd scrub --all'"
+            : "after the freeze has ended, run 'vectron-pd scrub --all'";
+        return new Violation(Severity.Warning, problem, advice + DescribeLevelLimit(context.Snapshot));
+    }
 }

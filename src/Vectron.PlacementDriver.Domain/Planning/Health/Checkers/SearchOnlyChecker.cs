@@ -15,19 +15,28 @@ internal sealed class SearchOnlyChecker : WorkerChecker
 
     public override Violation? Check(HealthContext context, Worker worker)
     {
-        // A worker with the Backfill capability fetches the vectors that it missed, so it is not reported.
-        if (worker is not { IsSearchOnly: true, IsRetired: false, IsDraining: false } || worker.Capabilities.Contains(WorkerCapability.Backfill))
+        if (!worker.IsSearchOnly || worker.IsRetired || worker.IsDraining)
+        {
+            return null;
+        }
+
+        // A worker with the Backfill capability fetches the vectors that it missed.
+        if (worker.Capabilities.Contains(WorkerCapability.Backfill))
         {
             return null;
         }
 
         var snapshot = context.Snapshot;
-        ulong[] unroutedIds = [.. WorkerCopies.GetShards(snapshot, worker).Where(shard => !SearchCopies.CanBeComplete(snapshot, shard, worker)).Select(shard => shard.Id)];
+        var unroutedIds = WorkerCopies.GetShards(snapshot, worker)
+            .Where(shard => !SearchCopies.CanBeComplete(snapshot, shard, worker))
+            .Select(shard => shard.Id)
+            .ToArray();
         if (unroutedIds.Length > 0)
         {
             return new Violation(
                 Severity.Warning,
-                $"search-only {DescribeWorker(worker)} may have missed writes to {Wording.FormatShards(unroutedIds)}, so those routes leave it out",
+                $"search-only {DescribeWorker(worker)} may have missed writes to {Wording.FormatShards(unroutedIds)}, "
+                    + "so those routes leave it out",
                 InvariantText.Of($"run 'vectron-pd worker confirm {worker.Id}', which scrubs it. ")
                     + "If it lacks vectors, stop it or load them into a new collection");
         }

@@ -21,18 +21,29 @@ internal sealed class SilentWorkerChecker : WorkerChecker
         }
 
         var silenceDuration = Wording.FormatDuration(context.Snapshot.ClockUnixMs - worker.LastHeartbeatUnixMs);
-        var problemPrefix = $"{DescribeWorker(worker)} is {HealthNames.Of(health)}: it has sent no heartbeat for {silenceDuration} and holds ";
+        var problemPrefix = $"{DescribeWorker(worker)} is {HealthNames.Of(health)}: "
+            + $"it has sent no heartbeat for {silenceDuration} and holds ";
         if (worker.Shards.IsEmpty)
         {
             return new Violation(
                 Severity.Warning, problemPrefix + "no replicas", "start it, or remove it if it is no longer needed");
         }
 
+        var problem = problemPrefix + Plural.Of(worker.Shards.Count, "replica");
+        return new Violation(Severity.Error, problem, AdviseRestart(context, worker));
+    }
+
+    private static string AdviseRestart(HealthContext context, Worker worker)
+    {
         var command = InvariantText.Of($"'vectron-pd worker disk-lost {worker.Id}'");
-        var advice = context.Advice.FindLimit(worker) is { } limit
-            ? $"start it again with its data directory. Run {command} only if that is lost, because {limit}"
-            : "start it again; if it will not return or its disk is lost, "
-                + $"run {command} so that its replicas are replaced";
-        return new Violation(Severity.Error, problemPrefix + Plural.Of(worker.Shards.Count, "replica"), advice);
+
+        // A limit says why the worker's replicas would get no complete replacements.
+        if (context.Advice.FindLimit(worker) is { } limit)
+        {
+            return $"start it again with its data directory. Run {command} only if that is lost, because {limit}";
+        }
+
+        return "start it again; if it will not return or its disk is lost, "
+            + $"run {command} so that its replicas are replaced";
     }
 }

@@ -20,8 +20,10 @@ internal sealed class SlowWorkerChecker : WorkerChecker
         }
 
         var snapshot = context.Snapshot;
-        var shards = worker.MovingShards.Select(id => snapshot.Shards[id])
-            .Where(shard => shard.Move?.TargetId == worker.Id && StalledMoves.WaitsForTarget(snapshot, shard))
+        var shards = worker.MovingShards
+            .Select(id => snapshot.Shards[id])
+            .Where(shard => shard.Move?.TargetId == worker.Id)
+            .Where(shard => StalledMoves.WaitsForTarget(snapshot, shard))
             .ToArray();
         if (shards.Length == 0)
         {
@@ -29,10 +31,11 @@ internal sealed class SlowWorkerChecker : WorkerChecker
         }
 
         var longestWaitMs = snapshot.ClockUnixMs - shards.Min(shard => shard.Move!.PhaseSinceUnixMs);
+        var shardIds = shards.Select(shard => shard.Id).ToArray();
         return new Violation(
             Severity.Warning,
             $"{DescribeWorker(worker)} holds up {Plural.Of(shards.Length, "move")}: after {Wording.FormatDuration(longestWaitMs)} "
-                + $"it has not caught up with {Wording.FormatShards([.. shards.Select(shard => shard.Id)])}",
+                + $"it has not caught up with {Wording.FormatShards(shardIds)}",
             "'vectron-pd moves' shows its progress; unless the shards are large, check its log, disk and network");
     }
 }

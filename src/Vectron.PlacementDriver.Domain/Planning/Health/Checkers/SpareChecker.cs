@@ -12,8 +12,6 @@ internal sealed class SpareChecker : ShardChecker
 
     public override bool CanBlockMoves => true;
 
-    // A cluster that is simply too small is not reported here. In that case, RepairHeadroomChecker or
-    // ReplicationFactorChecker reports a single finding for all shards.
     public override bool IsViolated(HealthContext context, in ShardTally tally)
     {
         var shard = tally.Shard;
@@ -22,8 +20,14 @@ internal sealed class SpareChecker : ShardChecker
             return false;
         }
 
-        var isClusterLargeEnough = context.HealthyStorageWorkerCount > shard.ReplicationFactor;
-        return isClusterLargeEnough || shard.FormerHosts.Any(formerHost => formerHost.WasMember);
+        if (context.HealthyStorageWorkerCount > shard.ReplicationFactor)
+        {
+            return true;
+        }
+
+        // The cluster is too small for a spare worker, which RepairHeadroomChecker or ReplicationFactorChecker reports
+        // once for all shards. So only a shard that also has former members is reported here.
+        return shard.FormerHosts.Any(formerHost => formerHost.WasMember);
     }
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => "no spare worker";

@@ -23,7 +23,8 @@ internal abstract class SpreadChecker : ShardChecker
 
     public override SchedulingKind? FixedBy => SchedulingKind.Rebalance;
 
-    public override bool IsViolated(HealthContext context, in ShardTally tally) => IsCrowded(context, tally.Shard) && FindCrowdedWorkers(context, tally.Shard).Any();
+    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
+        HasCrowdedLocation(context, tally.Shard) && FindCrowdedWorkers(context, tally.Shard).Any();
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard)
     {
@@ -32,18 +33,10 @@ internal abstract class SpreadChecker : ShardChecker
             return wait;
         }
 
-        var snapshot = planning.Snapshot;
-
-        // Move the replica with the most neighbours in its zone and rack. On a tie, prefer the worker with the most
-        // replicas, and then a follower.
-        var source = FindCrowdedWorkers(planning.Health, shard)
-            .MaxBy(worker => (
-                Topology.CountNeighbours(snapshot, shard, worker.Location, worker.Id),
-                planning.Context.InFlight.GetProjectedReplicaCount(worker),
-                worker.Id != shard.LeaderId,
-                worker.Id))!;
-        var neighbours = Topology.CountNeighbours(snapshot, shard, source.Location, source.Id);
-        return planning.TryAdd(shard, MoveKind.Rebalance, source.Id, DescribeMoveReason(shard, source.Location, neighbours), GetNeighbourLimit(neighbours));
+        var source = ChooseSource(planning, shard);
+        var neighbours = Topology.CountNeighbours(planning.Snapshot, shard, source.Location, source.Id);
+        var reason = DescribeMoveReason(shard, source.Location, neighbours);
+        return planning.AddReplicaOrWait(shard, MoveKind.Rebalance, source.Id, reason, GetNeighbourLimit(neighbours));
     }
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)
@@ -56,10 +49,11 @@ internal abstract class SpreadChecker : ShardChecker
         }
 
         // The caller plans each move before it takes the next shard, so TakeWhile stops once a limit is reached.
-        return planning.Snapshot.Shards.Where(pair => planning.ShouldTry(pair.Key)).Select(pair => pair.Value)
-            .TakeWhile(_ => !planning.IsBalancingLimitReached && planning.ThrottledMoveCount < MaxThrottledMoves)
-            .Where(shard => HealthContext.ShouldCheck(shard) && IsCrowded(planning.Health, shard))
-            .Where(shard => planning.CanCopySafely(shard.Id) && FindCrowdedWorkers(planning.Health, shard).Any());
+        return planning.Snapshot.Shards
+            .Where(pair => planning.ShouldTry(pair.Key))
+            .Select(pair => pair.Value)
+            .TakeWhile(_ => HasRoomForMoves(planning))
+            .Where(shard => CanImproveSpread(planning, shard));
     }
 
     /// <summary>Whether the workers span enough zones or racks for this check to apply.</summary>
@@ -79,16 +73,42 @@ internal abstract class SpreadChecker : ShardChecker
     protected abstract (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours);
 
     /// <summary>The reason for moving a replica away from a location.</summary>
-    protected abstract CodedMessage DescribeMoveReason(Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours);
+    protected abstract CodedMessage DescribeMoveReason(
+        Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours);
 
-    // A quick test that spares most shards the search for crowded workers. A shard with an extra replica is skipped,
-    // because every moving shard has an extra replica for a while.
-    private bool IsCrowded(HealthContext context, Shard shard)
+    private static bool HasRoomForMoves(MovePlanning planning) =>
+        !planning.IsBalancingLimitReached && planning.ThrottledMoveCount < MaxThrottledMoves;
+
+    private bool CanImproveSpread(MovePlanning planning, Shard shard) =>
+        HealthContext.ShouldCheck(shard)
+        && HasCrowdedLocation(planning.Health, shard)
+        && planning.CanCopySafely(shard.Id)
+        && FindCrowdedWorkers(planning.Health, shard).Any();
+
+    // The criteria are compared in order. A higher number wins, and true wins over false.
+    private Worker ChooseSource(MovePlanning planning, Shard shard) =>
+        FindCrowdedWorkers(planning.Health, shard).MaxBy(worker => (
+            Neighbours: Topology.CountNeighbours(planning.Snapshot, shard, worker.Location, worker.Id),
+            ReplicaCount: planning.Context.InFlight.GetProjectedReplicaCount(worker),
+            IsFollower: worker.Id != shard.LeaderId,
+            worker.Id))!;
+
+    // A quick test that spares most shards the search for crowded workers.
+    private bool HasCrowdedLocation(HealthContext context, Shard shard)
     {
         var workers = context.GetMatchingWorkers(shard).Known;
-        return HasEnoughLocations(workers)
-            && shard.Replicas.Length <= shard.ReplicationFactor
-            && IsCrowded(shard, workers, Topology.CountMaxColocated(context.Snapshot, shard));
+        if (!HasEnoughLocations(workers))
+        {
+            return false;
+        }
+
+        // Every moving shard has an extra replica for a while, which must not count as crowding.
+        if (shard.Replicas.Length > shard.ReplicationFactor)
+        {
+            return false;
+        }
+
+        return IsCrowded(shard, workers, Topology.CountMaxColocated(context.Snapshot, shard));
     }
 
     // Finds the workers whose replica is in a crowded zone or rack, and for which a less crowded location exists.
@@ -103,8 +123,12 @@ internal abstract class SpreadChecker : ShardChecker
 
             // A worker that names no rack counts as alone in its rack.
             var replicasInRack = worker.Location.Rack.Length == 0 ? 1 : neighbours.InRack + 1;
-            if (IsCrowded(shard, workers, (replicasInZone, replicasInRack))
-                && workers.HasLocationBelowNeighbourLimit(context.Snapshot, shard, id, GetNeighbourLimit(neighbours)))
+            if (!IsCrowded(shard, workers, (replicasInZone, replicasInRack)))
+            {
+                continue;
+            }
+
+            if (workers.HasLocationBelowNeighbourLimit(context.Snapshot, shard, id, GetNeighbourLimit(neighbours)))
             {
                 yield return worker;
             }

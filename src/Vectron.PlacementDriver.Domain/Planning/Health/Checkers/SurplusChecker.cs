@@ -16,8 +16,12 @@ internal sealed class SurplusChecker : ShardChecker
 
     public override SchedulingKind? FixedBy => SchedulingKind.Repair;
 
-    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
-        tally.Shard.Replicas.Length > tally.Shard.ReplicationFactor && tally.Shard.Move is null or { Kind: MoveKind.Trim };
+    public override bool IsViolated(HealthContext context, in ShardTally tally)
+    {
+        // A move other than a trim may add an extra replica for a while, which is no violation.
+        var isIdleOrTrimming = tally.Shard.Move is null or { Kind: MoveKind.Trim };
+        return HasSurplus(tally.Shard) && isIdleOrTrimming;
+    }
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
         InvariantText.Of($"{tally.Shard.Replicas.Length} replicas instead of {tally.Shard.ReplicationFactor}");
@@ -32,18 +36,12 @@ internal sealed class SurplusChecker : ShardChecker
                 + $"workers that report only shard leaders cannot give up a replica; {ReplicaAdvice.BasicManual}");
         }
 
+        // A removal may need a scrub first. The shards are grouped by whether that check is due, done or waived.
         var shardsByCheck = shardIds.Select(id => snapshot.Shards[id])
             .ToLookup(shard => ScrubNeeds.GetSurplusCheck(snapshot, shard));
         if (shardsByCheck[SurplusCheck.Due].FirstOrDefault() is { } unscrubbed)
         {
-            return new(
-                Severity.Warning,
-                problem + ", and the removal waits for a scrub",
-                $"run 'vectron-pd scrub' for collection {QuotedText.Of(unscrubbed.Collection)} while all its workers are up. "
-                    + (unscrubbed.Scrub?.WasEmpty == true
-                        ? "If its shards are meant to be empty, repeat 'vectron-pd placement set' with --accept-loss"
-                        : "Under writes each removal needs a new scrub, "
-                            + "so keep 'vectron-pd scrub --all --follow' running"));
+            return new(Severity.Warning, problem + ", and the removal waits for a scrub", AdviseScrub(unscrubbed));
         }
 
         var scrubbedButWaiting = shardsByCheck[SurplusCheck.Done]
@@ -53,11 +51,7 @@ internal sealed class SurplusChecker : ShardChecker
             return new(
                 Severity.Warning,
                 problem + ", and the removal waits because it might lose vectors",
-                (CopyRule.AreAllMarked(snapshot, scrubbedButWaiting)
-                    ? "load a new collection in place of"
-                    : "repair and confirm the workers that should keep")
-                    + $" collection {QuotedText.Of(scrubbedButWaiting.Collection)}, "
-                    + "or repeat 'vectron-pd placement set' with --accept-loss");
+                AdviseAgainstLoss(snapshot, scrubbedButWaiting));
         }
 
         if (shardsByCheck[SurplusCheck.Waived].FirstOrDefault() is { } waived)
@@ -80,29 +74,50 @@ internal sealed class SurplusChecker : ShardChecker
         }
 
         var reason = MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor);
-        return planning.TryRemove(shard, MoveKind.Trim, ChooseReplicaToRemove(planning, shard), reason);
+        return planning.RemoveReplicaOrWait(shard, MoveKind.Trim, ChooseReplicaToRemove(planning, shard), reason);
     }
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) => planning.Snapshot.MisreplicatedShards
         .Select(id => planning.Snapshot.Shards[id])
-        .Where(shard => shard.Replicas.Length > shard.ReplicationFactor)
+        .Where(HasSurplus)
         .OrderBy(shard => shard.Replicas.Length);
 
-    // Chooses the replica to remove. In order of preference: a replica that may be empty, one that is not proven
-    // or has a poor index, one that stays outside its group, one that must leave its worker anyway, the replica in the
-    // most crowded zone or rack, a follower, and the replica on the worker with the most replicas.
+    private static bool HasSurplus(Shard shard) => shard.Replicas.Length > shard.ReplicationFactor;
+
+    private static string AdviseScrub(Shard shard)
+    {
+        var collection = QuotedText.Of(shard.Collection);
+        var hint = shard.Scrub is { WasEmpty: true }
+            ? "If its shards are meant to be empty, repeat 'vectron-pd placement set' with --accept-loss"
+            : "Under writes each removal needs a new scrub, so keep 'vectron-pd scrub --all --follow' running";
+        return $"run 'vectron-pd scrub' for collection {collection} while all its workers are up. {hint}";
+    }
+
+    private static string AdviseAgainstLoss(PlacementSnapshot snapshot, Shard shard)
+    {
+        var collection = QuotedText.Of(shard.Collection);
+        var remedy = CopyRule.AreAllMarked(snapshot, shard)
+            ? $"load a new collection in place of collection {collection}"
+            : $"repair and confirm the workers that should keep collection {collection}";
+        return $"{remedy}, or repeat 'vectron-pd placement set' with --accept-loss";
+    }
+
     private static ulong ChooseReplicaToRemove(MovePlanning planning, Shard shard)
     {
         var snapshot = planning.Snapshot;
         var rules = snapshot.FindCollection(shard.Collection)?.Placement;
-        return shard.Replicas.Select(id => snapshot.Workers[id]).MaxBy(worker => (
-            ScrubNeeds.RankForRemoval(snapshot.GetReplica(shard, worker)),
-            snapshot.GetReplica(shard, worker).StaysOutside,
+        var workers = shard.Replicas.Select(id => snapshot.Workers[id]);
+
+        // The criteria are compared in order. A higher number wins, and true wins over false.
+        var mostDispensable = workers.MaxBy(worker => (
+            CopyDefects: ScrubNeeds.RankForRemoval(snapshot.GetReplica(shard, worker)),
+            IsOutsideGroup: snapshot.GetReplica(shard, worker).StaysOutside,
             worker.IsDraining,
-            rules?.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null,
-            Topology.CountNeighbours(snapshot, shard, worker.Location, worker.Id),
-            worker.Id != shard.LeaderId,
-            planning.Context.InFlight.GetProjectedReplicaCount(worker),
-            worker.Id))!.Id;
+            BreaksRules: rules?.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null,
+            NeighboursInZoneAndRack: Topology.CountNeighbours(snapshot, shard, worker.Location, worker.Id),
+            IsFollower: worker.Id != shard.LeaderId,
+            ReplicaCount: planning.Context.InFlight.GetProjectedReplicaCount(worker),
+            worker.Id));
+        return mostDispensable!.Id;
     }
 }

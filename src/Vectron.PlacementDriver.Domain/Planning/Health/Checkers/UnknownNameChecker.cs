@@ -33,9 +33,9 @@ internal sealed class UnknownNameChecker : ClusterChecker
     public static (SortedSet<string> Zones, SortedSet<string> Capabilities) FindKnownNames(HealthContext context)
     {
         var workers = context.GetMatchingWorkers(CollectionPlacement.Anywhere).Known.Workers;
-        return (
-            new(workers.Select(worker => worker.Location.Zone).Where(zone => zone.Length > 0), StringComparer.Ordinal),
-            new(workers.SelectMany(worker => worker.Capabilities), StringComparer.Ordinal));
+        var zones = workers.Select(worker => worker.Location.Zone).Where(zone => zone.Length > 0);
+        var capabilities = workers.SelectMany(worker => worker.Capabilities);
+        return (new(zones, StringComparer.Ordinal), new(capabilities, StringComparer.Ordinal));
     }
 
     public override IEnumerable<Violation> Check(HealthContext context)

@@ -20,10 +20,11 @@ internal sealed class UnsteadyWorkerChecker : WorkerChecker
             return null;
         }
 
+        var remainingMs = lastReturn.UnsteadyUntilUnixMs - context.Snapshot.ClockUnixMs;
         return new Violation(
             Severity.Warning,
-            InvariantText.Of($"{DescribeWorker(worker)} keeps restarting ({lastReturn.Restarts} times in a row), so it gets no new replicas ")
-                + $"until it has run for another {Wording.FormatDuration(lastReturn.UnsteadyUntilUnixMs - context.Snapshot.ClockUnixMs)}",
+            InvariantText.Of($"{DescribeWorker(worker)} keeps restarting ({lastReturn.Restarts} times in a row), ")
+                + $"so it gets no new replicas until it has run for another {Wording.FormatDuration(remainingMs)}",
             "see its log for the cause: Vectron's workers can crash after a vector was deleted "
                 + "(docs/vectron-workers.md); run 'vectron-pd worker maintenance' before a planned restart");
     }

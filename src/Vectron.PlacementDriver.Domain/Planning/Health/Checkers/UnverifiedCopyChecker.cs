@@ -17,22 +17,33 @@ internal sealed class UnverifiedCopyChecker : ShardChecker
 
     public override bool CanBlockMoves => true;
 
-    public override bool IsViolated(HealthContext context, in ShardTally tally) => tally is { UnverifiedCount: > 0, Shard: { Bootstrapped: true, Move: null } };
+    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
+        tally is { UnverifiedCount: > 0, Shard: { Bootstrapped: true, Move: null } };
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
         $"unverified copy on {Wording.FormatWorkers(FindWorkersWithUnverifiedCopy(snapshot, tally.Shard))}";
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
-        var firstShard = context.Snapshot.Shards[shardIds[0]];
-        var workerId = FindWorkersWithUnverifiedCopy(context.Snapshot, firstShard)[0];
-        var workerIds = new SortedSet<ulong>(shardIds.SelectMany(id => FindWorkersWithUnverifiedCopy(context.Snapshot, context.Snapshot.Shards[id])));
-        return new Violation(
-            Severity.Warning,
-            $"{Wording.FormatShards(shardIds, "has", "have")} an unverified replica that might lack vectors"
-                + (shardIds.Count == 1 ? InvariantText.Of($" (on worker {workerId})") : InvariantText.Of($", such as shard {firstShard.Id} on worker {workerId}"))
-                + (workerIds.Count == 1 ? "" : $"; this concerns {Wording.FormatWorkers(workerIds)}"),
-            InvariantText.Of($"check collection {QuotedText.Of(firstShard.Collection)} with 'vectron-pd scrub', then run 'vectron-pd worker confirm {workerId}'"));
+        var snapshot = context.Snapshot;
+        var firstShard = snapshot.Shards[shardIds[0]];
+        var firstWorkerId = FindWorkersWithUnverifiedCopy(snapshot, firstShard)[0];
+        var example = shardIds.Count == 1
+            ? InvariantText.Of($" (on worker {firstWorkerId})")
+            : InvariantText.Of($", such as shard {firstShard.Id} on worker {firstWorkerId}");
+        var problem = $"{Wording.FormatShards(shardIds, "has", "have")} an unverified replica "
+            + $"that might lack vectors{example}";
+
+        var allWorkerIds = new SortedSet<ulong>(
+            shardIds.SelectMany(id => FindWorkersWithUnverifiedCopy(snapshot, snapshot.Shards[id])));
+        if (allWorkerIds.Count > 1)
+        {
+            problem += $"; this concerns {Wording.FormatWorkers(allWorkerIds)}";
+        }
+
+        var advice = $"check collection {QuotedText.Of(firstShard.Collection)} with 'vectron-pd scrub', "
+            + InvariantText.Of($"then run 'vectron-pd worker confirm {firstWorkerId}'");
+        return new Violation(Severity.Warning, problem, advice);
     }
 
     private static ulong[] FindWorkersWithUnverifiedCopy(PlacementSnapshot snapshot, Shard shard) =>

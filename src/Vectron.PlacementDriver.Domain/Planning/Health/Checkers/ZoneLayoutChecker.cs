@@ -18,19 +18,15 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {
-        var workers = context.GetMatchingWorkers(CollectionPlacement.Anywhere).Known;
-        if (workers.ZoneCount < 2)
+        var topology = context.GetMatchingWorkers(CollectionPlacement.Anywhere).Known;
+        if (topology.ZoneCount < 2)
         {
             yield break;
         }
 
-        // Zones of the same name in different regions are different zones.
-        var hasRegions = workers.Workers.Any(worker => worker.Location.Region != workers.Workers[0].Location.Region);
-        (string Name, ulong[] WorkerIds)[] zones =
-        [
-            .. workers.Workers.GroupBy(worker => GetZoneName(worker.Location, hasRegions), StringComparer.Ordinal)
-                .Select(zone => (zone.Key, zone.Select(worker => worker.Id).ToArray())),
-        ];
+        var firstRegion = topology.Workers[0].Location.Region;
+        var hasRegions = topology.Workers.Any(worker => worker.Location.Region != firstRegion);
+        var zones = GroupByZone(topology.Workers, hasRegions);
 
         // Workers without a zone form one group here, although ZoneCount counts a zone for each of their regions.
         if (zones.Length < 2)
@@ -39,27 +35,54 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
         }
 
         var largestZone = zones.MaxBy(zone => zone.WorkerIds.Length);
-        foreach (var (name, workerIds) in zones)
+        foreach (var zone in zones)
         {
-            if (name.Length == 0)
+            var isSmall = zone.WorkerIds.Length * SmallZoneRatio <= largestZone.WorkerIds.Length;
+            if (!zone.HasName)
             {
-                yield return new Violation(
-                    Severity.Warning,
-                    $"{Wording.FormatWorkers(workerIds)} {(workerIds.Length == 1 ? "reports" : "report")} no zone, but other workers do",
-                    "set a zone on every worker");
+                yield return DescribeMissingZone(zone.WorkerIds);
             }
-            else if (workerIds.Length * SmallZoneRatio <= largestZone.WorkerIds.Length && largestZone.Name.Length > 0)
+            else if (isSmall && largestZone.HasName)
             {
-                yield return new Violation(
-                    Severity.Warning,
-                    $"zone {QuotedText.Of(name)} has only {Wording.FormatWorkers(workerIds)}, but zone {QuotedText.Of(largestZone.Name)} has "
-                        + $"{Plural.Of(largestZone.WorkerIds.Length, "worker")}, so the small zone may get far more replicas per worker",
-                    $"check the spelling of the zone{(hasRegions ? " and its region" : "")}, or "
-                        + context.Advice.ForMoves(context.Snapshot.Shards.Keys, "add workers to it"));
+                yield return DescribeSmallZone(context, zone, largestZone, hasRegions);
             }
         }
     }
 
+    private static ZoneGroup[] GroupByZone(IEnumerable<Worker> workers, bool hasRegions)
+    {
+        var idsByZone = workers.GroupBy(
+            worker => GetZoneName(worker.Location, hasRegions), worker => worker.Id, StringComparer.Ordinal);
+        return [.. idsByZone.Select(ids => new ZoneGroup(Name: ids.Key, WorkerIds: [.. ids]))];
+    }
+
+    // Zones of the same name in different regions are different zones.
     private static string GetZoneName(WorkerLocation location, bool hasRegions) =>
         hasRegions && location.Zone.Length > 0 ? $"{location.Region}/{location.Zone}" : location.Zone;
+
+    private static Violation DescribeMissingZone(ulong[] workerIds)
+    {
+        var verb = workerIds.Length == 1 ? "reports" : "report";
+        return new Violation(
+            Severity.Warning,
+            $"{Wording.FormatWorkers(workerIds)} {verb} no zone, but other workers do",
+            "set a zone on every worker");
+    }
+
+    private static Violation DescribeSmallZone(
+        HealthContext context, ZoneGroup small, ZoneGroup largest, bool hasRegions)
+    {
+        var problem = $"zone {QuotedText.Of(small.Name)} has only {Wording.FormatWorkers(small.WorkerIds)}, "
+            + $"but zone {QuotedText.Of(largest.Name)} has {Plural.Of(largest.WorkerIds.Length, "worker")}, "
+            + "so the small zone may get far more replicas per worker";
+        var namesToCheck = hasRegions ? "the zone and its region" : "the zone";
+        var advice = $"check the spelling of {namesToCheck}, or "
+            + context.Advice.ForMoves(context.Snapshot.Shards.Keys, "add workers to it");
+        return new Violation(Severity.Warning, problem, advice);
+    }
+
+    private readonly record struct ZoneGroup(string Name, ulong[] WorkerIds)
+    {
+        public bool HasName => Name.Length > 0;
+    }
 }

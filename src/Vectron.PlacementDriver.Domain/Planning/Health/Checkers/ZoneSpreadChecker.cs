@@ -19,7 +19,8 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
-        var shardsAtRisk = shardIds.Count(id => !Topology.SurvivesAnyZoneFailure(context.Snapshot, context.Snapshot.Shards[id]));
+        var snapshot = context.Snapshot;
+        var shardsAtRisk = shardIds.Count(id => !Topology.SurvivesAnyZoneFailure(snapshot, snapshot.Shards[id]));
         return new Violation(
             Severity.Warning,
             $"{Wording.FormatShards(shardIds, "has", "have")} too many replicas in one zone"
@@ -29,16 +30,23 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
 
     protected override bool HasEnoughLocations(Topology workers) => workers.ZoneCount > 1;
 
-    // A zone's even share is the number of replicas divided by the number of zones, rounded up.
-    protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated) =>
-        colocated.InZone > (shard.Replicas.Length + workers.ZoneCount - 1) / workers.ZoneCount;
+    protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated)
+    {
+        var evenShareRoundedUp = (shard.Replicas.Length + workers.ZoneCount - 1) / workers.ZoneCount;
+        return colocated.InZone > evenShareRoundedUp;
+    }
 
     // A replica's neighbours are the shard's other replicas in the same zone or rack. The replica must end up with
     // fewer neighbours in its zone than it has now. The rack limit is 0, so that a better rack alone is not enough.
-    protected override (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours) => (neighbours.InZone, 0);
+    protected override (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours) =>
+        (neighbours.InZone, InRack: 0);
 
-    protected override CodedMessage DescribeMoveReason(Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours) =>
-        MessageCode.PlanCrowdedZone.With(shard.Id, neighbours.InZone + 1, location.Zone);
+    protected override CodedMessage DescribeMoveReason(
+        Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours)
+    {
+        var replicasInZone = neighbours.InZone + 1;
+        return MessageCode.PlanCrowdedZone.With(shard.Id, replicasInZone, location.Zone);
+    }
 
     private static string DescribeRisk(int shardsAtRisk, int shardCount)
     {

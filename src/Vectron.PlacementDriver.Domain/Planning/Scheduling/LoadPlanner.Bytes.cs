@@ -1,0 +1,135 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Shards;
+
+namespace Vectron.PlacementDriver.Domain.Scheduling;
+
+/// <summary>
+/// Reduces the vector bytes on an overloaded worker, the donor. Donors and targets are identified by their positions in
+/// <see cref="MovePlanning.Pool"/>.
+/// </summary>
+internal sealed partial class LoadPlanner
+{
+    private bool TryMoveBytesAway(int donor)
+    {
+        var minBytes = GetMinLoadToMove(byteLoads, donor);
+        var heavyShards = FindHeaviestShards(donor, minBytes);
+        foreach (var target in byteLoads.Ascending.Take(MaxTargetsToTry))
+        {
+            // The least loaded targets come first, so the search ends at the first target that is too loaded.
+            if (target == donor || !byteLoads.ImprovesBalance(donor, target, minBytes))
+            {
+                return false;
+            }
+
+            // The replica counts must stay balanced, so a move normally needs a second move in return.
+            var isPlanned = DonorHasOneMoreReplica(donor, target)
+                ? TryMoveHeavyShard(heavyShards, donor, target)
+                : TrySwapHeavyShard(heavyShards, minBytes, donor, target);
+            if (isPlanned)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private SizedShard[] FindHeaviestShards(int donor, long minBytes) =>
+    [
+        .. FindMovableShards(donor, shard => !LeadsHotShard(donor, shard))
+            .Select(shard => new SizedShard(shard, loadMap.GetBytes(shard.Id)))
+            .Where(entry => entry.Bytes >= minBytes)
+            .OrderByDescending(entry => entry.Bytes)
+            .ThenBy(entry => Leads(donor, entry.Shard)) // Followers come first, because their moves need no election.
+            .ThenBy(entry => entry.Shard.Id)
+            .Take(MaxShardsToTry),
+    ];
+
+    // The leader of a hot shard is not moved to balance bytes, because its many queries would shift to another worker.
+    private bool LeadsHotShard(int position, Shard shard) => Leads(position, shard) && loadMap.IsHot(shard.Id);
+
+    private bool TryMoveHeavyShard(SizedShard[] heavyShards, int donor, int target)
+    {
+        foreach (var (shard, bytes) in heavyShards)
+        {
+            var wouldHelp = EvensBytes(donor, target, bytes) && KeepsSpread(shard, donor, target);
+            if (wouldHelp && IsAllowed(shard, donor, target))
+            {
+                PlanMove(shard, donor, target, ExplainByteOverload(donor));
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private bool TrySwapHeavyShard(SizedShard[] heavyShards, long minBytes, int donor, int target)
+    {
+        if (heavyShards.Length == 0)
+        {
+            return false;
+        }
+
+        var lightShards = FindLightestFollowers(target);
+        foreach (var heavy in heavyShards)
+        {
+            if (FindSwapPartner(heavy, lightShards, minBytes, donor, target) is { } lightShard)
+            {
+                PlanSwap(heavy.Shard, lightShard, donor, target, ExplainByteOverload(donor));
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private SizedShard[] FindLightestFollowers(int target) =>
+    [
+        .. FindMovableShards(target, shard => !Leads(target, shard))
+            .Select(shard => new SizedShard(shard, loadMap.GetBytes(shard.Id)))
+            .OrderBy(entry => entry.Bytes)
+            .ThenBy(entry => entry.Shard.Id)
+            .Take(MaxShardsToTry),
+    ];
+
+    private Shard? FindSwapPartner(SizedShard heavy, SizedShard[] lightShards, long minBytes, int donor, int target)
+    {
+        foreach (var light in lightShards)
+        {
+            var shiftedBytes = heavy.Bytes - light.Bytes;
+            if (shiftedBytes < minBytes)
+            {
+                // The lightest shards come first, so every later swap would shift even fewer bytes.
+                return null;
+            }
+
+            var wouldHelp = light.Shard.Id != heavy.Shard.Id && EvensBytes(donor, target, shiftedBytes);
+            if (!wouldHelp)
+            {
+                continue;
+            }
+
+            var areBothAllowed = IsAllowed(heavy.Shard, from: donor, to: target)
+                && IsAllowed(light.Shard, from: target, to: donor);
+            if (areBothAllowed && CanSwap(heavy.Shard, light.Shard, donor, target))
+            {
+                return light.Shard;
+            }
+        }
+
+        return null;
+    }
+
+    private bool EvensBytes(int donor, int target, long bytes) =>
+        byteLoads.ImprovesBalance(donor, target, bytes) && byteLoads.CanSpare(donor, bytes);
+
+    private CodedMessage ExplainByteOverload(int donor)
+    {
+        var heldBytes = Wording.FormatBytes(byteLoads[donor]);
+        var fairShare = Wording.FormatBytes(byteLoads.GetFairShare(donor));
+        return MessageCode.PlanBytes.With(GetWorkerId(donor), heldBytes, fairShare);
+    }
+
+    private readonly record struct SizedShard(Shard Shard, long Bytes);
+}
