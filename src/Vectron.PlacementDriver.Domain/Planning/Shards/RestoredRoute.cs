@@ -14,42 +14,61 @@ internal static class RestoredRoute
     /// <summary>Builds a route among the given replicas; null if their epoch is not known to be safe.</summary>
     public static ShardStatus? Find(PlacementSnapshot snapshot, Shard shard, ImmutableArray<Worker> replicas)
     {
-        if (snapshot.Freeze?.EpochsRaisedBy is not { } raisedBy || shard.Sealed || shard.LeaderId == 0)
+        if (snapshot.Freeze?.EpochsRaisedBy is not { } raisedBy)
+        {
+            return null;
+        }
+
+        var hasHadLeader = shard.LeaderId != 0;
+        if (shard.Sealed || !hasHadLeader)
         {
             return null;
         }
 
         var savedEpoch = shard.Epoch - raisedBy;
-        var members = shard.Reported?.Members ?? InferMembers();
-
-        // The route uses only the members that have reported an epoch, and of those, only the ones at the leader's
-        // epoch.
-        var running = replicas.RemoveAll(worker => !members.Contains(worker.Id) || GetEpoch(worker) == 0);
-        var leader = ShardRouter.ChooseLeader(running, shard.LeaderId);
-        if (leader is null || !IsEpochOfMembership(shard, savedEpoch, members, GetEpoch(leader)))
+        var members = shard.Reported?.Members ?? InferMembers(shard, savedEpoch);
+        var reportingMembers = replicas.RemoveAll(worker => !IsReportingMember(shard, members, worker.Id));
+        if (ShardRouter.ChooseLeader(reportingMembers, shard.LeaderId) is not { } leader)
         {
             return null;
         }
 
-        return new ShardStatus(
-            shard with { LeaderId = leader.Id, Published = new Membership(GetEpoch(leader), shard.Replicas) },
-            leader,
-            running.RemoveAll(worker => GetEpoch(worker) != GetEpoch(leader)),
-            snapshot.HasLeader(shard));
+        var epoch = shard.GetReportedEpoch(leader.Id);
+        if (!IsEpochOfMembership(shard, savedEpoch, members, epoch))
+        {
+            return null;
+        }
 
-        ulong GetEpoch(Worker worker) => shard.GetReportedEpoch(worker.Id);
-
-        // If all replicas still have the backup's epoch, none of them has changed the members.
-        ImmutableArray<ulong> InferMembers() =>
-            shard.Replicas.All(id => shard.GetReportedEpoch(id) == savedEpoch) ? shard.Replicas : [];
+        // A route has a single epoch, so it leaves out the members that report another epoch than the leader.
+        var targets = reportingMembers.RemoveAll(worker => shard.GetReportedEpoch(worker.Id) != epoch);
+        var routedShard = shard with { LeaderId = leader.Id, Published = new Membership(epoch, shard.Replicas) };
+        return new ShardStatus(routedShard, leader, targets, IsReady: snapshot.HasLeader(shard));
     }
+
+    // If all replicas still have the backup's epoch, the members have not changed. Otherwise no member is known.
+    private static ImmutableArray<ulong> InferMembers(Shard shard, ulong savedEpoch)
+    {
+        foreach (var id in shard.Replicas)
+        {
+            if (shard.GetReportedEpoch(id) != savedEpoch)
+            {
+                return [];
+            }
+        }
+
+        return shard.Replicas;
+    }
+
+    // The reported epoch is 0 until the worker has reported an epoch.
+    private static bool IsReportingMember(Shard shard, ImmutableArray<ulong> members, ulong workerId) =>
+        members.Contains(workerId) && shard.GetReportedEpoch(workerId) != 0;
 
     // Whether membership changes alone explain a reported epoch. Each member that joined or left since the backup
     // raised the epoch by one. A higher epoch is unsafe, because a deletion or a split may have raised it to stop
-    // requests. If the backup caught a move in progress, the group may have had any of that move's memberships, so the
-    // changes are counted from the most similar membership.
+    // requests.
     private static bool IsEpochOfMembership(Shard shard, ulong savedEpoch, ImmutableArray<ulong> members, ulong epoch)
     {
+        // If the backup caught a move in progress, the group may have had any of that move's earlier memberships.
         var earlier = shard.Move?.Earlier ?? [];
 
         // An epoch below the backup's epoch is safe only if it belongs to an earlier membership of that move.
@@ -59,9 +78,14 @@ internal static class RestoredRoute
         }
 
         var savedMemberships = earlier.Select(membership => membership.Replicas).Append(shard.Replicas);
-        return epoch - savedEpoch <= (ulong)savedMemberships.Min(CountChangesSince);
+        var fewestChanges = savedMemberships.Min(saved => CountChanges(saved, members));
+        return epoch - savedEpoch <= (ulong)fewestChanges;
+    }
 
-        int CountChangesSince(ImmutableArray<ulong> saved) =>
-            saved.Count(id => !members.Contains(id)) + members.Count(id => !saved.Contains(id));
+    private static int CountChanges(ImmutableArray<ulong> saved, ImmutableArray<ulong> current)
+    {
+        var leftCount = saved.Count(id => !current.Contains(id));
+        var joinedCount = current.Count(id => !saved.Contains(id));
+        return leftCount + joinedCount;
     }
 }

@@ -17,16 +17,22 @@ public static class RouteChanges
     /// <returns>
     /// The old and new route of each shard, as <see cref="ShardRouter.GetRoute"/> returns them. Each shard appears once.
     /// </returns>
-    public static ImmutableArray<EntityChange<ShardStatus>> Find(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
+    public static ImmutableArray<EntityChange<ShardStatus>> Find(
+        PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
     {
         // The feature level and the trust_replicas setting both affect which replicas count as complete. If either
         // changes, any route may change.
-        var mayAllChange = before.FeatureLevel != after.FeatureLevel || before.Settings.TrustsReplicas != after.Settings.TrustsReplicas;
+        var mayAllChange = before.FeatureLevel != after.FeatureLevel
+            || before.Settings.TrustsReplicas != after.Settings.TrustsReplicas;
+        var shardIds = mayAllChange
+            ? before.Shards.Keys.Union(after.Shards.Keys)
+            : FindAffectedShardIds(after, changes);
         var routeChanges = ImmutableArray.CreateBuilder<EntityChange<ShardStatus>>();
-        foreach (var id in mayAllChange ? before.Shards.Keys.Union(after.Shards.Keys) : FindAffectedShardIds(after, changes))
+        foreach (var id in shardIds)
         {
-            var (previous, current) = (FindRoute(before, id), FindRoute(after, id));
-            if (previous?.Shard != current?.Shard || !GetTargetIds(previous).SequenceEqual(GetTargetIds(current)))
+            var previous = FindRoute(before, id);
+            var current = FindRoute(after, id);
+            if (!IsSameRoute(previous, current))
             {
                 routeChanges.Add(new EntityChange<ShardStatus>(previous, current));
             }
@@ -51,14 +57,18 @@ public static class RouteChanges
         var affectedIds = new SortedSet<ulong>();
         foreach (var (previous, current) in changes.Shards)
         {
-            affectedIds.Add((previous ?? current)!.Id);
+            var shard = previous ?? current;
+            affectedIds.Add(shard!.Id);
         }
 
         foreach (var (previous, current) in changes.Workers)
         {
             if (!HasSameRoutingFields(previous, current))
             {
-                affectedIds.UnionWith((current ?? previous)!.Shards);
+                var worker = current ?? previous;
+                affectedIds.UnionWith(worker!.Shards);
+
+                // Copies lists the shards that a search-only worker copies.
                 affectedIds.UnionWith(previous?.Copies ?? []);
                 affectedIds.UnionWith(current?.Copies ?? []);
             }
@@ -77,24 +87,41 @@ public static class RouteChanges
         return affectedIds;
     }
 
-    // The properties below are copied from current so that the comparison ignores them, as it ignores heartbeat data.
-    // The three sets of shard ids change only together with the shards, which the caller checks anyway. Routes do not
-    // use the other three. Every other property, including any that is added to Worker, is assumed to affect routes.
-    private static bool HasSameRoutingFields(Worker? previous, Worker? current) =>
-        previous is not null
-        && current is not null
-        && current.DiffersOnlyInHeartbeatData(previous with
+    // Every property of Worker is assumed to affect routes, except heartbeat data and the properties listed here.
+    private static bool HasSameRoutingFields(Worker? previous, Worker? current)
+    {
+        if (previous is null || current is null)
         {
+            return false;
+        }
+
+        var withIgnoredChanges = previous with
+        {
+            // These change only together with the shards, which the caller checks anyway.
             Shards = current.Shards,
             MovingShards = current.MovingShards,
             RetiringShards = current.RetiringShards,
+
+            // Routes do not use these.
             LastShard = current.LastShard,
             LeftFolders = current.LeftFolders,
             AssignmentsRevision = current.AssignmentsRevision,
-        });
+        };
+        return current.DiffersOnlyInHeartbeatData(withIgnoredChanges);
+    }
 
     private static ShardStatus? FindRoute(PlacementSnapshot snapshot, ulong id) =>
         snapshot.Shards.TryGetValue(id, out var shard) ? ShardRouter.GetRoute(snapshot, shard) : null;
 
-    private static IEnumerable<ulong> GetTargetIds(ShardStatus? route) => route?.Targets.Select(worker => worker.Id) ?? [];
+    private static bool IsSameRoute(ShardStatus? previous, ShardStatus? current)
+    {
+        if (previous is null || current is null)
+        {
+            return previous is null && current is null;
+        }
+
+        return previous.Shard == current.Shard && GetTargetIds(previous).SequenceEqual(GetTargetIds(current));
+    }
+
+    private static IEnumerable<ulong> GetTargetIds(ShardStatus route) => route.Targets.Select(worker => worker.Id);
 }

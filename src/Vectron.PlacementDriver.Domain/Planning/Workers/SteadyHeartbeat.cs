@@ -35,7 +35,8 @@ public static class SteadyHeartbeat
     /// <param name="bufferedWorker">The worker after its last steady heartbeat; null if there was none.</param>
     /// <param name="unixMs">The current time, by the cluster clock.</param>
     /// <returns>The worker after the heartbeat; null when the heartbeat has to go through the log.</returns>
-    public static Worker? Evaluate(PlacementSnapshot state, RecordHeartbeat heartbeat, Worker? bufferedWorker, long unixMs)
+    public static Worker? Evaluate(
+        PlacementSnapshot state, RecordHeartbeat heartbeat, Worker? bufferedWorker, long unixMs)
     {
         var allowsSteadyHeartbeats = state.FeatureLevel >= FeatureLevels.SteadyHeartbeats && state.Freeze is null;
         if (!allowsSteadyHeartbeats || heartbeat.Validate() is not null)
@@ -61,10 +62,12 @@ public static class SteadyHeartbeat
     /// <summary>The outcome of a steady heartbeat.</summary>
     /// <param name="state">The state that the response is based on.</param>
     /// <param name="worker">The result of <see cref="Evaluate"/>.</param>
-    public static CommandOutcome GetOutcome(PlacementSnapshot state, Worker worker) => new(CodedMessage.Empty, worker.Id)
+    public static CommandOutcome GetOutcome(PlacementSnapshot state, Worker worker)
     {
-        HeartbeatUnixMs = state.FeatureLevel >= FeatureLevels.SuspectWorkers ? worker.LastHeartbeatUnixMs : null,
-    };
+        var tracksSuspects = state.FeatureLevel >= FeatureLevels.SuspectWorkers;
+        long? heartbeatUnixMs = tracksSuspects ? worker.LastHeartbeatUnixMs : null;
+        return new CommandOutcome(CodedMessage.Empty, worker.Id) { HeartbeatUnixMs = heartbeatUnixMs };
+    }
 
     private static bool IsStable(PlacementSnapshot state, Worker worker)
     {
@@ -79,14 +82,23 @@ public static class SteadyHeartbeat
             RetiringShards.IsEmpty: true,
             HasJustRestarted: false,
         };
-        if (!isSettled || !RunningReplicas.RunsAllShards(worker) || !ReplicaIndexes.AreTracked(worker))
-        {
-            return false;
-        }
+        return isSettled
+            && RunningReplicas.RunsAllShards(worker)
+            && ReplicaIndexes.AreTracked(worker)
+            && AreShardsSettled(state, worker);
+    }
 
+    private static bool AreShardsSettled(PlacementSnapshot state, Worker worker)
+    {
         foreach (var id in worker.Shards)
         {
-            if (state.FindShard(id) is not { Bootstrapped: true, ReshapeId: 0 } shard)
+            if (state.FindShard(id) is not { Bootstrapped: true } shard)
+            {
+                return false;
+            }
+
+            var isReshaping = shard.ReshapeId != 0;
+            if (isReshaping)
             {
                 return false;
             }
@@ -138,8 +150,13 @@ public static class SteadyHeartbeat
         {
             foreach (var member in before.GetReplicas(before.Shards[id]))
             {
-                var isAwayButClose = !member.TakesPart && !MayNeedSnapshot(member);
-                if (isAwayButClose && MayNeedSnapshot(after.GetReplica(member.Shard, member.WorkerId)))
+                if (member.TakesPart)
+                {
+                    continue;
+                }
+
+                var wasAlreadyBehind = MayNeedSnapshot(member);
+                if (!wasAlreadyBehind && MayNeedSnapshot(after.GetReplica(member.Shard, member.WorkerId)))
                 {
                     return true;
                 }
@@ -150,5 +167,8 @@ public static class SteadyHeartbeat
     }
 
     private static bool MayNeedSnapshot(in Replica replica) =>
-        CopyEvidence.IsFarBehind(replica, replica.AppliedIndex) && CopyProof.GetHighestAppliedIndex(replica.State, replica.Shard) >= CopyEvidence.CompactionStartIndex;
+        CopyEvidence.IsFarBehind(replica, replica.AppliedIndex) && MayLogBeCompacted(replica.State, replica.Shard);
+
+    private static bool MayLogBeCompacted(IPlacementState state, Shard shard) =>
+        CopyProof.GetHighestAppliedIndex(state, shard) >= CopyEvidence.CompactionStartIndex;
 }
