@@ -33,8 +33,7 @@ internal static class CommandOutput
     public static void Show(Report report, bool asJson) => Show(report, asJson, Console.Out, Terminal.StandardOutput);
 
     /// <summary>Shows one of a stream of reports, as a line of JSON.</summary>
-    public static void ShowAsJsonLine(Report report) =>
-        Console.Out.WriteLine(VisibleText.EscapeMultiline(JsonSerializer.Serialize(report, JsonLineOptions.GetTypeInfo(report.GetType()))));
+    public static void ShowAsJsonLine(Report report) => WriteJson(report, JsonLineOptions, Console.Out);
 
     /// <summary>Shows a report on standard error. Use this when standard output carries other data.</summary>
     public static void ShowOnStandardError(Report report, bool asJson) => Show(report, asJson, Console.Error, Terminal.StandardError);
@@ -59,21 +58,32 @@ internal static class CommandOutput
             return true;
         }
 
-        return File.ReadLines(infoPath)
-            .Where(line => line.StartsWith(flagsPrefix, StringComparison.Ordinal))
-            .Select(line => Convert.ToInt32(line[flagsPrefix.Length..].Trim(), fromBase: 8))
-            .Any(flags => (flags & accessModeMask) == readOnlyMode);
+        var flagsLine = File.ReadLines(infoPath)
+            .FirstOrDefault(line => line.StartsWith(flagsPrefix, StringComparison.Ordinal));
+        if (flagsLine is null)
+        {
+            return false;
+        }
+
+        var flags = Convert.ToInt32(flagsLine[flagsPrefix.Length..].Trim(), fromBase: 8);
+        return (flags & accessModeMask) == readOnlyMode;
     }
 
     private static void Show(Report report, bool asJson, TextWriter writer, IAnsiConsole console)
     {
         if (asJson)
         {
-            writer.WriteLine(VisibleText.EscapeMultiline(JsonSerializer.Serialize(report, JsonOptions.GetTypeInfo(report.GetType()))));
+            WriteJson(report, JsonOptions, writer);
         }
         else
         {
             report.Render(console);
         }
+    }
+
+    private static void WriteJson(Report report, JsonSerializerOptions options, TextWriter writer)
+    {
+        var json = JsonSerializer.Serialize(report, options.GetTypeInfo(report.GetType()));
+        writer.WriteLine(VisibleText.EscapeMultiline(json));
     }
 }

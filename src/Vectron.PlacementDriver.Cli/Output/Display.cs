@@ -22,6 +22,9 @@ internal static class Display
     /// <summary>Formats numbers as a comma-separated list.</summary>
     public static string Format(IEnumerable<ulong> values) => string.Join(',', values.Select(Format));
 
+    /// <summary>Formats a worker's id, or returns a dash for 0, which stands for no worker.</summary>
+    public static string FormatWorkerOrDash(ulong workerId) => workerId == 0 ? "-" : Format(workerId);
+
     /// <summary>Formats a time in UTC, or returns a dash for 0.</summary>
     public static string FormatTime(long unixMs) => unixMs == 0
         ? "-"

@@ -13,11 +13,18 @@ internal static class ProgressDisplay
     /// <param name="label">Says what is being counted, such as "shards to scrub".</param>
     /// <param name="work">The operation. It receives a callback for reporting the number of remaining items. The
     /// callback is not thread-safe.</param>
-    public static Task<T> RunAsync<T>(string label, Func<Action<int>, Task<T>> work) => Terminal.IsInteractive
-        ? Terminal.StandardError.Progress()
-            .Columns(new TaskDescriptionColumn(), new ProgressBarColumn(), new PercentageColumn(), new RemainingTimeColumn())
-            .StartAsync(context => work(CreateBar(context, label)))
-        : work(CreateLines(label, CommandOutput.WriteNote, TimeProvider.System));
+    public static Task<T> RunAsync<T>(string label, Func<Action<int>, Task<T>> work)
+    {
+        if (!Terminal.IsInteractive)
+        {
+            var reportRemaining = CreateLines(label, CommandOutput.WriteNote, TimeProvider.System);
+            return work(reportRemaining);
+        }
+
+        var progress = Terminal.StandardError.Progress().Columns(
+            new TaskDescriptionColumn(), new ProgressBarColumn(), new PercentageColumn(), new RemainingTimeColumn());
+        return progress.StartAsync(context => work(CreateBar(context, label)));
+    }
 
     /// <summary>
     /// Creates a callback that writes the remaining count as a line. After the first line, the callback writes only if
@@ -53,10 +60,16 @@ internal static class ProgressDisplay
         return remaining =>
         {
             total = Math.Max(total, remaining);
+            if (total == 0)
+            {
+                // There has never been any work, so show a full bar.
+                task.MaxValue = 1;
+                task.Value = 1;
+                return;
+            }
 
-            // If there never was any work, show a full bar: 1 of 1.
-            task.MaxValue = Math.Max(total, 1);
-            task.Value = total == 0 ? 1 : total - remaining;
+            task.MaxValue = total;
+            task.Value = total - remaining;
         };
     }
 }

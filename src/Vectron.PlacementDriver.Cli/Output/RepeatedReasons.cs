@@ -18,11 +18,14 @@ internal static partial class RepeatedReasons
                 continue;
             }
 
-            var isNew = seen.Add(VaryingPartRegex().Replace(reason.Value, ""));
-            yield return isNew ? line : $"{line[..reason.Index]}The reason is the same as above.";
+            var comparableReason = VaryingPartRegex().Replace(reason.Value, "");
+            var isNew = seen.Add(comparableReason);
+            var textBeforeReason = line[..reason.Index];
+            yield return isNew ? line : $"{textBeforeReason}The reason is the same as above.";
         }
     }
 
+    // The reason is the rest of the line after "Shard 7 is waiting. ".
     [GeneratedRegex(@"(?<=Shard \d+ is waiting\. ).+")]
     private static partial Regex ReasonRegex();
 

@@ -14,16 +14,18 @@ internal sealed class TextTable(string[] columns)
     private const string Margin = "  ";
     private const string ColumnGap = "   ";
 
+    // Each line has one text per column. A row takes as many lines as its tallest cell.
     private readonly List<string[]> lines = [];
 
     /// <summary>Adds a row, and escapes its control characters. A cell may have several lines.</summary>
     public void AddTextRow(params string[] cells)
     {
-        var cellLines = Array.ConvertAll(cells, SplitIntoLines);
-        var height = cellLines.Max(cell => cell.Length);
+        var linesByCell = Array.ConvertAll(cells, SplitIntoLines);
+        var height = linesByCell.Max(cellLines => cellLines.Length);
         for (var index = 0; index < height; index++)
         {
-            lines.Add(Array.ConvertAll(cellLines, cell => cell.ElementAtOrDefault(index) ?? ""));
+            var line = Array.ConvertAll(linesByCell, cellLines => GetTextOrEmpty(cellLines, index));
+            lines.Add(line);
         }
     }
 
@@ -31,13 +33,8 @@ internal sealed class TextTable(string[] columns)
     public void WriteTo(TextWriter writer)
     {
         var headings = Array.ConvertAll(columns, column => column.TrimEnd('#'));
-        var widths = Array.ConvertAll(headings, GetWidth);
-        foreach (var (column, cell) in lines.SelectMany(line => line.Index()))
-        {
-            widths[column] = Math.Max(widths[column], GetWidth(cell));
-        }
-
-        var blankLine = FormatLine([], widths);
+        var widths = MeasureColumns(headings);
+        var blankLine = FormatLine(cells: [], widths);
         writer.WriteLine(blankLine);
         writer.WriteLine(FormatLine(headings, widths));
         if (lines.Count > 0)
@@ -52,17 +49,36 @@ internal sealed class TextTable(string[] columns)
     private static string[] SplitIntoLines(string cell) =>
         VisibleText.EscapeMultiline(cell).ReplaceLineEndings("\n").Split('\n');
 
+    private static string GetTextOrEmpty(string[] texts, int index) => index < texts.Length ? texts[index] : "";
+
+    private int[] MeasureColumns(string[] headings)
+    {
+        var widths = Array.ConvertAll(headings, GetWidth);
+        foreach (var line in lines)
+        {
+            for (var column = 0; column < line.Length; column++)
+            {
+                widths[column] = Math.Max(widths[column], GetWidth(line[column]));
+            }
+        }
+
+        return widths;
+    }
+
     // Other characters than ASCII may take two columns of a terminal, or none.
     private static int GetWidth(string text) => Ascii.IsValid(text) ? text.Length : text.GetCellWidth();
 
     private string FormatLine(string[] cells, int[] widths)
     {
-        var paddedCells = widths.Select((width, column) =>
+        var paddedCells = new string[widths.Length];
+        for (var column = 0; column < widths.Length; column++)
         {
-            var text = cells.ElementAtOrDefault(column) ?? "";
-            var padding = new string(' ', width - GetWidth(text));
-            return columns[column].EndsWith('#') ? padding + text : text + padding;
-        });
+            var text = GetTextOrEmpty(cells, column);
+            var padding = new string(' ', widths[column] - GetWidth(text));
+            var isRightAligned = columns[column].EndsWith('#');
+            paddedCells[column] = isRightAligned ? padding + text : text + padding;
+        }
+
         return Margin + string.Join(ColumnGap, paddedCells) + Margin;
     }
 }

@@ -18,7 +18,7 @@ internal static class HaproxyConfig
         """;
 
     // allow-dup-ip is needed because a backend lists each node twice.
-    private const string FollowDns = " resolvers dns resolve-prefer ipv4 resolve-opts allow-dup-ip";
+    private const string ResolverOptions = " resolvers dns resolve-prefer ipv4 resolve-opts allow-dup-ip";
 
     /// <summary>Returns the text of the configuration file.</summary>
     /// <param name="targets">The members, in the order in which HAProxy tries them.</param>
@@ -28,15 +28,8 @@ internal static class HaproxyConfig
     public static string Write(
         IReadOnlyList<ProxyTarget> targets, string listenAddress, bool usesTls, string? user = null)
     {
-        // A node whose name resolves only through a hosts file or a search domain gets a second, "-fixed" entry.
-        // HAProxy can resolve such a name only at its start, so that entry keeps the IP address from then.
-        var servers = targets.Select(target => new Server($"pd{target.NodeId}", target, target.HasDnsName))
-            .Concat(targets.Where(target => target.IsUnknownToDns).Select(target => new Server($"pd{target.NodeId}-fixed", target, FollowsDns: false)))
-            .ToArray();
-
-        // Health checks do not verify the nodes' certificates; clients do that themselves. Otherwise a new certificate
-        // authority would make the checks fail, and HAProxy would close every connection.
-        var tls = usesTls ? " check-ssl verify none" : "";
+        var servers = ListServers(targets, usesTls);
+        var resolvers = targets.Any(target => target.HasDnsName) ? Resolvers : "";
         var account = user is null ? "" : $"\n    user {user}\n    group {user}";
         return $"""
             # Written by 'vectron-pd haproxy-config'. Write it again when the members change.
@@ -44,7 +37,7 @@ internal static class HaproxyConfig
                 maxconn 4000
                 # After a reload, the old process checks no health, so it must not keep its connections.
                 hard-stop-after 5s
-            {(targets.Any(target => target.HasDnsName) ? Resolvers : "")}
+            {resolvers}
             defaults
                 # Each client connection is one connection to a node, so the node notices a worker's crash. TLS passes through.
                 mode tcp
@@ -64,21 +57,59 @@ internal static class HaproxyConfig
                 balance first
                 option httpchk GET /readyz
                 # Five failed checks outlast an election. Then the node's connections are closed, because clients would wait on them.
-            {Lines(server => $"{server.Declare(server.Name)} check port {server.Target.HttpPort}{tls} fall 5 on-marked-down shutdown-sessions on-marked-up shutdown-backup-sessions")}
+            {WriteLines(servers, WriteReadyServer)}
                 # While no node is ready, a running one can serve -stale-routes. Its connections are closed when a node becomes ready.
-            {Lines(server => $"{server.Declare($"{server.Name}-stale")} backup track running/{server.Name} on-marked-down shutdown-sessions")}
+            {WriteLines(servers, WriteStaleServer)}
 
             backend running
                 option httpchk GET /healthz
-            {Lines(server => $"{server.Declare(server.Name)} check port {server.Target.HttpPort}{tls} fall 3")}
+            {WriteLines(servers, WriteRunningServer)}
 
             """;
-
-        string Lines(Func<Server, string> describe) => string.Join('\n', servers.Select(server => $"    {describe(server)}"));
     }
 
-    private sealed record Server(string Name, ProxyTarget Target, bool FollowsDns)
+    private static List<Server> ListServers(IReadOnlyList<ProxyTarget> targets, bool usesTls)
     {
-        public string Declare(string name) => $"server {name} {Target.Host}:{Target.GrpcPort}{(FollowsDns ? FollowDns : "")}";
+        var servers = new List<Server>();
+        foreach (var target in targets)
+        {
+            servers.Add(CreateServer($"pd{target.NodeId}", target, followsDns: target.HasDnsName, usesTls));
+        }
+
+        // A node whose name resolves only through a hosts file or a search domain gets a second entry. HAProxy can
+        // resolve such a name only at its start, so that entry keeps the IP address from then.
+        foreach (var target in targets.Where(target => target.IsUnknownToDns))
+        {
+            servers.Add(CreateServer($"pd{target.NodeId}-fixed", target, followsDns: false, usesTls));
+        }
+
+        return servers;
     }
+
+    private static Server CreateServer(string name, ProxyTarget target, bool followsDns, bool usesTls)
+    {
+        var dns = followsDns ? ResolverOptions : "";
+
+        // Health checks do not verify the nodes' certificates; clients do that themselves. Otherwise a new certificate
+        // authority would make the checks fail, and HAProxy would close every connection.
+        var tls = usesTls ? " check-ssl verify none" : "";
+        return new Server(
+            name, Address: $"{target.Host}:{target.GrpcPort}{dns}", HealthCheck: $"check port {target.HttpPort}{tls}");
+    }
+
+    private static string WriteLines(List<Server> servers, Func<Server, string> writeServer) =>
+        string.Join('\n', servers.Select(server => "    " + writeServer(server)));
+
+    private static string WriteReadyServer(Server server) =>
+        $"server {server.Name} {server.Address} {server.HealthCheck} fall 5 "
+        + "on-marked-down shutdown-sessions on-marked-up shutdown-backup-sessions";
+
+    private static string WriteStaleServer(Server server) =>
+        $"server {server.Name}-stale {server.Address} backup track running/{server.Name} "
+        + "on-marked-down shutdown-sessions";
+
+    private static string WriteRunningServer(Server server) =>
+        $"server {server.Name} {server.Address} {server.HealthCheck} fall 3";
+
+    private sealed record Server(string Name, string Address, string HealthCheck);
 }

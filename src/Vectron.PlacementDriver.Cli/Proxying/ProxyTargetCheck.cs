@@ -14,17 +14,15 @@ internal static class ProxyTargetCheck
     public static async Task<(ProxyTarget Target, List<string> Warnings)> RunAsync(ProxyTarget target, CancellationToken cancellationToken)
     {
         var warnings = new List<string>();
-        if (!await SucceedsAsync(token => ConnectAsync(target, token), cancellationToken))
+        var isReachable = await SucceedsAsync(token => ConnectAsync(target, token), cancellationToken);
+        if (!isReachable)
         {
             warnings.Add(
                 $"node {target.NodeId} cannot be reached at {target.Host}, port {target.HttpPort}, from this machine. HAProxy uses a node only while "
                 + "it can check it there: if the node is running, see --http-port and the node's -http-addr");
         }
 
-        // A final dot makes the system ask DNS for exactly this name, as HAProxy does.
-        if (target.HasDnsName
-            && await SucceedsAsync(token => Dns.GetHostAddressesAsync(target.Host, token), cancellationToken)
-            && !await SucceedsAsync(token => Dns.GetHostAddressesAsync($"{target.Host.TrimEnd('.')}.", token), cancellationToken))
+        if (target.HasDnsName && await ResolvesOnlyLocallyAsync(target.Host, cancellationToken))
         {
             target = target with { IsUnknownToDns = true };
             warnings.Add(
@@ -40,6 +38,21 @@ internal static class ProxyTargetCheck
         using var client = new TcpClient();
         await client.ConnectAsync(target.Host, target.HttpPort, cancellationToken);
     }
+
+    private static async Task<bool> ResolvesOnlyLocallyAsync(string host, CancellationToken cancellationToken)
+    {
+        if (!await ResolvesAsync(host, cancellationToken))
+        {
+            return false;
+        }
+
+        // A final dot makes the system ask DNS for exactly this name, as HAProxy does.
+        var absoluteName = host.TrimEnd('.') + ".";
+        return !await ResolvesAsync(absoluteName, cancellationToken);
+    }
+
+    private static Task<bool> ResolvesAsync(string name, CancellationToken cancellationToken) =>
+        SucceedsAsync(token => Dns.GetHostAddressesAsync(name, token), cancellationToken);
 
     private static async Task<bool> SucceedsAsync(Func<CancellationToken, Task> attempt, CancellationToken cancellationToken)
     {

@@ -16,16 +16,21 @@ internal sealed record BackupListReport(
     {
         // Among backups with the same log index, those dated in the future count as oldest, because their time is
         // wrong.
-        var rows = backups
-            .Select(backup => new BackupRow(backup, backup.GetTakenUnixMs(), BackupWarnings.IsFromTheFuture(backup, time), Newest: false))
+        var oldestFirst = backups
+            .Select(backup => CreateRow(backup, time))
             .OrderBy(row => row.Backup.ClusterNumber)
             .ThenBy(row => row.Backup.ClusterUid, StringComparer.Ordinal)
             .ThenBy(row => row.Backup.Index)
             .ThenByDescending(row => row.FromTheFuture)
-            .ThenBy(row => row.TakenUnixMs)
-            // After this sort, the last row of each cluster is its newest backup.
-            .GroupBy(row => row.Backup.ClusterUid, StringComparer.Ordinal)
-            .SelectMany(cluster => cluster.SkipLast(1).Append(cluster.Last() with { Newest = true }));
+            .ThenBy(row => row.TakenUnixMs);
+
+        var rows = new List<BackupRow>();
+        foreach (var clusterRows in oldestFirst.GroupBy(row => row.Backup.ClusterUid, StringComparer.Ordinal))
+        {
+            rows.AddRange(clusterRows.SkipLast(1));
+            rows.Add(clusterRows.Last() with { Newest = true });
+        }
+
         return new BackupListReport([.. rows], [.. unusableFiles]);
     }
 
@@ -33,13 +38,18 @@ internal sealed record BackupListReport(
     public override void Render(IAnsiConsole console)
     {
         var table = Display.CreateTable("cluster", "index#", "time", "workers#", "collections#", "shards#", "note", "file");
-        foreach (var (backup, takenUnixMs, isFromTheFuture, isNewest) in Backups)
+        foreach (var row in Backups)
         {
-            string?[] notes = [isNewest ? "newest" : null, isFromTheFuture ? "time in the future" : null, backup.Collections == 0 ? "no collections" : null];
+            var backup = row.Backup;
             table.AddTextRow(
-                $"{backup.ClusterNumber} ({backup.ClusterUid})", Display.Format(backup.Index), Display.FormatTime(takenUnixMs),
-                Display.Format(backup.Workers), Display.Format(backup.Collections), Display.Format(backup.Shards),
-                string.Join(", ", notes.OfType<string>()), Path.GetFileName(backup.File));
+                $"{backup.ClusterNumber} ({backup.ClusterUid})",
+                Display.Format(backup.Index),
+                Display.FormatTime(row.TakenUnixMs),
+                Display.Format(backup.Workers),
+                Display.Format(backup.Collections),
+                Display.Format(backup.Shards),
+                string.Join(", ", GetNotes(row)),
+                Path.GetFileName(backup.File));
         }
 
         if (!Backups.IsEmpty)
@@ -50,6 +60,27 @@ internal sealed record BackupListReport(
         foreach (var file in UnusableFiles)
         {
             console.WriteLine($"warning: {file.Problem}");
+        }
+    }
+
+    private static BackupRow CreateRow(BackupSummary backup, TimeProvider time) =>
+        new(backup, backup.GetTakenUnixMs(), BackupWarnings.IsFromTheFuture(backup, time), Newest: false);
+
+    private static IEnumerable<string> GetNotes(BackupRow row)
+    {
+        if (row.Newest)
+        {
+            yield return "newest";
+        }
+
+        if (row.FromTheFuture)
+        {
+            yield return "time in the future";
+        }
+
+        if (row.Backup.Collections == 0)
+        {
+            yield return "no collections";
         }
     }
 

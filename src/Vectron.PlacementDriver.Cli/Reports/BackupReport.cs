@@ -14,7 +14,14 @@ internal sealed record BackupReport(BackupSummary Backup) : Report
         console.MarkupLineInterpolated($"{Backup.File}: intact, {Display.FormatBytes(Backup.Bytes)}");
         console.MarkupLineInterpolated($"cluster   {Backup.ClusterNumber} ({Backup.ClusterUid})");
         console.MarkupLineInterpolated($"revision  {Backup.Revision} at log index {Backup.Index}, {Display.FormatTime(Backup.ClockUnixMs)}");
-        console.MarkupLineInterpolated($"holds     {Plural.Of(Backup.Workers, "worker")}, {Plural.Of(Backup.Collections, "collection")}, {Plural.Of(Backup.Shards, "shard")}");
+        console.MarkupLineInterpolated($"holds     {DescribeContents(Backup)}");
         console.MarkupLineInterpolated($"sha256    {Backup.Sha256}");
     }
+
+    /// <summary>Says how many workers, collections and shards a backup holds.</summary>
+    internal static string DescribeContents(BackupSummary backup) => string.Join(
+        ", ",
+        Plural.Of(backup.Workers, "worker"),
+        Plural.Of(backup.Collections, "collection"),
+        Plural.Of(backup.Shards, "shard"));
 }

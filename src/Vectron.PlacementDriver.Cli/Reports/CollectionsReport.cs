@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -11,17 +12,11 @@ internal sealed record CollectionsReport(long Revision, ImmutableArray<Collectio
     /// <summary>Creates the report from a cluster state, which must include shard health.</summary>
     public static CollectionsReport Of(ClusterPicture picture)
     {
-        var shards = picture.Shards.Values.Where(shard => !shard.Retiring && !shard.Forming).ToLookup(shard => shard.Collection, StringComparer.Ordinal);
-        return new CollectionsReport(picture.Revision, [.. picture.Collections.Values.Select(collection => new CollectionRow(
-            collection.Name,
-            collection.Dimension,
-            collection.Distance,
-            collection.ReplicationFactor,
-            shards[collection.Name].Count(),
-            shards[collection.Name].Count(shard => shard.Health is { HasLeader: true }),
-            shards[collection.Name].Count(shard => shard.Health is { UnderReplicated: true }),
-            collection.CreatedUnixMs,
-            collection.DeleteProtected))]);
+        var servingShards = picture.Shards.Values.Where(shard => !shard.Retiring && !shard.Forming);
+        var shardsByCollection = servingShards.ToLookup(shard => shard.Collection, StringComparer.Ordinal);
+        var rows = picture.Collections.Values
+            .Select(collection => CreateRow(collection, [.. shardsByCollection[collection.Name]]));
+        return new CollectionsReport(picture.Revision, [.. rows]);
     }
 
     /// <inheritdoc/>
@@ -31,14 +26,32 @@ internal sealed record CollectionsReport(long Revision, ImmutableArray<Collectio
         var table = Display.CreateTable("collection", "dimension#", "distance", "replicas#", "shards#", "led#", "too few replicas#", "created", "");
         foreach (var collection in Collections)
         {
+            var protection = collection.DeleteProtected ? "protected" : "";
             table.AddTextRow(
-                collection.Name, Display.Format(collection.Dimension), collection.Distance, Display.Format(collection.ReplicationFactor),
-                Display.Format(collection.Shards), Display.Format(collection.LedShards), Display.Format(collection.UnderReplicatedShards),
-                Display.FormatTime(collection.CreatedUnixMs), collection.DeleteProtected ? "protected" : "");
+                collection.Name,
+                Display.Format(collection.Dimension),
+                collection.Distance,
+                Display.Format(collection.ReplicationFactor),
+                Display.Format(collection.Shards),
+                Display.Format(collection.LedShards),
+                Display.Format(collection.UnderReplicatedShards),
+                Display.FormatTime(collection.CreatedUnixMs),
+                protection);
         }
 
         Display.WriteTable(console, table);
     }
+
+    private static CollectionRow CreateRow(CollectionView collection, ShardView[] shards) => new(
+        collection.Name,
+        collection.Dimension,
+        collection.Distance,
+        collection.ReplicationFactor,
+        Shards: shards.Length,
+        LedShards: shards.Count(shard => shard.Health is { HasLeader: true }),
+        UnderReplicatedShards: shards.Count(shard => shard.Health is { UnderReplicated: true }),
+        collection.CreatedUnixMs,
+        collection.DeleteProtected);
 
     /// <summary>One collection. <c>LedShards</c> is the number of its shards that have a leader.</summary>
     internal sealed record CollectionRow(

@@ -12,7 +12,9 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
 {
     /// <inheritdoc/>
     [JsonIgnore]
-    public override ExitCode ExitCode => Findings.Any(finding => finding.Severity == DoctorSeverity.Error) ? ExitCode.No : ExitCode.Done;
+    public override ExitCode ExitCode => HasError ? ExitCode.No : ExitCode.Done;
+
+    private bool HasError => Findings.Any(finding => finding.Severity == DoctorSeverity.Error);
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
@@ -22,9 +24,19 @@ internal sealed record DoctorReport(ImmutableArray<DoctorFinding> Findings) : Re
             finding.Render(console);
         }
 
-        // Problems are listed before risks, as in "2 problems, 1 risk found".
-        var countsByIsRisk = Findings.CountBy(finding => finding.IsRisk).OrderBy(count => count.Key);
-        var counts = countsByIsRisk.Select(count => Plural.Of(count.Value, count.Key ? "risk" : "problem"));
-        console.MarkupLine(Findings.IsEmpty ? "[green]nothing found[/]" : $"{string.Join(", ", counts)} found");
+        console.MarkupLine(GetConclusion());
+    }
+
+    private string GetConclusion()
+    {
+        var problems = Findings.Count(finding => !finding.IsRisk);
+        var risks = Findings.Count(finding => finding.IsRisk);
+        return (problems, risks) switch
+        {
+            (0, 0) => "[green]nothing found[/]",
+            (_, 0) => $"{Plural.Of(problems, "problem")} found",
+            (0, _) => $"{Plural.Of(risks, "risk")} found",
+            _ => $"{Plural.Of(problems, "problem")}, {Plural.Of(risks, "risk")} found",
+        };
     }
 }

@@ -31,14 +31,13 @@ internal sealed record DryRunReport(
     /// <summary>Creates the report from the responses to one or more dry runs.</summary>
     public static DryRunReport Of(IReadOnlyCollection<DryRunResponse> responses, ImmutableArray<string> dangers) => new(
         DryRun: true,
-        responses.Select(response => response.Revision).DefaultIfEmpty().Max(),
-        [.. responses.SelectMany(response => response.Sentences)],
-        responses.Sum(response => response.Workers),
-        responses.Sum(response => response.Collections),
-        responses.Sum(response => response.Shards),
-        [.. responses.SelectMany(response => response.Plan)],
-        // Leave out the notes that the plan already has as sentences.
-        [.. responses.SelectMany(response => response.Notes.Where(note => !response.Plan.Contains(note + "."))), .. dangers])
+        Revision: responses.Select(response => response.Revision).DefaultIfEmpty(0).Max(),
+        Sentences: [.. responses.SelectMany(response => response.Sentences)],
+        Workers: responses.Sum(response => response.Workers),
+        Collections: responses.Sum(response => response.Collections),
+        Shards: responses.Sum(response => response.Shards),
+        Plan: [.. responses.SelectMany(response => response.Plan)],
+        Dangers: [.. responses.SelectMany(GetNotesNotInPlan), .. dangers])
     {
         Warnings = [.. responses.SelectMany(response => response.Warnings)],
     };
@@ -56,12 +55,22 @@ internal sealed record DryRunReport(
             console.WriteLine(sentence);
         }
 
-        var plan = Plan.Select((line, i) => i == 0 ? $"The plan would be: {line}" : line);
-        foreach (var line in RepeatedReasons.Shorten([.. plan, .. Dangers, .. Warnings.Select(warning => $"warning: {warning}")]))
+        var planLines = Plan.ToArray();
+        if (planLines.Length > 0)
+        {
+            planLines[0] = $"The plan would be: {planLines[0]}";
+        }
+
+        var warningLines = Warnings.Select(warning => $"warning: {warning}");
+        foreach (var line in RepeatedReasons.Shorten([.. planLines, .. Dangers, .. warningLines]))
         {
             console.WriteLine(line);
         }
 
         console.WriteLine("dry run: nothing was changed");
     }
+
+    // The plan may repeat a note as a sentence, with a final period.
+    private static IEnumerable<string> GetNotesNotInPlan(DryRunResponse response) =>
+        response.Notes.Where(note => !response.Plan.Contains(note + "."));
 }

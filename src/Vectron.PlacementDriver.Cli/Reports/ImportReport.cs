@@ -52,32 +52,22 @@ internal sealed record ImportReport : Report
     };
 
     /// <summary>Creates the report from the old driver's state, before anything is imported.</summary>
-    public static ImportReport Of(OldClusterState cluster, string source, bool dryRun, ImmutableArray<string> obstacles, ImmutableArray<string> notes)
-    {
-        var shards = cluster.Collections.SelectMany(collection => collection.Shards).ToArray();
-        var replicaCountByWorker = shards.SelectMany(shard => shard.Replicas).CountBy(id => id).ToDictionary();
-        var leaderCountByWorker = shards.CountBy(shard => shard.LeaderId).ToDictionary();
-        return new ImportReport
+    public static ImportReport Of(
+        OldClusterState cluster,
+        string source,
+        bool dryRun,
+        ImmutableArray<string> obstacles,
+        ImmutableArray<string> notes) => new()
         {
             Source = source,
             DryRun = dryRun,
             Done = false,
-            Workers = [.. cluster.Workers.OrderBy(worker => ImportRequestBuilder.ParseId(worker.WorkerId)).Select(worker => new ImportWorkerRow(
-                worker.WorkerId,
-                worker.GrpcAddress,
-                worker.RaftAddress,
-                OldClusterState.IsSearchOnly(worker) ? "search_only" : "write",
-                worker.State.ToString().ToLowerInvariant(),
-                worker.Healthy,
-                // An invalid id is looked up as 0. Such an id also prevents the import.
-                replicaCountByWorker.GetValueOrDefault(ImportRequestBuilder.ParseId(worker.WorkerId) ?? 0),
-                leaderCountByWorker.GetValueOrDefault(ImportRequestBuilder.ParseId(worker.WorkerId) ?? 0)))],
+            Workers = [.. CreateWorkerRows(cluster)],
             Collections = [.. cluster.Collections.Select(CreateCollectionRow)],
             Rerankers = cluster.Rerankers.Length,
             Obstacles = obstacles,
             Notes = notes,
         };
-    }
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
@@ -95,10 +85,50 @@ internal sealed record ImportReport : Report
 
         if (Obstacles.Length > MaxShownObstacles)
         {
-            console.MarkupLineInterpolated($"[red]refused[/] {Plural.Of(Obstacles.Length - MaxShownObstacles, "more reason")} not shown; use --output json to see all");
+            var hiddenReasons = Plural.Of(Obstacles.Length - MaxShownObstacles, "more reason");
+            console.MarkupLineInterpolated($"[red]refused[/] {hiddenReasons} not shown; use --output json to see all");
         }
 
         console.WriteLine(GetConclusion());
+    }
+
+    private static IEnumerable<ImportWorkerRow> CreateWorkerRows(OldClusterState cluster)
+    {
+        var shards = cluster.Collections.SelectMany(collection => collection.Shards).ToArray();
+        var replicaCountByWorker = shards.SelectMany(shard => shard.Replicas).CountBy(id => id).ToDictionary();
+        var leaderCountByWorker = shards.CountBy(shard => shard.LeaderId).ToDictionary();
+        foreach (var worker in cluster.Workers.OrderBy(worker => ImportRequestBuilder.ParseId(worker.WorkerId)))
+        {
+            // A worker with an invalid id prevents the import, but still gets a row.
+            var id = ImportRequestBuilder.ParseId(worker.WorkerId) ?? 0;
+            var role = OldClusterState.IsSearchOnly(worker) ? "search_only" : "write";
+            yield return new ImportWorkerRow(
+                worker.WorkerId,
+                worker.GrpcAddress,
+                worker.RaftAddress,
+                role,
+                worker.State.ToString().ToLowerInvariant(),
+                worker.Healthy,
+                Replicas: replicaCountByWorker.GetValueOrDefault(id),
+                Leads: leaderCountByWorker.GetValueOrDefault(id));
+        }
+    }
+
+    private static ImportCollectionRow CreateCollectionRow(GetCollectionStatusResponse collection) => new(
+        collection.Name,
+        collection.Dimension,
+        collection.Distance,
+        collection.Shards.Count,
+        ShardIds: FormatRange(collection.Shards.Select(shard => (ulong)shard.ShardId)),
+        Replicas: FormatRange(collection.Shards.Select(shard => (ulong)shard.Replicas.Count)),
+        Epochs: FormatRange(collection.Shards.Select(shard => shard.ShardEpoch)));
+
+    private static string FormatRange(IEnumerable<ulong> values)
+    {
+        var valuesOrZero = values.DefaultIfEmpty(0UL).ToArray();
+        var lowest = Display.Format(valuesOrZero.Min());
+        var highest = Display.Format(valuesOrZero.Max());
+        return lowest == highest ? lowest : $"{lowest} to {highest}";
     }
 
     private void RenderTables(IAnsiConsole console)
@@ -106,13 +136,14 @@ internal sealed record ImportReport : Report
         var workers = Display.CreateTable("worker#", "clients", "raft", "role", "state", "health", "replicas#", "leads#");
         foreach (var worker in Workers)
         {
+            var health = worker.Healthy ? "healthy" : "unhealthy";
             workers.AddTextRow(
                 worker.WorkerId,
                 worker.GrpcAddress,
                 worker.RaftAddress,
                 worker.Role,
                 worker.State,
-                worker.Healthy ? "healthy" : "unhealthy",
+                health,
                 Display.Format(worker.Replicas),
                 Display.Format(worker.Leads));
         }
@@ -134,10 +165,10 @@ internal sealed record ImportReport : Report
         Display.WriteTable(console, collections);
     }
 
-    private string GetConclusion() => (Obstacles.IsEmpty, Done) switch
+    private string GetConclusion() => this switch
     {
-        (false, _) => $"nothing was imported from {Source}",
-        (_, false) => $"""
+        { Obstacles.IsEmpty: false } => $"nothing was imported from {Source}",
+        { Done: false } => $"""
             all of this could be imported from {Source} now
             Before you import, prepare a proxy for each old address: 'vectron-pd haproxy-config --listen HOST:PORT'.
             There is no way back, and a wrong order can delete shards, so follow the steps in docs/migration.md.
@@ -151,21 +182,6 @@ internal sealed record ImportReport : Report
             If you cannot kill the old nodes right now, leave them running, wipe this cluster and import again.
             """,
     };
-
-    private static ImportCollectionRow CreateCollectionRow(GetCollectionStatusResponse collection) => new(
-        collection.Name,
-        collection.Dimension,
-        collection.Distance,
-        collection.Shards.Count,
-        FormatRange(collection.Shards.Select(shard => (ulong)shard.ShardId)),
-        FormatRange(collection.Shards.Select(shard => (ulong)shard.Replicas.Count)),
-        FormatRange(collection.Shards.Select(shard => shard.ShardEpoch)));
-
-    private static string FormatRange(IEnumerable<ulong> values)
-    {
-        var all = values.DefaultIfEmpty().ToArray();
-        return all.Min() == all.Max() ? Display.Format(all[0]) : $"{Display.Format(all.Min())} to {Display.Format(all.Max())}";
-    }
 
     /// <summary>One worker of the old driver. <c>Leads</c> is the number of shards that the worker leads.</summary>
     internal sealed record ImportWorkerRow(

@@ -11,24 +11,7 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
 {
     /// <summary>Creates the report from a response.</summary>
     public static MembersReport Of(GetClusterStatusResponse status) =>
-        new(status.LeaderNodeId, [.. status.Nodes.Select(node => new NodeRow(
-            node.NodeId,
-            node.GrpcAddress,
-            node.RaftAddress,
-            node.Incarnation,
-            node.Member,
-            node.Problem.Length > 0 ? node.Problem : node.WaitingFor,
-            node.Role,
-            node.Term,
-            node.AppliedIndex,
-            node.Problem.Length > 0 ? null : status.GetLag(node),
-            node.SnapshotIndex,
-            node.ClockOffsetMs,
-            node.DiskFreeBytes,
-            node.DiskTotalBytes,
-            node.CertificateEndUnixMs == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(node.CertificateEndUnixMs),
-            node.Version,
-            node.MaxFeatureLevel == 0 ? null : node.MaxFeatureLevel))]);
+        new(status.LeaderNodeId, [.. status.Nodes.Select(node => CreateRow(node, status))]);
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
@@ -36,20 +19,67 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
         var table = Display.CreateTable("node#", "clients", "nodes", "role", "term#", "index#", "lag#", "clock#", "disk free#", "version", "level#", "");
         foreach (var node in Nodes)
         {
-            // Only a node that did not respond has no lag.
-            if (node.Lag is not { } lag)
-            {
-                table.AddTextRow(Display.Format(node.NodeId), node.GrpcAddress, node.RaftAddress, "-", "-", "-", "-", "-", "-", node.Version, "-", node.Problem);
-                continue;
-            }
-
-            table.AddTextRow(
-                Display.Format(node.NodeId), node.GrpcAddress, node.RaftAddress, node.Role, Display.Format(node.Term), Display.Format(node.Index),
-                Display.Format(lag), $"{node.ClockOffsetMs} ms", Display.FormatBytes(node.DiskFreeBytes), node.Version,
-                node.MaxFeatureLevel is { } level ? Display.Format(level) : "-", node.Problem);
+            table.AddTextRow(FormatCells(node));
         }
 
         Display.WriteTable(console, table);
+    }
+
+    private static NodeRow CreateRow(NodeStatus node, GetClusterStatusResponse status)
+    {
+        var hasResponded = node.Problem.Length == 0;
+        var problem = hasResponded ? node.WaitingFor : node.Problem;
+        long? lag = hasResponded ? status.GetLag(node) : null;
+
+        var hasCertificate = node.CertificateEndUnixMs != 0;
+        DateTimeOffset? certificateEnd =
+            hasCertificate ? DateTimeOffset.FromUnixTimeMilliseconds(node.CertificateEndUnixMs) : null;
+
+        var isLevelKnown = node.MaxFeatureLevel != 0;
+        uint? maxFeatureLevel = isLevelKnown ? node.MaxFeatureLevel : null;
+        return new NodeRow(
+            node.NodeId,
+            node.GrpcAddress,
+            node.RaftAddress,
+            node.Incarnation,
+            node.Member,
+            problem,
+            node.Role,
+            node.Term,
+            node.AppliedIndex,
+            lag,
+            node.SnapshotIndex,
+            node.ClockOffsetMs,
+            node.DiskFreeBytes,
+            node.DiskTotalBytes,
+            certificateEnd,
+            node.Version,
+            maxFeatureLevel);
+    }
+
+    private static string[] FormatCells(NodeRow node)
+    {
+        string[] identity = [Display.Format(node.NodeId), node.GrpcAddress, node.RaftAddress];
+        if (node.Lag is not { } lag)
+        {
+            // The lag is null only if the node did not respond. Its other figures are then unknown too.
+            return [.. identity, "-", "-", "-", "-", "-", "-", node.Version, "-", node.Problem];
+        }
+
+        var maxFeatureLevel = node.MaxFeatureLevel is { } level ? Display.Format(level) : "-";
+        return
+        [
+            .. identity,
+            node.Role,
+            Display.Format(node.Term),
+            Display.Format(node.Index),
+            Display.Format(lag),
+            $"{node.ClockOffsetMs} ms",
+            Display.FormatBytes(node.DiskFreeBytes),
+            node.Version,
+            maxFeatureLevel,
+            node.Problem,
+        ];
     }
 
     /// <summary>The status of one driver node.</summary>

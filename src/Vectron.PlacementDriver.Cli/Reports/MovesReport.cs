@@ -59,9 +59,8 @@ internal sealed record MovesReport(
                 table.AddTextRow(
                     Display.Format(move.ShardId),
                     move.Kind,
-                    // A worker id of 0 means that the move has no source, or no target.
-                    move.SourceWorkerId == 0 ? "-" : Display.Format(move.SourceWorkerId),
-                    move.TargetWorkerId == 0 ? "-" : Display.Format(move.TargetWorkerId),
+                    Display.FormatWorkerOrDash(move.SourceWorkerId),
+                    Display.FormatWorkerOrDash(move.TargetWorkerId),
                     move.Phase,
                     Display.FormatTime(move.StartedUnixMs),
                     move.WaitsFor);

@@ -30,7 +30,7 @@ internal sealed record PlanReport(
         [.. response.Moves.Select(move => new PlannedMove(
             move.ShardId, move.Kind, move.SourceWorkerId, move.TargetWorkerId, move.ShardEpoch, move.Reason))])
     {
-        Assumptions = string.Join(" and ", DescribeWorkers(request.DrainingWorkerIds, "draining").Concat(DescribeWorkers(request.DownWorkerIds, "down"))),
+        Assumptions = string.Join(" and ", ListAssumptions(request)),
     };
 
     /// <inheritdoc/>
@@ -49,9 +49,8 @@ internal sealed record PlanReport(
                 table.AddTextRow(
                     Display.Format(move.ShardId),
                     move.Kind,
-                    // A worker id of 0 means that the move has no source, or no target.
-                    move.SourceWorkerId == 0 ? "-" : Display.Format(move.SourceWorkerId),
-                    move.TargetWorkerId == 0 ? "-" : Display.Format(move.TargetWorkerId),
+                    Display.FormatWorkerOrDash(move.SourceWorkerId),
+                    Display.FormatWorkerOrDash(move.TargetWorkerId),
                     move.Reason);
             }
 
@@ -63,19 +62,36 @@ internal sealed record PlanReport(
             console.WriteLine(line);
         }
 
-        if (Hash.Length > 0 && !Moves.IsEmpty)
+        var canBeApplied = Hash.Length > 0;
+        if (canBeApplied && !Moves.IsEmpty)
         {
             console.WriteLine($"To start these moves now, run 'vectron-pd plan apply {Hash}'.");
         }
     }
 
-    private static string[] DescribeWorkers(IEnumerable<string> ids, string state) => ids.Distinct(StringComparer.Ordinal).ToArray() switch
+    private static IEnumerable<string> ListAssumptions(PlanMovesRequest request)
     {
-        [] => [],
-        [var id] => [$"worker {id} were {state}"],
-        { Length: <= MaxListedWorkers } few => [$"workers {string.Join(", ", few)} were {state}"],
-        var many => [$"these {many.Length} workers were {state}"],
-    };
+        if (request.DrainingWorkerIds.Count > 0)
+        {
+            yield return $"{DescribeWorkers(request.DrainingWorkerIds)} were draining";
+        }
+
+        if (request.DownWorkerIds.Count > 0)
+        {
+            yield return $"{DescribeWorkers(request.DownWorkerIds)} were down";
+        }
+    }
+
+    private static string DescribeWorkers(IEnumerable<string> workerIds)
+    {
+        var ids = workerIds.Distinct(StringComparer.Ordinal).ToArray();
+        return ids.Length switch
+        {
+            1 => $"worker {ids[0]}",
+            <= MaxListedWorkers => $"workers {string.Join(", ", ids)}",
+            _ => $"these {ids.Length} workers",
+        };
+    }
 
     /// <summary>One planned move.</summary>
     internal sealed record PlannedMove(

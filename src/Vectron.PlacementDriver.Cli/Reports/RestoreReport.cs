@@ -2,7 +2,6 @@ using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Commands.Backups;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -17,7 +16,7 @@ internal sealed record RestoreReport(BackupSummary Backup, ulong ClusterNumber, 
     public override void Render(IAnsiConsole console)
     {
         console.WriteLine($"backup    of cluster {Backup.ClusterNumber} ({Backup.ClusterUid}), revision {Backup.Revision}, {Display.FormatTime(Backup.ClockUnixMs)}");
-        console.WriteLine($"holds     {Plural.Of(Backup.Workers, "worker")}, {Plural.Of(Backup.Collections, "collection")}, {Plural.Of(Backup.Shards, "shard")}");
+        console.WriteLine($"holds     {BackupReport.DescribeContents(Backup)}");
         console.WriteLine($"into      cluster {ClusterNumber} ({ClusterUid}), which keeps its id and its nodes");
         if (Restored is not { } restored)
         {

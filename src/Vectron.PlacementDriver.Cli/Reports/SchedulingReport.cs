@@ -23,13 +23,20 @@ internal sealed record SchedulingReport(
     /// <summary>The words that an operator waits for after a restore.</summary>
     public const string FreezeMayEnd = "Nothing prevents ending the freeze";
 
+    private bool IsFrozen => Frozen.Length > 0;
+
     /// <summary>Creates the report from a response.</summary>
-    public static SchedulingReport Of(GetSchedulingResponse response) => new(
-        [.. response.Pauses.Select(pause => new Pause(pause.Kind, pause.SinceUnixMs, pause.Reason))],
-        response.Freeze?.Reason ?? "",
-        [.. response.Freeze?.DivergingShardIds ?? []],
-        response.Freeze?.UnheardShards ?? 0,
-        [.. response.Freeze?.Obstacles ?? []]);
+    public static SchedulingReport Of(GetSchedulingResponse response)
+    {
+        var pauses = response.Pauses.Select(pause => new Pause(pause.Kind, pause.SinceUnixMs, pause.Reason));
+        if (response.Freeze is not { } freeze)
+        {
+            return new([.. pauses], Frozen: "", DivergingShardIds: [], UnheardShards: 0, Obstacles: []);
+        }
+
+        return new(
+            [.. pauses], freeze.Reason, [.. freeze.DivergingShardIds], freeze.UnheardShards, [.. freeze.Obstacles]);
+    }
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
@@ -39,7 +46,7 @@ internal sealed record SchedulingReport(
             console.WriteLine(pause.Describe());
         }
 
-        if (Frozen.Length > 0)
+        if (IsFrozen)
         {
             console.WriteLine($"The cluster is frozen: {Frozen}.");
             console.WriteLine("Workers get empty assignment lists, which they ignore; nothing is placed, moved or removed.");
@@ -55,12 +62,13 @@ internal sealed record SchedulingReport(
             console.WriteLine($"The freeze cannot end yet: {obstacle}.");
         }
 
-        if (Frozen.Length > 0)
+        if (IsFrozen)
         {
-            console.WriteLine($"{(Obstacles.IsEmpty ? $"{FreezeMayEnd}:" : "Once that is resolved,")} run 'vectron-pd freeze leave'.");
+            var opening = Obstacles.IsEmpty ? $"{FreezeMayEnd}:" : "Once that is resolved,";
+            console.WriteLine($"{opening} run 'vectron-pd freeze leave'.");
         }
 
-        if (Pauses.IsEmpty && Frozen.Length == 0)
+        if (Pauses.IsEmpty && !IsFrozen)
         {
             console.WriteLine("Nothing is paused and the cluster is not frozen.");
         }
@@ -70,6 +78,10 @@ internal sealed record SchedulingReport(
     internal sealed record Pause(string Kind, long SinceUnixMs, string Reason)
     {
         /// <summary>Describes the pause in one line, without a trailing period.</summary>
-        public string Describe() => $"{Kind} has been paused since {Display.FormatTime(SinceUnixMs)}{(Reason.Length == 0 ? "" : ": " + Reason)}";
+        public string Describe()
+        {
+            var text = $"{Kind} has been paused since {Display.FormatTime(SinceUnixMs)}";
+            return Reason.Length == 0 ? text : $"{text}: {Reason}";
+        }
     }
 }

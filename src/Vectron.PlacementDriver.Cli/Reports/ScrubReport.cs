@@ -25,7 +25,7 @@ internal sealed record ScrubReport(
     public bool Clean => Break is null && Copies.All(copy => copy.Status == CopyStatus.Ok);
 
     /// <summary>The size of the sample: the number of vectors that were compared, in all shards.</summary>
-    public long Sampled => Copies.GroupBy(copy => copy.ShardId).Sum(copies => copies.Max(copy => (long)copy.Sampled));
+    public long Sampled => Copies.GroupBy(copy => copy.ShardId).Sum(GetLargestSample);
 
     /// <summary>A caveat for the JSON output: the lists of ids in <see cref="Copies"/> cover only the sample.</summary>
     public string Note => $"The lists of ids cover only {DescribeSample()}; more may be missing.";
@@ -91,27 +91,21 @@ internal sealed record ScrubReport(
 
         if (Shards == 0)
         {
-            console.WriteLine(SkippedShards > 0
+            var explanation = SkippedShards > 0
                 ? "Nothing is left to compare."
-                : "No shard has more than one copy, so there is nothing to compare.");
+                : "No shard has more than one copy, so there is nothing to compare.";
+            console.WriteLine(explanation);
             return;
         }
 
-        var table = Display.CreateTable("worker#", "address", "copies#", "ok#", "lacking#", "stale#", "unchecked#", "poor index#", "differs#");
-        foreach (var copies in Copies.GroupBy(copy => copy.WorkerId).OrderBy(copies => copies.Key))
-        {
-            table.AddTextRow(
-            [
-                Display.Format(copies.Key),
-                copies.First().Address + (copies.First().SearchOnly ? " (search-only)" : ""),
-                Display.Format(copies.Count()),
-                // The remaining columns are in the order of CopyStatus.
-                .. Enum.GetValues<CopyStatus>().Select(status => Display.Format(copies.Count(copy => copy.Status == status))),
-            ]);
-        }
-
-        Display.WriteTable(console, table);
-        foreach (var line in DescribeFindings().Concat(GetAdvice()))
+        Display.WriteTable(console, CreateWorkerTable());
+        var lines = DescribeProblems()
+            .Concat(DescribeVerdicts())
+            .Concat(GetRepairAdvice())
+            .Concat(GetIndexAdvice())
+            .Concat(GetEmptyShardAdvice())
+            .Concat(DescribeSuccess());
+        foreach (var line in lines)
         {
             console.WriteLine(line);
         }
@@ -121,7 +115,9 @@ internal sealed record ScrubReport(
     public string DescribeSample() => $"{Plural.Of(Sampled, "sampled vector")} in {Plural.Of(Shards, "shard")}";
 
     /// <summary>Names the <see cref="EmptyShardIds"/>, of which there must be at least one.</summary>
-    public string DescribeEmptyShards() => EmptyShardIds is [var only] ? $"shard {only}" : $"{EmptyShardIds.Length} shards, such as shard {EmptyShardIds[0]}";
+    public string DescribeEmptyShards() => EmptyShardIds.Length == 1
+        ? $"shard {EmptyShardIds[0]}"
+        : $"{EmptyShardIds.Length} shards, such as shard {EmptyShardIds[0]}";
 
     /// <summary>The copies that are not ok, except for those of the <see cref="EmptyShardIds"/>.</summary>
     public IEnumerable<CopyResult> GetProblems()
@@ -130,56 +126,56 @@ internal sealed record ScrubReport(
         return Copies.Where(copy => copy.Status != CopyStatus.Ok && !emptyIds.Contains(copy.ShardId));
     }
 
-    private IEnumerable<string> DescribeFindings()
+    private static long GetLargestSample(IEnumerable<CopyResult> copies) => copies.Max(copy => copy.Sampled);
+
+    private TextTable CreateWorkerTable()
     {
-        var findings = GetProblems().OrderBy(copy => copy.Status).ToArray();
-        return findings.Take(MaxFindingsShown).Select(copy => copy.Describe())
-            .Concat(findings.Length > MaxFindingsShown ? [$"and {findings.Length - MaxFindingsShown} more; use --output json to see all"] : []);
+        var table = Display.CreateTable(
+            "worker#", "address", "copies#", "ok#", "lacking#", "stale#", "unchecked#", "poor index#", "differs#");
+        foreach (var workerCopies in Copies.GroupBy(copy => copy.WorkerId).OrderBy(group => group.Key))
+        {
+            var first = workerCopies.First();
+            var address = first.SearchOnly ? $"{first.Address} (search-only)" : first.Address;
+            table.AddTextRow(
+                Display.Format(first.WorkerId),
+                address,
+                Display.Format(workerCopies.Count()),
+                FormatCount(workerCopies, CopyStatus.Ok),
+                FormatCount(workerCopies, CopyStatus.Lacking),
+                FormatCount(workerCopies, CopyStatus.Stale),
+                FormatCount(workerCopies, CopyStatus.Unchecked),
+                FormatCount(workerCopies, CopyStatus.PoorIndex),
+                FormatCount(workerCopies, CopyStatus.Differs));
+        }
+
+        return table;
     }
 
-    private IEnumerable<string> GetAdvice()
+    private static string FormatCount(IEnumerable<CopyResult> copies, CopyStatus status) =>
+        Display.Format(copies.Count(copy => copy.Status == status));
+
+    private IEnumerable<string> DescribeProblems()
     {
-        if (GetProblems().Any())
+        var problems = GetProblems().OrderBy(copy => copy.Status).ToArray();
+        foreach (var copy in problems.Take(MaxFindingsShown))
+        {
+            yield return copy.Describe();
+        }
+
+        if (problems.Length > MaxFindingsShown)
+        {
+            yield return $"and {problems.Length - MaxFindingsShown} more; use --output json to see all";
+        }
+
+        if (problems.Length > 0)
         {
             yield return $"Compared {DescribeSample()}; more may be missing.";
         }
-
-        foreach (var advice in DescribeMarks().Concat(GetRepairAdvice()).Concat(GetIndexAdvice()))
-        {
-            yield return advice;
-        }
-
-        if (!EmptyShardIds.IsEmpty)
-        {
-            yield return $"Every copy is empty in {DescribeEmptyShards()}. That is normal after deletes. "
-                + "If there should be vectors, every replica has lost them or its index.";
-
-            // The copies of an empty shard are either ok or unchecked. GetProblems omits them, so the two counts differ
-            // by the unchecked ones.
-            var hasUncheckedEmptyShard = Copies.Count(copy => copy.Status != CopyStatus.Ok) > GetProblems().Count();
-            if (hasUncheckedEmptyShard)
-            {
-                yield return "Where a copy may have missed writes, an empty shard counts as unchecked. "
-                    + "If it should be empty, run 'vectron-pd worker confirm ID --allow-empty'.";
-            }
-        }
-
-        if (!GetProblems().Any() && !FoundOnlyEmptyShards())
-        {
-            yield return $"No sampled vector is missing from any copy (vectors: {Sampled}, shards: {Shards - EmptyShardIds.Length}). Sampling cannot prove that a copy is complete.";
-            foreach (var worker in Copies.Where(copy => copy.Marked).Select(copy => copy.WorkerId).Distinct().Order())
-            {
-                yield return $"Worker {worker} is still marked by an earlier scrub. "
-                    + $"If it was the target or the donor of a refill, run 'vectron-pd worker confirm {worker}'.";
-            }
-        }
     }
 
-    private bool FoundOnlyEmptyShards() => Sampled == 0 && !EmptyShardIds.IsEmpty;
-
-    private IEnumerable<string> DescribeMarks()
+    private IEnumerable<string> DescribeVerdicts()
     {
-        if (Copies.Any(copy => copy.Status is CopyStatus.Lacking or CopyStatus.Stale))
+        if (Copies.Any(IsLackingOrStale))
         {
             yield return DescribeMarking();
         }
@@ -189,6 +185,8 @@ internal sealed record ScrubReport(
             yield return "Where replicas only differ, the vote does not show which is right, so it marks none.";
         }
     }
+
+    private static bool IsLackingOrStale(CopyResult copy) => copy.Status is CopyStatus.Lacking or CopyStatus.Stale;
 
     private string DescribeMarking()
     {
@@ -219,6 +217,31 @@ internal sealed record ScrubReport(
         return $"The copies that {fault} are marked. Routes avoid them as long as their shards have a better replica.";
     }
 
+    private IEnumerable<string> GetRepairAdvice()
+    {
+        var replicasByShard = Copies.Where(copy => !copy.SearchOnly).GroupBy(copy => copy.ShardId);
+        var fullyDamagedShardIds = replicasByShard
+            .Where(replicas => replicas.All(IsLackingOrStale))
+            .Select(replicas => replicas.Key)
+            .ToArray();
+        if (fullyDamagedShardIds.Length > 0)
+        {
+            yield return $"In {Plural.Of(fullyDamagedShardIds.Length, "shard")}, every replica lacks vectors or "
+                + $"is stale (for example, in shard {fullyDamagedShardIds[0]}). Gateways still use them.";
+        }
+
+        foreach (var line in RefillAdvice.Describe(this))
+        {
+            yield return line;
+        }
+
+        if (Copies.Any(copy => copy is { SearchOnly: true, Status: CopyStatus.Lacking }))
+        {
+            yield return "A search-only worker receives only the writes made after it joined. "
+                + "To use it, load the vectors into a new collection.";
+        }
+    }
+
     private IEnumerable<string> GetIndexAdvice()
     {
         if (Copies.Any(copy => copy.Status == CopyStatus.PoorIndex))
@@ -237,26 +260,43 @@ internal sealed record ScrubReport(
         }
     }
 
-    private IEnumerable<string> GetRepairAdvice()
+    private IEnumerable<string> GetEmptyShardAdvice()
     {
-        var allBlamedShardIds = Copies.Where(copy => !copy.SearchOnly).GroupBy(copy => copy.ShardId)
-            .Where(shard => shard.All(copy => copy.Status is CopyStatus.Lacking or CopyStatus.Stale))
-            .Select(shard => shard.Key).ToArray();
-        if (allBlamedShardIds.Length > 0)
+        if (EmptyShardIds.IsEmpty)
         {
-            yield return $"In {Plural.Of(allBlamedShardIds.Length, "shard")}, every replica lacks vectors or "
-                + $"is stale (for example, in shard {allBlamedShardIds[0]}). Gateways still use them.";
+            yield break;
         }
 
-        foreach (var line in RefillAdvice.Describe(this))
+        yield return $"Every copy is empty in {DescribeEmptyShards()}. That is normal after deletes. "
+            + "If there should be vectors, every replica has lost them or its index.";
+
+        // The copies of an empty shard are either ok or unchecked.
+        var emptyIds = EmptyShardIds.ToHashSet();
+        var emptyCopies = Copies.Where(copy => emptyIds.Contains(copy.ShardId));
+        if (emptyCopies.Any(copy => copy.Status != CopyStatus.Ok))
         {
-            yield return line;
+            yield return "Where a copy may have missed writes, an empty shard counts as unchecked. "
+                + "If it should be empty, run 'vectron-pd worker confirm ID --allow-empty'.";
+        }
+    }
+
+    private IEnumerable<string> DescribeSuccess()
+    {
+        var foundOnlyEmptyShards = Sampled == 0 && !EmptyShardIds.IsEmpty;
+        if (GetProblems().Any() || foundOnlyEmptyShards)
+        {
+            yield break;
         }
 
-        if (Copies.Any(copy => copy is { SearchOnly: true, Status: CopyStatus.Lacking }))
+        var comparedShards = Shards - EmptyShardIds.Length;
+        yield return $"No sampled vector is missing from any copy (vectors: {Sampled}, shards: {comparedShards}). "
+            + "Sampling cannot prove that a copy is complete.";
+
+        var markedWorkerIds = Copies.Where(copy => copy.Marked).Select(copy => copy.WorkerId).Distinct();
+        foreach (var id in markedWorkerIds.Order())
         {
-            yield return "A search-only worker receives only the writes made after it joined. "
-                + "To use it, load the vectors into a new collection.";
+            yield return $"Worker {id} is still marked by an earlier scrub. "
+                + $"If it was the target or the donor of a refill, run 'vectron-pd worker confirm {id}'.";
         }
     }
 }

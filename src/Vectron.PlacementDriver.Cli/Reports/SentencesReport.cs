@@ -16,21 +16,25 @@ internal sealed record SentencesReport(ImmutableArray<string> Sentences, object 
     private ExitCode ResultCode { get; init; } = ExitCode.Done;
 
     /// <summary>Creates the report that explains a shard's placement.</summary>
-    public static SentencesReport Of(ExplainShardResponse response) => new(
-        [
-            .. response.Sentences,
-            .. response.Decisions.Select(decision => $"  {decision.Decider}: {decision.Verdict}, {decision.Sentence}"),
-        ],
-        new ExplainResult(
-            response.Revision,
-            [.. response.Decisions.Select(decision => new DecisionRow(decision.Decider, decision.Verdict, decision.Sentence))]));
+    public static SentencesReport Of(ExplainShardResponse response)
+    {
+        var decisions = response.Decisions
+            .Select(decision => new DecisionRow(decision.Decider, decision.Verdict, decision.Sentence))
+            .ToImmutableArray();
+        var decisionLines = decisions.Select(row => $"  {row.Decider}: {row.Verdict}, {row.Sentence}");
+        var answer = new ExplainResult(response.Revision, decisions);
+        return new SentencesReport([.. response.Sentences, .. decisionLines], answer);
+    }
 
     /// <summary>
     /// Creates the report on whether workers can be stopped safely. The exit code also indicates the result.
     /// </summary>
-    public static SentencesReport Of(CanStopResponse response) => new(
-        [.. response.Sentences],
-        new CanStopResult(
+    public static SentencesReport Of(CanStopResponse response)
+    {
+        // If no shard would lose its quorum, the driver fills LosingQuorum with the shards that would lose their last
+        // copy. ShardsLosingQuorum is then 0, so none of those ids is taken.
+        var idsLosingQuorum = response.LosingQuorum.Take(response.ShardsLosingQuorum);
+        var answer = new CanStopResult(
             response.CanStop,
             [.. response.WorkerIds],
             response.Shards,
@@ -38,13 +42,12 @@ internal sealed record SentencesReport(ImmutableArray<string> Sentences, object 
             response.ShardsLosingRedundancy,
             response.ShardsWithoutQuorumAlready,
             response.ShardsWithoutRefill,
-            // If no shard would lose its quorum, this field lists those that would lose their last copy. Omit them.
-            [.. response.LosingQuorum.Take(response.ShardsLosingQuorum)],
+            [.. idsLosingQuorum],
             response.Revision,
-            response.ShardsLosingLastCopy))
-    {
-        ResultCode = response.CanStop ? ExitCode.Done : ExitCode.No,
-    };
+            response.ShardsLosingLastCopy);
+        var exitCode = response.CanStop ? ExitCode.Done : ExitCode.No;
+        return new SentencesReport([.. response.Sentences], answer) { ResultCode = exitCode };
+    }
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)

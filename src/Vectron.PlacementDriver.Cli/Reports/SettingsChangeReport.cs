@@ -10,7 +10,7 @@ internal sealed record SettingsChangeReport(bool DryRun, long Revision, Immutabl
 {
     /// <summary>Creates the report from a response.</summary>
     public static SettingsChangeReport Of(UpdateSettingsResponse response, bool dryRun) =>
-        new(dryRun, response.Revision, [.. response.Changes.Select(change => new ChangedSetting(change.Name, change.From, change.To))]);
+        new(dryRun, response.Revision, [.. response.Changes.Select(ChangedSetting.Of)]);
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
@@ -34,5 +34,9 @@ internal sealed record SettingsChangeReport(bool DryRun, long Revision, Immutabl
     }
 
     /// <summary>The old and new value of one setting.</summary>
-    internal sealed record ChangedSetting(string Name, long From, long To);
+    internal sealed record ChangedSetting(string Name, long From, long To)
+    {
+        /// <summary>Converts a change that the driver reported.</summary>
+        public static ChangedSetting Of(SettingChange change) => new(change.Name, change.From, change.To);
+    }
 }

@@ -10,11 +10,7 @@ internal sealed record SettingsHistoryReport(ImmutableArray<SettingsHistoryRepor
 {
     /// <summary>Creates the report from a response.</summary>
     public static SettingsHistoryReport Of(GetSettingsHistoryResponse response) =>
-        new([.. response.Revisions.Select(revision => new RevisionRow(
-            revision.Revision,
-            revision.UnixMs,
-            revision.By,
-            [.. revision.Changes.Select(change => new SettingsChangeReport.ChangedSetting(change.Name, change.From, change.To))]))]);
+        new([.. response.Revisions.Select(CreateRow)]);
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
@@ -25,12 +21,22 @@ internal sealed record SettingsHistoryReport(ImmutableArray<SettingsHistoryRepor
             foreach (var change in revision.Changes)
             {
                 table.AddTextRow(
-                    Display.Format(revision.Revision), Display.FormatTime(revision.UnixMs), revision.By, change.Name, Display.Format(change.From),
+                    Display.Format(revision.Revision),
+                    Display.FormatTime(revision.UnixMs),
+                    revision.By,
+                    change.Name,
+                    Display.Format(change.From),
                     Display.Format(change.To));
             }
         }
 
         Display.WriteTable(console, table);
+    }
+
+    private static RevisionRow CreateRow(SettingsRevision revision)
+    {
+        var changes = revision.Changes.Select(SettingsChangeReport.ChangedSetting.Of);
+        return new RevisionRow(revision.Revision, revision.UnixMs, revision.By, [.. changes]);
     }
 
     /// <summary>The settings changed in one revision, with the time and author of the change.</summary>

@@ -16,18 +16,13 @@ internal sealed record SettingsReport(long Revision, ImmutableArray<SettingsRepo
     public static SettingsReport Of(GetSettingsResponse response, string? name)
     {
         var matches = response.Settings.Where(setting => name is null || setting.Name == name).ToArray();
-        return matches.Length > 0
-            ? new SettingsReport(response.Revision, [.. matches.Select(setting => new SettingRow(
-                setting.Name,
-                setting.Value,
-                setting.DefaultValue,
-                setting.Lowest,
-                setting.Highest,
-                setting.OddOnly,
-                setting.Unit,
-                setting.Description))])
-            : throw new UsageException(
-                $"setting '{name}' does not exist; the settings are {string.Join(", ", response.Settings.Select(setting => setting.Name))}");
+        if (matches.Length == 0)
+        {
+            var knownNames = string.Join(", ", response.Settings.Select(setting => setting.Name));
+            throw new UsageException($"setting '{name}' does not exist; the settings are {knownNames}");
+        }
+
+        return new SettingsReport(response.Revision, [.. matches.Select(CreateRow)]);
     }
 
     /// <inheritdoc/>
@@ -36,13 +31,27 @@ internal sealed record SettingsReport(long Revision, ImmutableArray<SettingsRepo
         var table = Display.CreateTable("setting", "value#", "default#", "allowed", "meaning");
         foreach (var setting in Settings)
         {
+            var oddNote = setting.OddOnly ? ", odd" : "";
             table.AddTextRow(
-                setting.Name, Display.Format(setting.Value), Display.Format(setting.Default),
-                $"{setting.Lowest} to {setting.Highest}{(setting.OddOnly ? ", odd" : "")}", setting.Description);
+                setting.Name,
+                Display.Format(setting.Value),
+                Display.Format(setting.Default),
+                $"{setting.Lowest} to {setting.Highest}{oddNote}",
+                setting.Description);
         }
 
         Display.WriteTable(console, table);
     }
+
+    private static SettingRow CreateRow(Setting setting) => new(
+        setting.Name,
+        setting.Value,
+        setting.DefaultValue,
+        setting.Lowest,
+        setting.Highest,
+        setting.OddOnly,
+        setting.Unit,
+        setting.Description);
 
     /// <summary>One setting.</summary>
     internal sealed record SettingRow(

@@ -4,6 +4,7 @@ using Spectre.Console;
 using Vectron.PlacementDriver.Cli.Diagnosis;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client.Watching;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Reports;
 
@@ -15,24 +16,27 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
     /// <param name="collection">The collection to filter by; null for all collections.</param>
     /// <param name="workerId">If not null, only shards with a replica on this worker are listed.</param>
     /// <param name="problemsOnly">Whether to list only shards that have a problem.</param>
-    public static ShardsReport Of(ClusterPicture snapshot, string? collection, ulong? workerId, bool problemsOnly) =>
-        new(snapshot.Revision, [.. snapshot.Shards.Values
-            .Where(shard => collection is null || shard.Collection == collection)
-            .Where(shard => workerId is not { } id || shard.Replicas.Contains(id))
-            .Where(shard => !problemsOnly || !shard.Retiring)
-            .Select(shard => new ShardRow(
-                shard.ShardId,
-                shard.Collection,
-                shard.KeyRangeStart,
-                shard.KeyRangeEnd,
-                shard.Epoch,
-                shard.LeaderId,
-                [.. shard.Replicas],
-                shard.Retiring ? "retiring" : string.Join(", ", shard.Health?.Problems ?? []),
-                shard.PlacementReason,
-                shard.Health?.Status ?? ReportedHealth.UnknownStatus,
-                GetScrubAgeMs(shard.Health?.CleanScrubUnixMs ?? 0, snapshot.ClockUnixMs)))
-            .Where(shard => !problemsOnly || shard.Problem.Length > 0)]);
+    public static ShardsReport Of(ClusterPicture snapshot, string? collection, ulong? workerId, bool problemsOnly)
+    {
+        var shards = snapshot.Shards.Values;
+        if (collection is not null)
+        {
+            shards = shards.Where(shard => shard.Collection == collection);
+        }
+
+        if (workerId is { } id)
+        {
+            shards = shards.Where(shard => shard.Replicas.Contains(id));
+        }
+
+        if (problemsOnly)
+        {
+            shards = shards.Where(HasProblem);
+        }
+
+        var rows = shards.Select(shard => CreateRow(shard, snapshot.ClockUnixMs));
+        return new ShardsReport(snapshot.Revision, [.. rows]);
+    }
 
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
@@ -40,20 +44,56 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
         var table = Display.CreateTable("shard#", "collection", "from", "to", "epoch#", "leader#", "replicas", "scrubbed", "health", "");
         foreach (var shard in Shards)
         {
+            var problemUnlessRepeated = shard.Problem == shard.Health ? "" : shard.Problem;
             table.AddTextRow(
-                Display.Format(shard.ShardId), shard.Collection, FormatKey(shard.KeyRangeStart), FormatKey(shard.KeyRangeEnd),
-                Display.Format(shard.Epoch), shard.LeaderId == 0 ? "-" : Display.Format(shard.LeaderId), Display.Format(shard.Replicas),
-                shard.CleanScrubAgoMs is { } agoMs ? Display.FormatAge(TimeSpan.FromMilliseconds(agoMs)) : "-",
-                shard.Health, shard.Problem == shard.Health ? "" : shard.Problem);
+                Display.Format(shard.ShardId),
+                shard.Collection,
+                FormatKey(shard.KeyRangeStart),
+                FormatKey(shard.KeyRangeEnd),
+                Display.Format(shard.Epoch),
+                Display.FormatWorkerOrDash(shard.LeaderId),
+                Display.Format(shard.Replicas),
+                FormatScrubAge(shard),
+                shard.Health,
+                problemUnlessRepeated);
         }
 
         Display.WriteTable(console, table);
     }
 
-    private static long? GetScrubAgeMs(long scrubUnixMs, long nowUnixMs) =>
-        scrubUnixMs > 0 ? Math.Max(0, nowUnixMs - scrubUnixMs) : null;
+    private static bool HasProblem(ShardView shard) => !shard.Retiring && DescribeProblems(shard).Length > 0;
+
+    private static string DescribeProblems(ShardView shard) =>
+        shard.Health is null ? "" : string.Join(", ", shard.Health.Problems);
+
+    private static ShardRow CreateRow(ShardView shard, long nowUnixMs)
+    {
+        var problem = shard.Retiring ? "retiring" : DescribeProblems(shard);
+        var health = shard.Health?.Status ?? ReportedHealth.UnknownStatus;
+        return new ShardRow(
+            shard.ShardId,
+            shard.Collection,
+            shard.KeyRangeStart,
+            shard.KeyRangeEnd,
+            shard.Epoch,
+            shard.LeaderId,
+            [.. shard.Replicas],
+            problem,
+            shard.PlacementReason,
+            health,
+            GetCleanScrubAgeMs(shard, nowUnixMs));
+    }
+
+    private static long? GetCleanScrubAgeMs(ShardView shard, long nowUnixMs)
+    {
+        var hasCleanScrub = shard.Health is { CleanScrubUnixMs: > 0 };
+        return hasCleanScrub ? Math.Max(0, nowUnixMs - shard.Health.CleanScrubUnixMs) : null;
+    }
 
     private static string FormatKey(ulong key) => key.ToString("x16", CultureInfo.InvariantCulture);
+
+    private static string FormatScrubAge(ShardRow shard) =>
+        shard.CleanScrubAgoMs is { } agoMs ? Display.FormatAge(TimeSpan.FromMilliseconds(agoMs)) : "-";
 
     /// <summary>One shard. <c>CleanScrubAgoMs</c> is null if no clean scrub is recorded.</summary>
     internal sealed record ShardRow(

@@ -62,17 +62,23 @@ internal sealed record StatusReport(
     public static StatusReport Of(GetClusterStatusResponse status)
     {
         var members = status.GetMembers();
-        ImmutableArray<StatusFinding> findings =
-            [.. ClusterVerdict.GetFindings(status.Health).Select(finding => new StatusFinding(finding.Severity, finding.Problem, finding.Degrades, finding.Check))];
+        var highestTerm = members.Select(node => node.Term).DefaultIfEmpty(0).Max();
+        var findings = ClusterVerdict.GetFindings(status.Health)
+            .Select(finding => new StatusFinding(finding.Severity, finding.Problem, finding.Degrades, finding.Check))
+            .ToImmutableArray();
+        var problems = findings.Where(finding => finding.Degrades).Select(finding => finding.What);
+
+        // Nodes of the first release are at feature level 1, but do not report it.
+        var featureLevel = Math.Max(1, status.FeatureLevel);
         return new StatusReport(
             status.ClusterNumber,
             status.ClusterUid,
             status.Health.Status,
-            [.. findings.Where(finding => finding.Degrades).Select(finding => finding.What)],
+            [.. problems],
             status.LeaderNodeId,
-            members.Select(node => node.Term).DefaultIfEmpty().Max(),
-            members.Length,
-            status.GetAnsweringMembers().Count(),
+            highestTerm,
+            Nodes: members.Length,
+            NodesAnswering: status.GetAnsweringMembers().Count(),
             status.Revision,
             status.AppliedIndex,
             status.AssignmentsEpoch,
@@ -83,7 +89,7 @@ internal sealed record StatusReport(
             status.Counts.LeaderlessShards,
             status.Counts.UnderReplicatedShards,
             status.Counts.RetiringShards,
-            Math.Max(1, status.FeatureLevel)) // Nodes of the first release do not report a feature level.
+            featureLevel)
         {
             Findings = findings,
             ServesNoShard = ClusterVerdict.ServesNoShard(status.Health),
@@ -98,14 +104,30 @@ internal sealed record StatusReport(
         console.MarkupLineInterpolated($"cluster      {ClusterNumber} ({ClusterUid})");
         console.MarkupLine($"health       {HealthMarkup}");
         console.MarkupLineInterpolated($"nodes        {NodesAnswering} of {Nodes} answer, {LeaderText}");
-        console.MarkupLineInterpolated($"workers      {Workers}{(WorkerHealth.IsEmpty ? $", {HealthyWorkers} sending heartbeats" : FormatBreakdown(WorkerHealth))}");
+        console.MarkupLineInterpolated($"workers      {DescribeWorkers()}");
         console.MarkupLineInterpolated($"collections  {Collections}");
-        console.MarkupLineInterpolated(
-            $"shards       {Shards}{FormatBreakdown(ShardHealth)}; {LeaderlessShards} without leader, {UnderReplicatedShards} with too few replicas, {RetiringShards} retiring");
-        console.MarkupLineInterpolated($"revision     {Revision} at log index {Index}, assignments epoch {AssignmentsEpoch}, feature level {FeatureLevel}");
+        console.MarkupLineInterpolated($"shards       {DescribeShards()}");
+        console.MarkupLineInterpolated($"revision     {DescribeRevision()}");
+        RenderFindings(console);
+    }
+
+    private string DescribeWorkers() => WorkerHealth.IsEmpty
+        ? $"{Workers}, {HealthyWorkers} sending heartbeats"
+        : $"{Workers}{FormatBreakdown(WorkerHealth)}";
+
+    private string DescribeShards() =>
+        $"{Shards}{FormatBreakdown(ShardHealth)}; {LeaderlessShards} without leader, "
+        + $"{UnderReplicatedShards} with too few replicas, {RetiringShards} retiring";
+
+    private string DescribeRevision() =>
+        $"{Revision} at log index {Index}, assignments epoch {AssignmentsEpoch}, feature level {FeatureLevel}";
+
+    private void RenderFindings(IAnsiConsole console)
+    {
         foreach (var finding in Findings.Take(MaxFindingsShown))
         {
-            console.MarkupLine($"[{(finding.Severity == "error" ? "red" : "yellow")}]{Markup.Escape(finding.Severity),-12}[/] {Markup.Escape(finding.What)}");
+            var color = finding.Severity == "error" ? "red" : "yellow";
+            console.MarkupLine($"[{color}]{Markup.Escape(finding.Severity),-12}[/] {Markup.Escape(finding.What)}");
         }
 
         if (!Findings.IsEmpty)

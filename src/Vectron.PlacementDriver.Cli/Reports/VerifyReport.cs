@@ -46,8 +46,12 @@ internal sealed record VerifyReport(
             console.WriteLine($"and {Findings.Length - MaxFindingsShown} more; use --output json to see all");
         }
 
-        console.WriteLine($"nodes {string.Join(", ", Nodes)} compared at {(EqualRevision ? "the same revision" : "slightly different revisions, so only shards with equal epochs were compared")}");
-        console.WriteLine($"{Plural.Of(Collections, "collection")}, {Plural.Of(Shards, "shard")} and {Plural.Of(Workers, "worker")} checked, revision {Revision}");
+        var revisions = EqualRevision
+            ? "the same revision"
+            : "slightly different revisions, so only shards with equal epochs were compared";
+        console.WriteLine($"nodes {string.Join(", ", Nodes)} compared at {revisions}");
+        console.WriteLine($"{Plural.Of(Collections, "collection")}, {Plural.Of(Shards, "shard")} and "
+            + $"{Plural.Of(Workers, "worker")} checked, revision {Revision}");
         console.MarkupLine(GetConclusion());
     }
 

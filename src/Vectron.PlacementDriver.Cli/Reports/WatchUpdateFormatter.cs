@@ -1,4 +1,5 @@
 using Spectre.Console;
+using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared;
@@ -11,64 +12,137 @@ internal static class WatchUpdateFormatter
     /// <summary>Returns one line for each change.</summary>
     /// <param name="update">The update.</param>
     /// <param name="before">The cluster state before the update; null for the first update.</param>
-    public static IEnumerable<string> Describe(PictureUpdate update, ClusterPicture? before) => update.Step switch
+    public static IEnumerable<string> Describe(PictureUpdate update, ClusterPicture? before)
     {
-        // The update contains the full state, not only the changes.
-        WatchStep.Picture => [DescribeFullState(update.Picture, isFirst: before is null)],
-        WatchStep.Progress => ["up to date"],
-        _ => DescribeChanges(update.Changes, before ?? update.Picture),
-    };
-
-    private static string DescribeFullState(ClusterPicture picture, bool isFirst) =>
-        $"{(isFirst ? "now" : "the watch fell behind; the cluster now has")} {Plural.Of(picture.Workers.Count, "worker")}, {Plural.Of(picture.Collections.Count, "collection")}, "
-        + $"{Plural.Of(picture.Shards.Count, "shard")}, {Plural.Of(picture.Nodes.Count, "node")}";
-
-    private static IEnumerable<string> DescribeChanges(StateView changes, ClusterPicture before) =>
-        changes.Workers.Select(worker => Describe(worker, before.Workers.GetValueOrDefault(worker.WorkerId)))
-            .Concat(changes.RemovedWorkerIds.Select(id => $"worker {id} removed"))
-            .Concat(changes.Collections.Select(collection => Escape(
-                $"collection {collection.Name} created, dimension {collection.Dimension}, {collection.Distance}")))
-            .Concat(changes.RemovedCollections.Select(name => Escape($"collection {name} deleted")))
-            .Concat(changes.Shards.Select(shard => Describe(shard, before.Shards.GetValueOrDefault(shard.ShardId))))
-            .Concat(changes.RemovedShardIds.Select(id => $"shard {id} gone"))
-            .Concat(changes.Nodes.Select(node => Escape($"node {node.NodeId} announced {node.GrpcAddress}, version {node.Version}")))
-            .Concat(changes.Settings.Where(setting => before.Settings.GetValueOrDefault(setting.Key) != setting.Value)
-                .Select(setting => $"setting {setting.Key}: {before.Settings.GetValueOrDefault(setting.Key)} -> {setting.Value}"))
-            // Describe returns an empty line if none of the displayed fields has changed.
-            .Where(line => line.Length > 0);
-
-    private static string Describe(WorkerView after, WorkerView? before)
-    {
-        if (before is null)
+        if (update.Step == WatchStep.Picture)
         {
-            return Escape($"worker {after.WorkerId} registered, {after.GrpcAddress}");
+            // The update contains the full state, not only the changes.
+            return [DescribeFullState(update.Picture, isFirst: before is null)];
         }
 
-        var differences = new List<string>();
-        AddIfChanged(differences, "", GetStatus(before), GetStatus(after));
-        AddIfChanged(differences, "", before.Draining ? "draining" : "not draining", after.Draining ? "draining" : "not draining");
-        AddIfChanged(differences, "", before.InMaintenance ? "in maintenance" : "in service", after.InMaintenance ? "in maintenance" : "in service");
-        AddIfChanged(differences, "gRPC address ", before.GrpcAddress, after.GrpcAddress);
-        AddIfChanged(differences, "replicas ", $"{before.Replicas}", $"{after.Replicas}");
-        return differences.Count == 0 ? "" : Escape($"worker {after.WorkerId}: {string.Join(", ", differences)}");
+        if (update.Step == WatchStep.Progress)
+        {
+            return ["up to date"];
+        }
+
+        var baseline = before ?? update.Picture;
+        return DescribeWorkers(update.Changes, baseline)
+            .Concat(DescribeCollections(update.Changes))
+            .Concat(DescribeShards(update.Changes, baseline))
+            .Concat(update.Changes.Nodes.Select(DescribeNode))
+            .Concat(DescribeSettings(update.Changes, baseline));
     }
 
-    private static string Describe(ShardView after, ShardView? before)
+    private static string DescribeFullState(ClusterPicture picture, bool isFirst)
     {
-        var replicas = string.Join(',', after.Replicas);
-        if (before is null)
+        var counts = string.Join(
+            ", ",
+            Plural.Of(picture.Workers.Count, "worker"),
+            Plural.Of(picture.Collections.Count, "collection"),
+            Plural.Of(picture.Shards.Count, "shard"),
+            Plural.Of(picture.Nodes.Count, "node"));
+        return isFirst ? $"now {counts}" : $"the watch fell behind; the cluster now has {counts}";
+    }
+
+    private static IEnumerable<string> DescribeWorkers(StateView changes, ClusterPicture before)
+    {
+        foreach (var worker in changes.Workers)
         {
-            return Escape($"shard {after.ShardId} of {after.Collection}: replicas {replicas}");
+            if (!before.Workers.TryGetValue(worker.WorkerId, out var oldWorker))
+            {
+                yield return Markup.Escape($"worker {worker.WorkerId} registered, {worker.GrpcAddress}");
+                continue;
+            }
+
+            var differences = ListWorkerDifferences(oldWorker, worker);
+            if (differences.Count > 0)
+            {
+                yield return Markup.Escape($"worker {worker.WorkerId}: {string.Join(", ", differences)}");
+            }
         }
 
+        foreach (var id in changes.RemovedWorkerIds)
+        {
+            yield return $"worker {id} removed";
+        }
+    }
+
+    private static IEnumerable<string> DescribeCollections(StateView changes)
+    {
+        foreach (var collection in changes.Collections)
+        {
+            yield return Markup.Escape(
+                $"collection {collection.Name} created, dimension {collection.Dimension}, {collection.Distance}");
+        }
+
+        foreach (var name in changes.RemovedCollections)
+        {
+            yield return Markup.Escape($"collection {name} deleted");
+        }
+    }
+
+    private static IEnumerable<string> DescribeShards(StateView changes, ClusterPicture before)
+    {
+        foreach (var shard in changes.Shards)
+        {
+            if (!before.Shards.TryGetValue(shard.ShardId, out var oldShard))
+            {
+                yield return DescribeShard(shard, $"replicas {FormatReplicas(shard)}");
+                continue;
+            }
+
+            var differences = ListShardDifferences(oldShard, shard);
+            if (differences.Count > 0)
+            {
+                yield return DescribeShard(shard, string.Join(", ", differences));
+            }
+        }
+
+        foreach (var id in changes.RemovedShardIds)
+        {
+            yield return $"shard {id} gone";
+        }
+    }
+
+    private static string DescribeShard(ShardView shard, string details) =>
+        Markup.Escape($"shard {shard.ShardId} of {shard.Collection}: {details}");
+
+    private static string DescribeNode(NodeView node) =>
+        Markup.Escape($"node {node.NodeId} announced {node.GrpcAddress}, version {node.Version}");
+
+    private static IEnumerable<string> DescribeSettings(StateView changes, ClusterPicture before)
+    {
+        foreach (var (name, value) in changes.Settings)
+        {
+            var oldValue = before.Settings.GetValueOrDefault(name);
+            if (oldValue != value)
+            {
+                yield return $"setting {name}: {oldValue} -> {value}";
+            }
+        }
+    }
+
+    private static List<string> ListWorkerDifferences(WorkerView before, WorkerView after)
+    {
         var differences = new List<string>();
-        AddIfChanged(differences, "leader ", FormatLeader(before), FormatLeader(after));
-        AddIfChanged(differences, "replicas ", string.Join(',', before.Replicas), replicas);
-        AddIfChanged(differences, "workers missing vectors ", FormatMarkedWorkers(before), FormatMarkedWorkers(after));
-        AddIfChanged(differences, "epoch ", $"{before.Epoch}", $"{after.Epoch}");
-        AddIfChanged(differences, "", Describe(before.Move), Describe(after.Move));
-        AddIfChanged(differences, "", before.Retiring ? "retiring" : "serving", after.Retiring ? "retiring" : "serving");
-        return differences.Count == 0 ? "" : Escape($"shard {after.ShardId} of {after.Collection}: {string.Join(", ", differences)}");
+        AddIfChanged(differences, GetStatus(before), GetStatus(after));
+        AddIfChanged(differences, FormatDraining(before), FormatDraining(after));
+        AddIfChanged(differences, FormatMaintenance(before), FormatMaintenance(after));
+        AddIfChanged(differences, before.GrpcAddress, after.GrpcAddress, "gRPC address ");
+        AddIfChanged(differences, $"{before.Replicas}", $"{after.Replicas}", "replicas ");
+        return differences;
+    }
+
+    private static List<string> ListShardDifferences(ShardView before, ShardView after)
+    {
+        var differences = new List<string>();
+        AddIfChanged(differences, FormatLeader(before), FormatLeader(after), "leader ");
+        AddIfChanged(differences, FormatReplicas(before), FormatReplicas(after), "replicas ");
+        AddIfChanged(differences, FormatMarkedWorkers(before), FormatMarkedWorkers(after), "workers missing vectors ");
+        AddIfChanged(differences, $"{before.Epoch}", $"{after.Epoch}", "epoch ");
+        AddIfChanged(differences, FormatMove(before.Move), FormatMove(after.Move));
+        AddIfChanged(differences, FormatRetiring(before), FormatRetiring(after));
+        return differences;
     }
 
     // Older nodes do not report health, so fall back to the worker's state.
@@ -79,11 +153,18 @@ internal static class WatchUpdateFormatter
         _ => $"{worker.State} without heartbeats",
     };
 
-    private static string FormatLeader(ShardView shard) => shard.LeaderId == 0 ? "-" : $"{shard.LeaderId}";
+    private static string FormatDraining(WorkerView worker) => worker.Draining ? "draining" : "not draining";
+
+    private static string FormatMaintenance(WorkerView worker) =>
+        worker.InMaintenance ? "in maintenance" : "in service";
+
+    private static string FormatLeader(ShardView shard) => Display.FormatWorkerOrDash(shard.LeaderId);
+
+    private static string FormatReplicas(ShardView shard) => string.Join(',', shard.Replicas);
 
     private static string FormatMarkedWorkers(ShardView shard) => shard.MarkedWorkerIds.Count == 0 ? "-" : string.Join(',', shard.MarkedWorkerIds);
 
-    private static string Describe(MoveView? move) => move switch
+    private static string FormatMove(MoveView? move) => move switch
     {
         null => "no move",
         // A worker id of 0 means that the move only removes a replica, or only adds a replica.
@@ -92,13 +173,13 @@ internal static class WatchUpdateFormatter
         _ => $"{move.Kind} from {move.SourceWorkerId} to {move.TargetWorkerId} {move.Phase}",
     };
 
-    private static void AddIfChanged(List<string> differences, string name, string before, string after)
+    private static string FormatRetiring(ShardView shard) => shard.Retiring ? "retiring" : "serving";
+
+    private static void AddIfChanged(List<string> differences, string before, string after, string prefix = "")
     {
         if (before != after)
         {
-            differences.Add($"{name}{before} -> {after}");
+            differences.Add($"{prefix}{before} -> {after}");
         }
     }
-
-    private static string Escape(string text) => Markup.Escape(text);
 }

@@ -16,21 +16,21 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     private const string NotReported = "not reported";
 
     // A trailing '#' in a name marks a right-aligned column of numbers.
-    private static readonly (string Name, bool IsOptional, Func<WorkerRow, string> FormatCell)[] Columns =
+    private static readonly Column[] Columns =
     [
-        ("worker#", false, worker => Display.Format(worker.WorkerId)),
-        ("clients", false, worker => worker.GrpcAddress),
-        ("raft", true, worker => worker.RaftAddress),
-        ("zone", false, worker => string.Join('/', new[] { worker.Region, worker.Zone, worker.Rack }.Where(part => part.Length > 0))),
-        ("role", true, worker => worker.Role),
-        ("health", false, DescribeHealth),
-        ("heard", false, worker => Display.FormatAge(TimeSpan.FromMilliseconds(worker.HeardAgoMs))),
-        ("replicas#", false, worker => Display.Format(worker.Replicas)),
-        ("leads#", false, worker => Display.Format(worker.Leads)),
-        ("vectors#", true, worker => worker.Load.Vectors is { } count ? Display.Format(count) : NotReported),
-        ("cpu#", true, worker => worker.Healthy ? FormatPercent(worker.Load.CpuPercent) : "-"),
-        ("memory#", true, worker => worker.Healthy ? FormatPercent(worker.Load.MemoryPercent) : "-"),
-        ("disk#", true, worker => FormatPercent(worker.Load.DiskPercent)),
+        new("worker#", worker => Display.Format(worker.WorkerId)),
+        new("clients", worker => worker.GrpcAddress),
+        new("raft", worker => worker.RaftAddress, IsOptional: true),
+        new("zone", FormatLocation),
+        new("role", worker => worker.Role, IsOptional: true),
+        new("health", DescribeHealth),
+        new("heard", worker => Display.FormatAge(TimeSpan.FromMilliseconds(worker.HeardAgoMs))),
+        new("replicas#", worker => Display.Format(worker.Replicas)),
+        new("leads#", worker => Display.Format(worker.Leads)),
+        new("vectors#", FormatVectorCount, IsOptional: true),
+        new("cpu#", worker => FormatPercentIfHealthy(worker, worker.Load.CpuPercent), IsOptional: true),
+        new("memory#", worker => FormatPercentIfHealthy(worker, worker.Load.MemoryPercent), IsOptional: true),
+        new("disk#", worker => FormatPercent(worker.Load.DiskPercent), IsOptional: true),
     ];
 
     /// <summary>Whether the table also shows the optional columns.</summary>
@@ -42,44 +42,16 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     /// <param name="scheduling">Lists the workers whose assignment lists are too large to deliver.</param>
     public static WorkersReport Of(ClusterPicture picture, GetSchedulingResponse scheduling)
     {
-        var leaderCounts = picture.Shards.Values.Where(shard => !shard.Retiring)
-            .GroupBy(shard => shard.LeaderId).ToDictionary(group => group.Key, group => group.Count());
-
-        // Older nodes do not send IncompleteWorkerIds, so fall back to the copies that a scrub has marked.
-        var incompleteCounts = picture.Shards.Values.Where(shard => !shard.Retiring)
-            .SelectMany(shard => shard.Health?.IncompleteWorkerIds is [_, ..] ids ? ids : shard.MarkedWorkerIds).CountBy(id => id).ToDictionary();
-        return new WorkersReport(picture.Revision, [.. picture.Workers.Values.Select(worker => new WorkerRow(
-            worker.WorkerId,
-            worker.GrpcAddress,
-            worker.RaftAddress,
-            worker.SearchOnly ? "search_only" : "write",
-            worker.Region,
-            worker.Zone,
-            worker.Rack,
-            worker.State,
-            worker.Healthy,
-            worker.LastHeartbeatUnixMs,
-            Math.Max(0, picture.ClockUnixMs - worker.LastHeartbeatUnixMs),
-            worker.Replicas,
-            leaderCounts.GetValueOrDefault(worker.WorkerId),
-            worker.Load.VectorCount,
-            worker.Load.CpuMilliPercent / 1000.0,
-            worker.Load.MemoryMilliPercent / 1000.0,
-            worker.Load.DiskMilliPercent / 1000.0,
-            worker.StrangeShardId,
-            [.. worker.HungShards],
-            scheduling.WorkersWithTooLongLists.Contains(worker.WorkerId),
-            worker.ShowsLaterState,
-            worker.Health,
-            [.. GetModes(worker)],
-            incompleteCounts.GetValueOrDefault(worker.WorkerId))
-        {
-            Load = MeasuredLoad.Of(
-                worker.Load.CpuMilliPercent,
-                worker.Load.MemoryMilliPercent,
-                worker.Load.DiskMilliPercent,
-                worker.Load.VectorCount),
-        })]);
+        var shards = picture.Shards.Values.Where(shard => !shard.Retiring);
+        var leaderCounts = shards.CountBy(shard => shard.LeaderId).ToDictionary();
+        var incompleteCounts = shards.SelectMany(GetWorkersWithIncompleteCopy).CountBy(id => id).ToDictionary();
+        var rows = picture.Workers.Values.Select(worker => CreateRow(
+            worker,
+            picture.ClockUnixMs,
+            leads: leaderCounts.GetValueOrDefault(worker.WorkerId),
+            incompleteCopies: incompleteCounts.GetValueOrDefault(worker.WorkerId),
+            isListTooLong: scheduling.WorkersWithTooLongLists.Contains(worker.WorkerId)));
+        return new WorkersReport(picture.Revision, [.. rows]);
     }
 
     /// <inheritdoc/>
@@ -104,6 +76,53 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         }
     }
 
+    private static IEnumerable<ulong> GetWorkersWithIncompleteCopy(ShardView shard)
+    {
+        if (shard.Health is { IncompleteWorkerIds.Count: > 0 })
+        {
+            return shard.Health.IncompleteWorkerIds;
+        }
+
+        // Older nodes do not send IncompleteWorkerIds, so fall back to the copies that a scrub has marked.
+        return shard.MarkedWorkerIds;
+    }
+
+    private static WorkerRow CreateRow(
+        WorkerView worker, long nowUnixMs, int leads, int incompleteCopies, bool isListTooLong)
+    {
+        var role = worker.SearchOnly ? "search_only" : "write";
+        var load = worker.Load;
+        return new WorkerRow(
+            worker.WorkerId,
+            worker.GrpcAddress,
+            worker.RaftAddress,
+            role,
+            worker.Region,
+            worker.Zone,
+            worker.Rack,
+            worker.State,
+            worker.Healthy,
+            worker.LastHeartbeatUnixMs,
+            HeardAgoMs: Math.Max(0, nowUnixMs - worker.LastHeartbeatUnixMs),
+            worker.Replicas,
+            leads,
+            load.VectorCount,
+            CpuPercent: load.CpuMilliPercent / 1000.0,
+            MemoryPercent: load.MemoryMilliPercent / 1000.0,
+            DiskPercent: load.DiskMilliPercent / 1000.0,
+            worker.StrangeShardId,
+            [.. worker.HungShards],
+            isListTooLong,
+            worker.ShowsLaterState,
+            worker.Health,
+            [.. GetModes(worker)],
+            incompleteCopies)
+        {
+            Load = MeasuredLoad.Of(
+                load.CpuMilliPercent, load.MemoryMilliPercent, load.DiskMilliPercent, load.VectorCount),
+        };
+    }
+
     private static IEnumerable<string> GetModes(WorkerView worker)
     {
         if (worker.Suspect)
@@ -122,36 +141,48 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         }
     }
 
-    private static string DescribeHealth(WorkerRow worker)
+    private static string FormatLocation(WorkerRow worker)
     {
-        var modes = worker.Modes.Select(mode => mode == "draining" && worker.Replicas == 0 ? "drained" : mode);
-        return string.Join(", ", modes.Prepend(worker.Health).Concat(DescribeIncompleteCopies(worker)));
+        string[] parts = [worker.Region, worker.Zone, worker.Rack];
+        return string.Join('/', parts.Where(part => part.Length > 0));
     }
 
-    private static IEnumerable<string> DescribeIncompleteCopies(WorkerRow worker) => worker.IncompleteCopies switch
+    private static string DescribeHealth(WorkerRow worker)
     {
-        0 => [],
-        1 => ["1 incomplete copy"],
-        var count => [$"{count} incomplete copies"],
-    };
+        List<string> parts = [worker.Health];
+        foreach (var mode in worker.Modes)
+        {
+            var isDrained = mode == "draining" && worker.Replicas == 0;
+            var shownMode = isDrained ? "drained" : mode;
+            parts.Add(shownMode);
+        }
+
+        if (worker.IncompleteCopies > 0)
+        {
+            var noun = worker.IncompleteCopies == 1 ? "copy" : "copies";
+            parts.Add($"{worker.IncompleteCopies} incomplete {noun}");
+        }
+
+        return string.Join(", ", parts);
+    }
 
     private static IEnumerable<string> GetProblems(WorkerRow worker)
     {
-        // StrangeShardId is a shard that the worker runs but that was never assigned to it.
-        if (worker.StrangeShardId != 0 && !worker.ShowsLaterState)
-        {
-            yield return $"runs shard {worker.StrangeShardId}, which was never assigned to it";
-        }
-
+        var runsStrangeShard = worker.StrangeShardId != 0;
         if (worker.ShowsLaterState)
         {
             yield return "reports a newer state than the driver has, so it gets empty assignment lists";
         }
+        else if (runsStrangeShard)
+        {
+            yield return $"runs shard {worker.StrangeShardId}, which was never assigned to it";
+        }
 
         if (!worker.HungShards.IsEmpty)
         {
-            yield return $"does not serve {worker.HungShards.Length} of its shards: {string.Join(", ", worker.HungShards.Take(MaxShardsShown))}"
-                + (worker.HungShards.Length > MaxShardsShown ? ", …" : "");
+            var shownIds = string.Join(", ", worker.HungShards.Take(MaxShardsShown));
+            var ellipsis = worker.HungShards.Length > MaxShardsShown ? ", …" : "";
+            yield return $"does not serve {worker.HungShards.Length} of its shards: {shownIds}{ellipsis}";
         }
 
         if (worker.ListTooLong)
@@ -160,8 +191,16 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         }
     }
 
+    private static string FormatVectorCount(WorkerRow worker) =>
+        worker.Load.Vectors is { } count ? Display.Format(count) : NotReported;
+
+    private static string FormatPercentIfHealthy(WorkerRow worker, double? value) =>
+        worker.Healthy ? FormatPercent(value) : "-";
+
     private static string FormatPercent(double? value) =>
         value is null ? NotReported : string.Create(CultureInfo.InvariantCulture, $"{value:0}%");
+
+    private sealed record Column(string Name, Func<WorkerRow, string> FormatCell, bool IsOptional = false);
 
     /// <summary>
     /// One worker. <c>State</c> and <c>Healthy</c> are kept for existing scripts; new scripts should use <c>Health</c>
