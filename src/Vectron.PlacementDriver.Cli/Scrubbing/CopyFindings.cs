@@ -27,5 +27,13 @@ internal sealed class CopyFindings
     public List<string> Differing { get; } = [];
 
     /// <summary>The share of the sample that the copy had right, rounded down; null if the sample is empty.</summary>
-    public int? HeldPercent => Sampled + Undeleted == 0 ? null : (int)(100L * Held / (Sampled + Undeleted));
+    public int? HeldPercent
+    {
+        get
+        {
+            // Sampled leaves out deleted vectors, but each one that the copy still holds counts against the copy.
+            var total = Sampled + Undeleted;
+            return total == 0 ? null : (int)(100L * Held / total);
+        }
+    }
 }

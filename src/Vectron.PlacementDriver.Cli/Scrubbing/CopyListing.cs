@@ -14,12 +14,13 @@ internal sealed record CopyListing(long Revision, ImmutableArray<ShardCopies> Sh
     /// <summary>Reads all pages of the list from the driver.</summary>
     public static async Task<CopyListing> ReadAsync(PlacementDriverAdmin admin, DescribeCopiesRequest request, CancellationToken cancellationToken)
     {
-        var page = (await admin.DescribeCopiesAsync(request, null, cancellationToken)).Value;
-        var (revision, shards) = (page.Revision, page.Shards.ToList());
+        var page = (await admin.DescribeCopiesAsync(request, call: null, cancellationToken)).Value;
+        var revision = page.Revision;
+        var shards = page.Shards.ToList();
         while (page.More)
         {
             var nextRequest = new DescribeCopiesRequest(request) { AfterShardId = shards[^1].ShardId };
-            page = (await admin.DescribeCopiesAsync(nextRequest, null, cancellationToken)).Value;
+            page = (await admin.DescribeCopiesAsync(nextRequest, call: null, cancellationToken)).Value;
             shards.AddRange(page.Shards);
         }
 

@@ -13,13 +13,19 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
     // A ping reads this vector. The vector need not exist, because NOT_FOUND also shows that the worker answers.
     private const string PingId = "0";
 
+    private const string SearchMethod = "Search";
+    private const string GetVectorMethod = "GetVector";
+
     private bool wasPinged;
 
     /// <summary>The copy as the driver described it.</summary>
     public CopyDescription Copy => copy;
 
-    /// <summary>Why the copy could not be checked; null if nothing has failed.</summary>
-    public string? Failure { get; private set; } = copy.Obstacle.Length > 0 ? copy.Obstacle : null;
+    /// <summary>
+    /// Why the copy could not be checked; null if nothing has failed. An obstacle that the driver reported counts as a
+    /// failure from the start.
+    /// </summary>
+    public string? Failure { get; private set; } = NullIfEmpty(copy.Obstacle);
 
     /// <summary>How the copy compares with the sample.</summary>
     public CopyFindings Findings { get; set; } = new();
@@ -31,7 +37,7 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
     public SearchRecall Recall { get; set; }
 
     // If the check did not finish, keep what the driver has recorded about the copy's search index.
-    private bool HasPoorIndex => Failure is null ? Recall.IsPoor(copy.PoorIndex) : copy.PoorIndex;
+    private bool HasPoorIndex => Failure is null ? Recall.IsPoor(wasPoor: copy.PoorIndex) : copy.PoorIndex;
 
     /// <summary>Calls <c>GetVector</c> to check that the copy answers. If not, sets <see cref="Failure"/>.</summary>
     public async Task PingAsync(CancellationToken cancellationToken)
@@ -52,7 +58,7 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
         }
 
         var search = new CopySearch(shard, copy, query, k);
-        var response = await TryCallAsync("Search", token => worker.SearchAsync(search, token), cancellationToken);
+        var response = await TryCallAsync(SearchMethod, token => worker.SearchAsync(search, token), cancellationToken);
         return response?.Ids ?? [];
     }
 
@@ -61,7 +67,8 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
     public async Task<Vector?> GetAsync(string id, CancellationToken cancellationToken)
     {
         var request = new GetVectorRequest { ShardId = shard.ShardId, ShardEpoch = shard.Epoch, Id = id };
-        return (await TryCallAsync("GetVector", token => worker.GetAsync(request, token), cancellationToken))?.Vector;
+        var response = await TryCallAsync(GetVectorMethod, token => worker.GetAsync(request, token), cancellationToken);
+        return response?.Vector;
     }
 
     /// <summary>Records a failure, which stops all further calls to the copy. Only the first reason is kept.</summary>
@@ -81,10 +88,12 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
         [.. Findings.Differing.Order(StringComparer.Ordinal)],
         Failure,
         copy.Marked,
-        copy.Reason.Length > 0 ? copy.Reason : null,
+        NullIfEmpty(copy.Reason),
         Recall.Sought,
         Recall.Found,
         HasPoorIndex);
+
+    private static string? NullIfEmpty(string text) => text.Length > 0 ? text : null;
 
     private CopyStatus GetStatus() => this switch
     {
@@ -100,25 +109,42 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
         string method, Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
         where T : class
     {
+        if (Failure is not null)
+        {
+            return null;
+        }
+
         try
         {
-            return Failure is null ? await call(cancellationToken) : null;
+            return await call(cancellationToken);
         }
         catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
-
-            // Two errors of GetVector are normal answers: a replica lacks the vector, or a search-only worker refuses
-            // the call, as it always does.
-            var normalCode = copy.SearchOnly ? StatusCode.FailedPrecondition : StatusCode.NotFound;
-            var isGetVector = typeof(T) == typeof(GetVectorResponse);
-            var isNormalAnswer = isGetVector && failure.StatusCode == normalCode;
-            if (!isNormalAnswer)
+            if (!IsNormalAnswer(method, failure.StatusCode))
             {
-                RecordFailure($"{method} failed with {failure.StatusCode}{(failure.Status.Detail.Length > 0 ? $": {failure.Status.Detail}" : "")}");
+                var detail = failure.Status.Detail.Length > 0 ? $": {failure.Status.Detail}" : "";
+                RecordFailure($"{method} failed with {failure.StatusCode}{detail}");
             }
 
             return null;
         }
+    }
+
+    private bool IsNormalAnswer(string method, StatusCode code)
+    {
+        if (method != GetVectorMethod)
+        {
+            return false;
+        }
+
+        if (copy.SearchOnly)
+        {
+            // A search-only worker always refuses GetVector.
+            return code == StatusCode.FailedPrecondition;
+        }
+
+        // A replica answers NOT_FOUND if it lacks the vector.
+        return code == StatusCode.NotFound;
     }
 }

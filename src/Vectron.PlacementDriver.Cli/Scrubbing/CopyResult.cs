@@ -53,9 +53,9 @@ internal sealed record CopyResult(
     public int Stale => StaleIds.Length;
 
     /// <summary>A few ids of the missing, stale or differing vectors.</summary>
-    public ImmutableArray<string> Examples => [.. BlamedIds.Take(MaxExamples)];
+    public ImmutableArray<string> Examples => [.. IdsOfWorstFinding.Take(MaxExamples)];
 
-    private ImmutableArray<string> BlamedIds => this switch
+    private ImmutableArray<string> IdsOfWorstFinding => this switch
     {
         { Missing: > 0 } => MissingIds,
         { Stale: > 0 } => StaleIds,
@@ -66,13 +66,15 @@ internal sealed record CopyResult(
     /// Picks the example id that the driver stores when it marks the copy. This is the shortest id, because the driver
     /// does not store long ids.
     /// </summary>
-    public string GetShortestId() => BlamedIds.MinBy(id => id.Length) ?? "";
+    public string GetShortestId() => IdsOfWorstFinding.MinBy(id => id.Length) ?? "";
 
     /// <summary>Returns the result of a check that could not be made.</summary>
     public CopyResult AsUnchecked(string reason) => this with { Status = CopyStatus.Unchecked, Failure = reason };
 
     /// <summary>Describes the result in one line.</summary>
-    public string Describe() => $"shard {ShardId} on worker {WorkerId} " + Status switch
+    public string Describe() => $"shard {ShardId} on worker {WorkerId} {DescribeStatus()}";
+
+    private string DescribeStatus() => Status switch
     {
         CopyStatus.Lacking => $"lacks {Missing} of {Sampled} sampled vectors, such as '{Examples[0]}'",
         CopyStatus.Stale => $"holds {Plural.Of(Stale, "vector")} that other replicas may have deleted or changed, "

@@ -25,10 +25,17 @@ internal sealed record Dispute(
     bool MayBeDeleted)
 {
     /// <summary>
-    /// Whether the vote blames the workers that lack the vector, although the holders do not outnumber them. That
-    /// happens only if their copies are empty, so all vectors of the shard may have been deleted.
+    /// Whether all vectors of the shard may have been deleted. The sign is that the vote blames the lacking workers,
+    /// although the holders do not outnumber them. The vote does that only if the lacking workers' copies are empty.
     /// </summary>
-    public bool MayBeEmptied => !MayBeDeleted && LackingIds.Length >= HolderIds.Length;
+    public bool MayBeEmptied
+    {
+        get
+        {
+            var areLackingWorkersBlamed = !MayBeDeleted;
+            return areLackingWorkersBlamed && LackingIds.Length >= HolderIds.Length;
+        }
+    }
 
     /// <summary>
     /// Creates the dispute for a vector on which the replicas disagree. The worker ids must be in the order of the
@@ -40,13 +47,14 @@ internal sealed record Dispute(
         var vote = new ShardVote(voters, reading);
         var holders = voters.Where(voter => reading.IsHeldBy(voter.Position)).ToList();
         var lacking = voters.Where(voter => reading[voter] == VectorReading.Absent).ToList();
-        var mayBeDeleted = !lacking.TrueForAll(vote.Blames);
+        var mayBeDeleted = lacking.Exists(voter => !vote.Blames(voter));
 
         // If the vector may have been deleted, no holder counts as outvoted. The votes of replicas that lack the vector
         // do not show that a holder's value is wrong.
         var outvoted = mayBeDeleted ? [] : holders.FindAll(vote.Blames);
-        var remaining = holders.Except(outvoted).ToList();
-        var tied = remaining.DistinctBy(voter => reading[voter]).Count() > 1 ? remaining : [];
+        var notOutvoted = holders.Except(outvoted).ToList();
+        var remainingValueCount = notOutvoted.DistinctBy(voter => reading[voter]).Count();
+        var tied = remainingValueCount > 1 ? notOutvoted : [];
         return new(shardId, reading.Id, GetIds(holders), GetIds(lacking), GetIds(outvoted), GetIds(tied), mayBeDeleted);
 
         ImmutableArray<ulong> GetIds(List<Voter> group) =>

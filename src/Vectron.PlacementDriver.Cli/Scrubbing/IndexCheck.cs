@@ -19,43 +19,59 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
     private const double TieTolerance = 1e-5;
 
     private readonly CopyProbe[] others = [.. replicas.Where(other => other != replica)];
+
+    // The vectors that the replica's Recall already includes. Each vector counts only once.
     private readonly HashSet<string> countedIds = new(StringComparer.Ordinal);
 
-    // The metrics by which the replica may rank. Vectron's workers rank "dot" by Euclidean distance.
-    private string[] metrics = distance == "dot" ? ["dot", "euclidean"] : [distance];
+    // The metrics by which the replica may rank. Vectron's workers rank "dot" by Euclidean distance, so that case has
+    // two metrics until LearnMetricAsync rules one out.
+    private string[] possibleMetrics = distance == "dot" ? ["dot", "euclidean"] : [distance];
 
     /// <summary>Searches the replica for sampled vectors until the result is clear or the sample is used up.</summary>
     public async Task RunAsync(IReadOnlyList<Vector> sample, CancellationToken cancellationToken)
     {
-        // Prefer vectors that other replicas' searches found. A vector that only this replica found is known to be in
-        // its index, so searching for that vector would make the index look better than it is.
-        Vector[] independent = [.. sample.Where(vector => others.Any(other => other.FoundIds.Contains(vector.Id)))];
-        var queries = independent.Length > 0 ? independent : sample;
-        var maxQueries = distance == "dot" ? MaxDotQueries : queries.Count;
-        foreach (var query in queries.Take(maxQueries))
+        foreach (var query in ChooseQueries(sample))
         {
             if (replica.Recall.IsSettled)
             {
                 return;
             }
 
-            // Search this replica last, so that it has seen every write that the others have.
-            var expectedIds = await FindExpectedIdsAsync(query, cancellationToken);
-            var results = await replica.SearchAsync(query.Vector_, ShardScrubber.MaxResults, cancellationToken);
-            foreach (var id in expectedIds)
-            {
-                if (countedIds.Contains(id))
-                {
-                    continue;
-                }
+            await SearchAndCountAsync(query, cancellationToken);
+        }
+    }
 
-                // A vector that is absent through no fault of the index counts neither as found nor as missed.
-                var wasFound = results.Contains(id);
-                if (wasFound || await WasMissedAsync(id, query, results, cancellationToken))
-                {
-                    countedIds.Add(id);
-                    replica.Recall = replica.Recall.Add(wasFound);
-                }
+    private IEnumerable<Vector> ChooseQueries(IReadOnlyList<Vector> sample)
+    {
+        // Prefer vectors that other replicas' searches found. A vector that only this replica found is known to be in
+        // its index, so searching for that vector would make the index look better than it is.
+        var foundByOthers = sample.Where(WasFoundByOthers).ToArray();
+        var queries = foundByOthers.Length > 0 ? foundByOthers : sample;
+        return distance == "dot" ? queries.Take(MaxDotQueries) : queries;
+    }
+
+    private bool WasFoundByOthers(Vector vector) => others.Any(other => other.FoundIds.Contains(vector.Id));
+
+    private async Task SearchAndCountAsync(Vector query, CancellationToken cancellationToken)
+    {
+        // FindExpectedIdsAsync may search the other replicas. Search this replica afterwards, so that it has seen every
+        // write that they have.
+        var expectedIds = await FindExpectedIdsAsync(query, cancellationToken);
+        var results = await replica.SearchAsync(query.Vector_, ShardScrubber.MaxResults, cancellationToken);
+        foreach (var id in expectedIds)
+        {
+            if (countedIds.Contains(id))
+            {
+                continue;
+            }
+
+            if (results.Contains(id))
+            {
+                AddToRecall(id, wasFound: true);
+            }
+            else if (await ShouldHaveFoundAsync(id, query, results, cancellationToken))
+            {
+                AddToRecall(id, wasFound: false);
             }
         }
     }
@@ -73,34 +89,44 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
         return otherResults.SelectMany(ids => ids).Append(query.Id);
     }
 
-    // Decides whether a vector's absence from the results is the index's fault. It is not if the replica does not store
-    // the vector, or if the result list is full of vectors that are at least as near to the query.
-    private async Task<bool> WasMissedAsync(string id, Vector query, IReadOnlyList<string> results, CancellationToken cancellationToken)
+    private void AddToRecall(string id, bool wasFound)
     {
-        if (await replica.GetAsync(id, cancellationToken) is not { } expected)
+        countedIds.Add(id);
+        replica.Recall = replica.Recall.Add(wasFound);
+    }
+
+    // Decides whether a vector's absence from the results is the index's fault.
+    private async Task<bool> ShouldHaveFoundAsync(
+        string id, Vector query, IReadOnlyList<string> results, CancellationToken cancellationToken)
+    {
+        var expected = await replica.GetAsync(id, cancellationToken);
+        if (expected is null)
         {
+            // The replica does not store the vector, or has stopped answering.
             return false;
         }
 
-        if (results.Count < ShardScrubber.MaxResults)
+        var resultsHadRoom = results.Count < ShardScrubber.MaxResults;
+        if (resultsHadRoom)
         {
             return true;
         }
 
-        if (await replica.GetAsync(results[^1], cancellationToken) is not { } furthest)
+        // The results are full, so the vector belongs in them only if it is nearer than the furthest result.
+        var furthest = await replica.GetAsync(results[^1], cancellationToken);
+        if (furthest is null)
         {
             return false;
         }
 
-        // If the possible metrics disagree, LearnMetricAsync tries to remove the wrong metric from `metrics`.
-        var verdicts = Array.ConvertAll(metrics, metric => IsNearer(metric, query, expected, furthest));
-        if (verdicts.Distinct().Count() > 1)
+        bool IsExpectedNearer(string metric) => IsNearer(metric, query, vector: expected, other: furthest);
+        var metricsDisagree = possibleMetrics.Any(IsExpectedNearer) && !possibleMetrics.All(IsExpectedNearer);
+        if (metricsDisagree)
         {
             await LearnMetricAsync(query, results, cancellationToken);
         }
 
-        // The index missed the vector if the vector is nearer than the furthest result.
-        return metrics.All(metric => IsNearer(metric, query, expected, furthest));
+        return possibleMetrics.All(IsExpectedNearer);
     }
 
     // Finds out by which metric the replica ranks. Reads a few evenly spaced results, and if they are sorted by exactly
@@ -108,38 +134,63 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
     private async Task LearnMetricAsync(
         Vector query, IReadOnlyList<string> results, CancellationToken cancellationToken)
     {
-        var reads = results.Chunk(results.Count / RankingProbes)
-            .Select(ids => replica.GetAsync(ids[0], cancellationToken));
-        var ranked = (await Task.WhenAll(reads)).OfType<Vector>().ToArray();
-        var fitting = Array.FindAll(metrics, metric => IsSortedBy(metric, query, ranked));
-        metrics = fitting.Length == 1 ? fitting : metrics;
+        var spacing = results.Count / RankingProbes;
+        var spacedIds = results.Chunk(spacing).Select(chunk => chunk[0]);
+        var answers = await Task.WhenAll(spacedIds.Select(id => replica.GetAsync(id, cancellationToken)));
+
+        // Drop the null answers, which stand for vectors that could not be read.
+        var ranked = answers.OfType<Vector>().ToArray();
+        var fittingMetrics = Array.FindAll(possibleMetrics, metric => IsSortedBy(metric, query, ranked));
+        if (fittingMetrics.Length == 1)
+        {
+            possibleMetrics = fittingMetrics;
+        }
     }
 
-    private static bool IsSortedBy(string metric, Vector query, Vector[] vectors) =>
-        vectors.Zip(vectors.Skip(1)).All(pair => !IsNearer(metric, query, vector: pair.Second, other: pair.First));
+    private static bool IsSortedBy(string metric, Vector query, Vector[] vectors)
+    {
+        for (var i = 1; i < vectors.Length; i++)
+        {
+            if (IsNearer(metric, query, vector: vectors[i], other: vectors[i - 1]))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     // Whether `vector` is nearer to the query than `other`, by more than a rounding error. The tolerance is absolute
     // for cosine distances, which lie between 0 and 2, and relative for the other metrics.
     private static bool IsNearer(string metric, Vector query, Vector vector, Vector other)
     {
-        var limit = Measure(metric, query, other);
-        var scale = metric == "cosine" ? 1 : Math.Abs(limit);
-        return Measure(metric, query, vector) < limit - (TieTolerance * scale);
+        var otherDistance = Measure(metric, query, other);
+        var tolerance = metric == "cosine" ? TieTolerance : TieTolerance * Math.Abs(otherDistance);
+        return Measure(metric, query, vector) < otherDistance - tolerance;
     }
 
+    // A smaller result means nearer, so the dot product is negated.
     private static double Measure(string metric, Vector from, Vector to) => metric switch
     {
         "dot" => -Dot(from, to),
-        "euclidean" => from.Vector_.Zip(to.Vector_, (left, right) => Math.Pow((double)left - right, 2)).Sum(),
+        "euclidean" => SquaredDistance(from, to),
         _ => CosineDistance(from, to),
     };
+
+    private static double SquaredDistance(Vector from, Vector to) =>
+        from.Vector_.Zip(to.Vector_, (left, right) => Math.Pow((double)left - right, 2)).Sum();
 
     private static double CosineDistance(Vector from, Vector to)
     {
         var dot = Dot(from, to);
+        if (dot == 0)
+        {
+            // Orthogonal vectors have the distance 1. So does a zero vector, which would cause a division by zero.
+            return 1;
+        }
 
-        // Orthogonal vectors have the distance 1. So does a zero vector, which would cause a division by zero.
-        return dot == 0 ? 1 : 1 - (dot / Math.Sqrt(Dot(from, from) * Dot(to, to)));
+        var productOfLengths = Math.Sqrt(Dot(from, from) * Dot(to, to));
+        return 1 - (dot / productOfLengths);
     }
 
     private static double Dot(Vector from, Vector to) => from.Vector_.Zip(to.Vector_, (left, right) => (double)left * right).Sum();

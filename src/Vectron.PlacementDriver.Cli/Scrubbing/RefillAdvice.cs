@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// </summary>
 internal static class RefillAdvice
 {
-    private const int MaxLinesOfAKind = 10;
+    private const int MaxExampleLines = 10;
 
     /// <summary>
     /// Adds the shards of each possible target to the report. <see cref="Describe"/> needs these shards to name a
@@ -23,8 +23,7 @@ internal static class RefillAdvice
     public static async Task<ScrubReport> PrepareAsync(
         ScrubReport report, PlacementDriverAdmin admin, CancellationToken cancellationToken)
     {
-        var targetIds = new RefillPlan(report, assumesDeletes: false).TargetIds
-            .Union(new RefillPlan(report, assumesDeletes: true).TargetIds);
+        var targetIds = RefillPlan.FindPossibleTargetIds(report);
         var shardsByWorker = new Dictionary<ulong, ImmutableArray<ShardCopies>>();
         try
         {
@@ -61,26 +60,26 @@ internal static class RefillAdvice
         ];
     }
 
-    private static List<string> DescribeOutvotedValues(ScrubReport report) => DescribeEachKind(
+    private static List<string> DescribeOutvotedValues(ScrubReport report) => DescribeWithExamples(
         report.Disputes.Where(dispute => !dispute.OutvotedIds.IsEmpty),
         dispute => $"The other replicas outvote values of {FormatWorkers(dispute.OutvotedIds)}");
 
     private static List<string> DescribeRepairs(ScrubReport report)
     {
         var stepsIfExisting = DescribeSteps(new RefillPlan(report, assumesDeletes: false));
-        var questions = DescribeEachKind(
+        var possibleDeletes = DescribeWithExamples(
             report.Disputes.Where(dispute => dispute.MayBeDeleted),
             dispute => $"Ids held by {FormatWorkers(dispute.HolderIds)} "
                 + $"are absent from {FormatWorkers(dispute.LackingIds)}");
-        if (questions.Count == 0)
+        if (possibleDeletes.Count == 0)
         {
-            return [.. stepsIfExisting.Select(step => char.ToUpperInvariant(step[0]) + step[1..])];
+            return [.. stepsIfExisting.Select(Capitalize)];
         }
 
         var stepsIfDeleted = DescribeSteps(new RefillPlan(report, assumesDeletes: true));
         return
         [
-            .. questions,
+            .. possibleDeletes,
             "A scrub cannot tell a lost insert from a missed delete. Check the ids, which --output json lists.",
             .. stepsIfExisting.Select(step => $"If they should exist, as always with inserts only, {step}"),
             .. stepsIfDeleted.Select(step => $"If they were deleted, {step}"),
@@ -89,9 +88,15 @@ internal static class RefillAdvice
         ];
     }
 
-    private static IEnumerable<string> DescribeSteps(RefillPlan plan) => plan.TargetIds
-        .GroupBy(plan.FindDonor)
-        .Select(targets => DescribeStep(FormatWorkers([.. targets]), targets.Key.Outlook, targets.Key.DonorId));
+    private static IEnumerable<string> DescribeSteps(RefillPlan plan)
+    {
+        // Targets with the same outlook and donor share a step.
+        foreach (var targetIds in plan.TargetIds.GroupBy(plan.FindDonor))
+        {
+            var (outlook, donorId) = targetIds.Key;
+            yield return DescribeStep(FormatWorkers([.. targetIds]), outlook, donorId);
+        }
+    }
 
     private static string DescribeStep(string targets, RefillOutlook outlook, ulong donorId) => outlook switch
     {
@@ -102,10 +107,12 @@ internal static class RefillAdvice
         _ => $"load a new collection from your source: no donor is right in every shard of {targets}.",
     };
 
+    private static string Capitalize(string text) => char.ToUpperInvariant(text[0]) + text[1..];
+
     // An empty copy is never named as a donor, because a lost store looks the same as an emptied shard.
     private static List<string> DescribeEmptyCopies(ScrubReport report)
     {
-        var lines = DescribeEachKind(
+        var lines = DescribeWithExamples(
             report.Disputes.Where(dispute => dispute.MayBeEmptied),
             dispute => $"Before a refill from {FormatWorkers(dispute.HolderIds)}, "
                 + "check the ids that the empty copies lack");
@@ -120,7 +127,7 @@ internal static class RefillAdvice
 
     private static List<string> DescribeTies(ScrubReport report)
     {
-        var lines = DescribeEachKind(
+        var lines = DescribeWithExamples(
             report.Disputes.Where(dispute => !dispute.TiedIds.IsEmpty),
             dispute => $"The vote is tied between different values of {FormatWorkers(dispute.TiedIds)}");
         if (lines.Count > 0)
@@ -136,30 +143,46 @@ internal static class RefillAdvice
     // replaces all of the target's copies, including the good ones.
     private static IEnumerable<string> DescribeLosses(ScrubReport report)
     {
-        // A possible target has a marked copy, or a copy with missing, stale or differing vectors (its Examples).
-        var targetIds = report.Copies.Where(copy => copy.Marked || !copy.Examples.IsEmpty)
-            .Select(copy => copy.WorkerId)
-            .ToHashSet();
-
-        // In each pair, HolderId is the target, which holds a vector. WorkerId is a donor that lacks the vector.
-        return report.Differences.Where(loss => targetIds.Contains(loss.Pair.HolderId))
-            .DistinctBy(loss => (loss.Pair.HolderId, loss.Pair.WorkerId))
-            .Select(loss => $"Refilling worker {loss.Pair.HolderId} from worker {loss.Pair.WorkerId} "
-                + $"would lose vectors of shard {loss.ShardId}, such as '{loss.Pair.VectorId}'.");
+        var possibleTargetIds = report.Copies.Where(MayNeedRefill).Select(copy => copy.WorkerId).ToHashSet();
+        var describedRefills = new HashSet<(ulong TargetId, ulong DonorId)>();
+        foreach (var (shardId, difference) in report.Differences)
+        {
+            // The difference says that HolderId has a vector that WorkerId lacks.
+            var targetId = difference.HolderId;
+            var donorId = difference.WorkerId;
+            var isNew = describedRefills.Add((targetId, donorId));
+            if (isNew && possibleTargetIds.Contains(targetId))
+            {
+                yield return $"Refilling worker {targetId} from worker {donorId} "
+                    + $"would lose vectors of shard {shardId}, such as '{difference.VectorId}'.";
+            }
+        }
     }
 
-    // Disputes among the same workers share a line, whatever their shards.
-    private static List<string> DescribeEachKind(IEnumerable<Dispute> disputes, Func<Dispute, string> describe)
+    private static bool MayNeedRefill(CopyResult copy) =>
+        copy.Marked || copy.Missing > 0 || copy.Stale > 0 || !copy.DifferingIds.IsEmpty;
+
+    // Returns one line for each distinct description, with its first dispute as the example. Descriptions name only
+    // workers, so disputes among the same workers share a line, whatever their shards.
+    private static List<string> DescribeWithExamples(IEnumerable<Dispute> disputes, Func<Dispute, string> describe)
     {
         var lines = disputes.OrderBy(dispute => dispute.ShardId)
             .DistinctBy(describe)
             .Select(dispute => $"{describe(dispute)}, such as '{dispute.VectorId}' in shard {dispute.ShardId}.")
             .ToList();
-        return lines.Count > MaxLinesOfAKind
-            ? [.. lines.Take(MaxLinesOfAKind), "Other workers disagree in the same way."]
+        return lines.Count > MaxExampleLines
+            ? [.. lines.Take(MaxExampleLines), "Other workers disagree in the same way."]
             : lines;
     }
 
-    private static string FormatWorkers(ImmutableArray<ulong> ids) =>
-        ids is [var only] ? $"worker {only}" : $"workers {string.Join(", ", ids[..^1])} and {ids[^1]}";
+    private static string FormatWorkers(ImmutableArray<ulong> ids)
+    {
+        if (ids.Length == 1)
+        {
+            return $"worker {ids[0]}";
+        }
+
+        var allButLast = string.Join(", ", ids[..^1]);
+        return $"workers {allButLast} and {ids[^1]}";
+    }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
@@ -10,10 +11,14 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// </summary>
 internal sealed class RefillPlan
 {
+    private const ulong NoDonorId = 0;
+
     private readonly ScrubReport report;
     private readonly Dictionary<(ulong ShardId, ulong WorkerId), CopyResult> results;
     private readonly HashSet<ulong> emptyShardIds;
     private readonly HashSet<(ulong ShardId, ulong WorkerId)> wrongCopies = [];
+
+    // The copies with a value on which the vote of the replicas was tied.
     private readonly HashSet<(ulong ShardId, ulong WorkerId)> tiedCopies = [];
 
     /// <summary>
@@ -32,78 +37,132 @@ internal sealed class RefillPlan
         emptyShardIds = [.. report.EmptyShardIds];
         foreach (var dispute in report.Disputes)
         {
-            if (assumesDeletes && dispute.MayBeDeleted)
+            wrongCopies.UnionWith(GetWrongWorkerIds(dispute, assumesDeletes).Select(id => (dispute.ShardId, id)));
+            if (!CountsAsDeleted(dispute, assumesDeletes))
             {
-                wrongCopies.UnionWith(dispute.HolderIds.Select(id => (dispute.ShardId, id)));
-                continue;
+                tiedCopies.UnionWith(dispute.TiedIds.Select(id => (dispute.ShardId, id)));
             }
-
-            wrongCopies.UnionWith(dispute.LackingIds.Concat(dispute.OutvotedIds).Select(id => (dispute.ShardId, id)));
-            tiedCopies.UnionWith(dispute.TiedIds.Select(id => (dispute.ShardId, id)));
         }
     }
 
     /// <summary>The workers that have a wrong copy, in order of id.</summary>
     public IEnumerable<ulong> TargetIds => wrongCopies.Select(copy => copy.WorkerId).Distinct().Order();
 
+    /// <summary>Finds the workers that are targets under either assumption, without planning their refills.</summary>
+    public static IEnumerable<ulong> FindPossibleTargetIds(ScrubReport report)
+    {
+        var idsIfExisting = report.Disputes.SelectMany(dispute => GetWrongWorkerIds(dispute, assumesDeletes: false));
+        var idsIfDeleted = report.Disputes.SelectMany(dispute => GetWrongWorkerIds(dispute, assumesDeletes: true));
+        return idsIfExisting.Order().Union(idsIfDeleted.Order());
+    }
+
     /// <summary>Chooses the donor for a target. The donor's id is 0 unless the refill is possible.</summary>
     public (RefillOutlook Outlook, ulong DonorId) FindDonor(ulong targetId)
     {
-        if (!report.ShardsByWorker.TryGetValue(targetId, out var shards) || shards.IsEmpty)
+        var shards = report.ShardsByWorker.GetValueOrDefault(targetId, []);
+        if (shards.IsEmpty)
         {
-            return (RefillOutlook.NotCompared, 0);
+            return (RefillOutlook.NotCompared, NoDonorId);
         }
 
-        // Each candidate is a worker with its copies of the target's shards.
-        var candidates = shards
-            .SelectMany(shard => shard.Copies.Where(copy => MayDonate(shard, copy, targetId)))
-            .GroupBy(copy => copy.WorkerId)
-            .Where(copies => copies.Count() == shards.Length)
-            .ToList();
+        var candidates = FindCandidates(shards, targetId);
         if (candidates.Count == 0)
         {
-            return (RefillOutlook.NoDonor, 0);
+            return (RefillOutlook.NoDonor, NoDonorId);
         }
 
-        if (!shards.All(WasCompared))
+        if (!shards.All(HaveAllReplicasAnswered))
         {
-            return (RefillOutlook.NotCompared, 0);
+            return (RefillOutlook.NotCompared, NoDonorId);
         }
 
-        var donor = candidates
-            // Skip workers with a value on which the vote of the replicas was tied.
-            .Where(copies => !shards.Any(shard => tiedCopies.Contains((shard.ShardId, copies.Key))))
-            // Prefer the fewest unproven copies, then the lowest worker id. The driver suspects that an unproven copy
-            // lacks vectors, and the sample may have missed the loss.
-            .MinBy(copies => (copies.Count(copy => !copy.Proven), copies.Key));
-        return donor is null ? (RefillOutlook.Tied, 0) : (RefillOutlook.Possible, donor.Key);
+        var untied = candidates.FindAll(candidate => !HasTiedCopy(candidate.WorkerId, shards));
+        if (untied.Count == 0)
+        {
+            return (RefillOutlook.Tied, NoDonorId);
+        }
+
+        // The driver suspects that an unproven copy lacks vectors, and the sample may have missed the loss.
+        var bestFirst = untied.OrderBy(candidate => candidate.UnprovenCopies).ThenBy(candidate => candidate.WorkerId);
+        return (RefillOutlook.Possible, bestFirst.First().WorkerId);
+    }
+
+    private static IEnumerable<ulong> GetWrongWorkerIds(Dispute dispute, bool assumesDeletes) =>
+        CountsAsDeleted(dispute, assumesDeletes) ? dispute.HolderIds : dispute.LackingIds.Concat(dispute.OutvotedIds);
+
+    private static bool CountsAsDeleted(Dispute dispute, bool assumesDeletes) => assumesDeletes && dispute.MayBeDeleted;
+
+    private List<Candidate> FindCandidates(ImmutableArray<ShardCopies> shards, ulong targetId)
+    {
+        var usableCopies = shards.SelectMany(shard => shard.Copies.Where(copy => MayDonate(shard, copy, targetId)));
+        var candidates = new List<Candidate>();
+        foreach (var workerCopies in usableCopies.GroupBy(copy => copy.WorkerId))
+        {
+            var coversEveryShard = workerCopies.Count() == shards.Length;
+            if (coversEveryShard)
+            {
+                var unprovenCopies = workerCopies.Count(copy => !copy.Proven);
+                candidates.Add(new Candidate(WorkerId: workerCopies.Key, unprovenCopies));
+            }
+        }
+
+        return candidates;
     }
 
     private bool MayDonate(ShardCopies shard, CopyDescription copy, ulong targetId)
     {
-        var key = (shard.ShardId, copy.WorkerId);
-        if (copy.WorkerId == targetId || copy.SearchOnly || wrongCopies.Contains(key))
+        var isAnotherReplica = copy.WorkerId != targetId && !copy.SearchOnly;
+        if (!isAnotherReplica)
         {
             return false;
         }
 
-        // A copy that an earlier scrub marked as lacking must not donate, because this sample may have missed the loss.
-        // A copy with a poor search index must not donate, because a refill copies the index too.
-        if (copy.Reason == "lacking" || results.GetValueOrDefault(key) is { PoorIndex: true })
+        if (wrongCopies.Contains((shard.ShardId, copy.WorkerId)))
         {
             return false;
         }
 
-        // If the scrub found no vector in a shard, an unproven copy must not replace the target's proven copy. The
-        // shard may not really be empty: a full store also looks empty once its search index is lost.
-        var isOnlyTargetProven =
-            !copy.Proven && shard.Copies.Any(other => other.WorkerId == targetId && other.Proven);
-        var mayLoseHiddenVectors = isOnlyTargetProven && emptyShardIds.Contains(shard.ShardId);
-        return !mayLoseHiddenVectors;
+        if (copy.Reason == "lacking")
+        {
+            // An earlier scrub marked the copy, and this sample may have missed the loss.
+            return false;
+        }
+
+        if (FindResult(shard, copy) is { PoorIndex: true })
+        {
+            // A refill would copy the poor search index too.
+            return false;
+        }
+
+        var isTargetProven = shard.Copies.Any(other => other.WorkerId == targetId && other.Proven);
+        if (isTargetProven && emptyShardIds.Contains(shard.ShardId))
+        {
+            // A full store also looks empty once its search index is lost. So the target may still hold vectors, and
+            // only another proven copy may replace its copy.
+            return copy.Proven;
+        }
+
+        return true;
     }
 
-    // A shard was compared if all its replicas answered. That is always true of a shard that was found empty, even if
-    // the report calls its copies unchecked.
-    private bool WasCompared(ShardCopies shard) => emptyShardIds.Contains(shard.ShardId) || shard.Copies.All(
-        copy => copy.SearchOnly || results.GetValueOrDefault((shard.ShardId, copy.WorkerId)) is { Failure: null });
+    private bool HaveAllReplicasAnswered(ShardCopies shard)
+    {
+        if (emptyShardIds.Contains(shard.ShardId))
+        {
+            // A shard counts as empty only if all its copies answered, even if the report calls them unchecked.
+            return true;
+        }
+
+        var replicas = shard.Copies.Where(copy => !copy.SearchOnly);
+        return replicas.All(replica => FindResult(shard, replica) is { Failure: null });
+    }
+
+    private bool HasTiedCopy(ulong workerId, ImmutableArray<ShardCopies> shards) =>
+        shards.Any(shard => tiedCopies.Contains((shard.ShardId, workerId)));
+
+    // Returns null if the scrub left the copy out.
+    private CopyResult? FindResult(ShardCopies shard, CopyDescription copy) =>
+        results.GetValueOrDefault((shard.ShardId, copy.WorkerId));
+
+    private sealed record Candidate(ulong WorkerId, int UnprovenCopies);
 }

@@ -13,16 +13,26 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
 {
     private static readonly TimeSpan SummaryInterval = TimeSpan.FromMinutes(10);
 
-    private readonly HashSet<(ulong ShardId, ulong WorkerId, CopyStatus Status)> shownFindings = [];
+    // The findings that are not written again until WriteSummary clears the set.
+    private readonly HashSet<(ulong? ShardId, ulong WorkerId, CopyStatus Status)> shownFindings = [];
+
+    // The descriptions that WritePauses was last given.
     private List<string> pauses = [];
+
+    // When the last summary was written; null before the first summary.
     private long? summaryTimestamp;
+
+    // Whether a failure was written and no round has succeeded since.
     private bool isFailing;
+
+    // The sums for the next summary. WriteText adds to them, and WriteSummary resets them.
     private (long Shards, long Vectors, long Findings) totals;
 
     /// <summary>Writes the results of a round.</summary>
     public void Write(ScrubReport report)
     {
-        if ((report.MarkFailure ?? report.RecordFailure) is { } failure)
+        var failure = report.MarkFailure ?? report.RecordFailure;
+        if (failure is not null)
         {
             WriteFailure($"the driver could not record a scrub: {failure}");
         }
@@ -41,7 +51,8 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
             CommandOutput.ShowAsJsonLine(report);
         }
 
-        if (summaryTimestamp is not { } last || time.GetElapsedTime(last) >= SummaryInterval)
+        var isSummaryDue = summaryTimestamp is null || time.GetElapsedTime(summaryTimestamp.Value) >= SummaryInterval;
+        if (isSummaryDue)
         {
             WriteSummary();
         }
@@ -55,8 +66,13 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
     {
         var earlier = pauses;
         pauses = [.. current];
-        pauses.Except(earlier).ToList().ForEach(WriteLine);
-        if (earlier.Except(pauses).Any())
+        foreach (var newPause in pauses.Except(earlier))
+        {
+            WriteLine(newPause);
+        }
+
+        var endedPauses = earlier.Except(pauses);
+        if (endedPauses.Any())
         {
             WriteLine($"a pause has ended; pauses left: {pauses.Count}");
         }
@@ -84,17 +100,25 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
 
         foreach (var copy in findings)
         {
-            // Unchecked copies share the shard id 0, so a worker that does not answer gets only one line.
-            var shardId = copy.Status == CopyStatus.Unchecked ? 0 : copy.ShardId;
-            var isNew = shownFindings.Add((shardId, copy.WorkerId, copy.Status));
-            if (isNew)
-            {
-                WriteLine(copy.Describe() + (copy.Marked ? "; it is marked" : ""));
-            }
+            WriteFindingIfNew(copy);
         }
 
-        var shards = report.Copies.Where(copy => copy.Status != CopyStatus.Unchecked).DistinctBy(copy => copy.ShardId);
-        totals = (totals.Shards + shards.Count(), totals.Vectors + report.Sampled, totals.Findings + findings.Length);
+        var checkedCopies = report.Copies.Where(copy => copy.Status != CopyStatus.Unchecked);
+        totals.Shards += checkedCopies.DistinctBy(copy => copy.ShardId).Count();
+        totals.Vectors += report.Sampled;
+        totals.Findings += findings.Length;
+    }
+
+    private void WriteFindingIfNew(CopyResult copy)
+    {
+        // An unchecked copy is remembered without its shard, so a worker that does not answer gets only one line.
+        ulong? shardId = copy.Status == CopyStatus.Unchecked ? null : copy.ShardId;
+        var isNew = shownFindings.Add((shardId, copy.WorkerId, copy.Status));
+        if (isNew)
+        {
+            var markNote = copy.Marked ? "; it is marked" : "";
+            WriteLine(copy.Describe() + markNote);
+        }
     }
 
     private void WriteSummary()
@@ -108,14 +132,19 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
         pauses.ForEach(WriteLine);
 
         // The first summary directly follows the first round, which is too soon to show the findings again.
-        if (summaryTimestamp is not null)
+        var isFirstSummary = summaryTimestamp is null;
+        if (!isFirstSummary)
         {
             shownFindings.Clear();
         }
 
-        (summaryTimestamp, totals) = (time.GetTimestamp(), default);
+        summaryTimestamp = time.GetTimestamp();
+        totals = default;
     }
 
-    private void WriteLine(string line) =>
-        (asJson ? Console.Error : Console.Out).WriteLine(VisibleText.EscapeMultiline(line));
+    private void WriteLine(string line)
+    {
+        var writer = asJson ? Console.Error : Console.Out;
+        writer.WriteLine(VisibleText.EscapeMultiline(line));
+    }
 }

@@ -32,11 +32,13 @@ internal sealed record ScrubOptions(int Searches, int Rate, TimeSpan Timeout, bo
 
     /// <summary>Reads the options from the command line.</summary>
     /// <exception cref="UsageException">A value is out of bounds.</exception>
-    public static ScrubOptions Of(Session session, bool follows = false) => new(
-        ReadInRange(session, SearchesOption, MaxSearches),
-        follows && !IsRateGiven(session) ? FollowRate : ReadInRange(session, RateOption, MaxRate),
-        session.Timeout,
-        session.Get(ChangeCommand.DryRun));
+    public static ScrubOptions Of(Session session, bool follows = false)
+    {
+        var searches = ReadInRange(session, SearchesOption, MaxSearches);
+        var usesFollowRate = follows && !IsRateGiven(session);
+        var rate = usesFollowRate ? FollowRate : ReadInRange(session, RateOption, MaxRate);
+        return new ScrubOptions(searches, rate, session.Timeout, session.Get(ChangeCommand.DryRun));
+    }
 
     private static bool IsRateGiven(Session session) =>
         session.ParseResult.GetResult(RateOption) is { Implicit: false };

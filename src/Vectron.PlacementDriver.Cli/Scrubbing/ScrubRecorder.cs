@@ -21,6 +21,8 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentQueue<ShardOutcome> pending = new();
+
+    // The copies whose marks were sent to the driver successfully during this scrub.
     private readonly HashSet<(ulong ShardId, ulong WorkerId)> marked = [];
 
     // An operator confirmed these workers' copies during the scrub, so the driver dropped the results for them.
@@ -51,17 +53,17 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
     /// <summary>Sends outcomes until the scrub has ended and none is left.</summary>
     public async Task RunAsync(Task scrub, TimeProvider time, CancellationToken cancellationToken)
     {
-        var isLast = false;
-        while (!isLast)
+        var hasScrubEnded = false;
+        while (!hasScrubEnded)
         {
             // Wait until the scrub ends or the interval has passed. The caller handles a failure of the scrub.
             await scrub.WaitAsync(CheckInterval, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
-            isLast = scrub.IsCompleted;
-            while (IsBatchDue(isLast))
+            hasScrubEnded = scrub.IsCompleted;
+            while (IsBatchDue(hasScrubEnded))
             {
                 var batch = TakeBatch();
-                await MarkAsync([.. batch.Where(outcome => !outcome.IsStoredInFull)], cancellationToken);
+                await MarkSeparatelyAsync(batch, cancellationToken);
                 await RecordAsync(batch, cancellationToken);
             }
         }
@@ -69,27 +71,38 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
 
     private bool IsBatchDue(bool hasScrubEnded)
     {
-        var hasEnough = hasScrubEnded ? !pending.IsEmpty : pending.Count >= MaxShardsPerCall;
-        return hasEnough || pending.Any(outcome => outcome.IsUrgent);
+        if (hasScrubEnded)
+        {
+            return !pending.IsEmpty;
+        }
+
+        return pending.Count >= MaxShardsPerCall || pending.Any(outcome => outcome.IsUrgent);
     }
 
     private List<ShardOutcome> TakeBatch()
     {
-        var (batch, differences) = (new List<ShardOutcome>(), 0);
-        while (batch.Count < MaxShardsPerCall && differences < MaxDifferencesPerCall && pending.TryDequeue(out var outcome))
+        var batch = new List<ShardOutcome>();
+        var differenceCount = 0;
+        while (pending.TryDequeue(out var outcome))
         {
             batch.Add(outcome);
-            differences += outcome.Differences.Length;
+            differenceCount += outcome.Differences.Length;
+            var isFull = batch.Count >= MaxShardsPerCall || differenceCount >= MaxDifferencesPerCall;
+            if (isFull)
+            {
+                break;
+            }
         }
 
         batch.Sort((left, right) => left.Shard.ShardId.CompareTo(right.Shard.ShardId));
         return batch;
     }
 
-    // Below feature level 5, marking a copy as lacking needs a separate call. From level 5 on, RecordScrub sets marks.
-    private async Task MarkAsync(ShardOutcome[] batch, CancellationToken cancellationToken)
+    // Below feature level 5, the driver does not store outcomes in full, so their marks need a separate call.
+    private async Task MarkSeparatelyAsync(List<ShardOutcome> batch, CancellationToken cancellationToken)
     {
-        foreach (var copies in GetCopiesToMark(batch).GroupBy(copy => copy.WorkerId))
+        var copiesToMark = batch.Where(outcome => !outcome.IsStoredInFull).SelectMany(GetCopiesToMark);
+        foreach (var copies in copiesToMark.GroupBy(copy => copy.WorkerId))
         {
             try
             {
@@ -99,7 +112,7 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
                     ShardIds = { copies.Select(copy => copy.ShardId) },
                     VectorIds = { copies.Select(copy => copy.GetShortestId()) },
                 };
-                await admin.MarkCopiesAsync(request, null, cancellationToken);
+                await admin.MarkCopiesAsync(request, call: null, cancellationToken);
                 marked.UnionWith(copies.Select(copy => (copy.ShardId, copy.WorkerId)));
             }
             catch (PlacementDriverException failure)
@@ -111,34 +124,38 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
 
     private async Task RecordAsync(List<ShardOutcome> batch, CancellationToken cancellationToken)
     {
-        var copiesToMark = GetCopiesToMark(batch.Where(outcome => outcome.IsStoredInFull)).ToArray();
+        // The record of an outcome that is stored in full also sets its marks.
+        var copiesToMark = batch.Where(outcome => outcome.IsStoredInFull).SelectMany(GetCopiesToMark).ToArray();
         try
         {
             var request = new RecordScrubRequest { Shards = { batch.Select(outcome => outcome.ToRecord()) } };
-            var response = await admin.RecordScrubAsync(request, null, cancellationToken);
+            var response = await admin.RecordScrubAsync(request, call: null, cancellationToken);
             confirmedWorkerIds.UnionWith(response.Value.ConfirmedWorkerIds);
             marked.UnionWith(copiesToMark.Select(copy => (copy.ShardId, copy.WorkerId)));
         }
         catch (PlacementDriverException failure)
         {
-            // Older drivers and feature levels do not support RecordScrub. Ignore their refusal, unless the driver
-            // expected the result, or routes should avoid a replica with a poor search index.
+            // Older drivers and feature levels do not support RecordScrub.
             var isUnsupported = failure.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition;
-            var mayIgnore = isUnsupported && !batch.Any(NeedsRecord);
-            if (!mayIgnore)
+            if (isUnsupported && !batch.Any(NeedsRecord))
             {
-                RecordFailure = Describe(failure);
+                return;
+            }
 
-                // The failed call also carried the marks, if the batch had any.
-                MarkFailure = copiesToMark.Length > 0 ? RecordFailure : MarkFailure;
+            RecordFailure = Describe(failure);
+            if (copiesToMark.Length > 0)
+            {
+                MarkFailure = RecordFailure;
             }
         }
     }
 
+    // A record matters if the driver expects the result, or if routes should avoid a replica with a poor search index.
     private static bool NeedsRecord(ShardOutcome outcome) =>
         outcome.IsStoredInFull || outcome.Copies.Any(copy => copy.PoorIndex);
 
-    private static IEnumerable<CopyResult> GetCopiesToMark(IEnumerable<ShardOutcome> batch) => batch.SelectMany(outcome => outcome.Copies.Where(outcome.ShouldMark));
+    private static IEnumerable<CopyResult> GetCopiesToMark(ShardOutcome outcome) =>
+        outcome.Copies.Where(outcome.ShouldMark);
 
     private static string Describe(PlacementDriverException failure) => failure switch
     {

@@ -50,58 +50,30 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         using var gate = new SearchGate(time, cancellationToken) { NeededWorkers = NeededWorkers };
 
         // The recorder sends outcomes to the driver while the comparison runs. A dry run gives it no outcomes.
-        var comparison = CompareAsync(shards, options.DryRun ? null : recorder, gate, reportRemaining);
-        await Task.WhenAll(comparison, recorder.RunAsync(comparison, time, cancellationToken));
+        var recorderUnlessDryRun = options.DryRun ? null : recorder;
+        var comparison = CompareAsync(shards, recorderUnlessDryRun, gate, reportRemaining);
+        var recording = recorder.RunAsync(comparison, time, cancellationToken);
+        await Task.WhenAll(comparison, recording);
 
-        var outcomes = await RemoveDeletedAsync(await comparison, cancellationToken);
-        return new ScrubReport(
-            options.DryRun,
-            outcomes.Length,
-            [.. outcomes.SelectMany(outcome => outcome.GetReportedCopies()).Select(recorder.UpdateMark)],
-            recorder.MarkFailure,
-            recorder.RecordFailure,
-            [.. outcomes.Where(outcome => outcome.IsEmpty).Select(outcome => outcome.Shard.ShardId)])
-        {
-            Breaks = [.. gate.Breaks],
-            SkippedShards = (await comparison).Length - outcomes.Length,
-            Differences = [.. outcomes.SelectMany(each => each.Differences.Select(pair => (each.Shard.ShardId, pair)))],
-            Disputes = [.. outcomes.SelectMany(outcome => outcome.Disputes)],
-        };
-    }
-
-    // Drops the outcomes of shards that were deleted during the scrub. Workers refuse calls for such shards, which
-    // would look like a problem of their copies.
-    private async Task<ShardOutcome[]> RemoveDeletedAsync(ShardOutcome[] outcomes, CancellationToken cancellationToken)
-    {
-        var deletedIds = new HashSet<ulong>();
-        var troubled = outcomes.Where(outcome => outcome.Copies.Any(copy => copy.Status != CopyStatus.Ok));
-        try
-        {
-            foreach (var ids in troubled.GroupBy(outcome => outcome.Shard.Collection, outcome => outcome.Shard.ShardId))
-            {
-                var request = new DescribeCopiesRequest { Collection = ids.Key };
-                var present = await CopyListing.ReadUnlessGoneAsync(client.Admin, request, cancellationToken);
-                deletedIds.UnionWith(ids.Except(present.Select(shard => shard.ShardId)));
-            }
-        }
-        catch (PlacementDriverException)
-        {
-            // The driver cannot say which shards were deleted, so keep the remaining outcomes.
-        }
-
-        return Array.FindAll(outcomes, outcome => !deletedIds.Contains(outcome.Shard.ShardId));
+        var allOutcomes = await comparison;
+        var outcomes = await RemoveDeletedAsync(allOutcomes, cancellationToken);
+        return CreateReport(outcomes, recorder, gate, skippedShards: allOutcomes.Length - outcomes.Length);
     }
 
     // Nodes before version 1.1 leave the distance out of their list.
     private async Task FillInDistancesAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken)
     {
-        foreach (var collection in shards.Where(shard => shard.Distance.Length == 0).GroupBy(shard => shard.Collection, StringComparer.Ordinal))
+        var withoutDistance = shards.Where(shard => shard.Distance.Length == 0);
+        foreach (var collectionShards in withoutDistance.GroupBy(shard => shard.Collection, StringComparer.Ordinal))
         {
             try
             {
-                var request = new GetCollectionStatusRequest { Name = collection.Key };
-                var status = await client.GetCollectionStatusAsync(request, null, cancellationToken);
-                collection.ToList().ForEach(shard => shard.Distance = status.Value.Distance);
+                var request = new GetCollectionStatusRequest { Name = collectionShards.Key };
+                var status = await client.GetCollectionStatusAsync(request, call: null, cancellationToken);
+                foreach (var shard in collectionShards)
+                {
+                    shard.Distance = status.Value.Distance;
+                }
             }
             catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.NotFound)
             {
@@ -113,41 +85,41 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     private async Task<ShardOutcome[]> CompareAsync(
         ImmutableArray<ShardCopies> shards, ScrubRecorder? recorder, SearchGate gate, Action<int> reportRemaining)
     {
-        var connections = shards.SelectMany(shard => shard.Copies).Select(copy => copy.GrpcAddress).Distinct(StringComparer.Ordinal)
-            .ToDictionary(address => address, address => new WorkerConnection(address, gate, options, time));
+        var connections = CreateConnections(shards, gate);
 
         // The entry of a shard stays null unless its scrub finishes.
-        var outcomes = new ShardOutcome[shards.Length];
+        var outcomes = new ShardOutcome?[shards.Length];
         try
         {
-            var (sync, remaining, hasEnded) = (new Lock(), shards.Length, false);
-            reportRemaining(remaining);
-            var concurrency = (int)Math.Clamp((long)connections.Count * options.Rate / CallsPerSecondForOneShard, MinConcurrentShards, MaxConcurrentShards);
+            var progress = new ScrubProgress(shards.Length, EndsAfter, reportRemaining);
+            reportRemaining(shards.Length);
+            var concurrency = ChooseConcurrency(workerCount: connections.Count);
             var limits = new ParallelOptions { MaxDegreeOfParallelism = concurrency, CancellationToken = gate.Stopped };
             await Parallel.ForAsync(0, shards.Length, limits, async (i, token) =>
             {
-                if (Volatile.Read(ref hasEnded))
+                if (progress.HasEndedEarly)
                 {
                     return;
                 }
 
-                outcomes[i] = await ShardScrubber.RunAsync(CreateProbes(shards[i]), shards[i], options, time, token);
-                recorder?.Add(outcomes[i]);
-                lock (sync)
-                {
-                    hasEnded |= outcomes[i].Copies.Any(EndsAfter);
-                    reportRemaining(--remaining);
-                }
+                var probes = CreateProbes(shards[i], connections);
+                var outcome = await ShardScrubber.RunAsync(probes, shards[i], options, time, token);
+                outcomes[i] = outcome;
+                recorder?.Add(outcome);
+                progress.Add(outcome);
             });
-            return [.. outcomes.OfType<ShardOutcome>()];
         }
         catch (OperationCanceledException) when (gate.Breaks.Count > 0)
         {
-            return [.. shards.Select((shard, i) => outcomes[i] ?? CreateUnchecked(shard))];
+            // After a break, the report lists the unfinished shards as unchecked.
+            for (var i = 0; i < shards.Length; i++)
+            {
+                outcomes[i] ??= CreateUncheckedOutcome(shards[i], connections);
+            }
         }
         catch (OperationCanceledException) when (gate.HasWithheldSearch)
         {
-            return [.. outcomes.OfType<ShardOutcome>()];
+            // The scrub has reached one of the NeededWorkers, so it ends with the outcomes that it has.
         }
         finally
         {
@@ -157,10 +129,103 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
             }
         }
 
-        CopyProbe[] CreateProbes(ShardCopies shard) =>
-            [.. shard.Copies.Select(copy => new CopyProbe(shard, copy, connections[copy.GrpcAddress]))];
+        // Leave out the entries that are still null.
+        return [.. outcomes.OfType<ShardOutcome>()];
+    }
 
-        ShardOutcome CreateUnchecked(ShardCopies shard) =>
-            new(shard, [.. CreateProbes(shard).Select(probe => probe.ToResult().AsUnchecked("the scrub stopped"))], []);
+    private Dictionary<string, WorkerConnection> CreateConnections(ImmutableArray<ShardCopies> shards, SearchGate gate)
+    {
+        return shards
+            .SelectMany(shard => shard.Copies)
+            .Select(copy => copy.GrpcAddress)
+            .Distinct(StringComparer.Ordinal)
+            .ToDictionary(address => address, address => new WorkerConnection(address, gate, options, time));
+    }
+
+    private int ChooseConcurrency(int workerCount)
+    {
+        var callsPerSecond = (long)workerCount * options.Rate;
+        return (int)Math.Clamp(callsPerSecond / CallsPerSecondForOneShard, MinConcurrentShards, MaxConcurrentShards);
+    }
+
+    private static CopyProbe[] CreateProbes(ShardCopies shard, Dictionary<string, WorkerConnection> connections) =>
+        [.. shard.Copies.Select(copy => new CopyProbe(shard, copy, connections[copy.GrpcAddress]))];
+
+    private static ShardOutcome CreateUncheckedOutcome(
+        ShardCopies shard, Dictionary<string, WorkerConnection> connections)
+    {
+        var blankResults = CreateProbes(shard, connections).Select(probe => probe.ToResult());
+        var copies = blankResults.Select(result => result.AsUnchecked("the scrub stopped"));
+        return new ShardOutcome(shard, [.. copies], Differences: []);
+    }
+
+    // Drops the outcomes of shards that were deleted during the scrub. Workers refuse calls for such shards, which
+    // would look like a problem of their copies.
+    private async Task<ShardOutcome[]> RemoveDeletedAsync(ShardOutcome[] outcomes, CancellationToken cancellationToken)
+    {
+        var deletedIds = new HashSet<ulong>();
+        var troubledShards = outcomes.Where(HasProblem).Select(outcome => outcome.Shard);
+        try
+        {
+            foreach (var collectionShards in troubledShards.GroupBy(shard => shard.Collection))
+            {
+                var request = new DescribeCopiesRequest { Collection = collectionShards.Key };
+                var presentShards = await CopyListing.ReadUnlessGoneAsync(client.Admin, request, cancellationToken);
+                var presentIds = presentShards.Select(shard => shard.ShardId);
+                var troubledIds = collectionShards.Select(shard => shard.ShardId);
+                deletedIds.UnionWith(troubledIds.Except(presentIds));
+            }
+        }
+        catch (PlacementDriverException)
+        {
+            // The driver cannot say which shards were deleted, so keep the remaining outcomes.
+        }
+
+        return Array.FindAll(outcomes, outcome => !deletedIds.Contains(outcome.Shard.ShardId));
+    }
+
+    private static bool HasProblem(ShardOutcome outcome) => outcome.Copies.Any(copy => copy.Status != CopyStatus.Ok);
+
+    private ScrubReport CreateReport(
+        ShardOutcome[] outcomes, ScrubRecorder recorder, SearchGate gate, int skippedShards)
+    {
+        var copies = outcomes.SelectMany(outcome => outcome.GetReportedCopies()).Select(recorder.UpdateMark);
+        var emptyIds = outcomes.Where(outcome => outcome.IsEmpty).Select(outcome => outcome.Shard.ShardId);
+        return new ScrubReport(
+            options.DryRun, outcomes.Length, [.. copies], recorder.MarkFailure, recorder.RecordFailure, [.. emptyIds])
+        {
+            Breaks = [.. gate.Breaks],
+            SkippedShards = skippedShards,
+            Differences = [.. outcomes.SelectMany(GetDifferences)],
+            Disputes = [.. outcomes.SelectMany(outcome => outcome.Disputes)],
+        };
+    }
+
+    private static IEnumerable<(ulong ShardId, CopyDifference Pair)> GetDifferences(ShardOutcome outcome) =>
+        outcome.Differences.Select(pair => (outcome.Shard.ShardId, pair));
+
+    // Counts the finished shards, and notices when the scrub should end early. This class is thread-safe.
+    private sealed class ScrubProgress(int shardCount, Func<CopyResult, bool> endsAfter, Action<int> reportRemaining)
+    {
+        // Guards the writes to both fields, and the callbacks, which are not thread-safe.
+        private readonly Lock sync = new();
+        private int remaining = shardCount;
+        private bool hasEndedEarly;
+
+        public bool HasEndedEarly => Volatile.Read(ref hasEndedEarly);
+
+        public void Add(ShardOutcome outcome)
+        {
+            lock (sync)
+            {
+                if (outcome.Copies.Any(endsAfter))
+                {
+                    hasEndedEarly = true;
+                }
+
+                remaining--;
+                reportRemaining(remaining);
+            }
+        }
     }
 }

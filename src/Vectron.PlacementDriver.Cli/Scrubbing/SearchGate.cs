@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using Grpc.Core;
 
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
@@ -13,6 +14,7 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
     // After this time without an answer, the next search may start, so that a hung worker does not hold up the others.
     private static readonly TimeSpan MaxTurn = TimeSpan.FromSeconds(1);
 
+    // Only the holder of the turn may start a search or stop the gate. A holder that stops the gate keeps the turn.
     private readonly SemaphoreSlim turn = new(1);
     private readonly CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
     private readonly ConcurrentQueue<CopySearch> breaks = [];
@@ -38,17 +40,18 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
     public async Task<T> RunAsync<T>(CopySearch search, Func<Task<T>> send)
     {
         await TakeTurnOrStopAsync(search);
-        var answer = SendAsync(search, send);
+        var answer = SendAndRecordBreakAsync(search, send);
 
-        // Hold the turn until the answer arrives, but at most for MaxTurn. Then wait for the answer without the turn.
-        // Neither wait throws: the last line of this method throws the search's error.
-        await ((Task)answer).WaitAsync(MaxTurn, time, Stopped).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // Hold the turn until the answer arrives, but at most for MaxTurn.
+        Task completion = answer;
+        await WaitWithoutThrowing(completion.WaitAsync(MaxTurn, time, Stopped));
         turn.Release();
-        await ((Task)answer).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-        // After a break, the call below stops the gate and throws, so the caller cannot retry the search.
+        // Look for a break before the search's own error is thrown, because the caller would retry after that error.
+        await WaitWithoutThrowing(completion);
         if (!breaks.IsEmpty)
         {
+            // After a break, this call always stops the gate and throws.
             await TakeTurnOrStopAsync(search);
         }
 
@@ -62,16 +65,6 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         stop.Dispose();
     }
 
-    // Only an I/O error on an open connection is a break. An error status that the worker sent has no underlying
-    // exception, and a ConnectionError means that no connection was opened.
-    private static bool IsBreak(Exception? cause) => cause switch
-    {
-        null => false,
-        HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError } => false,
-        IOException => true,
-        _ => IsBreak(cause.InnerException),
-    };
-
     // Waits for the turn, then stops the gate and throws if a search broke or is forbidden. Stopping without the turn
     // could cancel a running search, and a crash caused by that search would go unnoticed.
     private async Task TakeTurnOrStopAsync(CopySearch search)
@@ -79,7 +72,8 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         await turn.WaitAsync(Stopped);
         if (breaks.IsEmpty && NeededWorkers is not null)
         {
-            HasWithheldSearch = !await NeededWorkers.AllowsAsync(search, Stopped);
+            var isAllowed = await NeededWorkers.AllowsAsync(search, Stopped);
+            HasWithheldSearch = !isAllowed;
         }
 
         if (!breaks.IsEmpty || HasWithheldSearch)
@@ -90,17 +84,33 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         Stopped.ThrowIfCancellationRequested();
     }
 
-    private async Task<T> SendAsync<T>(CopySearch search, Func<Task<T>> send)
+    private async Task<T> SendAndRecordBreakAsync<T>(CopySearch search, Func<Task<T>> send)
     {
         try
         {
             return await send();
         }
-        catch (RpcException failure)
-            when (failure.StatusCode != StatusCode.DeadlineExceeded && IsBreak(failure.Status.DebugException))
+        catch (RpcException failure) when (IsBreak(failure))
         {
             breaks.Enqueue(search);
             throw;
         }
     }
+
+    private static bool IsBreak(RpcException failure) =>
+        failure.StatusCode != StatusCode.DeadlineExceeded && IsErrorOfOpenConnection(failure.Status.DebugException);
+
+    private static bool IsErrorOfOpenConnection(Exception? cause) => cause switch
+    {
+        // There is no I/O error among the causes. An error status that the worker sent has no cause at all.
+        null => false,
+
+        // No connection was opened.
+        HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError } => false,
+        IOException => true,
+        _ => IsErrorOfOpenConnection(cause.InnerException),
+    };
+
+    private static ConfiguredTaskAwaitable WaitWithoutThrowing(Task task) =>
+        task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

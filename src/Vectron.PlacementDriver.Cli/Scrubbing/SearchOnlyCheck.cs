@@ -30,26 +30,25 @@ internal static class SearchOnlyCheck
 
         var possiblyMissing = await ChooseTargetsAsync(referenceReplica, sample, cancellationToken);
         var sampled = possiblyMissing.Count;
-        for (var round = 0; round < MaxRounds && possiblyMissing.Count > 0 && copy.Failure is null; round++)
+        for (var round = 0; round < MaxRounds; round++)
         {
-            await Task.Delay(round == 0 ? TimeSpan.Zero : RoundDelay, time, cancellationToken);
+            if (possiblyMissing.Count == 0 || copy.Failure is not null)
+            {
+                break;
+            }
+
+            var delay = round == 0 ? TimeSpan.Zero : RoundDelay;
+            await Task.Delay(delay, time, cancellationToken);
             foreach (var (id, vector) in possiblyMissing.ToArray())
             {
-                // Vary the query and the result count in each round. The worker caches results, and an identical query
-                // would miss the same vector again.
-                float[] query = [.. vector.Select(value => value * (1 + (QueryJitter * (Random.Shared.NextSingle() - 0.5f))))];
-                var resultIds = await copy.SearchAsync(query, ShardScrubber.MaxResults - round, cancellationToken);
-
-                // A failed search does not throw: it returns no ids, and sets the Failure that is checked below.
-                var isMissing = !resultIds.Contains(id)
-                    && (await referenceReplica.SearchAsync(query, ReplicaTopK, cancellationToken)).Contains(id);
-                if (!isMissing)
+                if (!await SeemsMissingAsync(copy, referenceReplica, id, vector, round, cancellationToken))
                 {
                     possiblyMissing.Remove(id);
                 }
             }
         }
 
+        // A failed search does not throw, but returns no ids. So the findings count only if neither probe has failed.
         if (referenceReplica.Failure is not null)
         {
             copy.RecordFailure($"the replica on worker {referenceReplica.Copy.WorkerId} stopped answering during the comparison");
@@ -62,6 +61,7 @@ internal static class SearchOnlyCheck
         }
     }
 
+    // Prefers the fewest wrong vectors, and then a sound search index.
     private static CopyProbe? FindBestReplica(IReadOnlyList<CopyProbe> replicas) => replicas
         .Where(replica => replica.Failure is null)
         .OrderBy(replica => replica.Findings.Missing.Count + replica.Findings.Stale.Count)
@@ -77,12 +77,42 @@ internal static class SearchOnlyCheck
         foreach (var vector in sample)
         {
             var resultIds = await referenceReplica.SearchAsync(vector.Vector_, ReplicaTopK, cancellationToken);
-            if (resultIds is [var nearest, ..])
+            if (resultIds.Count > 0)
             {
-                targets.TryAdd(resultIds.Contains(vector.Id) ? vector.Id : nearest, vector.Vector_);
+                var targetId = resultIds.Contains(vector.Id) ? vector.Id : resultIds[0];
+                targets.TryAdd(targetId, vector.Vector_);
             }
         }
 
         return targets;
+    }
+
+    private static async Task<bool> SeemsMissingAsync(
+        CopyProbe copy,
+        CopyProbe referenceReplica,
+        string id,
+        IEnumerable<float> vector,
+        int round,
+        CancellationToken cancellationToken)
+    {
+        // Vary the query and the result count in each round. The worker caches results, and an identical query would
+        // miss the same vector again.
+        var query = vector.Select(AddJitter).ToArray();
+        var resultCount = ShardScrubber.MaxResults - round;
+        var foundByCopy = await copy.SearchAsync(query, resultCount, cancellationToken);
+        if (foundByCopy.Contains(id))
+        {
+            return false;
+        }
+
+        // The miss counts only if the replica finds the vector with the same query.
+        var foundByReplica = await referenceReplica.SearchAsync(query, ReplicaTopK, cancellationToken);
+        return foundByReplica.Contains(id);
+    }
+
+    private static float AddJitter(float value)
+    {
+        var relativeChange = QueryJitter * (Random.Shared.NextSingle() - 0.5f);
+        return value * (1 + relativeChange);
     }
 }

@@ -17,11 +17,15 @@ internal readonly record struct SearchRecall(int Sought, int Found)
     /// <summary>Whether further searches would add little.</summary>
     public bool IsSettled => Sought >= MaxSought || IsClearlySound;
 
-    private bool IsClearlySound => Sought >= MinSought && FoundAboveThreshold > MarginOfError;
+    // How many vectors an index that is exactly at the threshold would find.
+    private double RequiredCount => Threshold * Sought;
 
-    private double FoundAboveThreshold => Found - (Threshold * Sought);
+    // How much that count would vary by chance. It has a binomial distribution.
+    private double StandardDeviation => Math.Sqrt(Threshold * (1 - Threshold) * Sought);
 
-    private double MarginOfError => OneSided95PercentZScore * Math.Sqrt(Threshold * (1 - Threshold) * Sought);
+    private double MarginOfError => OneSided95PercentZScore * StandardDeviation;
+
+    private bool IsClearlySound => Sought >= MinSought && Found - RequiredCount > MarginOfError;
 
     /// <summary>
     /// Whether the index is poor. An index becomes poor when it is clearly below the threshold, and stays poor until it
@@ -34,10 +38,11 @@ internal readonly record struct SearchRecall(int Sought, int Found)
             return wasPoor;
         }
 
-        var tolerance = wasPoor ? 0 : MarginOfError;
-        return FoundAboveThreshold < -tolerance;
+        var shortfall = RequiredCount - Found;
+        var toleratedShortfall = wasPoor ? 0 : MarginOfError;
+        return shortfall > toleratedShortfall;
     }
 
     /// <summary>Counts one more vector.</summary>
-    public SearchRecall Add(bool wasFound) => new(Sought + 1, Found + (wasFound ? 1 : 0));
+    public SearchRecall Add(bool wasFound) => wasFound ? new(Sought + 1, Found + 1) : new(Sought + 1, Found);
 }

@@ -4,11 +4,17 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>The shards that a round of <c>scrub --follow</c> skips.</summary>
-/// <param name="Collections">All shards of these collections.</param>
-/// <param name="WorkerIds">All shards with a copy on one of these workers.</param>
-internal sealed record ShardFilter(ImmutableHashSet<string> Collections, ImmutableHashSet<ulong> WorkerIds)
+/// <param name="SkippedCollections">All shards of these collections.</param>
+/// <param name="SkippedWorkerIds">All shards with a copy on one of these workers.</param>
+internal sealed record ShardFilter(
+    ImmutableHashSet<string> SkippedCollections, ImmutableHashSet<ulong> SkippedWorkerIds)
 {
+    /// <summary>Whether the filter allows every shard.</summary>
+    public bool SkipsNothing => SkippedCollections.IsEmpty && SkippedWorkerIds.IsEmpty;
+
     /// <summary>Whether a shard may be scrubbed.</summary>
-    public bool Allows(ShardCopies shard) =>
-        !Collections.Contains(shard.Collection) && !shard.Copies.Any(copy => WorkerIds.Contains(copy.WorkerId));
+    public bool Allows(ShardCopies shard) => !SkippedCollections.Contains(shard.Collection) && !HasSkippedWorker(shard);
+
+    private bool HasSkippedWorker(ShardCopies shard) =>
+        shard.Copies.Any(copy => SkippedWorkerIds.Contains(copy.WorkerId));
 }

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>The result of scrubbing one shard.</summary>
 /// <param name="Shard">The shard as the driver described it before the scrub.</param>
-/// <param name="Copies">The result for each copy.</param>
+/// <param name="Copies">The result for each copy, in the order in which the driver listed the copies.</param>
 /// <param name="Differences">The pairs of replicas in which one lacks a vector or value that the other holds.</param>
 internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult> Copies, ImmutableArray<CopyDifference> Differences)
 {
@@ -19,33 +19,32 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     public bool IsStoredInFull => Shard.ScrubStart is not null;
 
     /// <summary>
-    /// Whether the outcome must be recorded without delay. That applies to findings that can change routes. It also
-    /// applies if the removal of a surplus replica needs a recent scrub, because the driver dates a scrub by the time
-    /// of recording.
+    /// Whether the outcome must be recorded without delay. A removal needs a recent scrub, and the driver dates a scrub
+    /// by the time of recording.
     /// </summary>
-    public bool IsUrgent => Shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done
-        || Copies.Any(ShouldMark)
-        || Copies.Any(copy => !copy.DifferingIds.IsEmpty)
-        || HasIndexVerdictChanged;
+    public bool IsUrgent => IsNeededToRemoveSurplus || MayChangeRoutes;
 
     /// <summary>Whether no replica returned a vector, although the shard may have been written to.</summary>
     public bool IsEmpty => !Shard.NeverWritten && Copies.All(copy => copy is { Sampled: 0, Status: CopyStatus.Ok });
 
-    // Whether the scrub and the driver's record disagree on which copies have a poor search index.
-    private bool HasIndexVerdictChanged =>
-        Copies.Zip(Shard.Copies).Any(pair => pair.First.PoorIndex != pair.Second.PoorIndex);
+    private bool IsNeededToRemoveSurplus => Shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done;
 
-    // Whether the driver has evidence that a copy lacks vectors. The reason "doubt" is too weak to count: the replica
-    // only seemed to be behind, and its report may have been old.
-    private bool HasEvidence =>
-        Shard.Copies.Any(copy => copy is { Marked: true } or { SearchOnly: false, Proven: false, Reason: not "doubt" });
+    private bool MayChangeRoutes =>
+        Copies.Any(ShouldMark) || Copies.Any(copy => !copy.DifferingIds.IsEmpty) || HasIndexVerdictChanged();
 
     /// <summary>
     /// Returns the results to report. If the shard seems empty and a copy may have lost vectors, all copies are
     /// reported as unchecked.
     /// </summary>
-    public IEnumerable<CopyResult> GetReportedCopies() =>
-        IsEmpty && HasEvidence ? Copies.Select(copy => copy.AsUnchecked("no replica returned a vector")) : Copies;
+    public IEnumerable<CopyResult> GetReportedCopies()
+    {
+        if (IsEmpty && Shard.Copies.Any(HasEvidenceOfLoss))
+        {
+            return Copies.Select(copy => copy.AsUnchecked("no replica returned a vector"));
+        }
+
+        return Copies;
+    }
 
     /// <summary>
     /// Whether to ask the driver to mark a copy as lacking or stale. A copy that was marked before the scrub is not
@@ -62,29 +61,49 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     /// <summary>Creates the record for the driver.</summary>
     public ScrubbedShard ToRecord()
     {
-        // A scrub is "blind" if it found no vector in a shard that has been written to. The search indexes may be lost.
-        // Unlike IsEmpty, this requires a write that the driver knows of, not just a possible one.
-        var isBlind = Shard.ScrubStart?.AppliedIndex > 0 && Copies.All(copy => copy.Sampled == 0);
+        // A scrub is "blind" if it found no vector, although the driver knows of a write. The indexes may be lost.
+        var hasKnownWrite = Shard.ScrubStart is { AppliedIndex: > 0 };
+        var isBlind = hasKnownWrite && Copies.All(copy => copy.Sampled == 0);
         var checkedCopies = Copies.Where(copy => WasChecked(copy, isBlind)).ToArray();
-        var findings = Copies
-            .Where(copy => copy.HeldPercent is not null)
-            .Where(copy => copy.Marked || ShouldMark(copy))
-            .Select(CreateFinding);
-        return new ScrubbedShard
+        var record = new ScrubbedShard
         {
             ShardId = Shard.ShardId,
             Epoch = Shard.Epoch,
             CheckedWorkerIds = { checkedCopies.Select(copy => copy.WorkerId) },
             PoorIndexWorkerIds = { checkedCopies.Where(copy => copy.PoorIndex).Select(copy => copy.WorkerId) },
-            Result = !IsStoredInFull ? null : new ScrubResult
-            {
-                Start = Shard.ScrubStart,
-                Findings = { findings },
-                Differences = { Differences },
-                Empty = isBlind && Copies.All(copy => copy.SearchOnly || copy.Failure is null),
-            },
         };
+        if (IsStoredInFull)
+        {
+            record.Result = CreateResult(isBlind);
+        }
+
+        return record;
     }
+
+    private bool HasIndexVerdictChanged()
+    {
+        foreach (var (scrubbed, recorded) in Copies.Zip(Shard.Copies))
+        {
+            if (scrubbed.PoorIndex != recorded.PoorIndex)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static bool HasEvidenceOfLoss(CopyDescription copy) => copy switch
+    {
+        { Marked: true } => true,
+
+        // The driver never calls a search-only copy proven, so the missing proof means nothing.
+        { SearchOnly: true } => false,
+
+        // A doubt is too weak to count: the replica only seemed to be behind, and its report may have been old.
+        { Reason: "doubt" } => false,
+        _ => !copy.Proven,
+    };
 
     private static bool WasChecked(CopyResult copy, bool isBlind)
     {
@@ -93,10 +112,33 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
             return false;
         }
 
-        // An empty sample does not count as a check if the scrub was blind. It never counts for a search-only worker,
-        // which may be receiving no writes at all.
-        var needsSample = copy.SearchOnly || isBlind;
-        return !needsSample || copy.Sampled > 0;
+        if (copy.Sampled > 0)
+        {
+            return true;
+        }
+
+        if (copy.SearchOnly)
+        {
+            // An empty sample says nothing about a search-only worker, which may be receiving no writes at all.
+            return false;
+        }
+
+        // For a replica, an empty sample counts as a check unless the scrub was blind.
+        return !isBlind;
+    }
+
+    private ScrubResult CreateResult(bool isBlind)
+    {
+        var measuredCopies = Copies.Where(copy => copy.HeldPercent is not null);
+        var markedCopies = measuredCopies.Where(copy => copy.Marked || ShouldMark(copy));
+        var replicas = Copies.Where(copy => !copy.SearchOnly);
+        return new ScrubResult
+        {
+            Start = Shard.ScrubStart,
+            Findings = { markedCopies.Select(CreateFinding) },
+            Differences = { Differences },
+            Empty = isBlind && replicas.All(replica => replica.Failure is null),
+        };
     }
 
     private CopyFinding CreateFinding(CopyResult copy)

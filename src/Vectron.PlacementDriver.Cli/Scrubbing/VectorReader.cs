@@ -13,9 +13,9 @@ internal sealed class VectorReader(IReadOnlyList<CopyProbe> replicas)
 {
     private const int ThoroughReads = 16;
     private const int QuickReads = 2;
-    private const int ThoroughlyReadVectors = 3;
+    private const int RequiredConfirmations = 3;
 
-    private readonly Dictionary<string, int> countsByPattern = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> confirmationsByPattern = new(StringComparer.Ordinal);
 
     /// <summary>Reads one vector.</summary>
     /// <returns>The answers and one of the values. Null if the replicas differed while the vector kept changing.</returns>
@@ -23,28 +23,51 @@ internal sealed class VectorReader(IReadOnlyList<CopyProbe> replicas)
     {
         var values = await GetAllAsync(id, cancellationToken);
         var reading = VectorReading.Of(id, replicas, values);
-        var pattern = string.Join(' ', reading.Versions);
-        var isPatternConfirmed = countsByPattern.GetValueOrDefault(pattern) >= ThoroughlyReadVectors;
-        var reads = isPatternConfirmed ? QuickReads : ThoroughReads;
-        for (var count = 1; count < reads && !reading.IsUnanimous; count++)
+        if (reading.IsUnanimous)
         {
-            var earlier = values;
+            return (reading, FindAnyValue(values));
+        }
+
+        var pattern = reading.Pattern;
+        var confirmations = confirmationsByPattern.GetValueOrDefault(pattern);
+        var requiredReads = confirmations >= RequiredConfirmations ? QuickReads : ThoroughReads;
+        for (var readsDone = 1; readsDone < requiredReads; readsDone++)
+        {
+            var earlierValues = values;
             values = await GetAllAsync(id, cancellationToken);
             reading = VectorReading.Of(id, replicas, values);
-            if (!reading.IsUnanimous && HasAnyAnswerChanged(earlier, values))
+            if (reading.IsUnanimous)
+            {
+                return (reading, FindAnyValue(values));
+            }
+
+            if (HasAnyAnswerChanged(earlierValues, values))
             {
                 return null;
             }
         }
 
-        // The vector confirms its pattern only if the replicas still differ after all reads.
-        countsByPattern[pattern] = countsByPattern.GetValueOrDefault(pattern) + (reading.IsUnanimous ? 0 : 1);
-        return (reading, Array.Find(values, value => value is not null));
+        // The replicas still differ after all reads, so this vector confirms its pattern.
+        confirmationsByPattern[pattern] = confirmations + 1;
+        return (reading, FindAnyValue(values));
     }
-
-    private bool HasAnyAnswerChanged(Vector?[] earlier, Vector?[] later) =>
-        replicas.Where((replica, i) => replica.Failure is null && !Equals(later[i], earlier[i])).Any();
 
     private Task<Vector?[]> GetAllAsync(string id, CancellationToken cancellationToken) =>
         Task.WhenAll(replicas.Select(replica => replica.GetAsync(id, cancellationToken)));
+
+    private static Vector? FindAnyValue(Vector?[] values) => Array.Find(values, value => value is not null);
+
+    private bool HasAnyAnswerChanged(Vector?[] earlier, Vector?[] later)
+    {
+        for (var i = 0; i < replicas.Count; i++)
+        {
+            var hasAnswered = replicas[i].Failure is null;
+            if (hasAnswered && !Equals(later[i], earlier[i]))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 }

@@ -19,6 +19,12 @@ internal sealed record VectorReading(string Id, ImmutableArray<int> Versions)
     /// <summary>Whether all replicas that answered gave the same answer.</summary>
     public bool IsUnanimous => Versions.Where(version => version != Unknown).Distinct().Count() <= 1;
 
+    /// <summary>The positions of the replicas that hold the vector, with any value.</summary>
+    public IEnumerable<int> Holders => Enumerable.Range(0, Versions.Length).Where(IsHeldBy);
+
+    /// <summary>A key that says which replicas agree and which lack the vector, whatever its id and values.</summary>
+    public string Pattern => string.Join(' ', Versions);
+
     /// <summary>The answer of one replica.</summary>
     public int this[Voter voter] => Versions[voter.Position];
 

@@ -20,13 +20,20 @@ internal sealed class WorkerConnection : IDisposable
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock sync = new();
+
+    // Both are null if the worker's address is invalid. Every call then fails before it would use the client.
     private readonly GrpcChannel? channel;
     private readonly WorkerService.WorkerServiceClient? client;
+
     private readonly SearchGate gate;
     private readonly ScrubOptions options;
     private readonly TimeProvider time;
     private readonly long startTimestamp;
+
+    // When the rate limit allows the next call, measured from startTimestamp. ReserveSlot advances it under the lock.
     private TimeSpan nextSlot;
+
+    // The timeouts since the last successful call. Concurrent calls update the count atomically.
     private int consecutiveTimeouts;
 
     /// <summary>Creates the connection object. It connects on the first call.</summary>
@@ -36,7 +43,10 @@ internal sealed class WorkerConnection : IDisposable
     /// <param name="time">The clock.</param>
     public WorkerConnection(string address, SearchGate gate, ScrubOptions options, TimeProvider time)
     {
-        (this.gate, this.options, this.time, startTimestamp) = (gate, options, time, time.GetTimestamp());
+        this.gate = gate;
+        this.options = options;
+        this.time = time;
+        startTimestamp = time.GetTimestamp();
         if (!Uri.TryCreate($"http://{address}", UriKind.Absolute, out var uri))
         {
             return;
@@ -60,8 +70,13 @@ internal sealed class WorkerConnection : IDisposable
 
     /// <summary>Reads a vector.</summary>
     /// <exception cref="RpcException">The last attempt failed.</exception>
-    public Task<GetVectorResponse> GetAsync(GetVectorRequest request, CancellationToken cancellationToken) => ReadAsync(
-        () => client!.GetVectorAsync(request, CreateOptions(cancellationToken)).ResponseAsync, cancellationToken);
+    public Task<GetVectorResponse> GetAsync(GetVectorRequest request, CancellationToken cancellationToken)
+    {
+        return CallWithRetriesAsync(SendAsync, cancellationToken);
+
+        Task<GetVectorResponse> SendAsync() =>
+            client!.GetVectorAsync(request, CreateOptions(cancellationToken)).ResponseAsync;
+    }
 
     /// <summary>
     /// Sends a search through the <see cref="SearchGate"/>. If the connection breaks, the search may have crashed the
@@ -70,7 +85,7 @@ internal sealed class WorkerConnection : IDisposable
     /// <exception cref="RpcException">The last attempt failed.</exception>
     public Task<SearchResponse> SearchAsync(CopySearch search, CancellationToken cancellationToken)
     {
-        return ReadAsync(() => gate.RunAsync(search, SendAsync), cancellationToken);
+        return CallWithRetriesAsync(() => gate.RunAsync(search, SendAsync), cancellationToken);
 
         Task<SearchResponse> SendAsync() =>
             client!.SearchAsync(search.ToRequest(), CreateOptions(cancellationToken)).ResponseAsync;
@@ -79,8 +94,7 @@ internal sealed class WorkerConnection : IDisposable
     /// <inheritdoc/>
     public void Dispose() => channel?.Dispose();
 
-    // Retries the errors that a leader election can cause.
-    private async Task<T> ReadAsync<T>(Func<Task<T>> call, CancellationToken cancellationToken)
+    private async Task<T> CallWithRetriesAsync<T>(Func<Task<T>> call, CancellationToken cancellationToken)
     {
         if (client is null)
         {
@@ -89,12 +103,14 @@ internal sealed class WorkerConnection : IDisposable
 
         if (Volatile.Read(ref consecutiveTimeouts) >= MaxConsecutiveTimeouts)
         {
-            throw new RpcException(new Status(StatusCode.DeadlineExceeded, $"the worker's last {MaxConsecutiveTimeouts} calls timed out"));
+            var detail = $"the worker's last {MaxConsecutiveTimeouts} calls timed out";
+            throw new RpcException(new Status(StatusCode.DeadlineExceeded, detail));
         }
 
         for (var attempt = 1; ; attempt++)
         {
-            await Task.Delay(ReserveSlot(), time, cancellationToken);
+            var timeUntilSlot = ReserveSlot();
+            await Task.Delay(timeUntilSlot, time, cancellationToken);
             try
             {
                 var response = await call();
@@ -106,12 +122,15 @@ internal sealed class WorkerConnection : IDisposable
                 Interlocked.Increment(ref consecutiveTimeouts);
                 throw;
             }
-            catch (RpcException failure) when (attempt < MaxAttempts && failure.StatusCode is StatusCode.Unavailable or StatusCode.Internal or StatusCode.Unknown)
+            catch (RpcException failure) when (attempt < MaxAttempts && MayBeCausedByElection(failure.StatusCode))
             {
                 await Task.Delay(RetryDelay, time, cancellationToken);
             }
         }
     }
+
+    private static bool MayBeCausedByElection(StatusCode code) =>
+        code is StatusCode.Unavailable or StatusCode.Internal or StatusCode.Unknown;
 
     private CallOptions CreateOptions(CancellationToken cancellationToken) =>
         new(deadline: (time.GetUtcNow() + options.Timeout).UtcDateTime, cancellationToken: cancellationToken);
