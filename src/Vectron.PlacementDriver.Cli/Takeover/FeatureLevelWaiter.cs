@@ -22,9 +22,10 @@ internal static class FeatureLevelWaiter
     {
         var time = TimeProvider.System;
         var start = time.GetTimestamp();
-        var maxWait = timeout / 2 < MaxWait ? timeout / 2 : MaxWait;
+        var halfTimeout = timeout / 2;
+        var timeLimit = halfTimeout < MaxWait ? halfTimeout : MaxWait;
         var status = await readStatus();
-        while (MayRise(status) && time.GetElapsedTime(start) < maxWait)
+        while (MayLevelRise(status) && time.GetElapsedTime(start) < timeLimit)
         {
             await Task.Delay(PollInterval, time, cancellationToken);
             status = await readStatus();
@@ -42,7 +43,7 @@ internal static class FeatureLevelWaiter
         ];
     }
 
-    private static bool MayRise(GetClusterStatusResponse status) =>
+    private static bool MayLevelRise(GetClusterStatusResponse status) =>
         status.GetMembers().All(member => MaySupportHigherLevel(member, status.FeatureLevel));
 
     private static bool MaySupportHigherLevel(NodeStatus member, uint level)

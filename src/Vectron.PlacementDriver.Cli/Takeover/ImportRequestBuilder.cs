@@ -19,8 +19,15 @@ internal static class ImportRequestBuilder
     private const int MaxItemsPerPart = 5_000;
 
     /// <summary>Parses an id; null if the id is invalid or too large to import.</summary>
-    public static ulong? ParseId(string text) =>
-        ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id) && id is >= 1 and <= MaxId ? id : null;
+    public static ulong? ParseId(string text)
+    {
+        if (!ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var id))
+        {
+            return null;
+        }
+
+        return id is >= 1 and <= MaxId ? id : null;
+    }
 
     /// <summary>Creates the parts, in order. There is always at least one part.</summary>
     /// <param name="cluster">The cluster state, which must have passed <see cref="TakeoverChecks"/>.</param>
@@ -29,31 +36,7 @@ internal static class ImportRequestBuilder
     public static ImmutableArray<ImportClusterRequest> Build(OldClusterState cluster, int replicationFactor, string source)
     {
         var importId = Guid.NewGuid().ToString("N");
-        var parts = new List<ImportClusterRequest>();
-        foreach (var worker in cluster.Workers.OrderBy(worker => ParseId(worker.WorkerId)))
-        {
-            GetPartWithRoomFor(1).Workers.Add(new ImportedWorker
-            {
-                WorkerId = ParseId(worker.WorkerId)!.Value,
-                GrpcAddress = worker.GrpcAddress,
-                RaftAddress = worker.RaftAddress,
-                SearchOnly = OldClusterState.IsSearchOnly(worker),
-                Healthy = worker.Healthy,
-            });
-        }
-
-        foreach (var reranker in cluster.Rerankers)
-        {
-            GetPartWithRoomFor(1).Rerankers.Add(new ImportedReranker { RerankerId = ParseId(reranker.RerankerId)!.Value, GrpcAddress = reranker.GrpcAddress });
-        }
-
-        foreach (var collection in cluster.Collections)
-        {
-            GetPartWithRoomFor(collection.Shards.Count).Collections.Add(ToImported(collection, replicationFactor));
-        }
-
-        // Even an empty cluster is sent as one part.
-        _ = GetPartWithRoomFor(itemCount: 0);
+        var parts = SplitIntoParts(cluster, replicationFactor);
         for (var partIndex = 0; partIndex < parts.Count; partIndex++)
         {
             var part = parts[partIndex];
@@ -64,38 +47,80 @@ internal static class ImportRequestBuilder
         }
 
         return [.. parts];
+    }
 
-        ImportClusterRequest GetPartWithRoomFor(int itemCount)
+    private static List<ImportClusterRequest> SplitIntoParts(OldClusterState cluster, int replicationFactor)
+    {
+        var parts = new List<ImportClusterRequest>();
+        foreach (var worker in cluster.Workers.OrderBy(worker => ParseId(worker.WorkerId)))
         {
-            if (parts.Count == 0 || CountItems(parts[^1]) + itemCount > MaxItemsPerPart)
-            {
-                parts.Add(new ImportClusterRequest());
-            }
-
-            return parts[^1];
+            var part = GetOrAddPartWithRoom(parts, itemCount: 1);
+            part.Workers.Add(ToImportedWorker(worker));
         }
+
+        foreach (var reranker in cluster.Rerankers)
+        {
+            var part = GetOrAddPartWithRoom(parts, itemCount: 1);
+            part.Rerankers.Add(ToImportedReranker(reranker));
+        }
+
+        foreach (var collection in cluster.Collections)
+        {
+            var part = GetOrAddPartWithRoom(parts, collection.Shards.Count);
+            part.Collections.Add(ToImportedCollection(collection, replicationFactor));
+        }
+
+        // Even an empty cluster is sent as one part. This call adds that part if there is none yet.
+        _ = GetOrAddPartWithRoom(parts, itemCount: 0);
+        return parts;
+    }
+
+    private static ImportClusterRequest GetOrAddPartWithRoom(List<ImportClusterRequest> parts, int itemCount)
+    {
+        var fitsLastPart = parts.Count > 0 && CountItems(parts[^1]) + itemCount <= MaxItemsPerPart;
+        if (!fitsLastPart)
+        {
+            parts.Add(new ImportClusterRequest());
+        }
+
+        return parts[^1];
     }
 
     private static int CountItems(ImportClusterRequest part) =>
         part.Workers.Count + part.Rerankers.Count + part.Collections.Sum(collection => collection.Shards.Count);
 
-    private static ImportedCollection ToImported(GetCollectionStatusResponse collection, int replicationFactor) => new()
+    private static ImportedWorker ToImportedWorker(WorkerInfo worker) => new()
     {
-        Name = collection.Name,
-        Dimension = collection.Dimension,
-        Distance = collection.Distance,
-        ReplicationFactor = replicationFactor,
-        Shards =
+        WorkerId = ParseId(worker.WorkerId)!.Value,
+        GrpcAddress = worker.GrpcAddress,
+        RaftAddress = worker.RaftAddress,
+        SearchOnly = OldClusterState.IsSearchOnly(worker),
+        Healthy = worker.Healthy,
+    };
+
+    private static ImportedReranker ToImportedReranker(RerankerInfo reranker) => new()
+    {
+        RerankerId = ParseId(reranker.RerankerId)!.Value,
+        GrpcAddress = reranker.GrpcAddress,
+    };
+
+    private static ImportedCollection ToImportedCollection(
+        GetCollectionStatusResponse collection, int replicationFactor) => new()
         {
-            collection.Shards.OrderBy(shard => shard.KeyRangeStart).Select(shard => new ImportedShard
-            {
-                ShardId = shard.ShardId,
-                KeyRangeStart = shard.KeyRangeStart,
-                KeyRangeEnd = shard.KeyRangeEnd,
-                Epoch = shard.ShardEpoch,
-                Replicas = { shard.Replicas },
-                LeaderId = shard.LeaderId,
-            }),
-        },
+            Name = collection.Name,
+            Dimension = collection.Dimension,
+            Distance = collection.Distance,
+            ReplicationFactor = replicationFactor,
+            Shards = { collection.Shards.OrderBy(shard => shard.KeyRangeStart).Select(ToImportedShard) },
+        };
+
+    private static ImportedShard ToImportedShard(ShardStatus shard) => new()
+    {
+        ShardId = shard.ShardId,
+        KeyRangeStart = shard.KeyRangeStart,
+        KeyRangeEnd = shard.KeyRangeEnd,
+        Epoch = shard.ShardEpoch,
+        Replicas = { shard.Replicas },
+        LeaderId = shard.LeaderId,
     };
 }

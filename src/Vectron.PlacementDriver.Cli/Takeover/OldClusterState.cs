@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Globalization;
 using Vectron.PlacementDriver.Protocol.V1;
 
 namespace Vectron.PlacementDriver.Cli.Takeover;
@@ -24,28 +23,42 @@ internal sealed record OldClusterState(
     ImmutableArray<ImmutableArray<string>>? AddressesByCollection,
     ImmutableArray<string> UnsupportedCalls)
 {
-    private const int MaxDifferences = 1;
-
     /// <summary>
     /// Finds a difference between two reads of the cluster, ignoring volatile data; null if the reads agree.
     /// </summary>
     public string? FindDifference(OldClusterState other)
     {
-        var (ownFacts, otherFacts) = (GetStableFacts(), other.GetStableFacts());
-        var differences = ownFacts.Except(otherFacts).Concat(otherFacts.Except(ownFacts)).Take(MaxDifferences).ToArray();
-        return differences.Length == 0 ? null : differences[0];
+        var ownFacts = GetStableFacts().ToImmutableSortedSet(StringComparer.Ordinal);
+        var otherFacts = other.GetStableFacts().ToImmutableSortedSet(StringComparer.Ordinal);
+        var onlyInOwn = ownFacts.Except(otherFacts);
+        var onlyInOther = otherFacts.Except(ownFacts);
+        return onlyInOwn.Concat(onlyInOther).FirstOrDefault();
     }
 
     /// <summary>Whether a worker only serves searches.</summary>
     public static bool IsSearchOnly(WorkerInfo worker) => worker.Metadata.TryGetValue("role", out var role) && role == "search_only";
 
     // Omits heartbeat times, health and leaders, because they change in normal operation.
-    private ImmutableSortedSet<string> GetStableFacts() => ImmutableSortedSet.CreateRange(StringComparer.Ordinal,
-    [
-        .. Workers.Select(worker => $"worker {worker.WorkerId} at {worker.GrpcAddress} and {worker.RaftAddress}"),
-        .. Rerankers.Select(reranker => $"reranker {reranker.RerankerId} at {reranker.GrpcAddress}"),
-        .. Collections.SelectMany(collection => collection.Shards.Select(shard => string.Create(
-            CultureInfo.InvariantCulture,
-            $"shard {shard.ShardId} of '{collection.Name}' at epoch {shard.ShardEpoch}, keys {shard.KeyRangeStart} to {shard.KeyRangeEnd}, replicas {string.Join(", ", shard.Replicas.Order())}"))),
-    ]);
+    private IEnumerable<string> GetStableFacts()
+    {
+        foreach (var worker in Workers)
+        {
+            yield return $"worker {worker.WorkerId} at {worker.GrpcAddress} and {worker.RaftAddress}";
+        }
+
+        foreach (var reranker in Rerankers)
+        {
+            yield return $"reranker {reranker.RerankerId} at {reranker.GrpcAddress}";
+        }
+
+        foreach (var collection in Collections)
+        {
+            foreach (var shard in collection.Shards)
+            {
+                var replicas = string.Join(", ", shard.Replicas.Order());
+                yield return $"shard {shard.ShardId} of '{collection.Name}' at epoch {shard.ShardEpoch}, "
+                    + $"keys {shard.KeyRangeStart} to {shard.KeyRangeEnd}, replicas {replicas}";
+            }
+        }
+    }
 }

@@ -13,41 +13,35 @@ internal static class OldDriverReader
 {
     private const int MaxConcurrentCalls = 16;
 
-    // The substitute response for a collection without a live replica. The driver is not called for such a collection,
-    // because it would only return UNAVAILABLE.
-    private static readonly PlacementAnswer<ListWorkersForCollectionResponse> EmptyWorkerList = new(new ListWorkersForCollectionResponse(), "", 0);
-
     /// <summary>Reads the cluster from one node.</summary>
     /// <param name="address">The node's address, as host:port. TLS is not used.</param>
     /// <param name="timeout">The timeout of each call.</param>
     /// <param name="cancellationToken">Cancels the calls.</param>
     /// <exception cref="PlacementDriverException">The node does not answer, or refuses a call.</exception>
-    public static async Task<OldClusterState> ReadAsync(string address, TimeSpan timeout, CancellationToken cancellationToken)
+    public static async Task<OldClusterState> ReadAsync(
+        string address, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [address], CallTimeout = timeout });
-        await using var scope = client;
-        var unsupportedCalls = ImmutableArray.CreateBuilder<string>();
-        var workers = await client.ListWorkersAsync(new ListWorkersRequest(), null, cancellationToken);
-        var collectionList = await client.ListCollectionsAsync(new ListCollectionsRequest(), null, cancellationToken);
-        ImmutableArray<string> names = [.. collectionList.Value.Collections.Order(StringComparer.Ordinal)];
-        var statuses = await CallForEachCollectionAsync(names, name => client.GetCollectionStatusAsync(
-            new GetCollectionStatusRequest { Name = name }, null, cancellationToken), cancellationToken);
-        var liveCollections = FindLiveCollections(workers.Value.Workers, statuses.Select(status => status.Value));
-        var rerankers = await CallIfSupportedAsync(
-            "ListRerankers", () => client.ListRerankersAsync(new ListRerankersRequest(), null, cancellationToken), unsupportedCalls);
-        var addresses = await CallIfSupportedAsync(
-            "ListWorkersForCollection",
-            () => CallForEachCollectionAsync(names, name => liveCollections.Contains(name)
-                ? client.ListWorkersForCollectionAsync(new ListWorkersForCollectionRequest { Collection = name }, null, cancellationToken)
-                : Task.FromResult(EmptyWorkerList), cancellationToken),
-            unsupportedCalls);
-        return new OldClusterState(
-            [.. workers.Value.Workers],
-            [.. rerankers?.Value.Rerankers ?? []],
-            names,
-            [.. statuses.Select(status => status.Value)],
-            addresses?.Select(response => response.Value.GrpcAddresses.Order(StringComparer.Ordinal).ToImmutableArray()).ToImmutableArray(),
-            unsupportedCalls.ToImmutable());
+        await using var client = CreateClient(address, timeout);
+        var workers = await ReadWorkersAsync(client, cancellationToken);
+        var names = await ReadCollectionNamesAsync(client, cancellationToken);
+        var collections = await ReadCollectionsAsync(client, names, cancellationToken);
+
+        var unsupportedCalls = new List<string>();
+        var rerankers = await ReadRerankersIfSupportedAsync(client, cancellationToken);
+        if (rerankers is null)
+        {
+            unsupportedCalls.Add("ListRerankers");
+            rerankers = [];
+        }
+
+        var liveNames = FindLiveCollections(workers, collections);
+        var addresses = await ReadAddressesIfSupportedAsync(client, names, liveNames, cancellationToken);
+        if (addresses is null)
+        {
+            unsupportedCalls.Add("ListWorkersForCollection");
+        }
+
+        return new OldClusterState(workers, rerankers.Value, names, collections, addresses, [.. unsupportedCalls]);
     }
 
     /// <summary>
@@ -59,42 +53,117 @@ internal static class OldDriverReader
     /// <exception cref="PlacementDriverException">The node does not answer, or refuses the call.</exception>
     public static async Task<string?> GetClusterUidAsync(string address, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [address], CallTimeout = timeout });
-        await using var scope = client;
-        var callOptions = new PlacementCallOptions { Consistency = Consistency.Local };
-        var status = await CallIfSupportedAsync(
-            "GetClusterStatus", () => client.Admin.GetClusterStatusAsync(callOptions, cancellationToken), unsupportedCalls: null);
-        return status?.Value.ClusterUid;
+        await using var client = CreateClient(address, timeout);
+        try
+        {
+            var callOptions = new PlacementCallOptions { Consistency = Consistency.Local };
+            var status = await client.Admin.GetClusterStatusAsync(callOptions, cancellationToken);
+            return status.Value.ClusterUid;
+        }
+        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented)
+        {
+            return null;
+        }
     }
 
-    private static HashSet<string> FindLiveCollections(IEnumerable<WorkerInfo> workers, IEnumerable<GetCollectionStatusResponse> collections)
+    private static PlacementDriverClient CreateClient(string address, TimeSpan timeout) =>
+        new(new PlacementDriverClientOptions { Addresses = [address], CallTimeout = timeout });
+
+    private static async Task<ImmutableArray<WorkerInfo>> ReadWorkersAsync(
+        PlacementDriverClient client, CancellationToken cancellationToken)
     {
-        var healthyWorkerIds = workers.Where(worker => worker.Healthy).Select(worker => ImportRequestBuilder.ParseId(worker.WorkerId)).OfType<ulong>().ToHashSet();
-        return [.. collections.Where(collection => collection.Shards.Any(shard => shard.Replicas.Any(healthyWorkerIds.Contains))).Select(collection => collection.Name)];
+        var answer = await client.ListWorkersAsync(new ListWorkersRequest(), call: null, cancellationToken);
+        return [.. answer.Value.Workers];
     }
 
-    private static async Task<T[]> CallForEachCollectionAsync<T>(
+    private static async Task<ImmutableArray<string>> ReadCollectionNamesAsync(
+        PlacementDriverClient client, CancellationToken cancellationToken)
+    {
+        var answer = await client.ListCollectionsAsync(new ListCollectionsRequest(), call: null, cancellationToken);
+        return [.. answer.Value.Collections.Order(StringComparer.Ordinal)];
+    }
+
+    private static Task<ImmutableArray<GetCollectionStatusResponse>> ReadCollectionsAsync(
+        PlacementDriverClient client, ImmutableArray<string> names, CancellationToken cancellationToken)
+    {
+        return CallForEachCollectionAsync(names, ReadStatusAsync, cancellationToken);
+
+        async Task<GetCollectionStatusResponse> ReadStatusAsync(string name)
+        {
+            var request = new GetCollectionStatusRequest { Name = name };
+            var answer = await client.GetCollectionStatusAsync(request, call: null, cancellationToken);
+            return answer.Value;
+        }
+    }
+
+    private static async Task<ImmutableArray<RerankerInfo>?> ReadRerankersIfSupportedAsync(
+        PlacementDriverClient client, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var answer = await client.ListRerankersAsync(new ListRerankersRequest(), call: null, cancellationToken);
+            return [.. answer.Value.Rerankers];
+        }
+        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented)
+        {
+            return null;
+        }
+    }
+
+    private static HashSet<string> FindLiveCollections(
+        ImmutableArray<WorkerInfo> workers, ImmutableArray<GetCollectionStatusResponse> collections)
+    {
+        var healthyWorkerIds = new HashSet<ulong>();
+        foreach (var worker in workers.Where(worker => worker.Healthy))
+        {
+            if (ImportRequestBuilder.ParseId(worker.WorkerId) is { } id)
+            {
+                healthyWorkerIds.Add(id);
+            }
+        }
+
+        return [.. collections.Where(HasLiveReplica).Select(collection => collection.Name)];
+
+        bool HasLiveReplica(GetCollectionStatusResponse collection) =>
+            collection.Shards.Any(shard => healthyWorkerIds.Overlaps(shard.Replicas));
+    }
+
+    private static async Task<ImmutableArray<ImmutableArray<string>>?> ReadAddressesIfSupportedAsync(
+        PlacementDriverClient client,
+        ImmutableArray<string> names,
+        HashSet<string> liveNames,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await CallForEachCollectionAsync(names, ReadAddressesAsync, cancellationToken);
+        }
+        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented)
+        {
+            return null;
+        }
+
+        async Task<ImmutableArray<string>> ReadAddressesAsync(string name)
+        {
+            if (!liveNames.Contains(name))
+            {
+                // The driver would only answer UNAVAILABLE for a collection without a live replica.
+                return [];
+            }
+
+            var request = new ListWorkersForCollectionRequest { Collection = name };
+            var answer = await client.ListWorkersForCollectionAsync(request, call: null, cancellationToken);
+            return [.. answer.Value.GrpcAddresses.Order(StringComparer.Ordinal)];
+        }
+    }
+
+    private static async Task<ImmutableArray<T>> CallForEachCollectionAsync<T>(
         ImmutableArray<string> names, Func<string, Task<T>> send, CancellationToken cancellationToken)
     {
         var responses = new T[names.Length];
         var parallelOptions = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentCalls, CancellationToken = cancellationToken };
         await Parallel.ForAsync(0, names.Length, parallelOptions, async (i, _) =>
             responses[i] = await send(names[i]));
-        return responses;
-    }
-
-    private static async Task<T?> CallIfSupportedAsync<T>(
-        string methodName, Func<Task<T>> send, ImmutableArray<string>.Builder? unsupportedCalls)
-        where T : class
-    {
-        try
-        {
-            return await send();
-        }
-        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented)
-        {
-            unsupportedCalls?.Add(methodName);
-            return null;
-        }
+        return [.. responses];
     }
 }

@@ -16,6 +16,8 @@ internal sealed class TakeoverChecks
     private readonly int replicationFactor;
     private readonly ImmutableArray<string>.Builder obstacles = ImmutableArray.CreateBuilder<string>();
     private readonly ImmutableArray<string>.Builder notes = ImmutableArray.CreateBuilder<string>();
+
+    // The workers that have a valid id. CheckWorkers fills this in, and the later steps read it.
     private readonly SortedDictionary<ulong, WorkerInfo> workers = [];
 
     // The collections of each worker's replicas. CheckCollections fills this in, and the later steps read it.
@@ -27,6 +29,8 @@ internal sealed class TakeoverChecks
         this.replicationFactor = replicationFactor;
     }
 
+    private IEnumerable<ShardStatus> AllShards => cluster.Collections.SelectMany(collection => collection.Shards);
+
     /// <summary>Checks a cluster.</summary>
     /// <param name="cluster">The cluster as the old driver reports it.</param>
     /// <param name="replicationFactor">The number of replicas that each shard should have.</param>
@@ -35,8 +39,10 @@ internal sealed class TakeoverChecks
     {
         var checks = new TakeoverChecks(cluster, replicationFactor);
         checks.CheckWorkers();
+        checks.CheckRerankers();
         checks.CheckCollections();
         checks.CheckWorkerCollections();
+        checks.CheckCollectionAddresses();
         checks.AddNotes();
         return (checks.obstacles.ToImmutable(), checks.notes.ToImmutable());
     }
@@ -47,34 +53,38 @@ internal sealed class TakeoverChecks
         {
             if (ImportRequestBuilder.ParseId(worker.WorkerId) is not { } id)
             {
-                AddObstacle($"worker id '{worker.WorkerId}' is not a number from 1 to {ImportRequestBuilder.MaxId}");
+                obstacles.Add($"worker id '{worker.WorkerId}' is not a number from 1 to {ImportRequestBuilder.MaxId}");
             }
             else if (!workers.TryAdd(id, worker))
             {
-                AddObstacle($"worker id {id} is listed twice");
+                obstacles.Add($"worker id {id} is listed twice");
             }
         }
 
         CheckForDuplicates("raft address", cluster.Workers.Select(worker => worker.RaftAddress));
         CheckForDuplicates("gRPC address", cluster.Workers.Select(worker => worker.GrpcAddress));
-        CheckForDuplicates("reranker id", cluster.Rerankers.Select(reranker => reranker.RerankerId));
-        foreach (var reranker in cluster.Rerankers.Where(reranker => ImportRequestBuilder.ParseId(reranker.RerankerId) is null))
+    }
+
+    private void CheckRerankers()
+    {
+        var ids = cluster.Rerankers.Select(reranker => reranker.RerankerId).ToArray();
+        CheckForDuplicates("reranker id", ids);
+        foreach (var invalidId in ids.Where(id => ImportRequestBuilder.ParseId(id) is null))
         {
-            AddObstacle($"reranker id '{reranker.RerankerId}' is not a number from 1 to {ImportRequestBuilder.MaxId}");
+            obstacles.Add($"reranker id '{invalidId}' is not a number from 1 to {ImportRequestBuilder.MaxId}");
         }
     }
 
     private void CheckCollections()
     {
         CheckForDuplicates("collection", cluster.CollectionNames);
-        CheckForDuplicates("shard id", cluster.Collections.SelectMany(collection => collection.Shards).Select(
-            shard => shard.ShardId.ToString(CultureInfo.InvariantCulture)));
-        for (var i = 0; i < cluster.Collections.Length; i++)
+        CheckForDuplicates("shard id", AllShards.Select(shard => shard.ShardId.ToString(CultureInfo.InvariantCulture)));
+        foreach (var (requestedName, collection) in cluster.CollectionNames.Zip(cluster.Collections))
         {
-            var collection = cluster.Collections[i];
-            if (collection.Name != cluster.CollectionNames[i])
+            if (collection.Name != requestedName)
             {
-                AddObstacle($"the driver was asked for collection '{cluster.CollectionNames[i]}' but answered with '{collection.Name}'");
+                obstacles.Add(
+                    $"the driver was asked for collection '{requestedName}' but answered with '{collection.Name}'");
             }
 
             CheckRanges(collection);
@@ -87,21 +97,27 @@ internal sealed class TakeoverChecks
 
     private void CheckRanges(GetCollectionStatusResponse collection)
     {
+        // Ranges include their end, so the start after the last range needs more than 64 bits.
         UInt128 expectedStart = 0;
         foreach (var shard in collection.Shards.OrderBy(shard => shard.KeyRangeStart).ThenBy(shard => shard.ShardId))
         {
-            if (shard.KeyRangeStart != expectedStart || shard.KeyRangeEnd < shard.KeyRangeStart)
+            var isReversed = shard.KeyRangeEnd < shard.KeyRangeStart;
+            if (shard.KeyRangeStart != expectedStart || isReversed)
             {
-                AddObstacle($"key ranges of collection '{collection.Name}' {(shard.KeyRangeStart < expectedStart ? "overlap" : "leave a gap")}: shard {shard.ShardId} covers {shard.KeyRangeStart} to {shard.KeyRangeEnd}, but should start at {expectedStart}");
+                var fault = shard.KeyRangeStart < expectedStart ? "overlap" : "leave a gap";
+                obstacles.Add($"key ranges of collection '{collection.Name}' {fault}: shard {shard.ShardId} covers "
+                    + $"{shard.KeyRangeStart} to {shard.KeyRangeEnd}, but should start at {expectedStart}");
                 return;
             }
 
             expectedStart = (UInt128)shard.KeyRangeEnd + 1;
         }
 
-        if (expectedStart != (UInt128)ulong.MaxValue + 1)
+        var coversLastKey = expectedStart > ulong.MaxValue;
+        if (!coversLastKey)
         {
-            AddObstacle($"key ranges of collection '{collection.Name}' do not cover the key space: no shard has the keys from {expectedStart} onward");
+            obstacles.Add($"key ranges of collection '{collection.Name}' do not cover the key space: "
+                + $"no shard has the keys from {expectedStart} onward");
         }
     }
 
@@ -110,54 +126,68 @@ internal sealed class TakeoverChecks
         var shardLabel = string.Create(CultureInfo.InvariantCulture, $"shard {shard.ShardId} of '{collection}'");
         if (shard.ShardId == 0 || shard.ShardId > ImportRequestBuilder.MaxId)
         {
-            AddObstacle($"{shardLabel} has an id outside the range 1 to {ImportRequestBuilder.MaxId}");
+            obstacles.Add($"{shardLabel} has an id outside the range 1 to {ImportRequestBuilder.MaxId}");
         }
 
-        if (!shard.Ready || shard.LeaderId == 0)
+        CheckLeader(shardLabel, shard);
+        CheckReplicaCount(shardLabel, shard);
+        foreach (var id in shard.Replicas)
         {
-            AddObstacle($"{shardLabel} has no leader: its Raft group may not have started yet");
+            CheckAndRecordReplica(shardLabel, collection, id);
+        }
+
+        CheckLeaderAddress(shardLabel, shard);
+        CheckReplicaAddresses(shardLabel, shard);
+    }
+
+    private void CheckLeader(string shardLabel, ShardStatus shard)
+    {
+        var hasLeader = shard.Ready && shard.LeaderId != 0;
+        if (!hasLeader)
+        {
+            obstacles.Add($"{shardLabel} has no leader: its Raft group may not have started yet");
         }
         else if (!shard.Replicas.Contains(shard.LeaderId))
         {
-            AddObstacle($"{shardLabel} is led by worker {shard.LeaderId}, which is not one of its replicas: a move is in progress");
+            obstacles.Add($"{shardLabel} is led by worker {shard.LeaderId}, which is not one of its replicas: "
+                + "a move is in progress");
         }
-
-        if (shard.Replicas.Count == 0 || shard.Replicas.Distinct().Count() != shard.Replicas.Count)
-        {
-            AddObstacle($"{shardLabel} has no replicas, or two on one worker: [{string.Join(", ", shard.Replicas)}]");
-        }
-        else if (shard.Replicas.Count > replicationFactor)
-        {
-            AddObstacle($"{shardLabel} has {Plural.Of(shard.Replicas.Count, "replica")} instead of {replicationFactor}, on workers {string.Join(", ", shard.Replicas)}: a move is in progress, or one was never finished");
-        }
-
-        foreach (var id in shard.Replicas)
-        {
-            CheckReplica(shardLabel, collection, id);
-        }
-
-        CheckShardAddresses(shardLabel, shard);
     }
 
-    private void CheckReplica(string shardLabel, string collection, ulong workerId)
+    private void CheckReplicaCount(string shardLabel, ShardStatus shard)
+    {
+        var replicas = shard.Replicas;
+        var hasDuplicate = replicas.Distinct().Count() != replicas.Count;
+        if (replicas.Count == 0 || hasDuplicate)
+        {
+            obstacles.Add($"{shardLabel} has no replicas, or two on one worker: [{string.Join(", ", replicas)}]");
+        }
+        else if (replicas.Count > replicationFactor)
+        {
+            obstacles.Add($"{shardLabel} has {Plural.Of(replicas.Count, "replica")} instead of {replicationFactor}, "
+                + $"on workers {string.Join(", ", replicas)}: a move is in progress, or one was never finished");
+        }
+    }
+
+    private void CheckAndRecordReplica(string shardLabel, string collection, ulong workerId)
     {
         if (!workers.TryGetValue(workerId, out var worker))
         {
-            AddObstacle($"{shardLabel} has a replica on worker {workerId}, which is not listed");
+            obstacles.Add($"{shardLabel} has a replica on worker {workerId}, which is not listed");
             return;
         }
 
-        collectionsByWorker.TryAdd(workerId, new SortedSet<string>(StringComparer.Ordinal));
-        var isWorkersFirstReplica = collectionsByWorker[workerId].Count == 0;
+        var isWorkersFirstReplica = !collectionsByWorker.ContainsKey(workerId);
         if (isWorkersFirstReplica)
         {
+            collectionsByWorker[workerId] = new SortedSet<string>(StringComparer.Ordinal);
             CheckReplicaHolder(worker);
         }
 
         collectionsByWorker[workerId].Add(collection);
         if (OldClusterState.IsSearchOnly(worker))
         {
-            AddObstacle($"{shardLabel} has a replica on worker {workerId}, which only serves searches");
+            obstacles.Add($"{shardLabel} has a replica on worker {workerId}, which only serves searches");
         }
     }
 
@@ -165,77 +195,118 @@ internal sealed class TakeoverChecks
     {
         if (!worker.Healthy)
         {
-            AddObstacle($"worker {worker.WorkerId} holds replicas and is not alive (last heartbeat at {Output.Display.FormatTime(worker.LastHeartbeat * 1000)}): restart it, or have its replicas replaced first");
+            var lastHeartbeat = Output.Display.FormatTime(worker.LastHeartbeat * TimeSpan.MillisecondsPerSecond);
+            obstacles.Add($"worker {worker.WorkerId} holds replicas and is not alive "
+                + $"(last heartbeat at {lastHeartbeat}): restart it, or have its replicas replaced first");
         }
 
         if (worker.State == WorkerState.Draining)
         {
-            AddObstacle($"worker {worker.WorkerId} is draining and still holds replicas: moves are in progress");
+            obstacles.Add($"worker {worker.WorkerId} is draining and still holds replicas: moves are in progress");
         }
         else if (worker.State == WorkerState.Joining)
         {
-            AddObstacle($"worker {worker.WorkerId} holds replicas but is still joining: wait for its heartbeat");
+            obstacles.Add($"worker {worker.WorkerId} holds replicas but is still joining: wait for its heartbeat");
+        }
+    }
+
+    private void CheckLeaderAddress(string shardLabel, ShardStatus shard)
+    {
+        if (!workers.TryGetValue(shard.LeaderId, out var leader))
+        {
+            return;
+        }
+
+        var isAddressReported = shard.LeaderGrpcAddress.Length > 0;
+        if (isAddressReported && shard.LeaderGrpcAddress != leader.GrpcAddress)
+        {
+            obstacles.Add($"{shardLabel} has its leader at {shard.LeaderGrpcAddress}, "
+                + $"but worker {shard.LeaderId} is at {leader.GrpcAddress}");
         }
     }
 
     // For each shard, the old driver lists the addresses of its reachable replicas and of search-only workers.
-    private void CheckShardAddresses(string shardLabel, ShardStatus shard)
+    private void CheckReplicaAddresses(string shardLabel, ShardStatus shard)
     {
-        if (workers.TryGetValue(shard.LeaderId, out var leader) && shard.LeaderGrpcAddress.Length > 0 && shard.LeaderGrpcAddress != leader.GrpcAddress)
-        {
-            AddObstacle($"{shardLabel} has its leader at {shard.LeaderGrpcAddress}, but worker {shard.LeaderId} is at {leader.GrpcAddress}");
-        }
-
-        if (shard.ReplicaGrpcAddresses.Count == 0)
+        var listedAddresses = shard.ReplicaGrpcAddresses;
+        if (listedAddresses.Count == 0)
         {
             return;
         }
 
-        bool IsUnreachable(ulong id) =>
-            workers.TryGetValue(id, out var worker) && !shard.ReplicaGrpcAddresses.Contains(worker.GrpcAddress);
-        foreach (var id in shard.Replicas.Where(IsUnreachable))
+        foreach (var id in shard.Replicas.Where(workers.ContainsKey))
         {
-            AddObstacle($"{shardLabel} has a replica on worker {id} that is not reachable");
+            if (!listedAddresses.Contains(workers[id].GrpcAddress))
+            {
+                obstacles.Add($"{shardLabel} has a replica on worker {id} that is not reachable");
+            }
         }
 
-        foreach (var address in shard.ReplicaGrpcAddresses.Where(address => !IsExpectedAddress(address, shard.Replicas.Contains)))
+        foreach (var address in listedAddresses)
         {
-            AddObstacle($"{shardLabel} is also served at {address}, which is not one of its replicas");
+            if (!IsReplicaOrSearchOnly(address, holdsReplica: shard.Replicas.Contains))
+            {
+                obstacles.Add($"{shardLabel} is also served at {address}, which is not one of its replicas");
+            }
         }
     }
 
-    private bool IsExpectedAddress(string address, Func<ulong, bool> isReplica) => workers
-        .Where(worker => worker.Value.GrpcAddress == address)
-        .Any(worker => isReplica(worker.Key) || OldClusterState.IsSearchOnly(worker.Value));
+    private bool IsReplicaOrSearchOnly(string address, Func<ulong, bool> holdsReplica)
+    {
+        foreach (var (id, worker) in workers.Where(entry => entry.Value.GrpcAddress == address))
+        {
+            if (holdsReplica(id) || OldClusterState.IsSearchOnly(worker))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     private void CheckWorkerCollections()
     {
-        foreach (var (id, worker) in workers.Where(worker => !OldClusterState.IsSearchOnly(worker.Value)))
+        foreach (var (id, worker) in workers)
         {
-            var heldCollections = collectionsByWorker.GetValueOrDefault(id) ?? [];
-
-            // Compare only if the old driver lists collections for the worker.
-            if (worker.Collections.Count > 0 && !heldCollections.SetEquals(worker.Collections))
+            if (OldClusterState.IsSearchOnly(worker))
             {
-                AddObstacle($"the old driver says that worker {id} has collections [{string.Join(", ", worker.Collections.Order(StringComparer.Ordinal))}], but the worker's shards belong to [{string.Join(", ", heldCollections)}]");
+                continue;
+            }
+
+            var heldCollections = collectionsByWorker.GetValueOrDefault(id) ?? [];
+            var areCollectionsReported = worker.Collections.Count > 0;
+            if (areCollectionsReported && !heldCollections.SetEquals(worker.Collections))
+            {
+                var reportedNames = string.Join(", ", worker.Collections.Order(StringComparer.Ordinal));
+                var heldNames = string.Join(", ", heldCollections);
+                obstacles.Add($"the old driver says that worker {id} has collections [{reportedNames}], "
+                    + $"but the worker's shards belong to [{heldNames}]");
             }
         }
+    }
 
-        if (cluster.AddressesByCollection is not { } addresses)
+    private void CheckCollectionAddresses()
+    {
+        if (cluster.AddressesByCollection is not { } addressesByCollection)
         {
             return;
         }
 
-        for (var i = 0; i < addresses.Length; i++)
+        foreach (var (collection, addresses) in cluster.CollectionNames.Zip(addressesByCollection))
         {
-            var collectionName = cluster.CollectionNames[i];
-            bool HoldsReplica(ulong id) => collectionsByWorker.GetValueOrDefault(id)?.Contains(collectionName) == true;
-            foreach (var address in addresses[i].Where(address => !IsExpectedAddress(address, HoldsReplica)))
+            foreach (var address in addresses)
             {
-                AddObstacle($"the old driver lists {address} as serving collection '{collectionName}', but the collection has no replica there");
+                if (!IsReplicaOrSearchOnly(address, id => HoldsReplica(id, collection)))
+                {
+                    obstacles.Add($"the old driver lists {address} as serving collection '{collection}', "
+                        + "but the collection has no replica there");
+                }
             }
         }
     }
+
+    private bool HoldsReplica(ulong workerId, string collection) =>
+        collectionsByWorker.TryGetValue(workerId, out var heldCollections) && heldCollections.Contains(collection);
 
     private void AddNotes()
     {
@@ -244,25 +315,32 @@ internal sealed class TakeoverChecks
             notes.Add($"the driver does not support {call}, so the check that needs this call was skipped");
         }
 
-        var underReplicatedCount = cluster.Collections.SelectMany(collection => collection.Shards).Count(shard => shard.Replicas.Count < replicationFactor);
+        var underReplicatedCount = AllShards.Count(shard => shard.Replicas.Count < replicationFactor);
         if (underReplicatedCount > 0)
         {
-            notes.Add(string.Create(CultureInfo.InvariantCulture, $"shards with fewer than {replicationFactor} replicas: {underReplicatedCount}; the missing replicas are added once repair is resumed"));
+            notes.Add($"shards with fewer than {replicationFactor} replicas: {underReplicatedCount}; "
+                + "the missing replicas are added once repair is resumed");
         }
 
-        foreach (var (id, worker) in workers.Where(worker => !collectionsByWorker.ContainsKey(worker.Key) && !worker.Value.Healthy))
+        foreach (var (id, worker) in workers)
         {
-            notes.Add(string.Create(CultureInfo.InvariantCulture, $"worker {id} at {worker.GrpcAddress} is not alive and holds no replicas; it keeps its id after the import"));
+            var holdsReplicas = collectionsByWorker.ContainsKey(id);
+            if (!holdsReplicas && !worker.Healthy)
+            {
+                notes.Add($"worker {id} at {worker.GrpcAddress} is not alive and holds no replicas; "
+                    + "it keeps its id after the import");
+            }
         }
     }
 
     private void CheckForDuplicates(string label, IEnumerable<string> values)
     {
-        foreach (var duplicate in values.GroupBy(value => value, StringComparer.Ordinal).Where(group => group.Skip(1).Any()))
+        foreach (var (value, count) in values.CountBy(value => value, StringComparer.Ordinal))
         {
-            AddObstacle($"{label} {duplicate.Key} is listed twice");
+            if (count > 1)
+            {
+                obstacles.Add($"{label} {value} is listed twice");
+            }
         }
     }
-
-    private void AddObstacle(FormattableString reason) => obstacles.Add(FormattableString.Invariant(reason));
 }
