@@ -20,7 +20,13 @@ internal static class EscapingConsoleExtensions
         AnsiConsoleExtensions.MarkupLine(console, VisibleText.EscapeMultiline(markup));
 
     /// <summary>Writes markup with plain-text values.</summary>
-    public static void MarkupLineInterpolated(this IAnsiConsole console, FormattableString markup) =>
-        AnsiConsoleExtensions.MarkupLineInterpolated(console, FormattableStringFactory.Create(
-            markup.Format, [.. markup.GetArguments().Select(value => value is string text ? VisibleText.EscapeMultiline(text) : value)]));
+    public static void MarkupLineInterpolated(this IAnsiConsole console, FormattableString markup)
+    {
+        var escapedValues = markup.GetArguments().Select(EscapeIfText).ToArray();
+        var escapedMarkup = FormattableStringFactory.Create(markup.Format, escapedValues);
+        AnsiConsoleExtensions.MarkupLineInterpolated(console, escapedMarkup);
+    }
+
+    private static object? EscapeIfText(object? value) =>
+        value is string text ? VisibleText.EscapeMultiline(text) : value;
 }

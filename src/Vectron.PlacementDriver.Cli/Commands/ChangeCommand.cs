@@ -56,7 +56,8 @@ internal sealed record ChangeCommand
     public string NoChangeMessage { get; init; } = "";
 
     /// <summary>Creates a <see cref="BuildRequests"/> function for a change that has only one request.</summary>
-    public static Func<Session, CancellationToken, Task<ImmutableArray<DryRunRequest>>> SingleRequest(Func<Session, DryRunRequest> buildRequest) =>
+    public static Func<Session, CancellationToken, Task<ImmutableArray<DryRunRequest>>> SingleRequest(
+        Func<Session, DryRunRequest> buildRequest) =>
         (session, _) => Task.FromResult<ImmutableArray<DryRunRequest>>([buildRequest(session)]);
 
     /// <summary>Adds the shared options to a command, and makes the command execute this change.</summary>
@@ -79,71 +80,12 @@ internal sealed record ChangeCommand
 
     /// <summary>Asks the driver for a dry run of one request.</summary>
     /// <exception cref="PlacementDriverException">The change would be refused, or no node answers.</exception>
-    public static async Task<DryRunResponse> DryRunAsync(Session session, DryRunRequest request, CancellationToken cancellationToken) =>
-        (await session.Admin.DryRunAsync(
-            request, new PlacementCallOptions { AttemptTimeout = session.Timeout }, cancellationToken)).Value;
-
-    private async Task<ExitCode> RunAsync(Session session, CancellationToken cancellationToken)
+    public static async Task<DryRunResponse> DryRunAsync(
+        Session session, DryRunRequest request, CancellationToken cancellationToken)
     {
-        if (session.Get(DryRun))
-        {
-            return ShowReport(session, await DryRunAsync(session, cancellationToken), ExitCode.Done);
-        }
-
-        if (DescribeIrreversibleEffects is not null && await DescribeIrreversibleEffects(session, cancellationToken) is { } consequences)
-        {
-            Confirmation.Require(session, consequences);
-        }
-
-        if (DescribeRisk is not null && await DescribeRisk(session, cancellationToken) is { } risk)
-        {
-            Confirmation.Warn(session, risk + ".", shouldPrompt: true);
-        }
-
-        var messages = new List<string>();
-        foreach (var request in await BuildRequests(session, cancellationToken))
-        {
-            if (ShouldShowWarnings)
-            {
-                await ShowWarningsAsync(session, request, cancellationToken);
-            }
-
-            var result = await Execute(session, request, cancellationToken);
-            var isAlreadyComplete = result is { CountRemaining: null, Poll: null };
-            if (isAlreadyComplete || !session.Get(ChangeWaiter.WaitOption))
-            {
-                messages.Add(result.Message);
-                continue;
-            }
-
-            var outcome = await ChangeWaiter.WaitForCompletionAsync(session, result, cancellationToken);
-            if (outcome.Code != ExitCode.Done)
-            {
-                return ShowReport(session, new MessageReport(outcome.Message), outcome.Code);
-            }
-
-            messages.Add(outcome.Message);
-        }
-
-        return ShowReport(session, new MessageReport(messages.Count == 0 ? NoChangeMessage : string.Join("; ", messages)), ExitCode.Done);
-    }
-
-    private async Task<DryRunReport> DryRunAsync(Session session, CancellationToken cancellationToken)
-    {
-        var responses = new List<DryRunResponse>();
-        foreach (var request in await BuildRequests(session, cancellationToken))
-        {
-            responses.Add(await DryRunAsync(session, request, cancellationToken));
-        }
-
-        // The driver's own notes may already describe the risk.
-        var risk = DescribeRisk is null ? null : await DescribeRisk(session, cancellationToken);
-        if (risk is not null && !responses.Any(response => response.Notes.Contains(risk)))
-        {
-            Confirmation.Warn(session, risk + ".", shouldPrompt: false);
-        }
-
-        return DryRunReport.Of(responses, GetDryRunNotes is null ? [] : await GetDryRunNotes(session, cancellationToken));
+        var callOptions = new PlacementCallOptions { AttemptTimeout = session.Timeout };
+        var response = await session.Admin.DryRunAsync(request, callOptions, cancellationToken);
+        return response.Value;
     }
 
     /// <summary>Prints the warnings of a dry run, because most responses have no field for them.</summary>
@@ -152,14 +94,17 @@ internal sealed record ChangeCommand
     {
         try
         {
-            foreach (var warning in (await DryRunAsync(session, new DryRunRequest(request) { SkipPlan = true }, cancellationToken)).Warnings)
+            var requestWithoutPlan = new DryRunRequest(request) { SkipPlan = true };
+            var response = await DryRunAsync(session, requestWithoutPlan, cancellationToken);
+            foreach (var warning in response.Warnings)
             {
                 CommandOutput.WriteError($"warning: {warning}");
             }
         }
         catch (PlacementDriverException timeout) when (timeout.StatusCode == StatusCode.DeadlineExceeded)
         {
-            CommandOutput.WriteError("warning: the check for risks timed out, so the change is sent unchecked; run 'vectron-pd doctor' afterwards");
+            CommandOutput.WriteError("warning: the check for risks timed out, so the change is sent unchecked; "
+                + "run 'vectron-pd doctor' afterwards");
         }
         catch (PlacementDriverException refusal) when (refusal.StatusCode != StatusCode.Unavailable)
         {
@@ -168,19 +113,113 @@ internal sealed record ChangeCommand
         }
     }
 
-    private static ExitCode ShowReport(Session session, Report report, ExitCode code)
+    private async Task<ExitCode> RunAsync(Session session, CancellationToken cancellationToken)
     {
-        CommandOutput.Show(report, session.IsJsonOutput);
+        if (session.Get(DryRun))
+        {
+            var report = await BuildDryRunReportAsync(session, cancellationToken);
+            CommandOutput.Show(report, session.IsJsonOutput);
+            return ExitCode.Done;
+        }
+
+        await ConfirmAsync(session, cancellationToken);
+        var (code, message) = await ExecuteAllAsync(session, cancellationToken);
+        CommandOutput.Show(new MessageReport(message), session.IsJsonOutput);
         return code;
+    }
+
+    private async Task<DryRunReport> BuildDryRunReportAsync(Session session, CancellationToken cancellationToken)
+    {
+        var responses = new List<DryRunResponse>();
+        foreach (var request in await BuildRequests(session, cancellationToken))
+        {
+            responses.Add(await DryRunAsync(session, request, cancellationToken));
+        }
+
+        var risk = await FindRiskAsync(session, cancellationToken);
+        if (risk is not null)
+        {
+            var isInDriverNotes = responses.Any(response => response.Notes.Contains(risk));
+            if (!isInDriverNotes)
+            {
+                Confirmation.Warn(session, risk + ".", shouldPrompt: false);
+            }
+        }
+
+        var extraNotes = GetDryRunNotes is null ? [] : await GetDryRunNotes(session, cancellationToken);
+        return DryRunReport.Of(responses, extraNotes);
+    }
+
+    private async Task<string?> FindRiskAsync(Session session, CancellationToken cancellationToken) =>
+        DescribeRisk is null ? null : await DescribeRisk(session, cancellationToken);
+
+    // Throws NotConfirmedException if the operator does not agree.
+    private async Task ConfirmAsync(Session session, CancellationToken cancellationToken)
+    {
+        if (DescribeIrreversibleEffects is not null)
+        {
+            var effects = await DescribeIrreversibleEffects(session, cancellationToken);
+            if (effects is not null)
+            {
+                Confirmation.Require(session, effects);
+            }
+        }
+
+        var risk = await FindRiskAsync(session, cancellationToken);
+        if (risk is not null)
+        {
+            Confirmation.Warn(session, risk + ".", shouldPrompt: true);
+        }
+    }
+
+    private async Task<(ExitCode Code, string Message)> ExecuteAllAsync(
+        Session session, CancellationToken cancellationToken)
+    {
+        var messages = new List<string>();
+        foreach (var request in await BuildRequests(session, cancellationToken))
+        {
+            var outcome = await ExecuteOneAsync(session, request, cancellationToken);
+            if (outcome.Code != ExitCode.Done)
+            {
+                return outcome;
+            }
+
+            messages.Add(outcome.Message);
+        }
+
+        var summary = messages.Count == 0 ? NoChangeMessage : string.Join("; ", messages);
+        return (ExitCode.Done, summary);
+    }
+
+    private async Task<(ExitCode Code, string Message)> ExecuteOneAsync(
+        Session session, DryRunRequest request, CancellationToken cancellationToken)
+    {
+        if (ShouldShowWarnings)
+        {
+            await ShowWarningsAsync(session, request, cancellationToken);
+        }
+
+        var result = await Execute(session, request, cancellationToken);
+        var canWait = result.CountRemaining is not null || result.Poll is not null;
+        if (canWait && session.Get(ChangeWaiter.WaitOption))
+        {
+            return await ChangeWaiter.WaitForCompletionAsync(session, result, cancellationToken);
+        }
+
+        return (ExitCode.Done, result.Message);
     }
 
     /// <summary>The result of executing one request, and how to wait for the change to finish.</summary>
     /// <param name="Message">The message to print.</param>
     /// <param name="ProgressLabel">The label of the progress display, for example "replicas on worker 3".</param>
     /// <param name="CountRemaining">Counts the remaining items in a cluster state; null if the change completes
-    /// immediately.</param>
+    /// immediately, or uses <see cref="Poll"/>.</param>
     /// <param name="FinalMessage">The message to print when no items remain.</param>
-    internal sealed record Result(string Message, string ProgressLabel = "", Func<ClusterPicture, int>? CountRemaining = null, string FinalMessage = "")
+    internal sealed record Result(
+        string Message,
+        string ProgressLabel = "",
+        Func<ClusterPicture, int>? CountRemaining = null,
+        string FinalMessage = "")
     {
         /// <summary>
         /// Polls the driver until the change is complete, as an alternative to <see cref="CountRemaining"/>. The first argument
@@ -189,7 +228,7 @@ internal sealed record ChangeCommand
         public Func<Action<int>, CancellationToken, Task<(ExitCode Code, string Message)>>? Poll { get; init; }
 
         /// <summary>
-        /// Returns true if more work is planned although no items remain right now. Called on each update; may be null.
+        /// Returns true if more work is planned. The wait calls this function whenever no items remain; may be null.
         /// </summary>
         public Func<CancellationToken, Task<bool>>? HasMoreWork { get; init; }
 

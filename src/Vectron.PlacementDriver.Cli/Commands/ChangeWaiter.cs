@@ -12,7 +12,10 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 internal static class ChangeWaiter
 {
     /// <summary>The <c>--wait</c> option.</summary>
-    public static Option<bool> WaitOption { get; } = new("--wait") { Description = "Wait until the change is complete, and show the progress" };
+    public static Option<bool> WaitOption { get; } = new("--wait")
+    {
+        Description = "Wait until the change is complete, and show the progress",
+    };
 
     /// <summary>The <c>--wait-timeout</c> option.</summary>
     public static Option<string> TimeoutOption { get; } = CreateTimeoutOption();
@@ -26,45 +29,47 @@ internal static class ChangeWaiter
         Session session, ChangeCommand.Result change, CancellationToken cancellationToken)
     {
         using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeoutSource.CancelAfter(Durations.Parse(session.Get(TimeoutOption))!.Value);
+        timeoutSource.CancelAfter(session.GetDuration(TimeoutOption));
 
-        // The count is -1 until the first progress report.
-        var remaining = -1;
+        int? lastRemaining = null;
         try
         {
-            return await ProgressDisplay.RunAsync(change.ProgressLabel, TrackProgressAsync);
+            return await ProgressDisplay.RunAsync(change.ProgressLabel, showRemaining =>
+            {
+                void ReportRemaining(int remaining)
+                {
+                    lastRemaining = remaining;
+                    showRemaining(remaining);
+                }
+
+                if (change.Poll is not null)
+                {
+                    return change.Poll(ReportRemaining, timeoutSource.Token);
+                }
+
+                return WatchAsync(session, change, ReportRemaining, timeoutSource.Token);
+            });
         }
         catch (OperationCanceledException)
         {
-            var progress = remaining < 0
-                ? "the progress is not known"
-                : string.Create(CultureInfo.InvariantCulture, $"{change.ProgressLabel}: {remaining} left");
-            var message = $"{change.Message}; {progress}; the change continues";
-            if (!cancellationToken.IsCancellationRequested)
+            var message = DescribeUnfinishedChange(change, lastRemaining);
+            var isInterrupted = cancellationToken.IsCancellationRequested;
+            if (isInterrupted)
             {
-                return (ExitCode.WaitTimedOut, message);
+                CommandOutput.WriteError(message);
+                throw;
             }
 
-            CommandOutput.WriteError(message);
-            throw;
-        }
-
-        Task<(ExitCode Code, string Message)> TrackProgressAsync(Action<int> showRemaining)
-        {
-            return change.Poll is { } poll ? poll(ReportRemaining, timeoutSource.Token) : WatchAsync(session, change, ReportRemaining, timeoutSource.Token);
-
-            void ReportRemaining(int current)
-            {
-                remaining = current;
-                showRemaining(current);
-            }
+            return (ExitCode.WaitTimedOut, message);
         }
     }
 
     private static async Task<(ExitCode Code, string Message)> WatchAsync(
         Session session, ChangeCommand.Result change, Action<int> reportRemaining, CancellationToken cancellationToken)
     {
-        var stallReporter = change.ExplainStall is null ? null : new StallReporter(change.ExplainStall, TimeProvider.System);
+        var stallReporter = change.ExplainStall is null
+            ? null
+            : new StallReporter(change.ExplainStall, TimeProvider.System);
         await foreach (var update in session.Client.WatchPicturesAsync(new WatchRequest(), cancellationToken))
         {
             var remaining = change.CountRemaining!(update.Picture);
@@ -80,10 +85,12 @@ internal static class ChangeWaiter
             }
 
             // The watch sends a progress update every second, so this code runs even if the cluster does not change.
-            var notes = stallReporter is null ? [] : await stallReporter.UpdateAsync(remaining, cancellationToken);
-            foreach (var note in notes)
+            if (stallReporter is not null)
             {
-                StallReporter.Write(note);
+                foreach (var note in await stallReporter.UpdateAsync(remaining, cancellationToken))
+                {
+                    StallReporter.Write(note);
+                }
             }
         }
 
@@ -93,6 +100,14 @@ internal static class ChangeWaiter
     private static async Task<bool> HasMoreWorkAsync(
         ChangeCommand.Result change, CancellationToken cancellationToken) =>
         change.HasMoreWork is not null && await change.HasMoreWork(cancellationToken);
+
+    private static string DescribeUnfinishedChange(ChangeCommand.Result change, int? remaining)
+    {
+        var progress = remaining is null
+            ? "the progress is not known"
+            : string.Create(CultureInfo.InvariantCulture, $"{change.ProgressLabel}: {remaining} left");
+        return $"{change.Message}; {progress}; the change continues";
+    }
 
     private static Option<string> CreateTimeoutOption()
     {

@@ -18,7 +18,8 @@ internal static class ClusterStateReader
     /// </summary>
     public static async Task<ClusterPicture> FetchWithHealthAsync(Session session, CancellationToken cancellationToken)
     {
-        var picture = await session.Client.GetPictureAsync(new WatchRequest { ShardHealth = true }, null, cancellationToken);
+        var request = new WatchRequest { ShardHealth = true };
+        var picture = await session.Client.GetPictureAsync(request, null, cancellationToken);
         if (BasicHealth.IsMissing(picture))
         {
             CommandOutput.WriteError($"warning: {ReportedHealth.OldVersionProblem}: {ReportedHealth.OldVersionRemedy}");

@@ -13,7 +13,8 @@ internal static class CommandExtensions
     private const long Http2InadequateSecurity = 0xc;
 
     /// <summary>Sets a command's action to a function that returns a report, and prints that report.</summary>
-    public static Command WithReport(this Command command, Func<Session, CancellationToken, Task<Report>> buildReport) =>
+    public static Command WithReport(
+        this Command command, Func<Session, CancellationToken, Task<Report>> buildReport) =>
         command.WithAction(async (session, cancellationToken) =>
         {
             var report = await buildReport(session, cancellationToken);
@@ -35,38 +36,44 @@ internal static class CommandExtensions
         try
         {
             await using var client = Session.CreateClient(parsed, GlobalOptions.GetAddresses(parsed));
-            return await run(await WorkerReference.ResolveAsync(new Session(parsed, client), cancellationToken), cancellationToken);
+            var session = await WorkerReference.ResolveAsync(new Session(parsed, client), cancellationToken);
+            return await run(session, cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             return ExitCode.Interrupted;
         }
-        catch (Exception failure) when (MapException(failure) is not null)
+        catch (Exception failure) when (MapException(failure) is { } error)
         {
-            var (code, message) = MapException(failure)!.Value;
-            var hint = GetTlsHint(failure);
-            var mayNeedTls = hint.Length > 0 && GlobalOptions.GetSecurity(parsed) is null;
-            CommandOutput.WriteError(mayNeedTls ? message + hint : message);
-            return code;
+            var message = error.Message;
+            var tlsHint = FindTlsHint(failure);
+            if (tlsHint is not null && !GlobalOptions.UsesTls(parsed))
+            {
+                message += tlsHint;
+            }
+
+            CommandOutput.WriteError(message);
+            return error.Code;
         }
     }
 
-    // Suggests --ca if the driver seems to require TLS. A TLS listener closes a plain-text connection with the error
-    // INADEQUATE_SECURITY. In the driver's first release, the listener closes it without an error code.
-    private static string GetTlsHint(Exception failure)
+    // Suggests --ca if the driver seems to require TLS.
+    private static string? FindTlsHint(Exception failure)
     {
         if (failure.InnerException is not RpcException { Status.DebugException: HttpRequestException http })
         {
-            return "";
+            return null;
         }
 
+        // A TLS listener closes a plain-text connection with this error code.
         if (http.InnerException is HttpProtocolException { ErrorCode: Http2InadequateSecurity })
         {
             return ": specify --ca";
         }
 
+        // In the driver's first release, the listener closes the connection without an error code.
         var wasClosed = http.HttpRequestError is HttpRequestError.InvalidResponse or HttpRequestError.ResponseEnded;
-        return wasClosed ? "; if the driver runs with TLS, specify --ca" : "";
+        return wasClosed ? "; if the driver runs with TLS, specify --ca" : null;
     }
 
     // Maps an expected exception to an exit code and a message. Returns null for any other exception, which indicates

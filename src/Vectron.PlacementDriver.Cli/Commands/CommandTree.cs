@@ -19,18 +19,7 @@ internal static class CommandTree
     /// <summary>Runs a command line.</summary>
     public static async Task<ExitCode> RunAsync(string[] args)
     {
-        var parsed = Parse(Root, args);
-        var isValid = parsed.Errors.Count == 0;
-
-        // Try synonyms only if the line cannot be parsed as typed, so that they never change a valid command. With
-        // --help, the parser reports no errors, so check for unmatched words too.
-        var isUnderstood = isValid && parsed.UnmatchedTokens.Count == 0;
-        if (!isUnderstood && Synonyms.Translate(args) is { } translated)
-        {
-            parsed = Parse(Root, translated);
-            isValid = parsed.Errors.Count == 0 && parsed.UnmatchedTokens.Count == 0;
-        }
-
+        var (parsed, isValid) = ParseWithSynonyms(args);
         if (!isValid)
         {
             UsageError.Write(parsed);
@@ -39,7 +28,8 @@ internal static class CommandTree
 
         try
         {
-            // Commands report their own errors. The help and the version are written by the library, synchronously.
+            // The library's handler prints a stack trace, which suits a bug in a command. Help and version, the
+            // library's synchronous actions, run without it, so that a failed write reaches the catch below.
             var isHelpOrVersion = parsed.Action is SynchronousCommandLineAction;
             var configuration = new InvocationConfiguration { EnableDefaultExceptionHandler = !isHelpOrVersion };
             return (ExitCode)await parsed.InvokeAsync(configuration);
@@ -52,7 +42,8 @@ internal static class CommandTree
     }
 
     /// <summary>Parses a command line. An argument that begins with @ is a plain value, not a response file.</summary>
-    public static ParseResult Parse(Command root, IReadOnlyList<string> args) => root.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
+    public static ParseResult Parse(Command root, IReadOnlyList<string> args) =>
+        root.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
 
     /// <summary>Builds the root command with all subcommands.</summary>
     public static RootCommand Build()
@@ -97,4 +88,26 @@ internal static class CommandTree
 
         return root;
     }
+
+    // Tries synonyms only if the line is not understood as typed, so that they never change a valid command.
+    private static (ParseResult Parsed, bool IsValid) ParseWithSynonyms(string[] args)
+    {
+        var asTyped = Parse(Root, args);
+        if (IsFullyUnderstood(asTyped))
+        {
+            return (asTyped, IsValid: true);
+        }
+
+        if (Synonyms.Translate(args) is { } translatedArgs)
+        {
+            var translated = Parse(Root, translatedArgs);
+            return (translated, IsValid: IsFullyUnderstood(translated));
+        }
+
+        // A line with --help has no errors even if it has unknown words, so it still shows the help.
+        return (asTyped, IsValid: asTyped.Errors.Count == 0);
+    }
+
+    private static bool IsFullyUnderstood(ParseResult parsed) =>
+        parsed.Errors.Count == 0 && parsed.UnmatchedTokens.Count == 0;
 }

@@ -5,6 +5,7 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary><c>completion SHELL</c>: prints a shell completion script.</summary>
 internal static class CompletionCommand
 {
+    // Each script gets its candidates by running vectron-pd with System.CommandLine's [suggest:POSITION] directive.
     private const string BashScript = """
         # Load it with: source <(vectron-pd completion bash)
         _vectron_pd() {
@@ -33,15 +34,21 @@ internal static class CompletionCommand
     public static Command Build()
     {
         string[] shells = ["bash", "zsh", "fish"];
-        var shell = new Argument<string>("shell") { Description = "bash, zsh or fish", CustomParser = result => Choices.Parse(result, "shell", shells)[0] };
+        var shell = new Argument<string>("shell")
+        {
+            Description = "bash, zsh or fish",
+            CustomParser = result => Choices.Parse(result, "shell", shells)[0],
+        };
         shell.CompletionSources.Add(shells);
         var command = new Command("completion", "Prints a script that completes commands in your shell") { shell };
-        command.SetAction(parsed => Console.Out.WriteLine(parsed.GetValue(shell) switch
-        {
-            "zsh" => ZshScript,
-            "fish" => FishScript,
-            _ => BashScript,
-        }));
+        command.SetAction(parsed => Console.Out.WriteLine(GetScript(parsed.GetValue(shell))));
         return command;
     }
+
+    private static string GetScript(string? shell) => shell switch
+    {
+        "zsh" => ZshScript,
+        "fish" => FishScript,
+        _ => BashScript,
+    };
 }

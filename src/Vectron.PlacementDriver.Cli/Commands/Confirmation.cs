@@ -16,7 +16,8 @@ internal static class Confirmation
     /// </summary>
     public static void AddYesOptionToChangeCommands(Command command)
     {
-        if (command.Options.Contains(ChangeCommand.DryRun) && !command.Options.Contains(Yes))
+        var isChangeCommand = command.Options.Contains(ChangeCommand.DryRun);
+        if (isChangeCommand && !command.Options.Contains(Yes))
         {
             command.Options.Add(new Option<bool>(Yes.Name, [.. Yes.Aliases]) { Hidden = true });
         }
@@ -43,7 +44,8 @@ internal static class Confirmation
             throw new NotConfirmedException($"{description} To confirm, add --yes");
         }
 
-        if (!Prompt(description, Console.In, Console.Error))
+        var hasAgreed = Prompt(description, Console.In, Console.Error);
+        if (!hasAgreed)
         {
             throw new NotConfirmedException("nothing was done");
         }
@@ -76,8 +78,9 @@ internal static class Confirmation
         if (answer is null)
         {
             output.WriteLine();
+            return false;
         }
 
-        return answer?.Trim().ToUpperInvariant() is "Y" or "YES";
+        return answer.Trim().ToUpperInvariant() is "Y" or "YES";
     }
 }

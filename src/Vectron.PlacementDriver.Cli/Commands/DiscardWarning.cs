@@ -16,75 +16,124 @@ internal static class DiscardWarning
 {
     private const string Consequence = "the copy that is given up may be the only one with all vectors";
 
-    /// <summary>Describes the risk of moving replicas off a worker; null if there is none, or if the change is refused or was already made.</summary>
+    private const string OldDriverAdvice =
+        $"This version of the driver cannot tell whether replicas are complete, so {Consequence}. "
+        + "Upgrade it and run 'vectron-pd scrub' first";
+
+    /// <summary>Describes the risk of moving replicas off a worker.</summary>
     /// <param name="session">The session.</param>
     /// <param name="change">A drain or a manual move.</param>
     /// <param name="cancellationToken">Cancels the calls.</param>
-    public static async Task<string?> DescribeMoveAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
+    /// <returns>The warning; null if there is no risk, or if the change is refused or was already made.</returns>
+    public static async Task<string?> DescribeMoveAsync(
+        Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
-        var request = new DescribeCopiesRequest { WorkerId = change.DrainWorker?.WorkerId ?? change.MoveReplica.SourceWorkerId };
         try
         {
-            var shards = await TryListAsync(session, request, cancellationToken);
-            var movedShards = shards?
-                .Where(shard => change.MoveReplica is null || shard.ShardId == change.MoveReplica.ShardId)
-                .Where(shard => HasReplicaOn(shard, request.WorkerId));
-            var advice = AskForScrub(movedShards);
+            var advice = await AdviseOnMoveAsync(session, change, cancellationToken);
             if (advice is null || await IsRefusedAsync(session, change, cancellationToken))
             {
                 return null;
             }
 
+            // A repeated drain deletes no further copies, so it gets no warning.
             var repeatsDrain = change.DrainWorker is not null
                 && await IsDrainingAsync(session, change.DrainWorker.WorkerId, cancellationToken);
             return repeatsDrain ? null : advice;
         }
-        catch (PlacementDriverException refusal) when (refusal.StatusCode is StatusCode.InvalidArgument or StatusCode.NotFound)
+        catch (PlacementDriverException refusal)
+            when (refusal.StatusCode is StatusCode.InvalidArgument or StatusCode.NotFound)
         {
             // The change itself reports the bad id.
             return null;
         }
     }
 
-    /// <summary>Describes what a lower replication factor discards; null if it discards nothing, or if the driver will refuse it.</summary>
-    public static async Task<string?> DescribeLowerFactorAsync(Session session, SetPlacementRequest change, CancellationToken cancellationToken)
+    /// <summary>Describes what a lower replication factor discards.</summary>
+    /// <returns>The warning; null if nothing is discarded, or if the driver will refuse the change.</returns>
+    public static async Task<string?> DescribeLowerFactorAsync(
+        Session session, SetPlacementRequest change, CancellationToken cancellationToken)
     {
-        var factor = change.Rules.ReplicationFactor;
-        var shards = await TryListAsync(session, new DescribeCopiesRequest { Collection = change.Collection }, cancellationToken);
-
-        // Both `shards` and `surplus` are null if the driver is too old to list copies.
-        var surplus = shards?.Sum(CountSurplus);
-        if (surplus == 0 || await IsRefusedAsync(session, new DryRunRequest { SetPlacement = change }, cancellationToken))
+        var warning = await DescribeSurplusAsync(session, change, cancellationToken);
+        if (warning is null)
         {
             return null;
         }
 
-        var shrinking = shards?.Where(shard => CountSurplus(shard) > 0).ToArray();
-        var advice = AdviseOnShrinking(shrinking, change.AcceptLoss);
-        var copies = surplus switch
-        {
-            null => "copies",
-            1 => "1 copy",
-            _ => $"{surplus} copies",
-        };
-        return $"Lowering the replication factor of '{change.Collection}' to {factor} deletes {copies} of its shards. "
-            + "They cannot come back: a worker never rejoins a shard that it has left, and workers without full_snapshots cannot fill a new replica"
-            + (advice is null ? "" : $". {advice}");
-
-        int CountSurplus(ShardCopies shard) => Math.Max(0, shard.Copies.Count(copy => !copy.SearchOnly) - factor);
+        var isRefused = await IsRefusedAsync(session, new DryRunRequest { SetPlacement = change }, cancellationToken);
+        return isRefused ? null : warning;
     }
 
-    // The worker's id is as the operator typed it, so it may have leading zeros.
-    private static bool HasReplicaOn(ShardCopies shard, string workerId) =>
-        shard.Copies.Any(copy => !copy.SearchOnly && Display.Format(copy.WorkerId) == workerId.TrimStart('0'));
+    private static async Task<string?> AdviseOnMoveAsync(
+        Session session, DryRunRequest change, CancellationToken cancellationToken)
+    {
+        var sourceId = change.DrainWorker?.WorkerId ?? change.MoveReplica.SourceWorkerId;
+        var request = new DescribeCopiesRequest { WorkerId = sourceId };
+        if (await ListIfSupportedAsync(session, request, cancellationToken) is not { } shards)
+        {
+            return OldDriverAdvice;
+        }
 
-    private static string? AdviseOnShrinking(ShardCopies[]? shards, bool acceptsLoss)
+        var movedShards = shards.Where(shard => HasReplicaOn(shard, sourceId));
+        if (change.MoveReplica is { } move)
+        {
+            movedShards = movedShards.Where(shard => shard.ShardId == move.ShardId);
+        }
+
+        return AskForScrubUnlessComplete(movedShards);
+    }
+
+    private static bool HasReplicaOn(ShardCopies shard, string typedWorkerId)
+    {
+        // The operator may have typed leading zeros.
+        var workerId = typedWorkerId.TrimStart('0');
+        return shard.Copies.Any(copy => !copy.SearchOnly && Display.Format(copy.WorkerId) == workerId);
+    }
+
+    private static async Task<string?> DescribeSurplusAsync(
+        Session session, SetPlacementRequest change, CancellationToken cancellationToken)
+    {
+        var request = new DescribeCopiesRequest { Collection = change.Collection };
+        if (await ListIfSupportedAsync(session, request, cancellationToken) is not { } shards)
+        {
+            return FormatLowerFactorWarning(change, deletedCopies: "copies", OldDriverAdvice);
+        }
+
+        var factor = change.Rules.ReplicationFactor;
+        var shrinkingShards = shards.Where(shard => CountSurplus(shard, factor) > 0).ToArray();
+        if (shrinkingShards.Length == 0)
+        {
+            return null;
+        }
+
+        var surplus = shrinkingShards.Sum(shard => CountSurplus(shard, factor));
+        var deletedCopies = surplus == 1 ? "1 copy" : $"{surplus} copies";
+        var advice = AdviseOnShrinking(shrinkingShards, change.AcceptLoss);
+        return FormatLowerFactorWarning(change, deletedCopies, advice);
+    }
+
+    private static string FormatLowerFactorWarning(SetPlacementRequest change, string deletedCopies, string? advice)
+    {
+        var warning = $"Lowering the replication factor of '{change.Collection}' to {change.Rules.ReplicationFactor} "
+            + $"deletes {deletedCopies} of its shards. "
+            + "They cannot come back: a worker never rejoins a shard that it has left, "
+            + "and workers without full_snapshots cannot fill a new replica";
+        return advice is null ? warning : $"{warning}. {advice}";
+    }
+
+    private static int CountSurplus(ShardCopies shard, int replicationFactor)
+    {
+        var replicaCount = shard.Copies.Count(copy => !copy.SearchOnly);
+        return Math.Max(0, replicaCount - replicationFactor);
+    }
+
+    private static string? AdviseOnShrinking(ShardCopies[] shards, bool acceptsLoss)
     {
         // From feature level 5 on, the driver waits for a scrub by itself. Only such a driver sends ScrubStart.
-        var driverWaitsForScrub = shards is [{ ScrubStart: not null }, ..];
-        if (shards is null || !driverWaitsForScrub)
+        var driverWaitsForScrub = shards[0].ScrubStart is not null;
+        if (!driverWaitsForScrub)
         {
-            return AskForScrub(shards);
+            return AskForScrubUnlessComplete(shards);
         }
 
         if (shards.All(shard => shard.KnownComplete))
@@ -97,18 +146,26 @@ internal static class DiscardWarning
             : "They are deleted only after a scrub has found that the others lack nothing that they hold";
     }
 
-    // Returns null if all shards are known to be complete. `shards` is null if the driver is too old to list copies.
-    private static string? AskForScrub(IEnumerable<ShardCopies>? shards) =>
-        shards?.Where(shard => !shard.KnownComplete).Select(shard => shard.Collection).Distinct(StringComparer.Ordinal).ToArray() switch
+    private static string? AskForScrubUnlessComplete(IEnumerable<ShardCopies> shards)
+    {
+        var collections = shards
+            .Where(shard => !shard.KnownComplete)
+            .Select(shard => shard.Collection)
+            .Distinct(StringComparer.Ordinal)
+            .ToArray();
+        return collections.Length switch
         {
-            null => $"This version of the driver cannot tell whether replicas are complete, so {Consequence}. Upgrade it and run 'vectron-pd scrub' first",
-            [] => null,
-            [var name] => $"The driver cannot know that the replicas of '{name}' are complete, so {Consequence}. Run 'vectron-pd scrub' for that collection first",
-            var names => $"The driver cannot know that the replicas of {names.Length} collections, such as '{names[0]}', are complete, so {Consequence}. Run 'vectron-pd scrub' for them first",
+            0 => null,
+            1 => $"The driver cannot know that the replicas of '{collections[0]}' are complete, so {Consequence}. "
+                + "Run 'vectron-pd scrub' for that collection first",
+            _ => $"The driver cannot know that the replicas of {collections.Length} collections, "
+                + $"such as '{collections[0]}', are complete, so {Consequence}. Run 'vectron-pd scrub' for them first",
         };
+    }
 
     // Null if the driver is too old to list copies.
-    private static async Task<ImmutableArray<ShardCopies>?> TryListAsync(Session session, DescribeCopiesRequest request, CancellationToken cancellationToken)
+    private static async Task<ImmutableArray<ShardCopies>?> ListIfSupportedAsync(
+        Session session, DescribeCopiesRequest request, CancellationToken cancellationToken)
     {
         try
         {
@@ -120,9 +177,8 @@ internal static class DiscardWarning
         }
     }
 
-    // A repeated drain gets no warning, because it deletes no further copies. Without this check, the new replicas that
-    // the first drain is still filling would cause a warning.
-    private static async Task<bool> IsDrainingAsync(Session session, string workerId, CancellationToken cancellationToken)
+    private static async Task<bool> IsDrainingAsync(
+        Session session, string workerId, CancellationToken cancellationToken)
     {
         var id = ulong.Parse(workerId, CultureInfo.InvariantCulture);
         var picture = await session.Client.GetPictureAsync(new WatchRequest { WorkerId = id }, null, cancellationToken);
@@ -130,7 +186,8 @@ internal static class DiscardWarning
     }
 
     // A change that the driver will refuse gets no warning, so that the operator is not asked to confirm it in vain.
-    private static async Task<bool> IsRefusedAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
+    private static async Task<bool> IsRefusedAsync(
+        Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
         try
         {

@@ -67,8 +67,12 @@ internal static class GlobalOptions
     public static ImmutableArray<string> GetAddresses(ParseResult parsed)
     {
         var text = parsed.GetValue(Address) ?? Environment.GetEnvironmentVariable(AddressVariable);
-        return [.. (string.IsNullOrWhiteSpace(text) ? DefaultAddress : text)
-            .Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
+        if (string.IsNullOrWhiteSpace(text))
+        {
+            return [DefaultAddress];
+        }
+
+        return [.. text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
     }
 
     /// <summary>The TLS and identity settings; null for plain text.</summary>
@@ -76,32 +80,32 @@ internal static class GlobalOptions
     /// is given.</exception>
     public static ClientSecurity? GetSecurity(ParseResult parsed)
     {
-        var (certificate, key) = (GetFilePath(parsed, Cert, CertVariable), GetFilePath(parsed, Key, KeyVariable));
-
-        // Ignore a token from the environment if --cert names an operator's certificate. A node that gets both grants
-        // only the token's rights.
-        var certificateWins = parsed.GetValue(TokenFile) is null && OperatorCertificate.IsIn(parsed.GetValue(Cert));
-        var token = certificateWins ? null : GetFilePath(parsed, TokenFile, TokenFileVariable);
-        if (GetFilePath(parsed, Ca, CaVariable) is { } ca)
+        var certificate = GetFilePath(parsed, Cert, CertVariable);
+        var key = GetFilePath(parsed, Key, KeyVariable);
+        var token = GetTokenFilePath(parsed);
+        var ca = GetFilePath(parsed, Ca, CaVariable);
+        var hasCertificate = certificate is not null;
+        if (ca is null)
         {
-            if ((certificate is null) != (key is null))
+            if (hasCertificate || token is not null)
             {
-                throw new UsageException("--cert and --key go together: give both, or neither");
+                throw new UsageException("--cert and --token-file need TLS: give --ca");
             }
 
-            return new ClientSecurity
-            {
-                CaFile = ca,
-                CertificateFile = certificate,
-                KeyFile = key,
-                TokenFile = token,
-            };
+            return null;
         }
 
-        return certificate is null && token is null
-            ? null
-            : throw new UsageException("--cert and --token-file need TLS: give --ca");
+        var hasKey = key is not null;
+        if (hasCertificate != hasKey)
+        {
+            throw new UsageException("--cert and --key go together: give both, or neither");
+        }
+
+        return new ClientSecurity { CaFile = ca, CertificateFile = certificate, KeyFile = key, TokenFile = token };
     }
+
+    /// <summary>Whether the calls to the driver use TLS.</summary>
+    public static bool UsesTls(ParseResult parsed) => GetSecurity(parsed) is not null;
 
     /// <summary>Whether to write JSON, for scripts.</summary>
     public static bool IsJsonOutput(ParseResult parsed) => parsed.GetValue(Output) == JsonFormat;
@@ -113,8 +117,24 @@ internal static class GlobalOptions
         Recursive = true,
     };
 
-    private static string? GetFilePath(ParseResult parsed, Option<string> option, string variable) =>
-        (parsed.GetValue(option) ?? Environment.GetEnvironmentVariable(variable)) is { Length: > 0 } path ? path : null;
+    private static string? GetFilePath(ParseResult parsed, Option<string> option, string variable)
+    {
+        var path = parsed.GetValue(option) ?? Environment.GetEnvironmentVariable(variable);
+        return string.IsNullOrEmpty(path) ? null : path;
+    }
+
+    private static string? GetTokenFilePath(ParseResult parsed)
+    {
+        // Ignore a token from the environment if --cert names an operator's certificate. A node that gets both grants
+        // only the token's rights.
+        var isTokenOnCommandLine = parsed.GetValue(TokenFile) is not null;
+        if (!isTokenOnCommandLine && OperatorCertificate.IsIn(parsed.GetValue(Cert)))
+        {
+            return null;
+        }
+
+        return GetFilePath(parsed, TokenFile, TokenFileVariable);
+    }
 
     private static ImmutableArray<Option> ConfigureOptions()
     {

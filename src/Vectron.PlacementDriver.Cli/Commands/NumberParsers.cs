@@ -9,17 +9,20 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 /// <summary>Provides integer parsers whose error messages include the name of the argument or option.</summary>
 internal static class NumberParsers
 {
+    // A parser must return a number even after an error. The command then does not run, so the number is never used.
+    private const int ValueAfterError = 0;
+
     /// <summary>Sets the parsers for a command and its subcommands.</summary>
     public static void Register(Command command)
     {
         foreach (var argument in command.Arguments)
         {
-            Register(argument);
+            SetArgumentParser(argument);
         }
 
         foreach (var option in command.Options)
         {
-            Register(option);
+            SetOptionParser(option);
         }
 
         foreach (var subcommand in command.Subcommands)
@@ -28,29 +31,29 @@ internal static class NumberParsers
         }
     }
 
-    private static void Register(Argument argument)
+    private static void SetArgumentParser(Argument argument)
     {
         if (argument is Argument<ulong> id)
         {
-            id.CustomParser = result => ParseNumber<ulong>(result, id.Name) ?? 0;
+            id.CustomParser = result => ParseNumber<ulong>(result, id.Name) ?? ValueAfterError;
         }
     }
 
-    private static void Register(Option option)
+    private static void SetOptionParser(Option option)
     {
         switch (option)
         {
             case Option<ulong> id:
-                id.CustomParser = result => ParseNumber<ulong>(result, id.Name) ?? 0;
+                id.CustomParser = result => ParseNumber<ulong>(result, id.Name) ?? ValueAfterError;
                 break;
             case Option<ulong?> id:
                 id.CustomParser = result => ParseNumber<ulong>(result, id.Name);
                 break;
             case Option<long> number:
-                number.CustomParser = result => ParseNumber<long>(result, number.Name) ?? 0;
+                number.CustomParser = result => ParseNumber<long>(result, number.Name) ?? ValueAfterError;
                 break;
             case Option<int> number:
-                number.CustomParser = result => ParseNumber<int>(result, number.Name) ?? 0;
+                number.CustomParser = result => ParseNumber<int>(result, number.Name) ?? ValueAfterError;
                 break;
             case Option<int?> number:
                 number.CustomParser = result => ParseNumber<int>(result, number.Name);
@@ -60,7 +63,7 @@ internal static class NumberParsers
         }
     }
 
-    // Returns null after reporting an error. The command then does not run, so the 0 in `?? 0` above is never used.
+    // Returns null after reporting an error.
     private static T? ParseNumber<T>(ArgumentResult result, string name)
         where T : struct, IBinaryInteger<T>
     {
@@ -70,7 +73,8 @@ internal static class NumberParsers
             return number;
         }
 
-        if (result.Parent is OptionResult { Option.HelpName: WorkerReference.HelpName } && WorkerReference.IsAddress(text))
+        var isWorkerOption = result.Parent is OptionResult { Option.HelpName: WorkerReference.HelpName };
+        if (isWorkerOption && WorkerReference.IsAddress(text))
         {
             // Zero is a placeholder. WorkerReference replaces the address with an id, and parses the line again.
             return T.Zero;

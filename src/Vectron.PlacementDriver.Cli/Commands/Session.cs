@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.CommandLine;
 using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
@@ -15,12 +16,12 @@ internal sealed record Session(ParseResult ParseResult, PlacementDriverClient Cl
     public bool IsJsonOutput => GlobalOptions.IsJsonOutput(ParseResult);
 
     /// <summary>How long a call may take.</summary>
-    public TimeSpan Timeout => ParseTimeout(ParseResult);
+    public TimeSpan Timeout => GetDuration(GlobalOptions.Timeout);
 
     /// <summary>Returns <see cref="Timeout"/> if the command line sets it; otherwise the given default.</summary>
     /// <param name="defaultTimeout">The default timeout; must be positive.</param>
     public TimeSpan GetTimeoutOrDefault(TimeSpan defaultTimeout) =>
-        ParseResult.GetResult(GlobalOptions.Timeout) is { Implicit: false } ? Timeout : defaultTimeout;
+        IsGiven(GlobalOptions.Timeout) ? Timeout : defaultTimeout;
 
     /// <summary>The current user and machine, as recorded in the cluster's history.</summary>
     public static string OperatorName => $"{Environment.UserName}@{Environment.MachineName}";
@@ -32,7 +33,7 @@ internal sealed record Session(ParseResult ParseResult, PlacementDriverClient Cl
         new(new PlacementDriverClientOptions
         {
             Addresses = addresses,
-            CallTimeout = ParseTimeout(parsed),
+            CallTimeout = ParseDuration(parsed, GlobalOptions.Timeout),
             Security = GlobalOptions.GetSecurity(parsed),
         });
 
@@ -48,5 +49,36 @@ internal sealed record Session(ParseResult ParseResult, PlacementDriverClient Cl
     /// <summary>The value of a required argument.</summary>
     public T GetRequired<T>(Argument<T> argument) => ParseResult.GetRequiredValue(argument);
 
-    private static TimeSpan ParseTimeout(ParseResult parsed) => Durations.Parse(parsed.GetValue(GlobalOptions.Timeout))!.Value;
+    /// <summary>Whether the operator typed an option. A default value does not count.</summary>
+    public bool IsGiven(Option option) => ParseResult.GetResult(option) is { Implicit: false };
+
+    /// <summary>The value of a duration option, which must have a default and a validator.</summary>
+    public TimeSpan GetDuration(Option<string> option) => ParseDuration(ParseResult, option);
+
+    /// <summary>The value of a count option; 0 if it is not given, which makes the driver use its default.</summary>
+    /// <exception cref="UsageException">The operator typed 0, which the driver would take for "not given".</exception>
+    public int GetCountOrZero(Option<int?> option) => Get(option) switch
+    {
+        null => 0,
+        0 => throw new UsageException($"{option.Name} is 0, must be at least 1"),
+        int count => count,
+    };
+
+    /// <summary>Fetches the cluster's status.</summary>
+    public async Task<GetClusterStatusResponse> FetchStatusAsync(CancellationToken cancellationToken) =>
+        (await Admin.GetClusterStatusAsync(call: null, cancellationToken)).Value;
+
+    /// <summary>Fetches the status as one node knows it. This works without a leader, but may be outdated.</summary>
+    public async Task<GetClusterStatusResponse> FetchLocalStatusAsync(CancellationToken cancellationToken)
+    {
+        var localRead = new PlacementCallOptions { Consistency = Consistency.Local };
+        return (await Admin.GetClusterStatusAsync(localRead, cancellationToken)).Value;
+    }
+
+    /// <summary>Fetches the state of scheduling, such as the pauses and the freeze.</summary>
+    public async Task<GetSchedulingResponse> FetchSchedulingAsync(CancellationToken cancellationToken) =>
+        (await Admin.GetSchedulingAsync(new GetSchedulingRequest(), call: null, cancellationToken)).Value;
+
+    private static TimeSpan ParseDuration(ParseResult parsed, Option<string> option) =>
+        Durations.Parse(parsed.GetValue(option))!.Value;
 }

@@ -12,11 +12,14 @@ internal sealed class StallReporter(Func<CancellationToken, Task<IEnumerable<str
     private static readonly TimeSpan InitialDelay = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan FetchInterval = TimeSpan.FromSeconds(30);
 
+    // The reasons that the last successful fetch returned.
     private HashSet<string> shownReasons = [];
 
-    // The count starts at -1, so that the first update counts as a change.
-    private int lastRemaining = -1;
+    // The number of remaining items (null before the first update), and when that number last changed.
+    private int? lastRemaining;
     private long lastChangeTimestamp;
+
+    // Null until the driver is first asked for reasons.
     private long? lastFetchTimestamp;
 
     /// <summary>Writes a note to standard error, above the progress bar if there is one.</summary>
@@ -40,7 +43,8 @@ internal sealed class StallReporter(Func<CancellationToken, Task<IEnumerable<str
     {
         if (remaining != lastRemaining)
         {
-            (lastRemaining, lastChangeTimestamp) = (remaining, time.GetTimestamp());
+            lastRemaining = remaining;
+            lastChangeTimestamp = time.GetTimestamp();
         }
 
         if (time.GetElapsedTime(lastChangeTimestamp) < InitialDelay)

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using System.Text.RegularExpressions;
 
 namespace Vectron.PlacementDriver.Cli.Commands;
@@ -18,8 +17,12 @@ internal static class Synonyms
 
         // In Kubernetes, the machines that are drained are called nodes.
         ("(drain|undrain|uncordon) nodes?", "$1"),
+
+        // Put the subject before the verb: "get workers" becomes "workers get".
         ($"({Show}|create|delete|remove|rm|add|set|drain|undrain|uncordon) ({Subjects})", "$2 $1"),
         ("(drain|undrain|uncordon)", "worker $1"),
+
+        // Use this program's names for subjects and for etcdctl's commands.
         ("(?:member|nodes?)", "members"),
         ("(collection|shard|move|setting)", "$1s"),
         ("move-leader", "leader transfer"),
@@ -30,6 +33,8 @@ internal static class Synonyms
         ("backup status", "backup check"),
         ("backup restore", "restore"),
         ("backup (?:ls|get)", "backup list"),
+
+        // Translate the verbs that show something.
         ("shards describe", "explain"),
         ($"settings {Show}", "settings get"),
         ($"placement {Show}", "placement show"),
@@ -38,6 +43,8 @@ internal static class Synonyms
         (@"workers? (?:get|show|describe|info) (\S+)", "shards --worker $1"),
         ($"workers? {Show}", "workers"),
         ($"collections {Show}", "collections"),
+
+        // Translate the other verbs.
         ("workers (drain|undrain|uncordon|maintenance|remove|delete|rm|disk-lost|confirm)", "worker $1"),
         ("worker uncordon", "worker undrain"),
         ("(members|worker) (?:delete|rm)", "$1 remove"),
@@ -50,27 +57,56 @@ internal static class Synonyms
     public static string[]? Translate(string[] args)
     {
         // The rules match only command words. So collect the global options separately, and append them afterwards.
-        var (words, options, next) = (new List<string>(), new List<string>(), 0);
-        for (; next < args.Length; next++)
+        var (words, options, remainder) = Split(args);
+        var typed = string.Join(' ', words);
+        var meant = ApplyRules(typed);
+        var hasSynonym = meant != typed || options.Contains("--wide");
+        if (!hasSynonym)
         {
-            if (args[next] is [not '-', ..] word && !word.Any(char.IsWhiteSpace))
+            return null;
+        }
+
+        // The parser accepts --version only on its own.
+        if (meant == "--version")
+        {
+            return [meant];
+        }
+
+        return [.. meant.Split(' '), .. options, .. remainder];
+    }
+
+    // The remainder begins at the first argument that is neither a word nor a global option.
+    private static (List<string> Words, List<string> Options, string[] Remainder) Split(string[] args)
+    {
+        var words = new List<string>();
+        var options = new List<string>();
+        var remainder = args;
+        while (remainder.Length > 0)
+        {
+            var argument = remainder[0];
+            var textBeforeEqualsSign = argument.Split('=')[0];
+            if (IsWord(argument))
             {
-                words.Add(word);
+                words.Add(argument);
+                remainder = remainder[1..];
             }
-            else if (args[next..] is ["-o", "wide", ..])
+            else if (remainder is ["-o", "wide", ..])
             {
-                // kubectl's "-o wide" becomes "--wide".
-                options.Add($"--{args[++next]}");
+                // This is kubectl's spelling of --wide.
+                options.Add("--wide");
+                remainder = remainder[2..];
             }
-            else if (GlobalOptions.All.Any(option => IsNameOf(option, args[next])) && next + 1 < args.Length)
+            else if (IsGlobalOption(argument) && remainder.Length > 1)
             {
-                // A global option whose value is the next argument.
-                options.AddRange(args[next], args[++next]);
+                // The option's value is the next argument.
+                options.AddRange(argument, remainder[1]);
+                remainder = remainder[2..];
             }
-            else if (GlobalOptions.All.Any(option => IsNameOf(option, args[next].Split('=')[0])))
+            else if (IsGlobalOption(textBeforeEqualsSign))
             {
-                // A global option in a single argument, such as --output=json.
-                options.Add(args[next]);
+                // The option is a single argument, such as --output=json.
+                options.Add(argument);
+                remainder = remainder[1..];
             }
             else
             {
@@ -78,15 +114,23 @@ internal static class Synonyms
             }
         }
 
-        var typed = string.Join(' ', words);
-        var meant = Rules.Aggregate(typed, (line, rule) => Regex.Replace(line, $"^{rule.Pattern}(?= |$)", rule.Replacement).TrimStart());
-        if (meant == typed && !options.Contains("--wide"))
-        {
-            return null;
-        }
-
-        return meant == "--version" ? [meant] : [.. meant.Split(' '), .. options, .. args[next..]];
+        return (words, options, remainder);
     }
 
-    private static bool IsNameOf(Option option, string text) => option.Name == text || option.Aliases.Contains(text);
+    private static bool IsWord(string argument) =>
+        argument.Length > 0 && !argument.StartsWith('-') && !argument.Any(char.IsWhiteSpace);
+
+    private static bool IsGlobalOption(string name) =>
+        GlobalOptions.All.Any(option => option.Name == name || option.Aliases.Contains(name));
+
+    private static string ApplyRules(string line)
+    {
+        const string endOfWord = "(?= |$)";
+        foreach (var (pattern, replacement) in Rules)
+        {
+            line = Regex.Replace(line, $"^{pattern}{endOfWord}", replacement).TrimStart();
+        }
+
+        return line;
+    }
 }

@@ -13,7 +13,8 @@ internal static class UsageError
     /// <summary>Writes what is wrong, how the command is used, and where its help is, to standard error.</summary>
     public static void Write(ParseResult parsed)
     {
-        var (command, path) = (parsed.CommandResult.Command, GetPath(parsed.CommandResult));
+        var command = parsed.CommandResult.Command;
+        var path = GetPath(parsed.CommandResult);
         foreach (var problem in DescribeProblems(parsed).Distinct(StringComparer.Ordinal).Take(MaxProblems))
         {
             CommandOutput.WriteError(VisibleText.Of(problem));
@@ -23,36 +24,19 @@ internal static class UsageError
         CommandOutput.WriteNote($"For more, run '{path} --help'.");
     }
 
-    private static string FormatUsage(Command command, string path)
-    {
-        var arguments = command.Arguments
-            .Select(argument => BracketIfOptional(FormatValue(argument), argument.Arity.MinimumNumberOfValues == 0));
-        var options = command.Options
-            .Where(option => !option.Hidden && !option.Recursive)
-            .Select(option => BracketIfOptional(FormatOption(option), !option.Required));
-        var direct = string.Join(' ', arguments.Concat(options).Prepend(path));
-        if (command.Subcommands.Count == 0)
-        {
-            return direct;
-        }
-
-        var subcommands = $"{path} {string.Join('|', command.Subcommands.Select(subcommand => subcommand.Name))}";
-
-        // A command without an action only groups its subcommands, and cannot run by itself.
-        return command.Action is null ? subcommands : $"{direct}, or {subcommands}";
-    }
-
-    private static string BracketIfOptional(string text, bool isOptional) => isOptional ? $"[{text}]" : text;
+    // Returns the words that lead to a command, such as "vectron-pd worker drain".
+    private static string GetPath(CommandResult result) =>
+        result.Parent is CommandResult parent ? $"{GetPath(parent)} {result.Command.Name}" : "vectron-pd";
 
     private static IEnumerable<string> DescribeProblems(ParseResult parsed)
     {
-        // The words after an unknown one are probably its arguments, so only the first is named.
-        var (command, unmatched) = (parsed.CommandResult.Command, parsed.UnmatchedTokens);
-        if (unmatched is [var word, ..])
+        var command = parsed.CommandResult.Command;
+        if (parsed.UnmatchedTokens.Count > 0)
         {
-            yield return DescribeUnmatched(command, word);
+            // Name only the first unknown word, because the later words are probably its arguments.
+            yield return DescribeUnmatched(command, parsed.UnmatchedTokens[0]);
         }
-        else if (command.Action is null)
+        else if (OnlyGroupsSubcommands(command))
         {
             yield return "a command is missing";
         }
@@ -60,13 +44,7 @@ internal static class UsageError
         // The lines above replace the parser's errors about the command itself.
         foreach (var error in parsed.Errors.Where(error => error.SymbolResult is not CommandResult))
         {
-            yield return error.SymbolResult switch
-            {
-                ArgumentResult { Tokens.Count: 0, Parent: CommandResult, Argument: var argument } => $"{FormatValue(argument)} is missing: {argument.Description}",
-                ArgumentResult { Tokens.Count: 0, Parent: OptionResult option } => DescribeMissing(option),
-                OptionResult { Tokens.Count: 0, Option.Arity.MaximumNumberOfValues: > 0 } option => DescribeMissing(option),
-                _ => error.Message,
-            };
+            yield return DescribeError(error);
         }
     }
 
@@ -81,13 +59,75 @@ internal static class UsageError
         return expectsCommand ? $"unknown command '{word}'" : $"unexpected argument '{word}'";
     }
 
-    private static string DescribeMissing(OptionResult result) =>
-        $"{result.Option.Name} {(result.IdentifierToken is null ? "is missing" : "needs a value")}: {result.Option.Description}";
+    private static bool OnlyGroupsSubcommands(Command command) => command.Action is null;
 
-    private static string GetPath(CommandResult result) => result.Parent is CommandResult parent ? $"{GetPath(parent)} {result.Command.Name}" : "vectron-pd";
+    // Rewords the errors about missing values, and keeps the parser's message for all other errors.
+    private static string DescribeError(ParseError error)
+    {
+        var isValueMissing = error.SymbolResult is { Tokens.Count: 0 };
+        if (!isValueMissing)
+        {
+            return error.Message;
+        }
 
-    private static string FormatValue(Argument argument) => $"<{argument.HelpName ?? argument.Name}>{(argument.Arity.MaximumNumberOfValues > 1 ? "..." : "")}";
+        return error.SymbolResult switch
+        {
+            ArgumentResult { Parent: CommandResult } result => DescribeMissingArgument(result.Argument),
 
-    private static string FormatOption(Option option) =>
-        option.Arity.MinimumNumberOfValues == 0 && option.Arity.MaximumNumberOfValues <= 1 ? option.Name : $"{option.Name} <{option.HelpName ?? "value"}>";
+            // The parser treats the value of an option as an argument of that option.
+            ArgumentResult { Parent: OptionResult option } => DescribeMissingOption(option),
+            OptionResult result when AcceptsValue(result.Option) => DescribeMissingOption(result),
+            _ => error.Message,
+        };
+    }
+
+    private static string DescribeMissingArgument(Argument argument) =>
+        $"{FormatPlaceholder(argument)} is missing: {argument.Description}";
+
+    private static string DescribeMissingOption(OptionResult result)
+    {
+        var isNameTyped = result.IdentifierToken is not null;
+        var problem = isNameTyped ? "needs a value" : "is missing";
+        return $"{result.Option.Name} {problem}: {result.Option.Description}";
+    }
+
+    private static bool AcceptsValue(Option option) => option.Arity.MaximumNumberOfValues > 0;
+
+    private static string FormatUsage(Command command, string path)
+    {
+        // The recursive options are the global options, which the usage leaves out.
+        var options = command.Options.Where(option => !option.Hidden && !option.Recursive);
+        string[] parts = [path, .. command.Arguments.Select(FormatArgument), .. options.Select(FormatOption)];
+        var directUsage = string.Join(' ', parts);
+        if (command.Subcommands.Count == 0)
+        {
+            return directUsage;
+        }
+
+        var subcommandNames = string.Join('|', command.Subcommands.Select(subcommand => subcommand.Name));
+        var subcommandUsage = $"{path} {subcommandNames}";
+        return OnlyGroupsSubcommands(command) ? subcommandUsage : $"{directUsage}, or {subcommandUsage}";
+    }
+
+    private static string FormatArgument(Argument argument)
+    {
+        var placeholder = FormatPlaceholder(argument);
+        var isOptional = argument.Arity.MinimumNumberOfValues == 0;
+        return isOptional ? $"[{placeholder}]" : placeholder;
+    }
+
+    private static string FormatPlaceholder(Argument argument)
+    {
+        var name = argument.HelpName ?? argument.Name;
+        var isRepeatable = argument.Arity.MaximumNumberOfValues > 1;
+        return isRepeatable ? $"<{name}>..." : $"<{name}>";
+    }
+
+    private static string FormatOption(Option option)
+    {
+        var isFlag = option.Arity.MinimumNumberOfValues == 0 && option.Arity.MaximumNumberOfValues <= 1;
+        var valueName = option.HelpName ?? "value";
+        var text = isFlag ? option.Name : $"{option.Name} <{valueName}>";
+        return option.Required ? text : $"[{text}]";
+    }
 }
