@@ -12,31 +12,28 @@ namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 /// <summary><c>backup FILE</c> and <c>backup check FILE</c>.</summary>
 internal static class BackupCommand
 {
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromMilliseconds(200);
+
     /// <summary>Builds the command and its subcommands.</summary>
     public static Command Build()
     {
-        var file = new Argument<string>("file") { Description = "File to write, which must not exist yet; '-' is standard output" };
-        file.Validators.Add(PathArguments.RejectEmpty);
-        return new Command("backup", "Saves the whole state to a file") { file, BuildCheck(), BackupListCommand.Build() }.WithAction(async (session, cancellationToken) =>
+        var file = new Argument<string>("file")
         {
-            if (session.GetRequired(file) == BackupFile.StandardStreamName)
-            {
-                CommandOutput.ShowOnStandardError(await WriteToStandardOutputAsync(session, cancellationToken), session.IsJsonOutput);
-            }
-            else
-            {
-                CommandOutput.Show(await SaveAsync(session, session.GetRequired(file), cancellationToken), session.IsJsonOutput);
-            }
-
-            return ExitCode.Done;
-        });
+            Description = "File to write, which must not exist yet; '-' is standard output",
+        };
+        file.Validators.Add(PathArguments.RejectEmpty);
+        return new Command("backup", "Saves the whole state to a file")
+        {
+            file, BuildCheck(), BackupListCommand.Build(),
+        }.WithAction((session, cancellationToken) => RunAsync(session, session.GetRequired(file), cancellationToken));
     }
 
     private static Command BuildCheck()
     {
         var file = new Argument<string>("file") { Description = "Backup file, or '-' for standard input" };
         file.Validators.Add(PathArguments.RejectEmpty);
-        return new Command("check", "Checks a backup and shows what it contains; needs no cluster") { file }.WithReport((session, _) =>
+        var command = new Command("check", "Checks a backup and shows what it contains; needs no cluster") { file };
+        return command.WithReport((session, _) =>
         {
             var backup = BackupFile.CheckInput(session.GetRequired(file));
             BackupWarnings.Show(backup, TimeProvider.System);
@@ -44,17 +41,26 @@ internal static class BackupCommand
         });
     }
 
-    private static async Task<Report> SaveAsync(Session session, string path, CancellationToken cancellationToken)
+    private static async Task<ExitCode> RunAsync(Session session, string path, CancellationToken cancellationToken)
     {
-        if (File.Exists(path))
+        if (path == BackupFile.StandardStreamName)
         {
-            throw new UsageException($"{path} exists, and backups never overwrite a file");
+            var report = await WriteToStandardOutputAsync(session, cancellationToken);
+            CommandOutput.ShowOnStandardError(report, session.IsJsonOutput);
+        }
+        else
+        {
+            var report = await WriteToFileAsync(session, path, cancellationToken);
+            CommandOutput.Show(report, session.IsJsonOutput);
         }
 
-        if (Directory.Exists(path) || !Directory.Exists(Path.GetDirectoryName(Path.GetFullPath(path))))
-        {
-            throw new UsageException($"{path} cannot be written: {(Directory.Exists(path) ? "it is a folder" : "its folder does not exist")}");
-        }
+        return ExitCode.Done;
+    }
+
+    private static async Task<Report> WriteToFileAsync(
+        Session session, string path, CancellationToken cancellationToken)
+    {
+        ValidateNewFilePath(path);
 
         // Write to a temporary file and rename it, so that a file with the final name is always complete. The temporary
         // name is random to prevent symlink attacks.
@@ -64,7 +70,7 @@ internal static class BackupCommand
         {
             await using (output)
             {
-                await SaveAsync(session, output, cancellationToken);
+                await DownloadWithProgressAsync(session, output, cancellationToken);
             }
 
             // Check throws if the file is damaged, so a damaged file never gets the final name.
@@ -80,10 +86,35 @@ internal static class BackupCommand
         return new BackupReport(BackupFile.Check(path));
     }
 
+    private static void ValidateNewFilePath(string path)
+    {
+        if (File.Exists(path))
+        {
+            throw new UsageException($"{path} exists, and backups never overwrite a file");
+        }
+
+        if (Directory.Exists(path))
+        {
+            throw new UsageException($"{path} cannot be written: it is a folder");
+        }
+
+        var folder = Path.GetDirectoryName(Path.GetFullPath(path));
+        if (!Directory.Exists(folder))
+        {
+            throw new UsageException($"{path} cannot be written: its folder does not exist");
+        }
+    }
+
     // A backup contains the whole state, so other users of this machine must not read it.
     private static FileStreamOptions CreateOwnerOnlyFileOptions()
     {
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, Share = FileShare.None, BufferSize = 1 << 16 };
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            Share = FileShare.None,
+            BufferSize = 64 * 1024,
+        };
         if (!OperatingSystem.IsWindows())
         {
             options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -101,27 +132,28 @@ internal static class BackupCommand
         }
 
         var pipe = new Pipe();
-        var checkTask = Task.Run(
-            () =>
-            {
-                using var pipeInput = pipe.Reader.AsStream();
-                using var output = OpenStandardOutput();
-                try
-                {
-                    return BackupFile.Check(pipeInput, "standard output", output);
-                }
-                catch (IOException failure)
-                {
-                    throw new IOException($"the backup is incomplete, because standard output cannot be written: {failure.Message}", failure);
-                }
-            },
-            cancellationToken);
+        var checkTask = Task.Run(() => CheckAndCopyToStandardOutput(pipe.Reader), cancellationToken);
         await using (var pipeOutput = pipe.Writer.AsStream())
         {
-            await TakeAsync(session, pipeOutput, cancellationToken);
+            await DownloadAsync(session, pipeOutput, cancellationToken);
         }
 
         return new BackupReport(await checkTask);
+    }
+
+    private static BackupSummary CheckAndCopyToStandardOutput(PipeReader backup)
+    {
+        using var input = backup.AsStream();
+        using var output = OpenStandardOutput();
+        try
+        {
+            return BackupFile.Check(input, name: "standard output", copy: output);
+        }
+        catch (IOException failure)
+        {
+            throw new IOException(
+                $"the backup is incomplete, because standard output cannot be written: {failure.Message}", failure);
+        }
     }
 
     // If standard output is a pipe, this method does not use the console stream. That stream ignores broken-pipe
@@ -148,31 +180,41 @@ internal static class BackupCommand
         }
     }
 
-    private static async Task TakeAsync(Session session, Stream output, CancellationToken cancellationToken)
-    {
-        if ((await session.Admin.TakeBackupAsync(output, cancellationToken)).Omissions is { Count: > 0 } omissions)
-        {
-            CommandOutput.WriteNote($"warning: this vectron-pd is older than the cluster, so the backup drops {string.Join(", ", omissions)}");
-        }
-    }
-
-    private static async Task SaveAsync(Session session, FileStream output, CancellationToken cancellationToken)
+    private static async Task DownloadWithProgressAsync(
+        Session session, FileStream output, CancellationToken cancellationToken)
     {
         if (!Terminal.IsInteractive)
         {
-            await TakeAsync(session, output, cancellationToken);
+            await DownloadAsync(session, output, cancellationToken);
             return;
         }
 
         await Terminal.StandardError.Status().StartAsync("reading the state", async status =>
         {
-            var backupTask = TakeAsync(session, output, cancellationToken);
-            while (await Task.WhenAny(backupTask, Task.Delay(200, cancellationToken)) != backupTask)
+            var download = DownloadAsync(session, output, cancellationToken);
+            while (!await EndsWithinAsync(download, ProgressInterval, cancellationToken))
             {
                 status.Status($"{Display.FormatBytes(output.Position)} saved");
             }
 
-            await backupTask;
+            await download;
         });
+    }
+
+    private static async Task DownloadAsync(Session session, Stream output, CancellationToken cancellationToken)
+    {
+        var backup = await session.Admin.TakeBackupAsync(output, cancellationToken);
+        if (backup.Omissions is { Count: > 0 })
+        {
+            var omissions = string.Join(", ", backup.Omissions);
+            CommandOutput.WriteNote(
+                $"warning: this vectron-pd is older than the cluster, so the backup drops {omissions}");
+        }
+    }
+
+    private static async Task<bool> EndsWithinAsync(Task task, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var firstToEnd = await Task.WhenAny(task, Task.Delay(timeout, cancellationToken));
+        return firstToEnd == task;
     }
 }

@@ -3,7 +3,10 @@ using System.Text.Json;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 
-/// <summary>Verifies a backup's checksum and summarizes its content.</summary>
+/// <summary>
+/// Verifies a backup's checksum and summarizes its content. A backup has one JSON object per line: a header, the
+/// content, and a trailer named "end" with the number and the checksum of all earlier lines.
+/// </summary>
 internal static class BackupFile
 {
     private const string FormatName = "vectron placement driver snapshot";
@@ -35,7 +38,8 @@ internal static class BackupFile
         }
 
         using var input = isStandardInput ? Console.OpenStandardInput() : File.OpenRead(path);
-        return Check(input, isStandardInput ? "standard input" : path, copy);
+        var name = isStandardInput ? "standard input" : path;
+        return Check(input, name, copy);
     }
 
     /// <summary>Checks a whole stream, and copies it line by line while reading.</summary>
@@ -59,27 +63,38 @@ internal static class BackupFile
             using var json = ParseLine(line, name, lineNumber);
             try
             {
-                if (lineNumber == 1)
+                var isHeader = lineNumber == 1;
+                if (isHeader)
                 {
                     summary = summary with { Version = ReadFormatVersion(json.RootElement, name) };
                 }
 
                 if (json.RootElement.TryGetProperty("end", out var trailer))
                 {
-                    ValidateTrailer(trailer, lineNumber, Convert.ToHexStringLower(hash.GetHashAndReset()), name);
-                    if (lines.MoveNext())
+                    var sha256 = Convert.ToHexStringLower(hash.GetHashAndReset());
+                    ValidateTrailer(trailer, lineCount: lineNumber - 1, sha256, name);
+                    var hasMoreLines = lines.MoveNext();
+                    if (hasMoreLines)
                     {
                         throw new InvalidDataException($"{name} is damaged: it has data after its checksum");
                     }
 
-                    return summary with { Sha256 = trailer.GetProperty("sha256").GetString()! };
+                    return summary with { Sha256 = sha256 };
                 }
 
                 hash.AppendData(line);
-                summary = lineNumber == 1 ? summary : summary.WithLine(json.RootElement);
-                ValidateIds(json.RootElement, seenIds);
+                if (!isHeader)
+                {
+                    summary = summary.WithLine(json.RootElement);
+                }
+
+                // The cluster would find duplicate ids and missing shards only after the whole upload.
+                RecordUniqueId(json.RootElement, "worker", seenIds);
+                RecordUniqueId(json.RootElement, "shard", seenIds);
+                ValidateShardsOfCollection(json.RootElement, seenIds);
             }
-            catch (Exception exception) when (exception is InvalidOperationException or KeyNotFoundException or FormatException)
+            catch (Exception exception)
+                when (exception is InvalidOperationException or KeyNotFoundException or FormatException)
             {
                 // Valid JSON with an unexpected structure.
                 throw new InvalidDataException($"{name}: line {lineNumber} cannot be read: {exception.Message}", exception);
@@ -103,12 +118,13 @@ internal static class BackupFile
 
     private static int ReadFormatVersion(JsonElement header, string name)
     {
-        if (header.ValueKind != JsonValueKind.Object || !header.TryGetProperty("format", out var format) || format.GetString() != FormatName)
+        if (!IsBackupHeader(header))
         {
             throw new InvalidDataException($"{name} is not a backup");
         }
 
-        var version = header.TryGetProperty("version", out var property) ? property.GetInt32() : 0;
+        const int missingVersion = 0;
+        var version = header.TryGetProperty("version", out var property) ? property.GetInt32() : missingVersion;
         if (version <= 0 || version > MaxFormatVersion)
         {
             throw new InvalidDataException(
@@ -119,17 +135,28 @@ internal static class BackupFile
         return version;
     }
 
-    // Finds duplicate ids and missing shards. The cluster would detect these only after the whole upload.
-    private static void ValidateIds(JsonElement line, HashSet<(string Kind, ulong Id)> seenIds)
+    private static bool IsBackupHeader(JsonElement line) =>
+        line.ValueKind == JsonValueKind.Object
+        && line.TryGetProperty("format", out var format)
+        && format.GetString() == FormatName;
+
+    private static void RecordUniqueId(JsonElement line, string kind, HashSet<(string Kind, ulong Id)> seenIds)
     {
-        foreach (var kind in (string[])["worker", "shard"])
+        if (!line.TryGetProperty(kind, out var item))
         {
-            if (line.TryGetProperty(kind, out var item) && !seenIds.Add((kind, item.GetProperty("id").GetUInt64())))
-            {
-                throw new FormatException($"{kind} {item.GetProperty("id").GetUInt64()} occurs twice");
-            }
+            return;
         }
 
+        var id = item.GetProperty("id").GetUInt64();
+        var isNew = seenIds.Add((kind, id));
+        if (!isNew)
+        {
+            throw new FormatException($"{kind} {id} occurs twice");
+        }
+    }
+
+    private static void ValidateShardsOfCollection(JsonElement line, HashSet<(string Kind, ulong Id)> seenIds)
+    {
         if (!line.TryGetProperty("collection", out var collection))
         {
             return;
@@ -146,11 +173,13 @@ internal static class BackupFile
         }
     }
 
-    private static void ValidateTrailer(JsonElement trailer, long lineNumber, string sha256, string name)
+    private static void ValidateTrailer(JsonElement trailer, long lineCount, string sha256, string name)
     {
-        if (trailer.GetProperty("lines").GetInt64() != lineNumber - 1)
+        var expectedLineCount = trailer.GetProperty("lines").GetInt64();
+        if (lineCount != expectedLineCount)
         {
-            throw new InvalidDataException($"{name} is damaged: it should have {trailer.GetProperty("lines").GetInt64()} lines, but has {lineNumber - 1}");
+            throw new InvalidDataException(
+                $"{name} is damaged: it should have {expectedLineCount} lines, but has {lineCount}");
         }
 
         if (trailer.GetProperty("sha256").GetString() != sha256)

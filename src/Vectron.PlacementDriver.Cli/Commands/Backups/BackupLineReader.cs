@@ -11,6 +11,7 @@ internal static class BackupLineReader
 {
     private const int MaxLineBytes = 64 * 1024 * 1024;
     private const int BufferBytes = 1 << 16;
+    private const int EndOfStream = -1;
 
     /// <summary>Returns the non-empty lines in UTF-8. Each line ends with one line feed.</summary>
     /// <exception cref="InvalidDataException">The file is compressed, or a line is too long.</exception>
@@ -27,7 +28,10 @@ internal static class BackupLineReader
             [0xFE, 0xFF] => Encoding.BigEndianUnicode,
             _ => null,
         };
-        using var input = new BufferedStream(utf16Encoding is null ? source : Encoding.CreateTranscodingStream(source, utf16Encoding, Encoding.UTF8), BufferBytes);
+        var utf8Source = utf16Encoding is null
+            ? source
+            : Encoding.CreateTranscodingStream(source, utf16Encoding, Encoding.UTF8);
+        using var input = new BufferedStream(utf8Source, BufferBytes);
         using var line = new MemoryStream();
         if (utf16Encoding is null)
         {
@@ -35,28 +39,42 @@ internal static class BackupLineReader
             line.Write(firstBytes);
         }
 
-        var isAtEnd = false;
-        while (!isAtEnd)
+        int terminator;
+        do
+        {
+            terminator = CopyRestOfLine(input, line, name);
+            if (Normalize(line) is { } normalizedLine)
+            {
+                yield return normalizedLine;
+            }
+
+            line.SetLength(0);
+        }
+        while (terminator != EndOfStream);
+    }
+
+    // Returns what ended the line: a line feed or EndOfStream.
+    private static int CopyRestOfLine(BufferedStream input, MemoryStream line, string name)
+    {
+        while (true)
         {
             var nextByte = input.ReadByte();
-            isAtEnd = nextByte < 0;
-            if (!isAtEnd && nextByte != '\n')
+            if (nextByte is '\n' or EndOfStream)
             {
-                line.WriteByte((byte)nextByte);
-                if (line.Length > MaxLineBytes)
-                {
-                    throw new InvalidDataException($"{name}: a line is longer than {MaxLineBytes} bytes: this is not a backup");
-                }
+                return nextByte;
             }
-            else if (TakeLineUnlessEmpty(line) is { } completeLine)
+
+            line.WriteByte((byte)nextByte);
+            if (line.Length > MaxLineBytes)
             {
-                yield return completeLine;
+                throw new InvalidDataException(
+                    $"{name}: a line is longer than {MaxLineBytes} bytes: this is not a backup");
             }
         }
     }
 
-    // Clears the buffer, and returns its text with one line feed at the end. Returns null if the line is empty.
-    private static byte[]? TakeLineUnlessEmpty(MemoryStream line)
+    // Returns the line without a byte-order mark and with one line feed at the end; null if the line is empty.
+    private static byte[]? Normalize(MemoryStream line)
     {
         var text = line.GetBuffer().AsSpan(0, (int)line.Length).Trim("\r\n"u8);
         if (text.StartsWith(Encoding.UTF8.Preamble))
@@ -64,8 +82,6 @@ internal static class BackupLineReader
             text = text[Encoding.UTF8.Preamble.Length..];
         }
 
-        byte[] completeLine = [.. text, (byte)'\n'];
-        line.SetLength(0);
-        return text.IsEmpty ? null : completeLine;
+        return text.IsEmpty ? null : [.. text, (byte)'\n'];
     }
 }

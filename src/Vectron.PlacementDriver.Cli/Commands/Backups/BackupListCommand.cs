@@ -14,8 +14,15 @@ internal static class BackupListCommand
         Validators = { PathArguments.RejectEmpty },
     };
 
-    private static readonly Option<string> Cluster = new("--cluster") { Description = "Only backups of the cluster whose random id starts with this text" };
-    private static readonly Option<bool> Newest = new("--newest") { Description = "Print only the path of the intact backup with the highest log index" };
+    private static readonly Option<string> Cluster = new("--cluster")
+    {
+        Description = "Only backups of the cluster whose random id starts with this text",
+    };
+
+    private static readonly Option<bool> Newest = new("--newest")
+    {
+        Description = "Print only the path of the intact backup with the highest log index",
+    };
 
     /// <summary>Builds the command.</summary>
     public static Command Build() => new Command("list", "Checks and lists the backups in a directory; needs no cluster")
@@ -25,7 +32,8 @@ internal static class BackupListCommand
 
     private static ExitCode Run(Session session, CancellationToken cancellationToken)
     {
-        var (directory, uidPrefix) = (session.GetRequired(DirectoryArgument), session.Get(Cluster) ?? "");
+        var directory = session.GetRequired(DirectoryArgument);
+        var uidPrefix = session.Get(Cluster) ?? "";
         var list = ReadDirectory(directory, uidPrefix, cancellationToken);
         if (session.Get(Newest))
         {
@@ -45,32 +53,31 @@ internal static class BackupListCommand
         return ExitCode.Done;
     }
 
-    private static BackupListReport ReadDirectory(string directory, string uidPrefix, CancellationToken cancellationToken)
+    private static BackupListReport ReadDirectory(
+        string directory, string uidPrefix, CancellationToken cancellationToken)
     {
         if (!Directory.Exists(directory))
         {
-            throw new UsageException($"{directory} {(File.Exists(directory) ? "is not a directory" : "does not exist")}");
+            var problem = File.Exists(directory) ? "is not a directory" : "does not exist";
+            throw new UsageException($"{directory} {problem}");
         }
 
         List<BackupSummary> backups = [];
         List<BackupListReport.UnusableFile> unusableFiles = [];
 
-        // Open the newest files first. A running node takes an extra backup after important changes, and may soon
-        // replace that file with the next extra backup.
+        // Open the newest files first, because a running node may soon replace its latest backup. The names of a
+        // node's backups begin with their time.
         var files = Directory.GetFiles(directory).OrderDescending(StringComparer.Ordinal);
         foreach (var file in files.Where(file => !file.EndsWith(".unfinished", StringComparison.Ordinal)))
         {
             cancellationToken.ThrowIfCancellationRequested();
             try
             {
-                if (!HasContent(file))
-                {
-                    throw new InvalidDataException($"{file} is empty or not a regular file");
-                }
-
+                EnsureHasContent(file);
                 backups.Add(BackupFile.Check(file));
             }
-            catch (Exception failure) when (failure is InvalidDataException or IOException or UnauthorizedAccessException)
+            catch (Exception failure)
+                when (failure is InvalidDataException or IOException or UnauthorizedAccessException)
             {
                 // The directory may hold unrelated files. Report only those that are named like a backup.
                 if (Path.GetFileName(file).Contains(".jsonl", StringComparison.OrdinalIgnoreCase))
@@ -83,13 +90,21 @@ internal static class BackupListCommand
         // Return to the ascending order of file names.
         backups.Reverse();
         unusableFiles.Reverse();
-        return BackupListReport.Of(
-            backups.Where(backup => backup.ClusterUid.StartsWith(uidPrefix, StringComparison.OrdinalIgnoreCase)), unusableFiles, TimeProvider.System);
+        var backupsOfCluster = backups
+            .Where(backup => backup.ClusterUid.StartsWith(uidPrefix, StringComparison.OrdinalIgnoreCase));
+        return BackupListReport.Of(backupsOfCluster, unusableFiles, TimeProvider.System);
     }
 
     // Opening a named pipe would wait for a writer. Pipes, sockets and devices all have a length of 0.
-    private static bool HasContent(string file) =>
-        new FileInfo(File.ResolveLinkTarget(Path.GetFullPath(file), returnFinalTarget: true)?.FullName ?? file).Length > 0;
+    private static void EnsureHasContent(string file)
+    {
+        var linkTarget = File.ResolveLinkTarget(Path.GetFullPath(file), returnFinalTarget: true);
+        var realPath = linkTarget?.FullName ?? file;
+        if (new FileInfo(realPath).Length == 0)
+        {
+            throw new InvalidDataException($"{file} is empty or not a regular file");
+        }
+    }
 
     private static void ShowNewest(BackupListReport list, bool asJson)
     {
@@ -113,21 +128,29 @@ internal static class BackupListCommand
         }
     }
 
-    // If the backups come from several clusters, the operator must choose a cluster, because their log indexes cannot
-    // be compared. A cluster whose backups have no collections is ignored if another cluster has collections.
     private static BackupSummary? FindNewest(BackupListReport list)
     {
-        var clusters = list.Backups.Select(row => row.Backup).GroupBy(backup => backup.ClusterUid, StringComparer.Ordinal).ToArray();
-        var withCollections = Array.FindAll(clusters, cluster => cluster.Any(backup => backup.Collections > 0));
+        var clusters = list.Backups
+            .Select(row => row.Backup)
+            .GroupBy(backup => backup.ClusterUid, StringComparer.Ordinal)
+            .ToArray();
+        if (clusters.Length == 0)
+        {
+            return null;
+        }
+
+        // Prefer the clusters that have collections, because an empty cluster may have been started by mistake.
+        var withCollections = clusters.Where(cluster => cluster.Any(backup => backup.Collections > 0)).ToArray();
         var candidates = withCollections.Length > 0 ? withCollections : clusters;
+        if (candidates.Length > 1)
+        {
+            // The log indexes of different clusters cannot be compared.
+            var uids = string.Join(", ", candidates.Select(cluster => cluster.Key));
+            throw new UsageException(
+                $"the directory has backups of {candidates.Length} clusters: choose one of {uids} with --cluster");
+        }
 
         // The list has each cluster's newest backup last.
-        return candidates switch
-        {
-            [] => null,
-            [var only] => only.Last(),
-            var several => throw new UsageException(
-                $"the directory has backups of {several.Length} clusters: choose one of {string.Join(", ", several.Select(cluster => cluster.Key))} with --cluster"),
-        };
+        return candidates[0].Last();
     }
 }

@@ -40,10 +40,17 @@ internal sealed record BackupSummary(string File, long Bytes)
     /// Returns when the backup was taken, in Unix milliseconds. A scheduled backup has that time at the start of its
     /// name. For any other file, this is <see cref="ClockUnixMs"/>.
     /// </summary>
-    public long GetTakenUnixMs() => DateTimeOffset.TryParseExact(
-        Path.GetFileName(File).Split('-')[0], "yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time)
-        ? time.ToUnixTimeMilliseconds()
-        : ClockUnixMs;
+    public long GetTakenUnixMs()
+    {
+        var namePrefix = Path.GetFileName(File).Split('-')[0];
+        var hasTimeInName = DateTimeOffset.TryParseExact(
+            namePrefix,
+            "yyyyMMdd'T'HHmmss'Z'",
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.AssumeUniversal,
+            out var timeInName);
+        return hasTimeInName ? timeInName.ToUnixTimeMilliseconds() : ClockUnixMs;
+    }
 
     /// <summary>Returns a copy of this summary, updated with the information in one line of the backup.</summary>
     /// <exception cref="FormatException">The line's kind is unknown in this format version.</exception>
@@ -57,7 +64,10 @@ internal sealed record BackupSummary(string File, long Bytes)
             "shard" => this with { Shards = Shards + 1 },
             "collection" => this with { Collections = Collections + 1 },
             "totals" => WithTotals(content.Value),
-            "settingsRevision" or "peer" or "absent" or "reranker" or "reshape" or "idempotency" or "history" or "restorePart" => this,
+
+            // These kinds are valid, but add nothing to the summary.
+            "settingsRevision" or "peer" or "absent" or "reranker" or "reshape" or "idempotency" or "history"
+                or "restorePart" => this,
             _ => throw new FormatException($"'{content.Name}' is an unknown kind of line for this backup version"),
         };
     }
@@ -70,17 +80,24 @@ internal sealed record BackupSummary(string File, long Bytes)
             Index = totals.GetProperty("appliedIndex").GetInt64(),
             ClockUnixMs = totals.GetProperty("clockUnixMs").GetInt64(),
         };
-        if (summary.ClockUnixMs < DateTimeOffset.MinValue.ToUnixTimeMilliseconds() || summary.ClockUnixMs > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())
+        if (!IsValidTime(summary.ClockUnixMs))
         {
             throw new FormatException($"clockUnixMs {summary.ClockUnixMs} is not a valid time");
         }
 
-        return totals.TryGetProperty("identity", out var identity)
-            ? summary with
-            {
-                ClusterNumber = identity.GetProperty("number").GetUInt64(),
-                ClusterUid = identity.GetProperty("uid").GetString() ?? "",
-            }
-            : summary;
+        if (!totals.TryGetProperty("identity", out var identity))
+        {
+            return summary;
+        }
+
+        return summary with
+        {
+            ClusterNumber = identity.GetProperty("number").GetUInt64(),
+            ClusterUid = identity.GetProperty("uid").GetString() ?? "",
+        };
     }
+
+    private static bool IsValidTime(long unixMs) =>
+        unixMs >= DateTimeOffset.MinValue.ToUnixTimeMilliseconds()
+        && unixMs <= DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 }

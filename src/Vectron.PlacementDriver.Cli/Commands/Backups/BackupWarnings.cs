@@ -35,6 +35,7 @@ internal static class BackupWarnings
         }
     }
 
+    // Each format also lacks everything that the next format lacks.
     private static string? DescribeFormatLimits(int version) => version switch
     {
         1 => $"records of unverified copies, {DescribeFormatLimits(2)}",

@@ -7,7 +7,6 @@ using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Cli.Takeover;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Backups;
 
@@ -18,7 +17,8 @@ internal static class ImportCommand
 {
     private static readonly Argument<string> SourceAddresses = new("from")
     {
-        Description = "Addresses of the old driver's nodes, host:port, separated by commas; all must return the same state",
+        Description =
+            "Addresses of the old driver's nodes, host:port, separated by commas; all must return the same state",
         HelpName = "host:port,...",
     };
 
@@ -41,16 +41,15 @@ internal static class ImportCommand
         var source = session.GetRequired(SourceAddresses);
         var replicationFactor = session.Get(ReplicationFactor) ?? await GetReplicationFactorAsync(session, cancellationToken);
 
-        // Wait before reading the old driver, so that what is imported is as fresh as possible.
+        // A new cluster starts at the first feature level, and upgrades itself. Wait for the upgrade before reading
+        // the old driver, so that what is imported is as fresh as possible.
         var levelNotes = await FeatureLevelWaiter.WaitAsync(
-            async () => (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value,
-            session.Timeout,
-            cancellationToken);
+            () => session.FetchStatusAsync(cancellationToken), session.Timeout, cancellationToken);
         var (cluster, differences) = await ReadOldClusterAsync(session, source, cancellationToken);
         var (obstacles, notes) = TakeoverChecks.Run(cluster, replicationFactor);
         var isDryRun = session.Get(ChangeCommand.DryRun);
         var report = ImportReport.Of(
-            cluster, source, isDryRun, [.. differences, .. obstacles], [.. notes, .. levelNotes]);
+            cluster, source, isDryRun, obstacles: [.. differences, .. obstacles], notes: [.. notes, .. levelNotes]);
         if (!report.Obstacles.IsEmpty)
         {
             return report;
@@ -68,7 +67,8 @@ internal static class ImportCommand
             return report;
         }
 
-        return report with { Done = true, Revision = await SendAsync(session, parts, cancellationToken) };
+        var revision = await SendAsync(session, parts, cancellationToken);
+        return report with { Done = true, Revision = revision };
     }
 
     private static async Task<int> GetReplicationFactorAsync(Session session, CancellationToken cancellationToken)
@@ -77,31 +77,28 @@ internal static class ImportCommand
         return (int)settings.Value.Settings.Single(setting => setting.Name == "replication_factor").Value;
     }
 
-    // Reads every node of the old driver, because they can disagree. The first node is read twice, because a
-    // single read is not a consistent snapshot.
     private static async Task<(OldClusterState Cluster, ImmutableArray<string> Differences)> ReadOldClusterAsync(
         Session session, string source, CancellationToken cancellationToken)
     {
-        var timeout = Durations.Parse(session.ParseResult.GetValue(GlobalOptions.Timeout))!.Value;
         var addresses = source.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         if (addresses.Length == 0)
         {
             throw new UsageException("the argument 'from' is empty: give the addresses of the old driver");
         }
 
-        await EnsureDifferentClusterAsync(session, addresses[0], timeout, cancellationToken);
-        var firstRead = await OldDriverReader.ReadAsync(addresses[0], timeout, cancellationToken);
+        var firstAddress = addresses[0];
+        await EnsureDifferentClusterAsync(session, firstAddress, cancellationToken);
+        var firstRead = await OldDriverReader.ReadAsync(firstAddress, session.Timeout, cancellationToken);
+
+        // Read the other nodes, because they can disagree. Then read the first node again, because a single read is
+        // not a consistent snapshot.
         var differences = ImmutableArray.CreateBuilder<string>();
-        foreach (var address in addresses.Skip(1).Append(addresses[0]))
+        foreach (var address in addresses.Skip(1).Append(firstAddress))
         {
-            var otherRead = await OldDriverReader.ReadAsync(address, timeout, cancellationToken);
+            var otherRead = await OldDriverReader.ReadAsync(address, session.Timeout, cancellationToken);
             if (firstRead.FindDifference(otherRead) is { } difference)
             {
-                differences.Add(address == addresses[0]
-                    ? $"the state of {address} changed between two reads, which suggests that a shard is being moved or a collection is being created: {difference}"
-                    : $"{addresses[0]} and {address} return different states: {difference}. "
-                        + "Specify only the node that the workers use, which every worker's log names last. "
-                        + "If their logs differ, do not take over");
+                differences.Add(DescribeDifference(firstAddress, address, difference));
             }
         }
 
@@ -109,20 +106,37 @@ internal static class ImportCommand
     }
 
     // Refuses an import from the new cluster itself. No other check would catch this mistake.
-    private static async Task EnsureDifferentClusterAsync(Session session, string source, TimeSpan timeout, CancellationToken cancellationToken)
+    private static async Task EnsureDifferentClusterAsync(
+        Session session, string source, CancellationToken cancellationToken)
     {
-        if (await OldDriverReader.GetClusterUidAsync(source, timeout, cancellationToken) is { Length: > 0 } uid)
+        var sourceUid = await OldDriverReader.GetClusterUidAsync(source, session.Timeout, cancellationToken);
+        if (string.IsNullOrEmpty(sourceUid))
         {
-            var callOptions = new PlacementCallOptions { Consistency = Consistency.Local };
-            var targetStatus = await session.Admin.GetClusterStatusAsync(callOptions, cancellationToken);
-            if (targetStatus.Value.ClusterUid == uid)
-            {
-                throw new UsageException($"{source} is a node of the new cluster: give the address of the old driver");
-            }
+            return;
+        }
+
+        var targetStatus = await session.FetchLocalStatusAsync(cancellationToken);
+        if (targetStatus.ClusterUid == sourceUid)
+        {
+            throw new UsageException($"{source} is a node of the new cluster: give the address of the old driver");
         }
     }
 
-    private static async Task<string?> FindRefusalReasonAsync(Session session, ImportClusterRequest firstPart, CancellationToken cancellationToken)
+    private static string DescribeDifference(string firstAddress, string address, string difference)
+    {
+        if (address == firstAddress)
+        {
+            return $"the state of {address} changed between two reads, "
+                + $"which suggests that a shard is being moved or a collection is being created: {difference}";
+        }
+
+        return $"{firstAddress} and {address} return different states: {difference}. "
+            + "Specify only the node that the workers use, which every worker's log names last. "
+            + "If their logs differ, do not take over";
+    }
+
+    private static async Task<string?> FindRefusalReasonAsync(
+        Session session, ImportClusterRequest firstPart, CancellationToken cancellationToken)
     {
         var dryRun = firstPart.Clone();
         dryRun.DryRun = true;

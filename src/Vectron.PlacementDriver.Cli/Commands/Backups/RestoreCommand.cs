@@ -38,9 +38,7 @@ internal static class RestoreCommand
             return new RestoreReport(backup, target.ClusterNumber, target.ClusterUid, Restored: null);
         }
 
-        Confirmation.Require(
-            session,
-            $"Cluster {target.ClusterNumber} will get the {Plural.Of(backup.Workers, "worker")}, {Plural.Of(backup.Collections, "collection")} and {Plural.Of(backup.Shards, "shard")} of {backup.File}, taken at {Display.FormatTime(backup.ClockUnixMs)}, and will be frozen.");
+        Confirmation.Require(session, DescribeRestore(backup, target.ClusterNumber));
         var restored = await SendAsync(session, backup, file, cancellationToken);
         return new RestoreReport(backup, target.ClusterNumber, target.ClusterUid, RestoreReport.RestoredState.Of(restored));
     }
@@ -57,6 +55,15 @@ internal static class RestoreCommand
         compressor.Dispose();
         compressedCopy.Position = 0;
         return (backup, new GZipStream(compressedCopy, CompressionMode.Decompress));
+    }
+
+    private static string DescribeRestore(BackupSummary backup, ulong clusterNumber)
+    {
+        var workers = Plural.Of(backup.Workers, "worker");
+        var collections = Plural.Of(backup.Collections, "collection");
+        var shards = Plural.Of(backup.Shards, "shard");
+        return $"Cluster {clusterNumber} will get the {workers}, {collections} and {shards} of {backup.File}, "
+            + $"taken at {Display.FormatTime(backup.ClockUnixMs)}, and will be frozen.";
     }
 
     private static async Task<FinishRestoreResponse> SendAsync(
