@@ -3,7 +3,6 @@ using System.Globalization;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Proxying;
 using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Shared.Health;
@@ -38,8 +37,40 @@ internal static class HaproxyConfigCommand
             "Prints a configuration of HAProxy, through which workers and gateways should dial the nodes")
         {
             httpPorts, listen, user,
-        }.WithReport((session, cancellationToken) => RunAsync(
-            session, ParsePorts(session.Get(httpPorts)!), session.Get(listen)!, session.Get(user), cancellationToken));
+        }.WithReport((session, cancellationToken) =>
+        {
+            var ports = ParsePorts(session.Get(httpPorts)!);
+            return RunAsync(session, ports, session.Get(listen)!, session.Get(user), cancellationToken);
+        });
+    }
+
+    private static async Task<Report> RunAsync(
+        Session session, int[] httpPorts, string listenAddress, string? user, CancellationToken cancellationToken)
+    {
+        if (user is not null && !IsUserName(user))
+        {
+            throw new UsageException($"--user is '{user}', must be the name of a user, for example haproxy");
+        }
+
+        var bindAddress = ParseListenAddress(listenAddress);
+        var status = await session.FetchLocalStatusAsync(cancellationToken);
+        var targets = GetTargets(status, httpPorts);
+        var checks = await Task.WhenAll(targets.Select(target => ProxyTargetCheck.RunAsync(target, cancellationToken)));
+        var knowsLeader = status.LeaderNodeId != 0;
+        if (!knowsLeader)
+        {
+            CommandOutput.WriteNote(
+                $"warning: node {status.AnsweringNodeId} knows no leader, so its list of members may be out of date");
+        }
+
+        foreach (var warning in checks.SelectMany(check => check.Warnings))
+        {
+            CommandOutput.WriteNote($"warning: {warning}");
+        }
+
+        var usesTls = GlobalOptions.UsesTls(session.ParseResult);
+        var checkedTargets = checks.Select(check => check.Target).ToArray();
+        return new HaproxyConfigReport(HaproxyConfig.Write(checkedTargets, bindAddress, usesTls, user));
     }
 
     /// <summary>Pairs each member with its health port.</summary>
@@ -53,26 +84,15 @@ internal static class HaproxyConfigCommand
             throw new RefusedException($"node {status.AnsweringNodeId} does not know the members yet: ask another node, or retry once the cluster has formed");
         }
 
-        if (httpPorts.Length != 1 && httpPorts.Length != members.Length)
+        var isOnePortForAll = httpPorts.Length == 1;
+        if (!isOnePortForAll && httpPorts.Length != members.Length)
         {
             throw new UsageException($"--http-port has {httpPorts.Length} ports for {Plural.Of(members.Length, "member")}: give one port, or one for each member");
         }
 
-        var targets = members
-            .OrderBy(member => member.NodeId)
-            .Select((member, i) => CreateTarget(member, httpPorts.Length == 1 ? httpPorts[0] : httpPorts[i]))
-            .ToArray();
-        var clash = targets
-            .GroupBy(target => (target.Host.ToUpperInvariant(), target.HttpPort))
-            .FirstOrDefault(group => group.Count() > 1);
-        if (clash?.ToArray() is [var first, var second, ..])
-        {
-            throw new UsageException(
-                $"nodes {first.NodeId} and {second.NodeId} both run on {first.Host}, "
-                + $"so port {first.HttpPort} cannot check both: "
-                + "give --http-port one port for each member, for example 8001,8002,8003");
-        }
-
+        var memberPorts = isOnePortForAll ? Enumerable.Repeat(httpPorts[0], members.Length) : httpPorts;
+        var targets = members.OrderBy(member => member.NodeId).Zip(memberPorts, CreateTarget).ToArray();
+        EnsureDistinctHealthAddresses(targets);
         return targets;
     }
 
@@ -84,32 +104,28 @@ internal static class HaproxyConfigCommand
         return new ProxyTarget(member.NodeId, host, port, httpPort);
     }
 
-    private static async Task<Report> RunAsync(
-        Session session, int[] httpPorts, string listenAddress, string? user, CancellationToken cancellationToken)
+    private static void EnsureDistinctHealthAddresses(ProxyTarget[] targets)
     {
-        if (user is not null && !IsUserName(user))
+        foreach (var sameAddress in targets.GroupBy(target => (target.Host.ToUpperInvariant(), target.HttpPort)))
         {
-            throw new UsageException($"--user is '{user}', must be the name of a user, for example haproxy");
+            if (sameAddress.ToArray() is [var first, var second, ..])
+            {
+                throw new UsageException(
+                    $"nodes {first.NodeId} and {second.NodeId} both run on {first.Host}, "
+                    + $"so port {first.HttpPort} cannot check both: "
+                    + "give --http-port one port for each member, for example 8001,8002,8003");
+            }
         }
+    }
 
-        var isPortOnly = listenAddress.LastIndexOf(':') == 0;
-        var (listenHost, listenPort) = TrySplit(isPortOnly ? $"0.0.0.0{listenAddress}" : listenAddress)
-            ?? throw new UsageException($"--listen is '{listenAddress}', must be host:port, for example 127.0.0.1:6000");
-        var status = (await session.Admin.GetClusterStatusAsync(new PlacementCallOptions { Consistency = Consistency.Local }, cancellationToken)).Value;
-        var results = await Task.WhenAll(GetTargets(status, httpPorts).Select(target => ProxyTargetCheck.RunAsync(target, cancellationToken)));
-        if (status.LeaderNodeId == 0)
-        {
-            CommandOutput.WriteNote($"warning: node {status.AnsweringNodeId} knows no leader, so its list of members may be out of date");
-        }
-
-        foreach (var warning in results.SelectMany(result => result.Warnings))
-        {
-            CommandOutput.WriteNote($"warning: {warning}");
-        }
-
-        var usesTls = GlobalOptions.GetSecurity(session.ParseResult) is not null;
-        var targets = results.Select(result => result.Target).ToArray();
-        return new HaproxyConfigReport(HaproxyConfig.Write(targets, $"{listenHost}:{listenPort}", usesTls, user));
+    private static string ParseListenAddress(string text)
+    {
+        // An address such as ":6000" means all interfaces.
+        var isPortOnly = text.LastIndexOf(':') == 0;
+        var address = isPortOnly ? $"0.0.0.0{text}" : text;
+        var (host, port) = TrySplit(address)
+            ?? throw new UsageException($"--listen is '{text}', must be host:port, for example 127.0.0.1:6000");
+        return $"{host}:{port}";
     }
 
     private static bool IsUserName(string text) => text.Any(char.IsAsciiLetter)
@@ -136,7 +152,8 @@ internal static class HaproxyConfigCommand
     {
         var (writtenHost, port) = AddressParser.Split(address);
         var host = writtenHost.Trim('[', ']');
-        return port > 0 && IsSafeHost(host) ? (host, port) : null;
+        var hasPort = port > 0;
+        return hasPort && IsSafeHost(host) ? (host, port) : null;
     }
 
     // The host becomes part of a configuration file, so it may have no character that means something there.

@@ -14,7 +14,11 @@ internal static class HistoryCommand
         var worker = WorkerReference.CreateOption<string>("--worker", "Only entries about this worker");
         var shard = new Option<ulong>("--shard") { Description = "Only entries about this shard" };
         var collection = new Option<string>("--collection") { Description = "Only entries about this collection" };
-        var subject = new Option<string>("--subject") { Description = "Only entries with this subject: worker, collection, move, scheduling or cluster", CustomParser = Choices.ToLowerCase };
+        var subject = new Option<string>("--subject")
+        {
+            Description = "Only entries with this subject: worker, collection, move, scheduling or cluster",
+            CustomParser = Choices.ToLowerCase,
+        };
         var after = new Option<long>("--after") { Description = "Only entries after this revision" };
         var limit = new Option<int?>("--limit")
         {
@@ -23,20 +27,19 @@ internal static class HistoryCommand
         return new Command("history", "Shows what happened to workers, collections and shards, and why")
         {
             worker, shard, collection, subject, after, limit,
-        }.WithReport(async (session, cancellationToken) => HistoryReport.Of((await session.Admin.GetHistoryAsync(
-            new GetHistoryRequest
+        }.WithReport(async (session, cancellationToken) =>
+        {
+            var request = new GetHistoryRequest
             {
                 WorkerId = session.Get(worker) ?? "",
                 ShardId = session.Get(shard),
                 Collection = session.Get(collection) ?? "",
                 Subject = session.Get(subject) ?? "",
                 AfterRevision = session.Get(after),
-                // Reject an explicit 0, because the driver would treat it as "use the default".
-                Limit = session.Get(limit) is 0
-                    ? throw new UsageException("--limit is 0, must be at least 1")
-                    : session.Get(limit) ?? 0,
-            },
-            null,
-            cancellationToken)).Value));
+                Limit = session.GetCountOrZero(limit),
+            };
+            var response = await session.Admin.GetHistoryAsync(request, null, cancellationToken);
+            return HistoryReport.Of(response.Value);
+        });
     }
 }

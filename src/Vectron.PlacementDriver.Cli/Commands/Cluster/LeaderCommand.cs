@@ -8,19 +8,28 @@ namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 /// <summary><c>leader</c> and <c>leader transfer [NODE]</c>: shows the leader or transfers leadership.</summary>
 internal static class LeaderCommand
 {
+    // As the target of a transfer, this id lets the driver choose. It is the value of an omitted argument.
+    private const ulong AnyNode = 0;
+
     /// <summary>Builds the command and its subcommands.</summary>
-    public static Command Build() => new Command("leader", "Shows the address of the leader") { BuildTransfer() }.WithReport(
-        async (session, cancellationToken) => new MessageReport((await session.Client.GetLeaderAsync(
-            new GetLeaderRequest(), null, cancellationToken)).Value.LeaderAddress));
+    public static Command Build()
+    {
+        var command = new Command("leader", "Shows the address of the leader") { BuildTransfer() };
+        return command.WithReport(async (session, cancellationToken) =>
+        {
+            var response = await session.Client.GetLeaderAsync(new GetLeaderRequest(), null, cancellationToken);
+            return new MessageReport(response.Value.LeaderAddress);
+        });
+    }
 
     /// <summary>Transfers leadership to another node.</summary>
-    internal static async Task<ChangeCommand.Result> TransferAsync(Session session, DryRunRequest change, CancellationToken cancellationToken)
+    internal static async Task<ChangeCommand.Result> TransferAsync(
+        Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
         var response = await session.Admin.TransferLeadershipAsync(change.TransferLeadership, null, cancellationToken);
-        var (targetId, leaderId) = (change.TransferLeadership.NodeId, response.Value.LeaderNodeId);
-
-        // The target is 0 if the operator named no node. Any leader is then a success.
-        if (targetId == 0 || leaderId == targetId)
+        var targetId = change.TransferLeadership.NodeId;
+        var leaderId = response.Value.LeaderNodeId;
+        if (targetId == AnyNode || leaderId == targetId)
         {
             return new ChangeCommand.Result($"node {leaderId} leads");
         }
@@ -31,32 +40,43 @@ internal static class LeaderCommand
 
     private static Command BuildTransfer()
     {
-        var node = new Argument<ulong>("node") { Description = "The node that should lead (default: any other node)", Arity = ArgumentArity.ZeroOrOne };
+        var node = new Argument<ulong>("node")
+        {
+            Description = "The node that should lead (default: any other node)",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
+        var command = new Command(
+            "transfer", "Transfers leadership to another node, for example before maintenance of the current leader")
+        {
+            node,
+        };
         return new ChangeCommand
         {
             BuildRequests = async (session, cancellationToken) =>
             {
-                if (session.ParseResult.GetResult(node) is { Tokens.Count: > 0 })
+                var nodeId = session.Get(node);
+                var isNodeGiven = session.ParseResult.GetResult(node) is { Tokens.Count: > 0 };
+                if (isNodeGiven)
                 {
-                    await CheckTargetAsync(session, session.Get(node), cancellationToken);
+                    await CheckTargetAsync(session, nodeId, cancellationToken);
                 }
 
-                return [new DryRunRequest { TransferLeadership = new TransferLeadershipRequest { NodeId = session.Get(node) } }];
+                return [new DryRunRequest { TransferLeadership = new() { NodeId = nodeId } }];
             },
             Execute = TransferAsync,
-        }.AttachTo(new Command("transfer", "Transfers leadership to another node, for example before maintenance of the current leader") { node });
+        }.AttachTo(command);
     }
 
-    // The driver takes 0 as "any node", and a leader older than 1.0.0 ignores the target. Both would choose a node
-    // that the operator did not ask for.
+    // Throws if the driver would choose a node that the operator did not ask for.
     private static async Task CheckTargetAsync(Session session, ulong nodeId, CancellationToken cancellationToken)
     {
-        if (nodeId == 0)
+        if (nodeId == AnyNode)
         {
             throw new UsageException("node is 0, must be at least 1");
         }
 
-        var status = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value;
+        // A leader older than 1.0.0 ignores the target.
+        var status = await session.FetchStatusAsync(cancellationToken);
         var leader = status.Nodes.FirstOrDefault(node => node.NodeId == status.LeaderNodeId);
         if (leader is not null && leader.Version.StartsWith("0.", StringComparison.Ordinal))
         {

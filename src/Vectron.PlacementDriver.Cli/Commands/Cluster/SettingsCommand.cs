@@ -23,9 +23,14 @@ internal static class SettingsCommand
 
     private static Command BuildGet()
     {
-        var name = new Argument<string?>("name") { Description = "Show only this setting", Arity = ArgumentArity.ZeroOrOne };
+        var name = new Argument<string?>("name")
+        {
+            Description = "Show only this setting",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         name.CompletionSources.Add(CompleteNames);
-        return new Command("get", "Shows the settings and their allowed ranges") { name }.WithReport(async (session, cancellationToken) =>
+        var command = new Command("get", "Shows the settings and their allowed ranges") { name };
+        return command.WithReport(async (session, cancellationToken) =>
         {
             var response = await session.Admin.GetSettingsAsync(null, cancellationToken);
             return SettingsReport.Of(response.Value, session.Get(name)?.ToLowerInvariant());
@@ -40,14 +45,19 @@ internal static class SettingsCommand
             Arity = ArgumentArity.OneOrMore,
         };
         values.CompletionSources.Add(context => CompleteNames(context).Select(name => name + "="));
-        return new Command("set", "Changes settings atomically") { values, ChangeCommand.DryRun, Confirmation.Yes }.WithReport(
-            async (session, cancellationToken) => await SetAsync(
-                session, session.GetRequired(values), session.Get(ChangeCommand.DryRun), cancellationToken));
+        return new Command("set", "Changes settings atomically") { values, ChangeCommand.DryRun, Confirmation.Yes }
+            .WithReport((session, token) => SetAsync(session, session.GetRequired(values), token));
     }
 
-    private static Command BuildHistory() => new Command("history", "Shows who changed which setting and when").WithReport(
-        async (session, cancellationToken) => SettingsHistoryReport.Of(
-            (await session.Admin.GetSettingsHistoryAsync(null, cancellationToken)).Value));
+    private static Command BuildHistory()
+    {
+        var command = new Command("history", "Shows who changed which setting and when");
+        return command.WithReport(async (session, cancellationToken) =>
+        {
+            var response = await session.Admin.GetSettingsHistoryAsync(null, cancellationToken);
+            return SettingsHistoryReport.Of(response.Value);
+        });
+    }
 
     // This method runs both for shell completion and for the help output. Only shell completion should call the driver,
     // and only shell completion passes a TextCompletionContext.
@@ -70,15 +80,19 @@ internal static class SettingsCommand
 
     private static async Task<IEnumerable<string>> FetchNamesAsync(ParseResult parsed)
     {
-        var client = Session.CreateClient(parsed, GlobalOptions.GetAddresses(parsed));
-        await using var scope = client;
-        var callOptions = new PlacementCallOptions { Consistency = Consistency.Local, Timeout = TimeSpan.FromSeconds(1) };
-        return (await client.Admin.GetSettingsAsync(callOptions)).Value.Settings.Select(setting => setting.Name);
+        await using var client = Session.CreateClient(parsed, GlobalOptions.GetAddresses(parsed));
+        var callOptions = new PlacementCallOptions
+        {
+            Consistency = Consistency.Local,
+            Timeout = TimeSpan.FromSeconds(1),
+        };
+        var response = await client.Admin.GetSettingsAsync(callOptions);
+        return response.Value.Settings.Select(setting => setting.Name);
     }
 
-    private static async Task<Report> SetAsync(
-        Session session, string[] values, bool dryRun, CancellationToken cancellationToken)
+    private static async Task<Report> SetAsync(Session session, string[] values, CancellationToken cancellationToken)
     {
+        var dryRun = session.Get(ChangeCommand.DryRun);
         var request = new UpdateSettingsRequest { By = Session.OperatorName, DryRun = dryRun };
         foreach (var text in values)
         {
@@ -98,24 +112,32 @@ internal static class SettingsCommand
         return SettingsChangeReport.Of(response.Value, dryRun);
     }
 
-    // Time settings are in milliseconds, but also accept a value with a unit.
     private static (string Name, long Value) ParseAssignment(string text)
     {
         var separatorIndex = text.IndexOf('=', StringComparison.Ordinal);
+        var hasName = separatorIndex > 0;
+        if (!hasName)
+        {
+            throw CreateAssignmentError(text);
+        }
 
-        // A text without a name or without "=" gets an empty value, which leads to the error below.
-        var (name, value) = separatorIndex < 1 ? ("", "") : (text[..separatorIndex].ToLowerInvariant(), text[(separatorIndex + 1)..]);
+        var name = text[..separatorIndex].ToLowerInvariant();
+        var value = text[(separatorIndex + 1)..];
         if (long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number))
         {
             return (name, number);
         }
 
-        if (Durations.Parse(value) is { } duration && name.EndsWith("_ms", StringComparison.Ordinal))
+        // Time settings are in milliseconds, but also accept a value with a unit.
+        var isTimeSetting = name.EndsWith("_ms", StringComparison.Ordinal);
+        if (Durations.Parse(value) is { } duration && isTimeSetting)
         {
             return (name, (long)duration.TotalMilliseconds);
         }
 
-        throw new UsageException(
-            $"'{text}' must be name=value with a whole number, or with a duration like 45s if the name ends in _ms");
+        throw CreateAssignmentError(text);
     }
+
+    private static UsageException CreateAssignmentError(string text) =>
+        new($"'{text}' must be name=value with a whole number, or with a duration like 45s if the name ends in _ms");
 }

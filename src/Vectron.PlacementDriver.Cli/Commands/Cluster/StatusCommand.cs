@@ -20,50 +20,79 @@ internal static class StatusCommand
     private static readonly TimeSpan TimeoutPerNode = TimeSpan.FromSeconds(2);
 
     /// <summary>Builds the command.</summary>
-    public static Command Build() => new Command("status", "Shows the cluster at a glance, and its problems").WithReport(BuildReportAsync);
+    public static Command Build() =>
+        new Command("status", "Shows the cluster at a glance, and its problems").WithReport(BuildReportAsync);
 
     private static async Task<Report> BuildReportAsync(Session session, CancellationToken cancellationToken)
     {
-        // If the linearizable read fails, the command shows a node's local status. The local read starts during the
-        // last part of the timeout, so that both reads end within the timeout.
         var timeout = session.GetTimeoutOrDefault(DefaultTimeout);
+        var callOptions = new PlacementCallOptions
+        {
+            Consistency = Consistency.Linearizable,
+            Timeout = timeout,
+            AttemptTimeout = TimeoutPerNode,
+        };
+        var linearizableRead = session.Admin.GetClusterStatusAsync(callOptions, cancellationToken);
+
+        // If the linearizable read fails, the command shows a node's local status. Start the local read early enough
+        // that both reads end within the timeout.
         var localTimeout = timeout < TimeoutPerNode ? timeout : TimeoutPerNode;
-        var read = session.Admin.GetClusterStatusAsync(
-            new PlacementCallOptions { Consistency = Consistency.Linearizable, Timeout = timeout, AttemptTimeout = TimeoutPerNode }, cancellationToken);
-        await Task.WhenAny(read, Task.Delay(timeout - localTimeout, cancellationToken));
-        var localRead = read.IsCompletedSuccessfully ? null : TryReadLocalStatusAsync(session, localTimeout, cancellationToken);
+        var headStart = timeout - localTimeout;
+        await Task.WhenAny(linearizableRead, Task.Delay(headStart, cancellationToken));
+        Task<GetClusterStatusResponse?>? localRead = null;
+        if (!linearizableRead.IsCompletedSuccessfully)
+        {
+            localRead = TryReadNewestLocalStatusAsync(session, localTimeout, cancellationToken);
+        }
+
         try
         {
-            return StatusReport.Of(await ReportedHealth.CompleteAsync(session, (await read).Value, isThorough: false, cancellationToken));
+            var status = (await linearizableRead).Value;
+            var fullStatus = await ReportedHealth.CompleteAsync(session, status, isThorough: false, cancellationToken);
+            return StatusReport.Of(fullStatus);
         }
-        catch (PlacementDriverException failure) when (failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
+        catch (PlacementDriverException failure)
+            when (failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
         {
-            localRead ??= TryReadLocalStatusAsync(session, localTimeout, cancellationToken);
-            if (await localRead is { } localStatus)
+            // No local read has started yet if the linearizable read was quick, and CompleteAsync then failed.
+            localRead ??= TryReadNewestLocalStatusAsync(session, localTimeout, cancellationToken);
+            var localStatus = await localRead;
+            if (localStatus is null)
             {
-                return StatusReport.Of(ReportedHealth.CompleteLocal(localStatus, failure.Detail));
+                throw;
             }
 
-            throw;
+            return StatusReport.Of(ReportedHealth.CompleteLocal(localStatus, failure.Detail));
         }
     }
 
-    // Asks all nodes at once, because any of them may hang. Returns the newest state.
-    private static async Task<GetClusterStatusResponse?> TryReadLocalStatusAsync(Session session, TimeSpan timeout, CancellationToken cancellationToken)
+    // Asks all nodes at once, because any of them may hang. Returns null if no node answers.
+    private static async Task<GetClusterStatusResponse?> TryReadNewestLocalStatusAsync(
+        Session session, TimeSpan timeout, CancellationToken cancellationToken)
     {
-        var answers = await Task.WhenAll(GlobalOptions.GetAddresses(session.ParseResult).Select(async address =>
+        var addresses = GlobalOptions.GetAddresses(session.ParseResult);
+        var reads = addresses.Select(address => TryAskNodeAsync(session, address, timeout, cancellationToken));
+        var answers = await Task.WhenAll(reads);
+        return answers.Where(answer => answer is not null).MaxBy(answer => answer!.AppliedIndex);
+    }
+
+    private static async Task<GetClusterStatusResponse?> TryAskNodeAsync(
+        Session session, string address, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        await using var client = session.CreateNodeClient(address);
+        try
         {
-            await using var client = session.CreateNodeClient(address);
-            try
+            var options = new PlacementCallOptions
             {
-                var options = new PlacementCallOptions { Consistency = Consistency.Local, Timeout = timeout, AttemptTimeout = timeout };
-                return (await client.Admin.GetClusterStatusAsync(options, cancellationToken)).Value;
-            }
-            catch (PlacementDriverException)
-            {
-                return null;
-            }
-        }));
-        return answers.OfType<GetClusterStatusResponse>().MaxBy(answer => answer.AppliedIndex);
+                Consistency = Consistency.Local,
+                Timeout = timeout,
+                AttemptTimeout = timeout,
+            };
+            return (await client.Admin.GetClusterStatusAsync(options, cancellationToken)).Value;
+        }
+        catch (PlacementDriverException)
+        {
+            return null;
+        }
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Diagnosis;
+using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Client.Watching;
@@ -17,112 +18,168 @@ internal static class VerifyCommand
 
     /// <summary>Builds the command. The exit code is 7 if a check fails.</summary>
     public static Command Build() => new Command(
-        "verify", "Checks that every key belongs to one shard, that every shard has valid replicas, and that all nodes serve the same state").WithReport(
-        async (session, cancellationToken) =>
-        {
-            var status = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value;
-            var (pictures, skipped) = await FetchAllAsync(session, status, cancellationToken);
-            if (pictures.Count == 0)
-            {
-                throw new InvalidDataException("no node can be reached at the address that it advertises to clients: " + string.Join("; ", skipped.Select(finding => finding.What)));
-            }
+        "verify",
+        "Checks that every key belongs to one shard, that every shard has valid replicas, "
+        + "and that all nodes serve the same state").WithReport(BuildReportAsync);
 
-            var newest = pictures.MaxBy(item => item.Picture.Revision).Picture;
-            var (referenceNode, referencePicture) = pictures[0];
-            var findings = skipped
-                .Concat(pictures.Skip(1).SelectMany(item => InvariantChecks.Compare(DescribeNode(item.Node), item.Picture, DescribeNode(referenceNode), referencePicture)))
-                .Concat(InvariantChecks.Run(newest));
-            return new VerifyReport(
-                newest.Revision,
-                [.. pictures.Select(item => item.Node.NodeId)],
-                HaveSameRevision(pictures),
-                newest.Collections.Count,
-                newest.Shards.Count,
-                newest.Workers.Count,
-                [.. findings.OrderByDescending(finding => finding.Severity)])
-            {
-                SkippedNodes = [.. status.Nodes.Where(node => node.Member && pictures.All(item => item.Node.NodeId != node.NodeId)).Select(node => node.NodeId)],
-            };
-        });
-
-    private static async Task<(List<(NodeStatus Node, ClusterPicture Picture)> Pictures, List<DoctorFinding> Skipped)> FetchAllAsync(
-        Session session, GetClusterStatusResponse status, CancellationToken cancellationToken)
+    private static async Task<Report> BuildReportAsync(Session session, CancellationToken cancellationToken)
     {
-        var clients = status.Nodes
-            .Where(node => node.Member && node.GrpcAddress.Length > 0)
-            .Select(node => (Node: node, Client: session.CreateNodeClient(node.GrpcAddress)))
+        var status = await session.FetchStatusAsync(cancellationToken);
+        var members = status.Nodes.Where(node => node.Member).ToArray();
+        var (states, fetchFailures) = await FetchAllAsync(session, members, cancellationToken);
+        DoctorFinding[] skipReasons = [.. fetchFailures, .. CheckMembersWithoutAddress(members)];
+        if (states.Count == 0)
+        {
+            var reasons = string.Join("; ", skipReasons.Select(finding => finding.What));
+            throw new InvalidDataException(
+                $"no node can be reached at the address that it advertises to clients: {reasons}");
+        }
+
+        var newest = states.Select(state => state.Picture).MaxBy(picture => picture.Revision)!;
+        DoctorFinding[] findings = [.. skipReasons, .. CompareWithFirstNode(states), .. InvariantChecks.Run(newest)];
+        var comparedIds = states.Select(state => state.Node.NodeId).ToArray();
+        var skippedIds = members.Select(member => member.NodeId).Where(id => !comparedIds.Contains(id));
+        return new VerifyReport(
+            newest.Revision,
+            Nodes: [.. comparedIds],
+            EqualRevision: HaveSameRevision(states),
+            newest.Collections.Count,
+            newest.Shards.Count,
+            newest.Workers.Count,
+            [.. findings.OrderByDescending(finding => finding.Severity)])
+        {
+            SkippedNodes = [.. skippedIds],
+        };
+    }
+
+    private static async Task<FetchedStates> FetchAllAsync(
+        Session session, NodeStatus[] members, CancellationToken cancellationToken)
+    {
+        var connections = members
+            .Where(HasGrpcAddress)
+            .Select(node => new Connection(node, session.CreateNodeClient(node.GrpcAddress)))
             .ToArray();
         try
         {
-            var failed = new Dictionary<ulong, DoctorFinding>();
-            for (var attempt = 1; ; attempt++)
-            {
-                var results = await Task.WhenAll(clients
-                    .Where(item => !failed.ContainsKey(item.Node.NodeId))
-                    .Select(item => FetchAsync(item.Node, item.Client, cancellationToken)));
-                foreach (var (node, _, problem) in results.Where(item => item.Problem is not null))
-                {
-                    failed.Add(node.NodeId, problem!);
-                }
-
-                var pictures = results.Where(item => item.Picture is not null).Select(item => (item.Node, item.Picture!)).ToList();
-                if (attempt == MaxAttempts || HaveSameRevision(pictures))
-                {
-                    return (pictures, [.. failed.Values, .. FindNodesWithoutAddress(status)]);
-                }
-            }
+            return await FetchUntilSameRevisionAsync(connections, cancellationToken);
         }
         finally
         {
-            foreach (var (_, client) in clients)
+            foreach (var connection in connections)
             {
-                await client.DisposeAsync();
+                await connection.Client.DisposeAsync();
             }
         }
     }
 
-    private static async Task<(NodeStatus Node, ClusterPicture? Picture, DoctorFinding? Problem)> FetchAsync(
-        NodeStatus node, PlacementDriverClient client, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return (node, await client.GetPictureAsync(new WatchRequest(), null, cancellationToken), null);
-        }
-        catch (PlacementDriverException failure)
-        {
-            var reason = failure.Detail.Length > 0 ? failure.Detail.Replace($"{node.GrpcAddress}: ", "", StringComparison.Ordinal) : "it did not answer in time";
+    // A node that has never served requests has no gRPC address in the state, so it cannot be compared.
+    private static bool HasGrpcAddress(NodeStatus node) => node.GrpcAddress.Length > 0;
 
-            // A node that is down has a Problem. That is only a warning, because the node cannot serve wrong data. A
-            // running node gets an error, because it may be serving a wrong state.
-            return (node, null, new DoctorFinding(
-                node.Problem.Length == 0 ? DoctorSeverity.Error : DoctorSeverity.Warning,
-                "node-silent",
-                $"{DescribeNode(node)} was not compared: {reason}",
-                GetAdviceForSilentNode(node)));
+    private static async Task<FetchedStates> FetchUntilSameRevisionAsync(
+        Connection[] connections, CancellationToken cancellationToken)
+    {
+        var failuresByNodeId = new Dictionary<ulong, DoctorFinding>();
+        for (var attempt = 1; ; attempt++)
+        {
+            // A node that has failed once is not asked again.
+            var fetches = connections
+                .Where(connection => !failuresByNodeId.ContainsKey(connection.Node.NodeId))
+                .Select(connection => FetchOneAsync(connection, cancellationToken));
+            var states = new List<NodeState>();
+            foreach (var (node, picture, failure) in await Task.WhenAll(fetches))
+            {
+                if (failure is null)
+                {
+                    states.Add(new NodeState(node, picture!));
+                }
+                else
+                {
+                    failuresByNodeId.Add(node.NodeId, failure);
+                }
+            }
+
+            if (attempt == MaxAttempts || HaveSameRevision(states))
+            {
+                return new FetchedStates(states, [.. failuresByNodeId.Values]);
+            }
         }
     }
 
-    private static string GetAdviceForSilentNode(NodeStatus node) => node switch
+    // Returns either a picture or a failure.
+    private static async Task<(NodeStatus Node, ClusterPicture? Picture, DoctorFinding? Failure)> FetchOneAsync(
+        Connection connection, CancellationToken cancellationToken)
     {
-        { Problem.Length: > 0 } => "start it, then run 'vectron-pd verify' again",
-        { WaitingFor.Length: > 0 } => "see its log, and run 'vectron-pd doctor'",
-        _ => "run 'vectron-pd verify' from a host that can reach the nodes' advertised addresses, "
-            + "for example from a container; see also 'vectron-pd doctor'",
-    };
+        var (node, client) = connection;
+        try
+        {
+            var picture = await client.GetPictureAsync(new WatchRequest(), null, cancellationToken);
+            return (node, picture, Failure: null);
+        }
+        catch (PlacementDriverException failure)
+        {
+            var detailWithoutAddress = failure.Detail.Replace($"{node.GrpcAddress}: ", "", StringComparison.Ordinal);
+            var reason = failure.Detail.Length > 0 ? detailWithoutAddress : "it did not answer in time";
+            var problem = $"{DescribeNode(node)} was not compared: {reason}";
+            return (node, Picture: null, CreateSilentNodeFinding(node, problem, GetAdviceForSilentNode(node)));
+        }
+    }
 
-    // A node that has never served requests has no gRPC address in the state. It cannot be compared. It is reported if
-    // it did not answer the driver (Problem), or says that it does not serve (WaitingFor).
-    private static IEnumerable<DoctorFinding> FindNodesWithoutAddress(GetClusterStatusResponse status) => status.Nodes
-        .Where(node => node.Member && node.GrpcAddress.Length == 0)
-        .Where(node => node.Problem.Length > 0 || node.WaitingFor.Length > 0)
-        .Select(node => new DoctorFinding(
-            node.Problem.Length == 0 ? DoctorSeverity.Error : DoctorSeverity.Warning,
-            "node-silent",
-            $"node {node.NodeId} at {node.RaftAddress} was not compared: {(node.Problem.Length > 0 ? node.Problem : node.WaitingFor)}",
-            "see its log, and run 'vectron-pd doctor'"));
+    private static DoctorFinding CreateSilentNodeFinding(NodeStatus node, string problem, string advice)
+    {
+        // A node that is down cannot serve a wrong state, but a running node can.
+        var severity = IsDown(node) ? DoctorSeverity.Warning : DoctorSeverity.Error;
+        return new DoctorFinding(severity, "node-silent", problem, advice);
+    }
 
-    private static bool HaveSameRevision(List<(NodeStatus Node, ClusterPicture Picture)> pictures) =>
-        pictures.Select(item => item.Picture.Revision).Distinct().Count() <= 1;
+    private static string GetAdviceForSilentNode(NodeStatus node)
+    {
+        if (IsDown(node))
+        {
+            return "start it, then run 'vectron-pd verify' again";
+        }
+
+        if (IsWaitingToServe(node))
+        {
+            return "see its log, and run 'vectron-pd doctor'";
+        }
+
+        return "run 'vectron-pd verify' from a host that can reach the nodes' advertised addresses, "
+            + "for example from a container; see also 'vectron-pd doctor'";
+    }
+
+    // Problem says why a node did not answer when the driver collected the status.
+    private static bool IsDown(NodeStatus node) => node.Problem.Length > 0;
+
+    private static bool IsWaitingToServe(NodeStatus node) => node.WaitingFor.Length > 0;
+
+    private static IEnumerable<DoctorFinding> CheckMembersWithoutAddress(NodeStatus[] members)
+    {
+        foreach (var node in members.Where(member => !HasGrpcAddress(member)))
+        {
+            if (IsDown(node) || IsWaitingToServe(node))
+            {
+                var reason = IsDown(node) ? node.Problem : node.WaitingFor;
+                var problem = $"node {node.NodeId} at {node.RaftAddress} was not compared: {reason}";
+                yield return CreateSilentNodeFinding(node, problem, "see its log, and run 'vectron-pd doctor'");
+            }
+        }
+    }
+
+    private static IEnumerable<DoctorFinding> CompareWithFirstNode(List<NodeState> states)
+    {
+        var first = states[0];
+        return states.Skip(1).SelectMany(other =>
+            InvariantChecks.Compare(DescribeNode(other.Node), other.Picture, DescribeNode(first.Node), first.Picture));
+    }
+
+    private static bool HaveSameRevision(List<NodeState> states) =>
+        states.Select(state => state.Picture.Revision).Distinct().Count() <= 1;
 
     private static string DescribeNode(NodeStatus node) => $"node {node.NodeId} at {node.GrpcAddress}";
+
+    private sealed record Connection(NodeStatus Node, PlacementDriverClient Client);
+
+    private sealed record NodeState(NodeStatus Node, ClusterPicture Picture);
+
+    private sealed record FetchedStates(List<NodeState> States, DoctorFinding[] Failures);
 }

@@ -16,10 +16,22 @@ internal static class WatchCommand
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(200);
     private static readonly JsonFormatter Formatter = new(JsonFormatter.Settings.Default.WithFormatDefaultValues(false));
 
-    private static readonly Option<string> Collection = new("--collection") { Description = "Only this collection and its shards" };
+    private static readonly Option<string> Collection = new("--collection")
+    {
+        Description = "Only this collection and its shards",
+    };
+
     private static readonly Option<ulong> Worker = WorkerReference.CreateOption<ulong>("--worker", "Only this worker and its shards");
-    private static readonly Option<string> Duration = new("--for") { Description = "Stop after this time, for example 30s" };
-    private static readonly Option<bool> Progress = new("--progress") { Description = "Also show the periodic 'up to date' messages" };
+
+    private static readonly Option<string> Duration = new("--for")
+    {
+        Description = "Stop after this time, for example 30s",
+    };
+
+    private static readonly Option<bool> Progress = new("--progress")
+    {
+        Description = "Also show the periodic 'up to date' messages",
+    };
 
     /// <summary>Builds the command.</summary>
     public static Command Build()
@@ -33,31 +45,27 @@ internal static class WatchCommand
 
     private static async Task<ExitCode> WatchAsync(Session session, CancellationToken cancellationToken)
     {
-        using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using var stopSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         if (Durations.Parse(session.Get(Duration)) is { } duration)
         {
-            timeoutSource.CancelAfter(duration);
+            stopSource.CancelAfter(duration);
         }
 
         var connection = new WatchConnection(session.Timeout, TimeProvider.System, CommandOutput.WriteError);
-        await using var timer = TimeProvider.System.CreateTimer(_ => CancelIfPointless(connection, timeoutSource), state: null, CheckInterval, CheckInterval);
-        var request = new WatchRequest { Collection = session.Get(Collection) ?? "", WorkerId = session.Get(Worker) };
-        var previousPicture = default(ClusterPicture);
+        await using var timer = TimeProvider.System.CreateTimer(
+            _ => StopIfDisconnected(connection, stopSource), state: null, CheckInterval, CheckInterval);
         try
         {
-            await foreach (var update in session.Client.WatchPicturesAsync(request, connection.RecordFailure, timeoutSource.Token))
-            {
-                connection.RecordUpdate();
-                Show(update, previousPicture, session);
-                previousPicture = update.Picture;
-            }
+            await ShowUpdatesAsync(session, connection, stopSource.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             // The duration set with --for has elapsed, or the timer has ended the watch.
         }
 
-        if (connection.Problem is not { } problem || OutputPipe.IsBroken())
+        // A broken pipe is a normal end: the program that read the output, such as head, has exited.
+        var problem = connection.Problem;
+        if (problem is null || OutputPipe.IsBroken())
         {
             return ExitCode.Done;
         }
@@ -66,11 +74,25 @@ internal static class WatchCommand
         return ExitCode.Unreachable;
     }
 
-    private static void CancelIfPointless(WatchConnection connection, CancellationTokenSource watch)
+    private static void StopIfDisconnected(WatchConnection connection, CancellationTokenSource stopSource)
     {
         if (OutputPipe.IsBroken() || connection.ShouldGiveUp())
         {
-            watch.Cancel();
+            stopSource.Cancel();
+        }
+    }
+
+    private static async Task ShowUpdatesAsync(
+        Session session, WatchConnection connection, CancellationToken cancellationToken)
+    {
+        var request = new WatchRequest { Collection = session.Get(Collection) ?? "", WorkerId = session.Get(Worker) };
+        var updates = session.Client.WatchPicturesAsync(request, connection.RecordFailure, cancellationToken);
+        ClusterPicture? previousPicture = null;
+        await foreach (var update in updates)
+        {
+            connection.RecordUpdate();
+            Show(update, previousPicture, session);
+            previousPicture = update.Picture;
         }
     }
 
@@ -84,7 +106,9 @@ internal static class WatchCommand
         if (session.IsJsonOutput)
         {
             var state = update.Step == WatchStep.Progress ? "null" : Formatter.Format(update.Changes);
-            Console.Out.WriteLine($$"""{"step":"{{JsonNamingPolicy.CamelCase.ConvertName(update.Step.ToString())}}","revision":{{update.Picture.Revision}},"state":{{state}}}""");
+            var step = JsonNamingPolicy.CamelCase.ConvertName(update.Step.ToString());
+            var revision = update.Picture.Revision;
+            Console.Out.WriteLine($$"""{"step":"{{step}}","revision":{{revision}},"state":{{state}}}""");
             return;
         }
 

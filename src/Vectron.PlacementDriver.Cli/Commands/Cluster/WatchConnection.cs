@@ -8,13 +8,21 @@ namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 /// <param name="writeNote">Tells the operator that the connection is lost or back.</param>
 internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Action<string> writeNote)
 {
+    // Guards all fields, because the watch records messages and failures while a timer calls ShouldGiveUp.
     private readonly Lock sync = new();
+
+    // When the last message arrived. Before the first message, when the watch began.
     private long lastUpdateTimestamp = time.GetTimestamp();
 
-    // Null while the watch is connected. Before the first message, the watch counts as failed with an empty reason.
-    private string? failure = "";
-    private bool hasStarted;
+    // True from a message until the next failure.
+    private bool isConnected;
+    private bool hasEverConnected;
+    private string lastFailureDetail = "";
+
+    // Set by ShouldGiveUp if the first message does not arrive in time.
     private bool hasGivenUp;
+
+    // Set when the operator is told about an outage, and cleared by the next message.
     private bool isLossReported;
 
     /// <summary>Why changes may be missing from the output; null while the watch is connected.</summary>
@@ -24,12 +32,12 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
         {
             lock (sync)
             {
-                if (failure is null)
+                if (isConnected)
                 {
                     return null;
                 }
 
-                var cause = failure.Length > 0 ? $": {failure}" : "";
+                var cause = lastFailureDetail.Length > 0 ? $": {lastFailureDetail}" : "";
                 return $"no node has answered for {time.GetElapsedTime(lastUpdateTimestamp).TotalSeconds:0} s{cause}";
             }
         }
@@ -40,7 +48,7 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
     {
         lock (sync)
         {
-            // The watch is already being cancelled, so a late first message must not make that look like a success.
+            // The watch is already being cancelled. A late first message must not hide the failure.
             if (hasGivenUp)
             {
                 return;
@@ -52,8 +60,8 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
             }
 
             lastUpdateTimestamp = time.GetTimestamp();
-            failure = null;
-            hasStarted = true;
+            isConnected = true;
+            hasEverConnected = true;
             isLossReported = false;
         }
     }
@@ -63,7 +71,8 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
     {
         lock (sync)
         {
-            failure = reason.Detail;
+            isConnected = false;
+            lastFailureDetail = reason.Detail;
         }
     }
 
@@ -75,15 +84,20 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
     {
         lock (sync)
         {
-            var isLost = failure is not null && time.GetElapsedTime(lastUpdateTimestamp) >= timeout;
-            if (isLost && hasStarted && !isLossReported)
+            var isLost = !isConnected && time.GetElapsedTime(lastUpdateTimestamp) >= timeout;
+            if (!hasEverConnected)
+            {
+                hasGivenUp = isLost;
+                return hasGivenUp;
+            }
+
+            if (isLost && !isLossReported)
             {
                 isLossReported = true;
                 writeNote($"{Problem}; still trying");
             }
 
-            hasGivenUp = isLost && !hasStarted;
-            return hasGivenUp;
+            return false;
         }
     }
 }
