@@ -22,26 +22,36 @@ internal static class CollectionsCommand
     private static Command BuildProtect(string verb, string description, bool isProtected)
     {
         var name = new Argument<string>("name") { Description = "Name of the collection" };
+        var command = new Command(verb, description) { name };
         return new ChangeCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest
             {
-                SetDeleteProtection = new SetDeleteProtectionRequest { Collection = session.GetRequired(name), DeleteProtected = isProtected },
+                SetDeleteProtection = new SetDeleteProtectionRequest
+                {
+                    Collection = session.GetRequired(name),
+                    DeleteProtected = isProtected,
+                },
             }),
             Execute = async (session, change, cancellationToken) =>
             {
                 await session.Admin.SetDeleteProtectionAsync(change.SetDeleteProtection, null, cancellationToken);
-                return new ChangeCommand.Result($"{session.GetRequired(name)} {(isProtected ? "is protected from deletion" : "can be deleted")}");
+                var state = isProtected ? "is protected from deletion" : "can be deleted";
+                return new ChangeCommand.Result($"{session.GetRequired(name)} {state}");
             },
-        }.AttachTo(new Command(verb, description) { name });
+        }.AttachTo(command);
     }
 
     private static Command BuildDelete()
     {
         var name = new Argument<string>("name") { Description = "Name of the collection" };
+        var command = new Command("delete", "Deletes a collection and all its vectors") { name };
         return new ChangeCommand
         {
-            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest { DeleteCollection = new DeleteCollectionRequest { Name = session.GetRequired(name) } }),
+            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest
+            {
+                DeleteCollection = new DeleteCollectionRequest { Name = session.GetRequired(name) },
+            }),
             DescribeIrreversibleEffects = async (session, cancellationToken) =>
             {
                 // Check that the collection exists before asking for confirmation.
@@ -49,17 +59,20 @@ internal static class CollectionsCommand
                 await session.Client.GetCollectionStatusAsync(request, null, cancellationToken);
                 return $"{request.Name} and all its vectors will be permanently deleted.";
             },
-            Execute = async (session, change, cancellationToken) =>
-            {
-                var collectionName = change.DeleteCollection.Name;
-                await session.Client.DeleteCollectionAsync(change.DeleteCollection, null, cancellationToken);
-                return new ChangeCommand.Result(
-                    $"{collectionName} is deleted; its workers are removing its shards",
-                    $"retiring shards of {collectionName}",
-                    picture => picture.Shards.Values.Count(shard => shard.Collection == collectionName && shard.Retiring),
-                    $"{collectionName} is deleted, and its workers have removed its shards");
-            },
+            Execute = DeleteAsync,
             IsLongRunning = true,
-        }.AttachTo(new Command("delete", "Deletes a collection and all its vectors") { name });
+        }.AttachTo(command);
+    }
+
+    private static async Task<ChangeCommand.Result> DeleteAsync(
+        Session session, DryRunRequest change, CancellationToken cancellationToken)
+    {
+        var name = change.DeleteCollection.Name;
+        await session.Client.DeleteCollectionAsync(change.DeleteCollection, null, cancellationToken);
+        return new ChangeCommand.Result(
+            Message: $"{name} is deleted; its workers are removing its shards",
+            ProgressLabel: $"retiring shards of {name}",
+            CountRemaining: picture => picture.Shards.Values.Count(shard => shard.Collection == name && shard.Retiring),
+            FinalMessage: $"{name} is deleted, and its workers have removed its shards");
     }
 }

@@ -17,118 +17,221 @@ internal static class PlacementCommand
     private const string UseZoneRule = "use-zone";
     private const string AvoidZoneRule = "avoid-zone";
 
+    private static readonly Option<string[]> Clear = CreateClearOption();
+
+    private static readonly Option<bool> Force = new("--force")
+    {
+        Description = "Allow an even replication factor, and rules that leave fewer eligible workers than replicas",
+    };
+
+    private static readonly Option<bool> AcceptLoss = new("--accept-loss")
+    {
+        Description = "Remove surplus replicas without a scrub, even if they hold vectors that the others lack. "
+            + "Setting the rules again without it withdraws that",
+    };
+
     private static readonly Option<bool> Wait = new("--wait")
     {
         Description = "Wait until surplus replicas are removed, and scrub busy shards again for each removal",
     };
 
+    private static readonly Option[] RuleOptions =
+    [
+        PlacementRuleOptions.ReplicationFactor,
+        PlacementRuleOptions.RequiredCapabilities,
+        PlacementRuleOptions.AllowedZones,
+        PlacementRuleOptions.ForbiddenZones,
+        Clear,
+    ];
+
     /// <summary>Builds the command.</summary>
-    public static Command Build()
+    public static Command Build() =>
+        new("placement", "Shows or changes how many replicas a collection has, and which workers may hold them")
+        {
+            BuildSet(), BuildShow(),
+        };
+
+    private static Option<string[]> CreateClearOption()
+    {
+        var option = PlacementRuleOptions.CreateMultiValueOption(
+            "--clear", $"Rules to remove: {RequireRule}, {UseZoneRule}, {AvoidZoneRule}");
+        option.CompletionSources.Add(RequireRule, UseZoneRule, AvoidZoneRule);
+        option.CustomParser = result => Choices.Parse(result, option.Name, RequireRule, UseZoneRule, AvoidZoneRule);
+        return option;
+    }
+
+    private static Command BuildShow()
     {
         var collection = new Argument<string>("collection") { Description = "Name of the collection" };
-        return new Command("placement", "Shows or changes how many replicas a collection has, and which workers may hold them")
+        var command = new Command("show", "Shows the rules of a collection") { collection };
+        return command.WithReport(async (session, cancellationToken) =>
         {
-            BuildSet(),
-            new Command("show", "Shows the rules of a collection") { collection }.WithReport(async (session, cancellationToken) =>
-            {
-                var name = session.GetRequired(collection);
-                return PlacementReport.Of(
-                    name, changeSummary: "", await GetRulesAsync(session, name, cancellationToken));
-            }),
-        };
+            var name = session.GetRequired(collection);
+            var rules = await GetRulesAsync(session, name, cancellationToken);
+            return PlacementReport.Of(name, changeSummary: "", rules);
+        });
     }
 
     private static Command BuildSet()
     {
         var collection = new Argument<string>("collection") { Description = "Name of the collection" };
-        var (factor, required, allowedZones, forbiddenZones) = (PlacementRuleOptions.ReplicationFactor, PlacementRuleOptions.RequiredCapabilities, PlacementRuleOptions.AllowedZones, PlacementRuleOptions.ForbiddenZones);
-        var clear = PlacementRuleOptions.CreateMultiValueOption("--clear", $"Rules to remove: {RequireRule}, {UseZoneRule}, {AvoidZoneRule}");
-        clear.CompletionSources.Add(RequireRule, UseZoneRule, AvoidZoneRule);
-        clear.CustomParser = result => Choices.Parse(result, clear.Name, RequireRule, UseZoneRule, AvoidZoneRule);
-        var force = new Option<bool>("--force") { Description = "Allow an even replication factor, and rules that leave fewer eligible workers than replicas" };
-        var acceptLoss = new Option<bool>("--accept-loss") { Description = "Remove surplus replicas without a scrub, even if they hold vectors that the others lack. Setting the rules again without it withdraws that" };
-        return new Command("set", "Changes only the given rules. The driver then moves each shard's replicas one at a time")
+        var command = new Command(
+            "set", "Changes only the given rules. The driver then moves each shard's replicas one at a time")
         {
-            collection, factor, required, allowedZones, forbiddenZones, clear, force, acceptLoss, ScrubOptions.SearchesOption, ScrubOptions.RateOption, ChangeCommand.DryRun, Confirmation.Yes,
-            Wait, ChangeWaiter.TimeoutOption,
-        }.WithReport(async (session, cancellationToken) =>
+            collection,
+        };
+        Option[] options =
+        [
+            .. RuleOptions, Force, AcceptLoss, ScrubOptions.SearchesOption, ScrubOptions.RateOption,
+            ChangeCommand.DryRun, Confirmation.Yes, Wait, ChangeWaiter.TimeoutOption,
+        ];
+        foreach (var option in options)
         {
-            var (name, scrubOptions) = (session.GetRequired(collection), ScrubOptions.Of(session));
-            var oldRules = await GetRulesAsync(session, name, cancellationToken);
-            Option[] ruleOptions = [factor, required, allowedZones, forbiddenZones, clear];
-            if (!session.Get(acceptLoss) && !session.Get(Wait)
-                && ruleOptions.All(option => session.ParseResult.GetResult(option) is null))
-            {
-                return PlacementReport.Of(name, "nothing was changed, because no rule was given; see 'vectron-pd placement set --help'", oldRules);
-            }
+            command.Options.Add(option);
+        }
 
-            var (rules, clearedRules) = (oldRules.Clone(), session.Get(clear) ?? []);
-            rules.ReplicationFactor = session.Get(factor) ?? rules.ReplicationFactor;
-            UpdateRule(rules.RequiredCapabilities, session.Get(required), clearedRules.Contains(RequireRule));
-            UpdateRule(rules.UseZones, session.Get(allowedZones), clearedRules.Contains(UseZoneRule));
-            UpdateRule(rules.AvoidZones, session.Get(forbiddenZones), clearedRules.Contains(AvoidZoneRule));
-            var request = new SetPlacementRequest
-            {
-                Collection = name,
-                Rules = rules,
-                Force = session.Get(force),
-                RequireEnoughWorkers = !session.Get(force),
-                AcceptLoss = session.Get(acceptLoss),
-            };
-            return await SetAsync(session, request, oldRules, scrubOptions, cancellationToken);
-        });
+        return command.WithReport((session, token) => SetAsync(session, session.GetRequired(collection), token));
     }
 
-    private static async Task<Report> SetAsync(
-        Session session, SetPlacementRequest request, PlacementRules oldRules, ScrubOptions scrubOptions,
-        CancellationToken cancellationToken)
+    private static async Task<Report> SetAsync(Session session, string collection, CancellationToken cancellationToken)
     {
-        var (name, rules) = (request.Collection, request.Rules);
-        var mayDiscard = rules.ReplicationFactor < oldRules.ReplicationFactor || request.AcceptLoss;
-        var risk = mayDiscard
-            ? await DiscardWarning.DescribeLowerFactorAsync(session, request, cancellationToken)
-            : null;
-        if (risk is not null)
+        var scrubOptions = ScrubOptions.Of(session);
+        var oldRules = await GetRulesAsync(session, collection, cancellationToken);
+        var isAnyRuleGiven = RuleOptions.Any(option => session.ParseResult.GetResult(option) is not null);
+        var hasWork = isAnyRuleGiven || session.Get(AcceptLoss) || session.Get(Wait);
+        if (!hasWork)
         {
-            Confirmation.Warn(session, risk + ".", shouldPrompt: !session.Get(ChangeCommand.DryRun));
+            var summary = "nothing was changed, because no rule was given; see 'vectron-pd placement set --help'";
+            return PlacementReport.Of(collection, summary, oldRules);
+        }
+
+        var request = new SetPlacementRequest
+        {
+            Collection = collection,
+            Rules = BuildNewRules(session, oldRules),
+            Force = session.Get(Force),
+            RequireEnoughWorkers = !session.Get(Force),
+            AcceptLoss = session.Get(AcceptLoss),
+        };
+        var lowersFactor = request.Rules.ReplicationFactor < oldRules.ReplicationFactor;
+        if (lowersFactor || request.AcceptLoss)
+        {
+            await WarnAboutDiscardedCopiesAsync(session, request, cancellationToken);
         }
 
         if (session.Get(ChangeCommand.DryRun))
         {
-            var dryRun = await ChangeCommand.DryRunAsync(session, new DryRunRequest { SetPlacement = request, SkipPlan = true }, cancellationToken);
-            return PlacementReport.Of(name, "nothing was changed; the rules would be", rules) with { Warnings = [.. dryRun.Warnings] };
+            return await DryRunAsync(session, request, cancellationToken);
         }
 
-        var removalScrub = new RemovalScrub(session.Client, name, scrubOptions, TimeProvider.System);
-        // An earlier --accept-loss waived the scrubs before removals. A request without it ends that waiver.
+        return await ApplyAsync(session, request, oldRules, scrubOptions, cancellationToken);
+    }
+
+    private static async Task<PlacementRules> GetRulesAsync(
+        Session session, string collection, CancellationToken cancellationToken)
+    {
+        var request = new GetPlacementRequest { Collection = collection };
+        var response = await session.Admin.GetPlacementAsync(request, null, cancellationToken);
+        return response.Value.Clone();
+    }
+
+    private static PlacementRules BuildNewRules(Session session, PlacementRules oldRules)
+    {
+        var rules = oldRules.Clone();
+        rules.ReplicationFactor = session.Get(PlacementRuleOptions.ReplicationFactor) ?? oldRules.ReplicationFactor;
+        UpdateRule(session, rules.RequiredCapabilities, PlacementRuleOptions.RequiredCapabilities, RequireRule);
+        UpdateRule(session, rules.UseZones, PlacementRuleOptions.AllowedZones, UseZoneRule);
+        UpdateRule(session, rules.AvoidZones, PlacementRuleOptions.ForbiddenZones, AvoidZoneRule);
+        return rules;
+    }
+
+    private static void UpdateRule(
+        Session session, RepeatedField<string> rule, Option<string[]> option, string ruleName)
+    {
+        var newValues = session.Get(option) ?? [];
+        var clearedRules = session.Get(Clear) ?? [];
+        var isMentioned = newValues.Length > 0 || clearedRules.Contains(ruleName);
+
+        // The same values in another order must not count as a change.
+        var hasSameValues = rule.ToHashSet(StringComparer.Ordinal).SetEquals(newValues);
+        if (isMentioned && !hasSameValues)
+        {
+            rule.Clear();
+            rule.AddRange(newValues);
+        }
+    }
+
+    private static async Task WarnAboutDiscardedCopiesAsync(
+        Session session, SetPlacementRequest request, CancellationToken cancellationToken)
+    {
+        var risk = await DiscardWarning.DescribeLowerFactorAsync(session, request, cancellationToken);
+        if (risk is not null)
+        {
+            Confirmation.Warn(session, risk + ".", shouldPrompt: !session.Get(ChangeCommand.DryRun));
+        }
+    }
+
+    private static async Task<Report> DryRunAsync(
+        Session session, SetPlacementRequest request, CancellationToken cancellationToken)
+    {
+        var dryRun = new DryRunRequest { SetPlacement = request, SkipPlan = true };
+        var response = await ChangeCommand.DryRunAsync(session, dryRun, cancellationToken);
+        var report = PlacementReport.Of(request.Collection, "nothing was changed; the rules would be", request.Rules);
+        return report with { Warnings = [.. response.Warnings] };
+    }
+
+    private static async Task<Report> ApplyAsync(
+        Session session, SetPlacementRequest request, PlacementRules oldRules, ScrubOptions scrubOptions,
+        CancellationToken cancellationToken)
+    {
+        var removalScrub = new RemovalScrub(session.Client, request.Collection, scrubOptions, TimeProvider.System);
+
+        // --accept-loss waives the scrubs before removals, until a request without that option ends the waiver.
         var endsWaiver = !request.AcceptLoss && await removalScrub.IsWaivedAsync(cancellationToken);
         var response = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
-        var removals = new ChangeCommand.Result("the rules are set", "shards with surplus replicas")
-        {
-            Poll = removalScrub.FollowAsync,
-        };
-        Task<(ExitCode, string)> WaitAsync() =>
-            ChangeWaiter.WaitForCompletionAsync(session, removals, cancellationToken);
-
-        // Scrub if --replication-factor is given and does not raise the factor. An unchanged factor counts, so that an
-        // operator can retry a failed scrub with the same command.
-        var mayHaveSurplus = session.Get(PlacementRuleOptions.ReplicationFactor) <= oldRules.ReplicationFactor;
-        var code = ExitCode.Done;
-        if (mayHaveSurplus || session.Get(Wait))
-        {
-            code = await removalScrub.RunAsync(session.Get(Wait) ? WaitAsync : null, cancellationToken);
-        }
+        var code = await ScrubIfNeededAsync(session, removalScrub, oldRules.ReplicationFactor, cancellationToken);
 
         var summary = DescribeChange(request, oldRules, endsWaiver);
-        summary += endsWaiver ? ". The earlier --accept-loss is withdrawn" : "";
-        summary += session.Get(Wait) && code == ExitCode.Done ? ". No surplus replica is left" : "";
-        return PlacementReport.Of(name, summary, rules) with
+        if (endsWaiver)
+        {
+            summary += ". The earlier --accept-loss is withdrawn";
+        }
+
+        if (session.Get(Wait) && code == ExitCode.Done)
+        {
+            summary += ". No surplus replica is left";
+        }
+
+        return PlacementReport.Of(request.Collection, summary, request.Rules) with
         {
             ResultCode = code,
             Scrub = removalScrub.Summary,
             StopReason = removalScrub.StopReason,
             Warnings = [.. response.Warnings, .. removalScrub.Warnings],
         };
+    }
+
+    private static async Task<ExitCode> ScrubIfNeededAsync(
+        Session session, RemovalScrub removalScrub, int oldFactor, CancellationToken cancellationToken)
+    {
+        if (session.Get(Wait))
+        {
+            var removals = new ChangeCommand.Result("the rules are set", ProgressLabel: "shards with surplus replicas")
+            {
+                Poll = removalScrub.FollowAsync,
+            };
+            return await removalScrub.RunAsync(
+                wait: () => ChangeWaiter.WaitForCompletionAsync(session, removals, cancellationToken),
+                cancellationToken);
+        }
+
+        // Scrub for an unchanged factor too, so that an operator can retry a failed scrub with the same command.
+        if (session.Get(PlacementRuleOptions.ReplicationFactor) is { } newFactor && newFactor <= oldFactor)
+        {
+            return await removalScrub.RunAsync(wait: null, cancellationToken);
+        }
+
+        return ExitCode.Done;
     }
 
     private static string DescribeChange(SetPlacementRequest request, PlacementRules oldRules, bool endsWaiver)
@@ -144,18 +247,5 @@ internal static class PlacementCommand
         }
 
         return endsWaiver ? "it already has these rules" : "nothing was changed: it already has these rules";
-    }
-
-    private static async Task<PlacementRules> GetRulesAsync(Session session, string collection, CancellationToken cancellationToken) =>
-        (await session.Admin.GetPlacementAsync(new GetPlacementRequest { Collection = collection }, null, cancellationToken)).Value.Clone();
-
-    private static void UpdateRule(RepeatedField<string> rule, string[]? values, bool isCleared)
-    {
-        var isGiven = values is { Length: > 0 } || isCleared;
-        if (isGiven && !rule.ToHashSet(StringComparer.Ordinal).SetEquals(values ?? []))
-        {
-            rule.Clear();
-            rule.AddRange(values ?? []);
-        }
     }
 }

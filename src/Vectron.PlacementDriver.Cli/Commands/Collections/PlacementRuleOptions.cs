@@ -8,7 +8,10 @@ namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 internal static class PlacementRuleOptions
 {
     /// <summary>The replication factor.</summary>
-    public static Option<int?> ReplicationFactor { get; } = new("--replication-factor") { Description = "Replicas of each shard, 1 to 7" };
+    public static Option<int?> ReplicationFactor { get; } = new("--replication-factor")
+    {
+        Description = "Replicas of each shard, 1 to 7",
+    };
 
     /// <summary>The required capabilities.</summary>
     public static Option<string[]> RequiredCapabilities { get; } = CreateMultiValueOption("--require", "Capability that a worker must announce to hold replicas, such as gpu");

@@ -42,7 +42,8 @@ internal sealed class RemovalScrub(
     {
         try
         {
-            return (await ListSurplusAsync(cancellationToken)).Any(shard => shard.SurplusCheck == SurplusCheck.Waived);
+            var shards = await ListSurplusAsync(cancellationToken);
+            return shards.Any(shard => shard.SurplusCheck == SurplusCheck.Waived);
         }
         catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented)
         {
@@ -53,7 +54,8 @@ internal sealed class RemovalScrub(
     /// <summary>Scrubs the shards with surplus replicas once, and warns about removals that still wait.</summary>
     /// <param name="wait">Waits for the removals after the scrub; null to return at once.</param>
     /// <param name="cancellationToken">Stops the scrub.</param>
-    public async Task<ExitCode> RunAsync(Func<Task<(ExitCode, string)>>? wait, CancellationToken cancellationToken)
+    public async Task<ExitCode> RunAsync(
+        Func<Task<(ExitCode Code, string Message)>>? wait, CancellationToken cancellationToken)
     {
         // With a wait, the command counts as failed until the wait has succeeded.
         var code = wait is null ? ExitCode.Done : ExitCode.No;
@@ -62,10 +64,11 @@ internal sealed class RemovalScrub(
             await ScrubOnceAsync(cancellationToken);
             if (wait is not null && StopReason is null)
             {
-                (code, var message) = await wait();
+                var outcome = await wait();
+                code = outcome.Code;
                 if (code != ExitCode.Done)
                 {
-                    warnings.Add(message);
+                    warnings.Add(outcome.Message);
                 }
             }
 
@@ -88,32 +91,43 @@ internal sealed class RemovalScrub(
         Action<int> reportRemaining, CancellationToken cancellationToken)
     {
         var blockedRounds = 0;
-        while (await ListSurplusAsync(cancellationToken) is [_, ..] shards)
+        while (true)
         {
-            reportRemaining(shards.Length);
+            var shards = await ListSurplusAsync(cancellationToken);
+            if (shards.IsEmpty)
+            {
+                return (ExitCode.Done, Message: "");
+            }
 
-            // RemovalObstacle says why the removal in a shard is blocked. It is empty if nothing blocks the removal.
-            var areAllBlocked = shards.All(shard => shard.RemovalObstacle != "");
-            blockedRounds = areAllBlocked ? blockedRounds + 1 : 0;
-            if (StopReason is not null
-                || blockedRounds > MaxBlockedRounds
-                || await AreRemovalsPausedAsync(cancellationToken))
+            reportRemaining(shards.Length);
+            blockedRounds = shards.All(IsRemovalBlocked) ? blockedRounds + 1 : 0;
+            var haveScrubsStopped = StopReason is not null;
+            var isBlockedTooLong = blockedRounds > MaxBlockedRounds;
+            if (haveScrubsStopped || isBlockedTooLong || await AreRemovalsPausedAsync(cancellationToken))
             {
                 return (ExitCode.No, "the rules are set, but the removals cannot go on now");
             }
 
-            var due = shards.Where(shard => shard.SurplusCheck == SurplusCheck.Due).ToImmutableArray();
-            if (!due.IsEmpty)
-            {
-                var report = await scrubber.RunAsync(due, reportRemaining: _ => { }, cancellationToken);
-                problems.AddRange(report.GetProblems().Where(copy => copy.Status != CopyStatus.Unchecked));
-                StopReason = report.StopReason;
-            }
-
+            await ScrubDueShardsAsync(shards, cancellationToken);
             await Task.Delay(HeartbeatTime, time, cancellationToken);
         }
+    }
 
-        return (ExitCode.Done, "");
+    private static bool IsRemovalBlocked(ShardCopies shard) => shard.RemovalObstacle.Length > 0;
+
+    private async Task ScrubDueShardsAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken)
+    {
+        var dueShards = shards.Where(shard => shard.SurplusCheck == SurplusCheck.Due).ToImmutableArray();
+        if (dueShards.IsEmpty)
+        {
+            return;
+        }
+
+        var report = await scrubber.RunAsync(dueShards, reportRemaining: _ => { }, cancellationToken);
+
+        // Unchecked copies are expected here, because each removal makes copies unreadable for a moment.
+        problems.AddRange(report.GetProblems().Where(copy => copy.Status != CopyStatus.Unchecked));
+        StopReason = report.StopReason;
     }
 
     private async Task ScrubOnceAsync(CancellationToken cancellationToken)
@@ -142,13 +156,13 @@ internal sealed class RemovalScrub(
     private static bool NeedsScrub(ShardCopies shard)
     {
         // ScrubStart is null below feature level 5, where removals do not wait for a scrub.
-        if (shard.ScrubStart is null || shard.SurplusCheck == SurplusCheck.Waived)
+        var driverWaitsForScrub = shard.ScrubStart is not null;
+        if (!driverWaitsForScrub || shard.SurplusCheck == SurplusCheck.Waived)
         {
             return false;
         }
 
-        // Skip the scrub only if the driver already knows that every replica is complete, and no removal is blocked.
-        return !shard.KnownComplete || shard.RemovalObstacle != "";
+        return !shard.KnownComplete || IsRemovalBlocked(shard);
     }
 
     private async Task WarnAboutWaitingRemovalsAsync(CancellationToken cancellationToken)
@@ -160,13 +174,13 @@ internal sealed class RemovalScrub(
         }
 
         var shards = await ListSurplusAsync(cancellationToken);
-        var blocked = shards.Where(shard => shard.RemovalObstacle != "").ToArray();
+        var blocked = shards.Where(IsRemovalBlocked).ToArray();
         if (blocked.Length > 0)
         {
             warnings.Add($"the removal waits in {Plural.Of(blocked.Length, "shard")}: {blocked[0].RemovalObstacle}");
         }
 
-        var pending = shards.Where(shard => shard.RemovalObstacle == "").ToArray();
+        var pending = shards.Where(shard => !IsRemovalBlocked(shard)).ToArray();
         if (pending.Length > 0)
         {
             var id = pending[0].ShardId;
@@ -177,7 +191,8 @@ internal sealed class RemovalScrub(
                 + string.Join(' ', explanation.Value.Sentences.TakeLast(2)));
         }
 
-        if (shards.Any(shard => shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done))
+        var dependsOnScrubs = shards.Any(shard => shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done);
+        if (dependsOnScrubs)
         {
             warnings.Add("writes make a scrub expire, so busy shards need this command with --wait, "
                 + "or a running scrubber ('vectron-pd scrub --all --follow')");
@@ -187,7 +202,10 @@ internal sealed class RemovalScrub(
     private async Task<bool> AreRemovalsPausedAsync(CancellationToken cancellationToken)
     {
         var scheduling = await client.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken);
-        return scheduling.Value.Freeze is not null || scheduling.Value.Pauses.Any(pause => pause.Kind == "repair");
+        var isFrozen = scheduling.Value.Freeze is not null;
+
+        // The driver removes surplus replicas as part of its repairs.
+        return isFrozen || scheduling.Value.Pauses.Any(pause => pause.Kind == "repair");
     }
 
     // Reads the factor each time, because another operator may change it.
@@ -195,7 +213,8 @@ internal sealed class RemovalScrub(
     {
         var rules = await client.Admin.GetPlacementAsync(new() { Collection = collection }, null, cancellationToken);
         var listing = await CopyListing.ReadAsync(client.Admin, new() { Collection = collection }, cancellationToken);
-        return listing.Shards
-            .RemoveAll(shard => shard.Copies.Count(copy => !copy.SearchOnly) <= rules.Value.ReplicationFactor);
+        return [.. listing.Shards.Where(shard => CountReplicas(shard) > rules.Value.ReplicationFactor)];
     }
+
+    private static int CountReplicas(ShardCopies shard) => shard.Copies.Count(copy => !copy.SearchOnly);
 }

@@ -21,21 +21,29 @@ internal static class RouteCommand
         return new Command("route", "Shows which worker serves a vector") { collection, vector }.WithReport(
             async (session, cancellationToken) =>
             {
-                var request = new GetWorkerRequest { Collection = session.GetRequired(collection), VectorId = session.GetRequired(vector) };
+                var request = new GetWorkerRequest
+                {
+                    Collection = session.GetRequired(collection),
+                    VectorId = session.GetRequired(vector),
+                };
                 var route = await FetchRouteAsync(session, request, cancellationToken);
                 return new RouteReport(request.Collection, request.VectorId, route.ShardId, route.ShardEpoch, route.GrpcAddress);
             });
     }
 
-    private static async Task<GetWorkerResponse> FetchRouteAsync(Session session, GetWorkerRequest request, CancellationToken cancellationToken)
+    private static async Task<GetWorkerResponse> FetchRouteAsync(
+        Session session, GetWorkerRequest request, CancellationToken cancellationToken)
     {
         try
         {
             return (await session.Client.GetWorkerAsync(request, null, cancellationToken)).Value;
         }
-        catch (PlacementDriverException answer) when (answer.StatusCode == StatusCode.Unavailable && answer.Detail.Contains(NoReplicaText, StringComparison.Ordinal))
+        catch (PlacementDriverException answer) when (MeansNoHealthyReplica(answer))
         {
             throw new RefusedException($"{answer.Detail}: run 'vectron-pd doctor' to see which workers are missing");
         }
     }
+
+    private static bool MeansNoHealthyReplica(PlacementDriverException answer) =>
+        answer.StatusCode == StatusCode.Unavailable && answer.Detail.Contains(NoReplicaText, StringComparison.Ordinal);
 }

@@ -10,7 +10,10 @@ namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 /// </summary>
 internal static class ScrubCommand
 {
-    private static readonly Option<bool> All = new("--all") { Description = "Scrub every shard that has more than one copy, the most urgent first" };
+    private static readonly Option<bool> All = new("--all")
+    {
+        Description = "Scrub every shard that has more than one copy, the most urgent first",
+    };
 
     private static readonly Option<bool> Follow = new("--follow")
     {
@@ -20,14 +23,19 @@ internal static class ScrubCommand
     /// <summary>Builds the command. The exit code is 7 if a copy has a problem or could not be checked.</summary>
     public static Command Build()
     {
-        var collection = new Argument<string?>("collection") { Description = "The collection", Arity = ArgumentArity.ZeroOrOne };
+        var collection = new Argument<string?>("collection")
+        {
+            Description = "The collection",
+            Arity = ArgumentArity.ZeroOrOne,
+        };
         return new Command("scrub", "Compares a collection's replicas by sampling, and marks incomplete ones so that routes avoid them")
         {
             collection, All, Follow, ScrubOptions.SearchesOption, ScrubOptions.RateOption, ChangeCommand.DryRun,
         }.WithAction((session, cancellationToken) => RunAsync(session, session.Get(collection), cancellationToken));
     }
 
-    private static async Task<ExitCode> RunAsync(Session session, string? collection, CancellationToken cancellationToken)
+    private static async Task<ExitCode> RunAsync(
+        Session session, string? collection, CancellationToken cancellationToken)
     {
         if (collection is null && !session.Get(All))
         {
@@ -39,25 +47,17 @@ internal static class ScrubCommand
             throw new UsageException($"name a collection or add {All.Name}, not both");
         }
 
-        var (options, time) = (ScrubOptions.Of(session, session.Get(Follow)), TimeProvider.System);
-        if (session.Get(Follow))
+        var follows = session.Get(Follow);
+        var options = ScrubOptions.Of(session, follows);
+        if (follows)
         {
-            await new ScrubFollower(session.Client, options, new ScrubLog(session.IsJsonOutput, time), time).RunAsync(collection, cancellationToken);
+            var log = new ScrubLog(session.IsJsonOutput, TimeProvider.System);
+            var follower = new ScrubFollower(session.Client, options, log, TimeProvider.System);
+            await follower.RunAsync(collection, cancellationToken);
             return ExitCode.Done;
         }
 
-        var scrubber = new Scrubber(session.Client, options, time);
-        var reports = new List<ScrubReport>();
-        await foreach (var shards in ScrubQueue.ReadAsync(session.Client, collection, cancellationToken))
-        {
-            reports.Add(await scrubber.RunWithProgressAsync(shards, cancellationToken));
-            if (reports[^1].Break is not null)
-            {
-                break;
-            }
-        }
-
-        var report = ScrubReport.Combine(options.DryRun, reports);
+        var report = await ScrubOnceAsync(session, collection, options, cancellationToken);
         if (!session.IsJsonOutput)
         {
             report = await RefillAdvice.PrepareAsync(report, session.Admin, cancellationToken);
@@ -65,5 +65,24 @@ internal static class ScrubCommand
 
         CommandOutput.Show(report, session.IsJsonOutput);
         return report.ExitCode;
+    }
+
+    private static async Task<ScrubReport> ScrubOnceAsync(
+        Session session, string? collection, ScrubOptions options, CancellationToken cancellationToken)
+    {
+        var scrubber = new Scrubber(session.Client, options, TimeProvider.System);
+        var reports = new List<ScrubReport>();
+        await foreach (var shards in ScrubQueue.ReadAsync(session.Client, collection, cancellationToken))
+        {
+            var report = await scrubber.RunWithProgressAsync(shards, cancellationToken);
+            reports.Add(report);
+            var mayHaveCrashedWorker = report.Break is not null;
+            if (mayHaveCrashedWorker)
+            {
+                break;
+            }
+        }
+
+        return ScrubReport.Combine(options.DryRun, reports);
     }
 }

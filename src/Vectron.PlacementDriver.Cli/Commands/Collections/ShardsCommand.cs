@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Client.Watching;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 
@@ -17,18 +18,31 @@ internal static class ShardsCommand
         };
         var worker = WorkerReference.CreateOption<ulong?>("--worker", "Only shards with a replica on this worker");
         var problems = new Option<bool>("--problems") { Description = "Only shards with a problem" };
-        return new Command("shards", "Lists the shards: key ranges, leaders, replicas, health") { collection, worker, problems }.WithReport(
-            async (session, cancellationToken) =>
-            {
-                var picture = await ClusterStateReader.FetchWithHealthAsync(session, cancellationToken);
-                var name = session.Get(collection);
-                if (name is not null && !picture.Collections.ContainsKey(name))
-                {
-                    // "shards list" lists all shards, unless a collection has that name.
-                    name = name is "list" or "ls" ? null : throw new NotFoundException($"collection '{name}' not found");
-                }
+        return new Command("shards", "Lists the shards: key ranges, leaders, replicas, health")
+        {
+            collection, worker, problems,
+        }.WithReport(async (session, cancellationToken) =>
+        {
+            var picture = await ClusterStateReader.FetchWithHealthAsync(session, cancellationToken);
+            var collectionFilter = GetCollectionFilter(picture, session.Get(collection));
+            return ShardsReport.Of(picture, collectionFilter, session.Get(worker), session.Get(problems));
+        });
+    }
 
-                return ShardsReport.Of(picture, name, session.Get(worker), session.Get(problems));
-            });
+    // Returns null to list the shards of all collections.
+    private static string? GetCollectionFilter(ClusterPicture picture, string? name)
+    {
+        if (name is null || picture.Collections.ContainsKey(name))
+        {
+            return name;
+        }
+
+        // No collection has this name, so the operator meant the verb in "shards list".
+        if (name is "list" or "ls")
+        {
+            return null;
+        }
+
+        throw new NotFoundException($"collection '{name}' not found");
     }
 }

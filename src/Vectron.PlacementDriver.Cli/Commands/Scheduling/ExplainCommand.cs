@@ -16,16 +16,23 @@ internal static class ExplainCommand
     {
         var shard = new Argument<ulong>("shard") { Description = "The shard's id" };
         var worker = WorkerReference.CreateOption<string>("--worker", "Explain why the shard is not on this worker");
-        var revision = new Option<long>("--revision") { Description = "Explain the state at this revision, if the node still has that revision" };
-        return new Command("explain", "Explains why a shard is where it is, and what it is waiting for") { shard, worker, revision }.WithReport(
-            async (session, cancellationToken) => SentencesReport.Of((await session.Admin.ExplainShardAsync(
-                new ExplainShardRequest
-                {
-                    ShardId = session.GetRequired(shard),
-                    WorkerId = session.Get(worker) ?? "",
-                    Revision = session.Get(revision),
-                },
-                null,
-                cancellationToken)).Value));
+        var revision = new Option<long>("--revision")
+        {
+            Description = "Explain the state at this revision, if the node still has that revision",
+        };
+        return new Command("explain", "Explains why a shard is where it is, and what it is waiting for")
+        {
+            shard, worker, revision,
+        }.WithReport(async (session, cancellationToken) =>
+        {
+            var request = new ExplainShardRequest
+            {
+                ShardId = session.GetRequired(shard),
+                WorkerId = session.Get(worker) ?? "",
+                Revision = session.Get(revision),
+            };
+            var response = await session.Admin.ExplainShardAsync(request, null, cancellationToken);
+            return SentencesReport.Of(response.Value);
+        });
     }
 }

@@ -11,9 +11,17 @@ namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
 internal static class MovesCommand
 {
     /// <summary>Builds the command and its subcommands.</summary>
-    public static Command Build() => new Command("moves", "Lists the moves in progress: their phase, what they wait for, and the time left") { BuildStart(), BuildCancel() }.WithReport(
-        async (session, cancellationToken) => MovesReport.Of((await session.Admin.GetProgressAsync(
-            new GetProgressRequest(), null, cancellationToken)).Value));
+    public static Command Build() =>
+        new Command("moves", "Lists the moves in progress: their phase, what they wait for, and the time left")
+        {
+            BuildStart(), BuildCancel(),
+        }.WithReport(ListAsync);
+
+    private static async Task<Report> ListAsync(Session session, CancellationToken cancellationToken)
+    {
+        var response = await session.Admin.GetProgressAsync(new GetProgressRequest(), null, cancellationToken);
+        return MovesReport.Of(response.Value);
+    }
 
     private static Command BuildStart()
     {
@@ -29,64 +37,113 @@ internal static class MovesCommand
                 TargetWorkerId = Display.Format(session.Get(to)),
             },
         };
+        var command = new Command("start", "Moves one replica, under the same safety rules as balancing")
+        {
+            shard, from, to,
+        };
         return new ChangeCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
-            DescribeRisk = (session, cancellationToken) => DiscardWarning.DescribeMoveAsync(session, BuildRequest(session), cancellationToken),
-            Execute = async (session, change, cancellationToken) =>
-            {
-                var (id, source, target) = (session.GetRequired(shard), session.Get(from), session.Get(to));
-                var warning = FormatWarningSuffix((await session.Admin.MoveReplicaAsync(change.MoveReplica, null, cancellationToken)).Value.Warning);
-                return new ChangeCommand.Result(
-                    $"shard {id} is moving from worker {source} to worker {target}{warning}",
-                    "moves",
-                    CountRemaining: picture =>
-                        HasMoved(picture.Shards.GetValueOrDefault(id), source, target) ? 0 : 1,
-                    $"shard {id} has moved from worker {source} to worker {target}{warning}")
-                {
-                    // The wait calls this function only while the replica has not moved.
-                    FindAbortReason = picture => FindMove(picture, id) is null ? $"the move of shard {id} ended without moving the replica: see 'vectron-pd history --shard {id}'" : null,
-                };
-            },
+            DescribeRisk = (session, cancellationToken) =>
+                DiscardWarning.DescribeMoveAsync(session, BuildRequest(session), cancellationToken),
+            Execute = (session, change, cancellationToken) =>
+                StartAsync(session, change.MoveReplica, session.Get(from), session.Get(to), cancellationToken),
             IsLongRunning = true,
-        }.AttachTo(new Command("start", "Moves one replica, under the same safety rules as balancing") { shard, from, to });
+        }.AttachTo(command);
+    }
+
+    private static async Task<ChangeCommand.Result> StartAsync(
+        Session session, MoveReplicaRequest request, ulong source, ulong target, CancellationToken cancellationToken)
+    {
+        var shardId = request.ShardId;
+        var response = await session.Admin.MoveReplicaAsync(request, null, cancellationToken);
+        var warning = FormatWarningSuffix(response.Value.Warning);
+        return new ChangeCommand.Result(
+            Message: $"shard {shardId} is moving from worker {source} to worker {target}{warning}",
+            ProgressLabel: "moves",
+            CountRemaining: picture => HasMoved(picture, shardId, source, target) ? 0 : 1,
+            FinalMessage: $"shard {shardId} has moved from worker {source} to worker {target}{warning}")
+        {
+            FindAbortReason = picture => FindAbortReason(picture, shardId),
+        };
+    }
+
+    private static bool HasMoved(ClusterPicture picture, ulong shardId, ulong source, ulong target)
+    {
+        if (!picture.Shards.TryGetValue(shardId, out var shard))
+        {
+            return false;
+        }
+
+        var hasTargetReplacedSource = shard.Replicas.Contains(target) && !shard.Replicas.Contains(source);
+        var isStillMoving = shard.Move is not null && shard.Move.SourceWorkerId == source;
+        return hasTargetReplacedSource && !isStillMoving;
+    }
+
+    // The wait calls this method only while the replica has not moved. So a move that has ended was aborted.
+    private static string? FindAbortReason(ClusterPicture picture, ulong shardId)
+    {
+        if (FindMove(picture, shardId) is not null)
+        {
+            return null;
+        }
+
+        return $"the move of shard {shardId} ended without moving the replica: "
+            + $"see 'vectron-pd history --shard {shardId}'";
     }
 
     private static Command BuildCancel()
     {
         var shard = CreateShardArgument();
-        DryRunRequest BuildRequest(Session session) => new() { CancelMove = new CancelMoveRequest { ShardId = session.GetRequired(shard) } };
+        DryRunRequest BuildRequest(Session session) => new()
+        {
+            CancelMove = new CancelMoveRequest { ShardId = session.GetRequired(shard) },
+        };
+        var command = new Command(
+            "cancel", "Cancels the move of a shard; refused once the removal of the old replica has started")
+        {
+            shard,
+        };
         return new ChangeCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
-            DescribeRisk = async (session, cancellationToken) => (await ChangeCommand.DryRunAsync(session, BuildRequest(session), cancellationToken)).Notes.FirstOrDefault(),
-            Execute = async (session, change, cancellationToken) =>
+            DescribeRisk = async (session, cancellationToken) =>
             {
-                var id = session.GetRequired(shard);
-                var warning = (await session.Admin.CancelMoveAsync(change.CancelMove, null, cancellationToken)).Value.Warning;
-
-                // The driver warns only if the target has already joined the shard. It then rolls the move back.
-                if (warning.Length == 0)
-                {
-                    return new ChangeCommand.Result($"the move of shard {id} is cancelled");
-                }
-
-                return new ChangeCommand.Result(
-                    $"the move of shard {id} is being rolled back{FormatWarningSuffix(warning)}",
-                    "rollbacks",
-                    // A rollback is a move without a target (id 0), which removes the new replica.
-                    CountRemaining: picture => FindMove(picture, id) is { TargetWorkerId: 0 } ? 1 : 0,
-                    $"the move of shard {id} has been rolled back");
+                // The dry run returns the warning of the real call as a note.
+                var dryRun = await ChangeCommand.DryRunAsync(session, BuildRequest(session), cancellationToken);
+                return dryRun.Notes.FirstOrDefault();
             },
+            Execute = CancelAsync,
             IsLongRunning = true,
-        }.AttachTo(new Command("cancel", "Cancels the move of a shard; refused once the removal of the old replica has started") { shard });
+        }.AttachTo(command);
     }
 
-    // The move is done once the target has replaced the source as a replica, and no move from the source is left.
-    private static bool HasMoved(ShardView? shard, ulong source, ulong target) =>
-        shard is not null && shard.Replicas.Contains(target) && !shard.Replicas.Contains(source) && shard.Move?.SourceWorkerId != source;
+    private static async Task<ChangeCommand.Result> CancelAsync(
+        Session session, DryRunRequest change, CancellationToken cancellationToken)
+    {
+        var shardId = change.CancelMove.ShardId;
+        var response = (await session.Admin.CancelMoveAsync(change.CancelMove, null, cancellationToken)).Value;
 
-    private static MoveView? FindMove(ClusterPicture picture, ulong shardId) => picture.Shards.GetValueOrDefault(shardId)?.Move;
+        // The driver warns only if the target has already joined the shard, so that the move must be rolled back.
+        var needsRollback = response.Warning.Length > 0;
+        if (!needsRollback)
+        {
+            return new ChangeCommand.Result($"the move of shard {shardId} is cancelled");
+        }
+
+        return new ChangeCommand.Result(
+            Message: $"the move of shard {shardId} is being rolled back{FormatWarningSuffix(response.Warning)}",
+            ProgressLabel: "rollbacks",
+            CountRemaining: picture => IsRollingBack(picture, shardId) ? 1 : 0,
+            FinalMessage: $"the move of shard {shardId} has been rolled back");
+    }
+
+    // A rollback is a move without a target (id 0), which removes the new replica.
+    private static bool IsRollingBack(ClusterPicture picture, ulong shardId) =>
+        FindMove(picture, shardId) is { TargetWorkerId: 0 };
+
+    private static MoveView? FindMove(ClusterPicture picture, ulong shardId) =>
+        picture.Shards.GetValueOrDefault(shardId)?.Move;
 
     private static string FormatWarningSuffix(string warning) => warning.Length == 0 ? "" : $". {warning}";
 

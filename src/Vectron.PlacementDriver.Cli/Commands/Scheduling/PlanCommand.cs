@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Vectron.PlacementDriver.Cli.Commands.Workers;
 using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Client.Watching;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
@@ -24,43 +25,55 @@ internal static class PlanCommand
                     DrainingWorkerIds = { session.Get(draining) ?? [] },
                     DownWorkerIds = { session.Get(down) ?? [] },
                 };
-                return PlanReport.Of(request, (await session.Admin.PlanMovesAsync(request, null, cancellationToken)).Value);
+                var response = await session.Admin.PlanMovesAsync(request, null, cancellationToken);
+                return PlanReport.Of(request, response.Value);
             });
     }
 
     private static Command BuildApply()
     {
         var hash = new Argument<string>("hash") { Description = "Hash of the plan, as shown by 'vectron-pd plan'" };
+        var command = new Command("apply", "Starts the moves of a plan, if the plan is still current") { hash };
         return new ChangeCommand
         {
-            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest { ApplyPlan = new ApplyPlanRequest { Hash = session.GetRequired(hash) } }),
-            Execute = async (session, change, cancellationToken) =>
+            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest
             {
-                // Fetch the plan before applying it, because a plan omits moves that have already started. The hash
-                // guarantees that the fetched plan is the plan being applied.
-                var plan = session.Get(ChangeWaiter.WaitOption)
-                    ? (await session.Admin.PlanMovesAsync(new PlanMovesRequest(), null, cancellationToken)).Value
-                    : new PlanMovesResponse();
-                var plannedShardIds = plan.Moves.Select(move => move.ShardId).ToHashSet();
-                var response = await session.Admin.ApplyPlanAsync(change.ApplyPlan, null, cancellationToken);
-                var startedMessage = response.Value.Begun switch
-                {
-                    0 => "no moves are needed",
-                    1 => "1 move has started",
-                    var moveCount => string.Create(CultureInfo.InvariantCulture, $"{moveCount} moves have started"),
-                };
-                if (response.Value.Begun == 0)
-                {
-                    return new ChangeCommand.Result(startedMessage);
-                }
-
-                return new ChangeCommand.Result(
-                    startedMessage,
-                    "moves of the plan",
-                    picture => picture.Shards.Values.Count(shard => shard.Move is not null && plannedShardIds.Contains(shard.ShardId)),
-                    $"{startedMessage}, and all have finished");
-            },
+                ApplyPlan = new ApplyPlanRequest { Hash = session.GetRequired(hash) },
+            }),
+            Execute = ApplyAsync,
             IsLongRunning = true,
-        }.AttachTo(new Command("apply", "Starts the moves of a plan, if the plan is still current") { hash });
+        }.AttachTo(command);
     }
+
+    private static async Task<ChangeCommand.Result> ApplyAsync(
+        Session session, DryRunRequest change, CancellationToken cancellationToken)
+    {
+        HashSet<ulong> shardIdsToWaitFor = [];
+        if (session.Get(ChangeWaiter.WaitOption))
+        {
+            // Fetch the plan before applying it, because a plan omits moves that have already started. The hash
+            // guarantees that the fetched plan is the plan being applied.
+            var plan = await session.Admin.PlanMovesAsync(new PlanMovesRequest(), null, cancellationToken);
+            shardIdsToWaitFor.UnionWith(plan.Value.Moves.Select(move => move.ShardId));
+        }
+
+        var response = await session.Admin.ApplyPlanAsync(change.ApplyPlan, null, cancellationToken);
+        var moveCount = response.Value.Begun;
+        if (moveCount == 0)
+        {
+            return new ChangeCommand.Result("no moves are needed");
+        }
+
+        var startedMessage = moveCount == 1
+            ? "1 move has started"
+            : string.Create(CultureInfo.InvariantCulture, $"{moveCount} moves have started");
+        return new ChangeCommand.Result(
+            startedMessage,
+            ProgressLabel: "moves of the plan",
+            CountRemaining: picture => CountMoves(picture, shardIdsToWaitFor),
+            FinalMessage: $"{startedMessage}, and all have finished");
+    }
+
+    private static int CountMoves(ClusterPicture picture, HashSet<ulong> shardIds) =>
+        picture.Shards.Values.Count(shard => shard.Move is not null && shardIds.Contains(shard.ShardId));
 }

@@ -14,25 +14,35 @@ internal static class RebalanceCommand
     public static Command Build() => new ChangeCommand
     {
         BuildRequests = ChangeCommand.SingleRequest(_ => new DryRunRequest { Rebalance = new RebalanceRequest() }),
-        Execute = async (session, change, cancellationToken) =>
-        {
-            var response = await session.Client.RebalanceAsync(change.Rebalance, null, cancellationToken);
-            var suffix = response.Value is { Started: true, Message.Length: > 0 } ? $". {response.Value.Message}" : "";
-            var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
-            if (DescribeRound(response.Value.Started, picture) is not { } round)
-            {
-                return new ChangeCommand.Result(ExplainNotStarted(response.Value));
-            }
-
-            var doneMessage = $"{round}, and nothing is left to balance{suffix}";
-            return new ChangeCommand.Result(round + suffix, "balancing moves", CountBalancingMoves, doneMessage)
-            {
-                HasMoreWork = async token => HasPlannedBalancingMoves(
-                    (await session.Admin.PlanMovesAsync(new PlanMovesRequest(), null, token)).Value),
-            };
-        },
+        Execute = ExecuteAsync,
         IsLongRunning = true,
-    }.AttachTo(new Command(MoveKind, "Starts a round of balancing that makes only safe moves"));
+    }.AttachTo(new Command("rebalance", "Starts a round of balancing that makes only safe moves"));
+
+    private static async Task<ChangeCommand.Result> ExecuteAsync(
+        Session session, DryRunRequest change, CancellationToken cancellationToken)
+    {
+        var response = (await session.Client.RebalanceAsync(change.Rebalance, null, cancellationToken)).Value;
+        var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
+        if (DescribeRound(response.Started, picture) is not { } round)
+        {
+            return new ChangeCommand.Result(ExplainNotStarted(response));
+        }
+
+        var hasNoteOnNewRound = response.Started && response.Message.Length > 0;
+        var note = hasNoteOnNewRound ? $". {response.Message}" : "";
+        return new ChangeCommand.Result(
+            Message: round + note,
+            ProgressLabel: "balancing moves",
+            CountRemaining: CountBalancingMoves,
+            FinalMessage: $"{round}, and nothing is left to balance{note}")
+        {
+            HasMoreWork = async token =>
+            {
+                var plan = await session.Admin.PlanMovesAsync(new PlanMovesRequest(), null, token);
+                return HasPlannedBalancingMoves(plan.Value);
+            },
+        };
+    }
 
     /// <summary>
     /// Describes the round of balancing in progress; null if no round is running. The driver also starts rounds by
@@ -48,16 +58,25 @@ internal static class RebalanceCommand
         return CountBalancingMoves(picture) > 0 ? "a round of balancing was already in progress" : null;
     }
 
-    private static int CountBalancingMoves(ClusterPicture picture) => picture.Shards.Values.Count(shard => shard.Move?.Kind == MoveKind);
+    private static int CountBalancingMoves(ClusterPicture picture) =>
+        picture.Shards.Values.Count(shard => shard.Move?.Kind == MoveKind);
 
     /// <summary>Explains why no round was started.</summary>
-    internal static string ExplainNotStarted(RebalanceResponse response) =>
-        $"nothing was moved: {(response.Message.Length > 0 ? response.Message : "this version of the driver does not say why; see 'vectron-pd plan'")}";
+    internal static string ExplainNotStarted(RebalanceResponse response)
+    {
+        var reason = response.Message.Length > 0
+            ? response.Message
+            : "this version of the driver does not say why; see 'vectron-pd plan'";
+        return $"nothing was moved: {reason}";
+    }
 
     /// <summary>
     /// Whether a plan may still have balancing moves. Only a few moves run at once, so more may start after the current
     /// moves finish. If the list of moves is truncated, this assumes that a balancing move was left out.
     /// </summary>
-    internal static bool HasPlannedBalancingMoves(PlanMovesResponse plan) =>
-        plan.Total > plan.Moves.Count || plan.Moves.Any(move => move.Kind == MoveKind);
+    internal static bool HasPlannedBalancingMoves(PlanMovesResponse plan)
+    {
+        var isTruncated = plan.Total > plan.Moves.Count;
+        return isTruncated || plan.Moves.Any(move => move.Kind == MoveKind);
+    }
 }
