@@ -15,7 +15,10 @@ internal static class ConfirmCommand
 {
     private const string SamplingCaveat = "Sampling is not a proof: a few missing vectors can go unnoticed";
 
-    private static readonly Option<bool> AllowEmpty = new("--allow-empty") { Description = "Accept shards in which no replica returns a vector, because you know that they are empty" };
+    private static readonly Option<bool> AllowEmpty = new("--allow-empty")
+    {
+        Description = "Accept shards in which no replica returns a vector, because you know that they are empty",
+    };
 
     /// <summary>Builds the command.</summary>
     public static Command Build()
@@ -30,49 +33,48 @@ internal static class ConfirmCommand
     private static async Task<ExitCode> RunAsync(Session session, string id, CancellationToken cancellationToken)
     {
         var options = ScrubOptions.Of(session);
-        var listing = await CopyListing.ReadAsync(session.Admin, new DescribeCopiesRequest { WorkerId = id }, cancellationToken);
+        var copiesRequest = new DescribeCopiesRequest { WorkerId = id };
+        var listing = await CopyListing.ReadAsync(session.Admin, copiesRequest, cancellationToken);
         var workerId = ulong.Parse(id, CultureInfo.InvariantCulture);
         if (listing.Shards.IsEmpty)
         {
-            CommandOutput.Show(new MessageReport($"worker {workerId} holds no copies, so there is nothing to confirm"), session.IsJsonOutput);
+            var message = $"worker {workerId} holds no copies, so there is nothing to confirm";
+            CommandOutput.Show(new MessageReport(message), session.IsJsonOutput);
             return ExitCode.Done;
         }
 
-        var scrubReport = await new Scrubber(session.Client, options, TimeProvider.System)
-            .RunWithProgressAsync(ExcludeOtherSearchOnlyCopies(listing, workerId), cancellationToken);
+        var scrubber = new Scrubber(session.Client, options, TimeProvider.System);
+        var shards = listing.Shards.Select(shard => WithoutOtherSearchOnlyCopies(shard, workerId)).ToImmutableArray();
+        var scrubReport = await scrubber.RunWithProgressAsync(shards, cancellationToken);
         if (FindObstacle(scrubReport, workerId, session.Get(AllowEmpty)) is { } obstacle)
         {
-            if (!session.IsJsonOutput)
-            {
-                scrubReport = await RefillAdvice.PrepareAsync(scrubReport, session.Admin, cancellationToken);
-            }
-
-            CommandOutput.Show(scrubReport, session.IsJsonOutput);
-            CommandOutput.WriteError($"worker {workerId} is not confirmed: {obstacle}");
-
-            // Break is set if a connection broke during a search, which stopped the scrub.
-            return scrubReport.Break is null ? ExitCode.Refused : ExitCode.No;
+            var refusal = $"worker {workerId} is not confirmed: {obstacle}";
+            return await ShowRefusalAsync(session, scrubReport, refusal, cancellationToken);
         }
 
+        // A problem on this worker would have been an obstacle, so these problems are on other workers.
         foreach (var otherCopy in scrubReport.GetProblems().DistinctBy(copy => copy.WorkerId))
         {
             CommandOutput.WriteError($"warning: {otherCopy.Describe()}");
         }
 
-        var request = new ConfirmCopiesRequest
-        {
-            WorkerId = id,
-            Revision = listing.Revision,
-            Shards = { listing.Shards.Select(shard => new CheckedShard { ShardId = shard.ShardId, Epoch = shard.Epoch }) },
-        };
-        var sampledCount = scrubReport.Copies.Where(copy => copy.WorkerId == workerId).Sum(copy => (long)copy.Sampled);
-        var scrubSummary = $"Worker {workerId} has every sampled vector (vectors: {sampledCount}, shards: {listing.Shards.Length}). {SamplingCaveat}";
-        CommandOutput.Show(
-            options.DryRun
-                ? DryRunReport.Of([await ChangeCommand.DryRunAsync(session, new DryRunRequest { ConfirmCopies = request }, cancellationToken)], [scrubSummary + "."])
-                : await ConfirmAsync(session, request, scrubSummary, cancellationToken),
-            session.IsJsonOutput);
+        var request = BuildRequest(id, listing);
+        var scrubSummary = SummarizeScrub(scrubReport, workerId, listing.Shards.Length);
+        var report = options.DryRun
+            ? await DryRunAsync(session, request, scrubSummary, cancellationToken)
+            : await ConfirmAsync(session, request, scrubSummary, cancellationToken);
+        CommandOutput.Show(report, session.IsJsonOutput);
         return ExitCode.Done;
+    }
+
+    // A scrub never compares against the copies on search-only workers. So another search-only worker that is
+    // unreachable must not block the confirmation.
+    private static ShardCopies WithoutOtherSearchOnlyCopies(ShardCopies shard, ulong workerId)
+    {
+        var filteredShard = shard.Clone();
+        filteredShard.Copies.Clear();
+        filteredShard.Copies.AddRange(shard.Copies.Where(copy => copy.WorkerId == workerId || !copy.SearchOnly));
+        return filteredShard;
     }
 
     private static string? FindObstacle(ScrubReport report, ulong workerId, bool allowsEmpty)
@@ -85,7 +87,7 @@ internal static class ConfirmCommand
         // Any problem of this worker's copies prevents the confirmation. Another worker's copy prevents it only if that
         // copy could not be read, because the comparison is then incomplete.
         var problem = report.GetProblems()
-            .FirstOrDefault(copy => copy.Failure is not null || copy.WorkerId == workerId);
+            .FirstOrDefault(copy => copy.WorkerId == workerId || copy.Failure is not null);
         if (problem is not null)
         {
             return problem.Describe();
@@ -100,23 +102,47 @@ internal static class ConfirmCommand
             + $"If no vectors are expected there, add {AllowEmpty.Name}";
     }
 
-    private static async Task<Report> ConfirmAsync(Session session, ConfirmCopiesRequest request, string scrubSummary, CancellationToken cancellationToken)
+    private static async Task<ExitCode> ShowRefusalAsync(
+        Session session, ScrubReport report, string refusal, CancellationToken cancellationToken)
+    {
+        if (!session.IsJsonOutput)
+        {
+            report = await RefillAdvice.PrepareAsync(report, session.Admin, cancellationToken);
+        }
+
+        CommandOutput.Show(report, session.IsJsonOutput);
+        CommandOutput.WriteError(refusal);
+        var mayHaveCrashedWorker = report.Break is not null;
+        return mayHaveCrashedWorker ? ExitCode.No : ExitCode.Refused;
+    }
+
+    private static ConfirmCopiesRequest BuildRequest(string workerId, CopyListing listing) => new()
+    {
+        WorkerId = workerId,
+        Revision = listing.Revision,
+        Shards = { listing.Shards.Select(shard => new CheckedShard { ShardId = shard.ShardId, Epoch = shard.Epoch }) },
+    };
+
+    private static string SummarizeScrub(ScrubReport report, ulong workerId, int shardCount)
+    {
+        var sampledCount = report.Copies.Where(copy => copy.WorkerId == workerId).Sum(copy => (long)copy.Sampled);
+        return $"Worker {workerId} has every sampled vector (vectors: {sampledCount}, shards: {shardCount}). "
+            + SamplingCaveat;
+    }
+
+    private static async Task<Report> DryRunAsync(
+        Session session, ConfirmCopiesRequest request, string scrubSummary, CancellationToken cancellationToken)
+    {
+        var dryRun = new DryRunRequest { ConfirmCopies = request };
+        var response = await ChangeCommand.DryRunAsync(session, dryRun, cancellationToken);
+        return DryRunReport.Of([response], [scrubSummary + "."]);
+    }
+
+    private static async Task<Report> ConfirmAsync(
+        Session session, ConfirmCopiesRequest request, string scrubSummary, CancellationToken cancellationToken)
     {
         Confirmation.Require(session, $"{scrubSummary}. After you confirm, gateways will search these copies, and the driver may remove other copies.");
         var response = await session.Admin.ConfirmCopiesAsync(request, null, cancellationToken);
         return new MessageReport($"the copies on worker {request.WorkerId} ({response.Value.Confirmed} in total) count as complete. {scrubSummary}");
     }
-
-    // Leaves out copies on search-only workers, except on the worker being confirmed. A scrub never compares against
-    // those copies, so an unreachable search-only worker must not block the confirmation.
-    private static ImmutableArray<ShardCopies> ExcludeOtherSearchOnlyCopies(CopyListing listing, ulong workerId) =>
-    [
-        .. listing.Shards.Select(shard =>
-        {
-            var filteredShard = shard.Clone();
-            filteredShard.Copies.Clear();
-            filteredShard.Copies.AddRange(shard.Copies.Where(copy => !copy.SearchOnly || copy.WorkerId == workerId));
-            return filteredShard;
-        }),
-    ];
 }

@@ -10,72 +10,69 @@ namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 /// <summary><c>worker drain ID</c>: moves every replica off a worker.</summary>
 internal static class DrainCommand
 {
-    private const int MaxExplainedMoves = 3;
-
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
         var worker = WorkerReference.CreateArgument();
-        DryRunRequest BuildRequest(Session session) => new() { DrainWorker = new DrainWorkerRequest { WorkerId = session.GetRequired(worker) } };
+        DryRunRequest BuildRequest(Session session) => new()
+        {
+            DrainWorker = new DrainWorkerRequest { WorkerId = session.GetRequired(worker) },
+        };
+        var command = new Command(
+            "drain",
+            "Moves every replica off a worker, which keeps serving until the moves finish. "
+            + "Once the worker has left a shard, it can never rejoin that shard under its current id")
+        {
+            worker,
+        };
         return new ChangeCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
-            DescribeRisk = (session, cancellationToken) => DiscardWarning.DescribeMoveAsync(session, BuildRequest(session), cancellationToken),
-            Execute = async (session, change, cancellationToken) =>
-            {
-                var id = change.DrainWorker.WorkerId;
-                await session.Client.DrainWorkerAsync(change.DrainWorker, null, cancellationToken);
-                var replicaCount = CountReplicas(await ClusterStateReader.FetchAsync(session, cancellationToken), id);
-                if (session.Get(ChangeWaiter.WaitOption))
-                {
-                    await WarnIfDrainPausedAsync(session, cancellationToken);
-                }
-
-                var (worker, seenPhases) = (ulong.Parse(id, CultureInfo.InvariantCulture), new HashSet<(ulong ShardId, long SinceUnixMs)>());
-                return new ChangeCommand.Result(
-                    $"worker {id} is draining (replicas to move: {replicaCount})",
-                    $"replicas on worker {id}",
-                    picture => CountHeldReplicas(picture, worker),
-                    $"worker {id} no longer holds replicas: it may be stopped and removed")
-                {
-                    FindAbortReason = CreateUndrainDetector(worker),
-                    ExplainStall = token => ExplainStallAsync(session, worker, seenPhases, token),
-                };
-            },
+            DescribeRisk = (session, cancellationToken) =>
+                DiscardWarning.DescribeMoveAsync(session, BuildRequest(session), cancellationToken),
+            Execute = ExecuteAsync,
             ShouldShowWarnings = true,
             IsLongRunning = true,
-        }.AttachTo(new Command(
-            "drain", "Moves every replica off a worker, which keeps serving until the moves finish. Once the worker has left a shard, it can never rejoin that shard under its current id") { worker });
+        }.AttachTo(command);
+    }
+
+    private static async Task<ChangeCommand.Result> ExecuteAsync(
+        Session session, DryRunRequest change, CancellationToken cancellationToken)
+    {
+        var idText = change.DrainWorker.WorkerId;
+        await session.Client.DrainWorkerAsync(change.DrainWorker, null, cancellationToken);
+        var initialPicture = await ClusterStateReader.FetchAsync(session, cancellationToken);
+        var replicaCount = CountReplicasToMove(initialPicture, idText);
+        if (session.Get(ChangeWaiter.WaitOption))
+        {
+            await WarnIfDrainPausedAsync(session, cancellationToken);
+        }
+
+        var workerId = ulong.Parse(idText, CultureInfo.InvariantCulture);
+        return new ChangeCommand.Result(
+            Message: $"worker {idText} is draining (replicas to move: {replicaCount})",
+            ProgressLabel: $"replicas on worker {idText}",
+            CountRemaining: picture => CountHeldReplicas(picture, workerId),
+            FinalMessage: $"worker {idText} no longer holds replicas: it may be stopped and removed")
+        {
+            FindAbortReason = CreateUndrainDetector(workerId),
+            ExplainStall = new DrainStallExplainer(session, workerId).ExplainAsync,
+        };
     }
 
     private static async Task WarnIfDrainPausedAsync(Session session, CancellationToken cancellationToken)
     {
-        var scheduling = await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken);
-        if (scheduling.Value.Pauses.FirstOrDefault(paused => paused.Kind == "drain") is { } pause)
+        var scheduling = await session.FetchSchedulingAsync(cancellationToken);
+        var drainPause = scheduling.Pauses.FirstOrDefault(pause => pause.Kind == "drain");
+        if (drainPause is null)
         {
-            CommandOutput.WriteNote($"draining has been paused since {Display.FormatTime(pause.SinceUnixMs)}{(pause.Reason.Length > 0 ? $" ({pause.Reason})" : "")}: nothing moves until you run 'vectron-pd scheduling resume drain'");
-        }
-    }
-
-    // Explains the worker's moves that are in the same phase as at an earlier call. If the worker has no moves, returns
-    // the driver's health findings about the worker.
-    private static async Task<IEnumerable<string>> ExplainStallAsync(
-        Session session, ulong worker, HashSet<(ulong ShardId, long SinceUnixMs)> seenPhases, CancellationToken cancellationToken)
-    {
-        var progress = (await session.Admin.GetProgressAsync(new GetProgressRequest(), null, cancellationToken)).Value;
-        var moves = progress.Moves.Where(move => move.SourceWorkerId == worker).ToArray();
-        if (moves.Length > 0)
-        {
-            // Add returns false for a phase that an earlier call has already seen.
-            var stalled = moves.Where(move => !seenPhases.Add((move.ShardId, move.PhaseSinceUnixMs))).ToArray();
-            return stalled.Take(MaxExplainedMoves).Select(move => $"shard {move.ShardId} is waiting: {move.WaitsFor}");
+            return;
         }
 
-        var health = (await session.Admin.GetClusterStatusAsync(null, cancellationToken)).Value.Health;
-        var findings = health?.Findings.Where(finding => finding.WorkerIds.Contains(worker)).ToArray() ?? [];
-        var outlooks = findings.Select(finding => finding.Outlook).Where(outlook => outlook.Length > 0).ToArray();
-        return findings.Where(finding => finding.Degrades).Select(finding => $"{finding.Problem}; {finding.Advice}")
-            .Concat(outlooks.Length > 0 ? outlooks : progress.Sentences);
+        var since = Display.FormatTime(drainPause.SinceUnixMs);
+        var reason = drainPause.Reason.Length > 0 ? $" ({drainPause.Reason})" : "";
+        CommandOutput.WriteNote($"draining has been paused since {since}{reason}: "
+            + "nothing moves until you run 'vectron-pd scheduling resume drain'");
     }
 
     /// <summary>
@@ -84,6 +81,7 @@ internal static class DrainCommand
     /// </summary>
     internal static Func<ClusterPicture, string?> CreateUndrainDetector(ulong worker)
     {
+        // The function remembers this between calls: a drain counts as cancelled only after it was seen running.
         var wasDraining = false;
         return picture =>
         {
@@ -92,15 +90,31 @@ internal static class DrainCommand
                 return null;
             }
 
-            wasDraining |= view.Draining || view.State == "draining";
+            if (view.Draining || view.State == "draining")
+            {
+                wasDraining = true;
+            }
 
-            // A driver that reports health also sends the Draining flag.
-            var reportsHealth = view.Health.Length > 0;
-            var isUndrained = reportsHealth ? !view.Draining : view.State is "ready" or "joining";
-            return wasDraining && isUndrained
-                ? $"worker {worker} is no longer draining: the drain was cancelled (remaining replicas: {view.Replicas})"
-                : null;
+            if (wasDraining && IsKnownNotToDrain(view))
+            {
+                return $"worker {worker} is no longer draining: "
+                    + $"the drain was cancelled (remaining replicas: {view.Replicas})";
+            }
+
+            return null;
         };
+    }
+
+    private static bool IsKnownNotToDrain(WorkerView worker)
+    {
+        // A driver that reports health also sends the Draining flag.
+        var hasDrainingFlag = worker.Health.Length > 0;
+        if (hasDrainingFlag)
+        {
+            return !worker.Draining;
+        }
+
+        return worker.State is "ready" or "joining";
     }
 
     /// <summary>
@@ -113,7 +127,7 @@ internal static class DrainCommand
     /// <summary>Counts a worker's replicas, excluding the replicas of deleted collections.</summary>
     /// <param name="picture">The cluster state.</param>
     /// <param name="worker">The id of a current or former worker.</param>
-    public static int CountReplicas(ClusterPicture picture, string worker)
+    public static int CountReplicasToMove(ClusterPicture picture, string worker)
     {
         var id = ulong.Parse(worker, CultureInfo.InvariantCulture);
         return picture.Shards.Values.Count(shard => !shard.Retiring && shard.Replicas.Contains(id));

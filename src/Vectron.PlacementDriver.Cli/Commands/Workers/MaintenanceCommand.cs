@@ -9,76 +9,67 @@ namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 /// <summary><c>worker maintenance ID TIME</c>: starts or ends a worker's maintenance, for a planned restart.</summary>
 internal static class MaintenanceCommand
 {
+    // The operator ends a maintenance with the time "0", and the request then has the end time 0.
+    private const string EndNowText = "0";
+    private const long EndNowUnixMs = 0;
+
     private static readonly TimeSpan RoundingMargin = TimeSpan.FromMilliseconds(999);
     private static readonly TimeSpan MinRestartTime = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxDuration = TimeSpan.FromDays(7);
 
+    private static readonly Argument<string> Worker = WorkerReference.CreateArgument();
+
+    private static readonly Argument<string> Duration = new("time")
+    {
+        Description = "How long the worker may be offline, such as 15m; 0 ends the maintenance",
+    };
+
+    private static readonly Option<string> RouteTtl = new("--route-ttl")
+    {
+        Description =
+            "How long gateways cache routes; --wait waits this long after the worker is removed from the routes",
+        DefaultValueFactory = _ => "30s",
+        HelpName = "time",
+        Validators = { result => Durations.Validate("--route-ttl", result) },
+    };
+
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
-        var id = WorkerReference.CreateArgument();
-        var duration = new Argument<string>("time") { Description = "How long the worker may be offline, such as 15m; 0 ends the maintenance" };
-        var routeTtl = new Option<string>("--route-ttl")
+        var command = new Command(
+            "maintenance", "Stops routing requests to a worker, and keeps its replicas in place while it is offline")
         {
-            Description = "How long gateways cache routes; --wait waits this long after the worker is removed from the routes",
-            DefaultValueFactory = _ => "30s",
-            HelpName = "time",
+            Worker, Duration, RouteTtl,
         };
-        routeTtl.Validators.Add(result => Durations.Validate("--route-ttl", result));
         return new ChangeCommand
         {
-            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest
-            {
-                SetMaintenance = new SetMaintenanceRequest
-                {
-                    WorkerId = session.GetRequired(id),
-                    UntilUnixMs = ComputeEndUnixMs(session.GetRequired(duration), session.Get(ChangeWaiter.WaitOption) ? GetRouteTtl(session) : TimeSpan.Zero),
-                },
-            }),
-            Execute = async (session, change, cancellationToken) =>
-            {
-                var (worker, untilUnixMs) = (change.SetMaintenance.WorkerId, change.SetMaintenance.UntilUnixMs);
-                var waiter = new MaintenanceWaiter(session.Admin, worker, TimeProvider.System);
-
-                // An end time of 0 ends the maintenance.
-                var waitsForStop = untilUnixMs != 0 && session.Get(ChangeWaiter.WaitOption);
-                if (waitsForStop && await waiter.FindRefusalAsync(cancellationToken) is { } refusal)
-                {
-                    // A result has no exit code of its own, so report the refusal as a wait that fails at once.
-                    return new ChangeCommand.Result(refusal) { Poll = (_, _) => Task.FromResult((ExitCode.No, refusal)) };
-                }
-
-                await session.Admin.SetMaintenanceAsync(change.SetMaintenance, null, cancellationToken);
-                return untilUnixMs == 0
-                    ? new ChangeCommand.Result($"worker {worker} is no longer in maintenance", $"copies on worker {worker} that are not serving yet")
-                    {
-                        Poll = waiter.WaitUntilServingAsync,
-                    }
-                    : new ChangeCommand.Result($"worker {worker} is in maintenance until {Display.FormatTime(untilUnixMs)}", "seconds until cached routes expire")
-                    {
-                        Poll = (report, token) => waiter.WaitUntilSafeToStopAsync(GetRouteTtl(session), untilUnixMs, report, token),
-                    };
-            },
-            GetDryRunNotes = (session, cancellationToken) => session.GetRequired(duration) == "0"
-                ? Task.FromResult<ImmutableArray<string>>([])
-                : WorkerCommand.DescribeStopImpactAsync(session, session.GetRequired(id), cancellationToken),
+            BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
+            Execute = ExecuteAsync,
+            GetDryRunNotes = GetDryRunNotesAsync,
             IsLongRunning = true,
-        }.AttachTo(new Command("maintenance", "Stops routing requests to a worker, and keeps its replicas in place while it is offline") { id, duration, routeTtl });
-
-        TimeSpan GetRouteTtl(Session session) => Durations.Parse(session.Get(routeTtl))!.Value;
+        }.AttachTo(command);
     }
 
-    // Returns 0 to end the maintenance. `routeWait` is the time that --wait spends on cached routes; zero without it.
-    private static long ComputeEndUnixMs(string text, TimeSpan routeWait)
+    private static DryRunRequest BuildRequest(Session session) => new()
     {
-        if (text == "0")
+        SetMaintenance = new SetMaintenanceRequest
         {
-            return 0;
+            WorkerId = session.GetRequired(Worker),
+            UntilUnixMs = ComputeEndUnixMs(session),
+        },
+    };
+
+    private static long ComputeEndUnixMs(Session session)
+    {
+        var text = session.GetRequired(Duration);
+        if (text == EndNowText)
+        {
+            return EndNowUnixMs;
         }
 
         var duration = Durations.Parse(text)
             ?? throw new UsageException($"'{text}' must be a time like 90s, 15m, 2h or 7d, or 0");
-        if (routeWait > TimeSpan.Zero && duration < routeWait + MinRestartTime)
+        if (session.Get(ChangeWaiter.WaitOption) && duration < session.GetDuration(RouteTtl) + MinRestartTime)
         {
             throw new UsageException($"a maintenance of {text} leaves no time for a restart: "
                 + "with --wait, the maintenance must be at least a minute longer than --route-ttl");
@@ -96,5 +87,61 @@ internal static class MaintenanceCommand
         // If the padding would exceed the longest allowed maintenance, stay just below that limit instead.
         var requested = padded > MaxDuration ? MaxDuration - RoundingMargin : padded;
         return (TimeProvider.System.GetUtcNow() + requested).ToUnixTimeMilliseconds();
+    }
+
+    private static Task<ChangeCommand.Result> ExecuteAsync(
+        Session session, DryRunRequest change, CancellationToken cancellationToken)
+    {
+        var request = change.SetMaintenance;
+        var waiter = new MaintenanceWaiter(session.Admin, request.WorkerId, TimeProvider.System);
+        return request.UntilUnixMs == EndNowUnixMs
+            ? EndAsync(session, request, waiter, cancellationToken)
+            : StartAsync(session, request, waiter, cancellationToken);
+    }
+
+    private static async Task<ChangeCommand.Result> EndAsync(
+        Session session, SetMaintenanceRequest request, MaintenanceWaiter waiter, CancellationToken cancellationToken)
+    {
+        await session.Admin.SetMaintenanceAsync(request, null, cancellationToken);
+        return new ChangeCommand.Result(
+            Message: $"worker {request.WorkerId} is no longer in maintenance",
+            ProgressLabel: $"copies on worker {request.WorkerId} that are not serving yet")
+        {
+            Poll = waiter.WaitUntilServingAsync,
+        };
+    }
+
+    private static async Task<ChangeCommand.Result> StartAsync(
+        Session session, SetMaintenanceRequest request, MaintenanceWaiter waiter, CancellationToken cancellationToken)
+    {
+        if (session.Get(ChangeWaiter.WaitOption))
+        {
+            var refusal = await waiter.FindRefusalAsync(cancellationToken);
+            if (refusal is not null)
+            {
+                // A result has no exit code of its own, so report the refusal as a wait that fails at once.
+                return new ChangeCommand.Result(refusal) { Poll = (_, _) => Task.FromResult((ExitCode.No, refusal)) };
+            }
+        }
+
+        await session.Admin.SetMaintenanceAsync(request, null, cancellationToken);
+        var routeTtl = session.GetDuration(RouteTtl);
+        return new ChangeCommand.Result(
+            Message: $"worker {request.WorkerId} is in maintenance until {Display.FormatTime(request.UntilUnixMs)}",
+            ProgressLabel: "seconds until cached routes expire")
+        {
+            Poll = (report, token) => waiter.WaitUntilSafeToStopAsync(routeTtl, request.UntilUnixMs, report, token),
+        };
+    }
+
+    private static async Task<ImmutableArray<string>> GetDryRunNotesAsync(
+        Session session, CancellationToken cancellationToken)
+    {
+        if (session.GetRequired(Duration) == EndNowText)
+        {
+            return [];
+        }
+
+        return await WorkerCommand.DescribeStopImpactAsync(session, session.GetRequired(Worker), cancellationToken);
     }
 }

@@ -18,11 +18,17 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
 
     /// <summary>Asks the driver whether the worker must not stop, before its maintenance begins.</summary>
     /// <returns>The refusal; null if the maintenance may begin.</returns>
-    public async Task<string?> FindRefusalAsync(CancellationToken cancellationToken) =>
-        FindLoss(await ForecastStopAsync(cancellationToken)) is { } loss
-            ? $"do not stop worker {workerId}: {loss}. Nothing was changed. Run 'vectron-pd can-stop {workerId}' "
-                + "for details, or omit --wait to start the maintenance anyway"
-            : null;
+    public async Task<string?> FindRefusalAsync(CancellationToken cancellationToken)
+    {
+        var stopImpact = await ForecastStopAsync(cancellationToken);
+        if (FindLoss(stopImpact) is not { } loss)
+        {
+            return null;
+        }
+
+        return $"do not stop worker {workerId}: {loss}. Nothing was changed. Run 'vectron-pd can-stop {workerId}' "
+            + "for details, or omit --wait to start the maintenance anyway";
+    }
 
     /// <summary>
     /// Waits until the worker has been out of all routes for <paramref name="routeTtl"/>. By then, no gateway has a
@@ -59,38 +65,37 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
             }
 
             // Count from when the worker left the routes. While it is still in a route, count from the wait's start.
-            var remaining = routeTtl - time.GetElapsedTime(unroutedTimestamp ?? startTimestamp);
-            reportProgress((int)Math.Ceiling(Math.Max(remaining.TotalSeconds, 0)));
+            var countdownStart = unroutedTimestamp ?? startTimestamp;
+            var remaining = routeTtl - time.GetElapsedTime(countdownStart);
             if (remaining <= TimeSpan.Zero)
             {
-                return FindObstacle(stopImpact) is { } obstacle
-                    ? (ExitCode.No, $"do not stop worker {workerId}: {obstacle}. {HowToEnd}")
-                    : (ExitCode.Done, $"worker {workerId} may stop: gateways no longer call it, and it is in maintenance until {Display.FormatTime(untilUnixMs)}");
+                reportProgress(0);
+                return DecideWhetherToStop(stopImpact, untilUnixMs);
             }
 
-            await Task.Delay(remaining < PollInterval ? remaining : PollInterval, time, cancellationToken);
+            reportProgress((int)Math.Ceiling(remaining.TotalSeconds));
+            var delay = remaining < PollInterval ? remaining : PollInterval;
+            await Task.Delay(delay, time, cancellationToken);
         }
     }
 
     /// <summary>Waits until the worker has sent a heartbeat since its maintenance ended, and takes part in all its groups.</summary>
     /// <param name="reportProgress">Receives the number of copies that are not serving yet.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    public async Task<(ExitCode Code, string Message)> WaitUntilServingAsync(Action<int> reportProgress, CancellationToken cancellationToken)
+    public async Task<(ExitCode Code, string Message)> WaitUntilServingAsync(
+        Action<int> reportProgress, CancellationToken cancellationToken)
     {
         while (true)
         {
-            var listing = await CopyListing.ReadAsync(admin, new DescribeCopiesRequest { WorkerId = workerId }, cancellationToken);
-
+            var request = new DescribeCopiesRequest { WorkerId = workerId };
+            var listing = await CopyListing.ReadAsync(admin, request, cancellationToken);
             CopyDescription[] copies = [.. listing.GetCopiesOnWorker(workerId)];
-
-            // MayBeStopped is set during the maintenance, and until the worker's first heartbeat after it. TakesPart
-            // says that the replica runs and knows its leader. Older drivers do not send TakesPart.
-            var remaining = copies.Count(copy =>
-                copy.MayBeStopped || copy.Obstacle.Length > 0 || copy is { HasTakesPart: true, TakesPart: false });
+            var remaining = copies.Count(copy => !IsServing(copy));
             reportProgress(remaining);
             if (remaining == 0)
             {
-                var caveat = copies.Any(copy => !copy.HasTakesPart)
+                var isOldDriver = copies.Any(copy => !copy.HasTakesPart);
+                var caveat = isOldDriver
                     ? "; this version of the driver does not say whether it has finished opening them"
                     : "";
                 return (ExitCode.Done, $"worker {workerId} is no longer in maintenance, and runs its shards{caveat}");
@@ -100,6 +105,31 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
         }
     }
 
+    private static bool IsServing(CopyDescription copy)
+    {
+        // MayBeStopped is set during the maintenance, and until the worker's first heartbeat after it.
+        if (copy.MayBeStopped || copy.Obstacle.Length > 0)
+        {
+            return false;
+        }
+
+        // TakesPart says that the replica runs and knows its leader. Older drivers do not send that field.
+        var isOldDriver = !copy.HasTakesPart;
+        return copy.TakesPart || isOldDriver;
+    }
+
+    private (ExitCode Code, string Message) DecideWhetherToStop(CanStopResponse stopImpact, long untilUnixMs)
+    {
+        if (FindObstacle(stopImpact) is { } obstacle)
+        {
+            return (ExitCode.No, $"do not stop worker {workerId}: {obstacle}. {HowToEnd}");
+        }
+
+        var message = $"worker {workerId} may stop: gateways no longer call it, "
+            + $"and it is in maintenance until {Display.FormatTime(untilUnixMs)}";
+        return (ExitCode.Done, message);
+    }
+
     private static string? FindObstacle(CanStopResponse stopImpact)
     {
         if (FindLoss(stopImpact) is { } loss)
@@ -107,8 +137,7 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
             return loss;
         }
 
-        // FindLoss covers the workers that are still in maintenance. This count also covers those whose maintenance
-        // has ended, but that have sent no heartbeat since.
+        // Another worker still counts as away after its maintenance has ended, until it sends a heartbeat.
         if (stopImpact.ShardsLosingQuorumWithMaintenance > 0)
         {
             return $"{Plural.Of(stopImpact.ShardsLosingQuorumWithMaintenance, "shard")} would have no majority, "
@@ -124,16 +153,29 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
         return null;
     }
 
-    private static string? FindLoss(CanStopResponse stopImpact) => stopImpact switch
+    private static string? FindLoss(CanStopResponse stopImpact)
     {
-        { ShardsLosingQuorum: > 0 and var count } =>
-            $"{Plural.Of(count, "shard")} would have no majority, such as shard {stopImpact.LosingQuorum[0]}",
-        // If no shard would lose its quorum, LosingQuorum lists the shards that would lose their last complete copy.
-        { CanStop: false } => $"it holds the last complete copy of shard {stopImpact.LosingQuorum[0]}",
-        { ConflictingWorkerIds: [var otherId, ..], ShardsLosingQuorumWithMaintenance: var count } =>
-            $"{Plural.Of(count, "shard")} would have no majority, because worker {otherId} is in maintenance",
-        _ => null,
-    };
+        if (stopImpact.ShardsLosingQuorum > 0)
+        {
+            var shards = Plural.Of(stopImpact.ShardsLosingQuorum, "shard");
+            return $"{shards} would have no majority, such as shard {stopImpact.LosingQuorum[0]}";
+        }
+
+        if (!stopImpact.CanStop)
+        {
+            // Despite its name, LosingQuorum here lists the shards that would lose their last complete copy.
+            return $"it holds the last complete copy of shard {stopImpact.LosingQuorum[0]}";
+        }
+
+        if (stopImpact.ConflictingWorkerIds.Count > 0)
+        {
+            var shards = Plural.Of(stopImpact.ShardsLosingQuorumWithMaintenance, "shard");
+            var otherWorkerId = stopImpact.ConflictingWorkerIds[0];
+            return $"{shards} would have no majority, because worker {otherWorkerId} is in maintenance";
+        }
+
+        return null;
+    }
 
     private async Task<CanStopResponse> ForecastStopAsync(CancellationToken cancellationToken) =>
         (await admin.CanStopAsync(new CanStopRequest { WorkerIds = { workerId } }, null, cancellationToken)).Value;

@@ -25,30 +25,47 @@ internal static class WorkerCommand
     private static Command BuildUndrain()
     {
         var id = WorkerReference.CreateArgument();
+        var command = new Command(
+            "undrain",
+            "Stops a drain. Replicas that have already moved do not return, because a worker "
+            + "cannot rejoin a shard that it has left")
+        {
+            id,
+        };
         return new ChangeCommand
         {
-            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest { UndrainWorker = new UndrainWorkerRequest { WorkerId = session.GetRequired(id) } }),
+            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest
+            {
+                UndrainWorker = new UndrainWorkerRequest { WorkerId = session.GetRequired(id) },
+            }),
             Execute = async (session, change, cancellationToken) =>
             {
                 await session.Admin.UndrainWorkerAsync(change.UndrainWorker, null, cancellationToken);
                 return new ChangeCommand.Result($"worker {change.UndrainWorker.WorkerId} is no longer draining");
             },
             ShouldShowWarnings = true,
-        }.AttachTo(new Command("undrain", "Stops a drain. Replicas that have already moved do not return, because a worker cannot rejoin a shard that it has left") { id });
+        }.AttachTo(command);
     }
 
     private static Command BuildRemove()
     {
         var id = WorkerReference.CreateArgument();
+        var command = new Command("remove", "Removes a worker from the cluster; refused while it holds replicas")
+        {
+            id,
+        };
         return new ChangeCommand
         {
-            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest { RemoveWorker = new RemoveWorkerRequest { WorkerId = session.GetRequired(id) } }),
+            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest
+            {
+                RemoveWorker = new RemoveWorkerRequest { WorkerId = session.GetRequired(id) },
+            }),
             Execute = async (session, change, cancellationToken) =>
             {
                 await session.Client.RemoveWorkerAsync(change.RemoveWorker, null, cancellationToken);
                 return new ChangeCommand.Result($"worker {change.RemoveWorker.WorkerId} is removed");
             },
-        }.AttachTo(new Command("remove", "Removes a worker from the cluster; refused while it holds replicas") { id });
+        }.AttachTo(command);
     }
 
     private static Command BuildDiskLost()
@@ -56,35 +73,47 @@ internal static class WorkerCommand
         var id = WorkerReference.CreateArgument();
         DryRunRequest BuildRequest(Session session) =>
             new() { DeclareDiskLost = new DeclareDiskLostRequest { WorkerId = session.GetRequired(id) } };
+        var command = new Command(
+            "disk-lost", "Declares that a worker's data disk is permanently lost: its replicas are replaced")
+        {
+            id,
+        };
         return new ChangeCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
             DescribeIrreversibleEffects = async (session, cancellationToken) =>
             {
                 var worker = session.GetRequired(id);
-                var heartbeat = await DescribeLastHeartbeatAsync(session, worker, cancellationToken);
+                var heartbeat = await DescribeHeartbeatIfHealthyAsync(session, worker, cancellationToken);
+
+                // Print the driver's warnings now, so that the operator sees them before the prompt.
                 await ChangeCommand.ShowWarningsAsync(session, BuildRequest(session), cancellationToken);
                 return $"This retires worker {worker} permanently, "
                     + $"and any data that exists only on its disk is lost.{heartbeat}";
             },
-            Execute = async (session, change, cancellationToken) =>
-            {
-                var worker = change.DeclareDiskLost.WorkerId;
-                await session.Admin.DeclareDiskLostAsync(change.DeclareDiskLost, null, cancellationToken);
-                return new ChangeCommand.Result(
-                    $"worker {worker} is retired; {RestartAdvice}",
-                    $"replicas on worker {worker}",
-                    picture => DrainCommand.CountReplicas(picture, worker),
-                    $"worker {worker} is retired and its replicas are replaced; {RestartAdvice}");
-            },
-            GetDryRunNotes = (session, cancellationToken) => DescribeStopImpactAsync(session, session.GetRequired(id), cancellationToken),
+            Execute = DeclareDiskLostAsync,
+            GetDryRunNotes = (session, cancellationToken) =>
+                DescribeStopImpactAsync(session, session.GetRequired(id), cancellationToken),
             IsLongRunning = true,
-        }.AttachTo(new Command("disk-lost", "Declares that a worker's data disk is permanently lost: its replicas are replaced") { id });
+        }.AttachTo(command);
+    }
+
+    private static async Task<ChangeCommand.Result> DeclareDiskLostAsync(
+        Session session, DryRunRequest change, CancellationToken cancellationToken)
+    {
+        var worker = change.DeclareDiskLost.WorkerId;
+        await session.Admin.DeclareDiskLostAsync(change.DeclareDiskLost, null, cancellationToken);
+        return new ChangeCommand.Result(
+            Message: $"worker {worker} is retired; {RestartAdvice}",
+            ProgressLabel: $"replicas on worker {worker}",
+            CountRemaining: picture => DrainCommand.CountReplicasToMove(picture, worker),
+            FinalMessage: $"worker {worker} is retired and its replicas are replaced; {RestartAdvice}");
     }
 
     // A worker usually stops sending heartbeats when it loses its disk. So if this worker is still healthy, the
     // operator may have given the wrong id.
-    private static async Task<string> DescribeLastHeartbeatAsync(Session session, string id, CancellationToken cancellationToken)
+    private static async Task<string> DescribeHeartbeatIfHealthyAsync(
+        Session session, string id, CancellationToken cancellationToken)
     {
         var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
         if (!ulong.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var workerId))
@@ -107,7 +136,8 @@ internal static class WorkerCommand
     /// Describes how stopping a worker would affect its shards. Returns an empty array for a worker that the driver
     /// does not know, because such a worker holds no replicas.
     /// </summary>
-    public static async Task<ImmutableArray<string>> DescribeStopImpactAsync(Session session, string id, CancellationToken cancellationToken)
+    public static async Task<ImmutableArray<string>> DescribeStopImpactAsync(
+        Session session, string id, CancellationToken cancellationToken)
     {
         try
         {
@@ -122,12 +152,17 @@ internal static class WorkerCommand
 
     private static ImmutableArray<string> DescribeLoss(CanStopResponse stopImpact)
     {
+        var exampleIds = string.Join(", ", stopImpact.LosingQuorum.Take(MaxListedShards));
         (int ShardCount, string Consequence)[] losses =
         [
-            (stopImpact.ShardsLosingQuorum, $"lose their quorum (ids include {string.Join(", ", stopImpact.LosingQuorum.Take(MaxListedShards))})"),
+            (stopImpact.ShardsLosingQuorum, $"lose their quorum (ids include {exampleIds})"),
             (stopImpact.ShardsLosingRedundancy, "serve with reduced redundancy"),
             (stopImpact.ShardsWithoutRefill, "have no eligible worker for a replacement replica"),
         ];
-        return [.. losses.Where(loss => loss.ShardCount > 0).Select(loss => $"Number of shards that would {loss.Consequence} while the worker is away: {loss.ShardCount}.")];
+        var sentences = losses
+            .Where(loss => loss.ShardCount > 0)
+            .Select(loss =>
+                $"Number of shards that would {loss.Consequence} while the worker is away: {loss.ShardCount}.");
+        return [.. sentences];
     }
 }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Vectron.PlacementDriver.Cli.Reports;
-using Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 
@@ -11,10 +10,12 @@ internal static class WorkersCommand
     public static Command Build()
     {
         var wide = new Option<bool>("--wide") { Description = "Also show the raft address, the role and the load" };
-        return new Command("workers", "Lists the workers: location, health, replicas, load") { wide }.WithReport(async (session, cancellationToken) =>
+        var command = new Command("workers", "Lists the workers: location, health, replicas, load") { wide };
+        return command.WithReport(async (session, cancellationToken) =>
         {
-            var scheduling = await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken);
-            return WorkersReport.Of(await ClusterStateReader.FetchWithHealthAsync(session, cancellationToken), scheduling.Value) with { ShowAllColumns = session.Get(wide) };
+            var scheduling = await session.FetchSchedulingAsync(cancellationToken);
+            var picture = await ClusterStateReader.FetchWithHealthAsync(session, cancellationToken);
+            return WorkersReport.Of(picture, scheduling) with { ShowAllColumns = session.Get(wide) };
         });
     }
 }

@@ -1,0 +1,55 @@
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Workers;
+
+/// <summary>Asks the driver why the drain of a worker makes no progress.</summary>
+internal sealed class DrainStallExplainer(Session session, ulong workerId)
+{
+    private const int MaxExplainedMoves = 3;
+
+    // The phases in which earlier calls found the worker's moves. A move that is still in such a phase is waiting.
+    private readonly HashSet<(ulong ShardId, long SinceUnixMs)> seenPhases = [];
+
+    /// <summary>Returns what the worker's moves wait for, or why the worker has no moves.</summary>
+    public async Task<IEnumerable<string>> ExplainAsync(CancellationToken cancellationToken)
+    {
+        var progress = (await session.Admin.GetProgressAsync(new GetProgressRequest(), null, cancellationToken)).Value;
+        var moves = progress.Moves.Where(move => move.SourceWorkerId == workerId).ToArray();
+        if (moves.Length == 0)
+        {
+            return await ExplainMissingMovesAsync(progress, cancellationToken);
+        }
+
+        var explanations = new List<string>();
+        foreach (var move in moves)
+        {
+            var isNewPhase = seenPhases.Add((move.ShardId, move.PhaseSinceUnixMs));
+            if (!isNewPhase)
+            {
+                explanations.Add($"shard {move.ShardId} is waiting: {move.WaitsFor}");
+            }
+        }
+
+        return explanations.Take(MaxExplainedMoves);
+    }
+
+    private async Task<IEnumerable<string>> ExplainMissingMovesAsync(
+        GetProgressResponse progress, CancellationToken cancellationToken)
+    {
+        var status = await session.FetchStatusAsync(cancellationToken);
+        if (status.Health is null)
+        {
+            // The driver is too old to report health, so only its general summary of the progress is available.
+            return progress.Sentences;
+        }
+
+        var findings = status.Health.Findings.Where(finding => finding.WorkerIds.Contains(workerId)).ToArray();
+        var problems = findings
+            .Where(finding => finding.Degrades)
+            .Select(finding => $"{finding.Problem}; {finding.Advice}");
+
+        // An outlook says what the driver is doing about a finding, or why the driver has to wait.
+        var outlooks = findings.Select(finding => finding.Outlook).Where(outlook => outlook.Length > 0).ToArray();
+        return outlooks.Length > 0 ? problems.Concat(outlooks) : problems.Concat(progress.Sentences);
+    }
+}
