@@ -17,102 +17,175 @@ internal static class BasicChecks
     private const string Caveat = ". Without full_snapshots, new replicas start empty: see docs/vectron-workers.md";
 
     /// <summary>Runs the checks.</summary>
-    public static IEnumerable<HealthFinding> Run(ClusterPicture picture, GetSchedulingResponse scheduling, ClusterCounts counts)
+    public static IEnumerable<HealthFinding> Run(
+        ClusterPicture picture, GetSchedulingResponse scheduling, ClusterCounts counts)
     {
         BasicHealth.Fill(picture);
-        return CheckScheduling(scheduling, counts).Concat(CheckShards(picture))
-            .Concat(picture.Workers.Values.SelectMany(worker => CheckWorker(worker, scheduling.Freeze is not null)))
-            .Concat(CheckWorkerCount(picture))
-            .GroupBy(found => found.Check, found => found.Finding)
-            .SelectMany(findings => Findings.OfCheck(findings.Key, findings));
+        var isFrozen = scheduling.Freeze is not null;
+        var results = CheckScheduling(scheduling, counts)
+            .Concat(CheckShards(picture))
+            .Concat(picture.Workers.Values.SelectMany(worker => CheckWorker(worker, isFrozen)))
+            .Concat(CheckWorkerCount(picture));
+
+        // OfCheck gives the findings the name of their check, and shortens a long list.
+        var findingsByCheck = results.GroupBy(result => result.Check, result => result.Finding);
+        return findingsByCheck.SelectMany(findings => Findings.OfCheck(findings.Key, findings));
     }
 
-    private static IEnumerable<(string Check, HealthFinding Finding)> CheckScheduling(GetSchedulingResponse scheduling, ClusterCounts counts)
+    private static IEnumerable<(string Check, HealthFinding Finding)> CheckScheduling(
+        GetSchedulingResponse scheduling, ClusterCounts counts)
     {
         if (scheduling.Freeze is { } freeze)
         {
             yield return ("frozen", Findings.Error(
-                $"the cluster is frozen, and nothing is placed, moved or removed: {freeze.Reason}", "run 'vectron-pd scheduling' for details"));
+                $"the cluster is frozen, and nothing is placed, moved or removed: {freeze.Reason}",
+                "run 'vectron-pd scheduling' for details"));
         }
 
         if (scheduling.WorkersWithTooLongLists.Count > 0)
         {
+            var workerIds = string.Join(", ", scheduling.WorkersWithTooLongLists);
             yield return ("list-too-long", Findings.Error(
-                $"these workers get no assignment list, because it is larger than 4 MiB: {string.Join(", ", scheduling.WorkersWithTooLongLists)}",
+                $"these workers get no assignment list, because it is larger than 4 MiB: {workerIds}",
                 "delete collections, or add workers" + Caveat));
         }
 
         if (scheduling.DoubtfulCopies.Length > 0)
         {
-            var finding = Findings.Warning(scheduling.DoubtfulCopies, "use workers that announce the capability full_snapshots");
+            var finding = Findings.Warning(
+                problem: scheduling.DoubtfulCopies, advice: "use workers that announce the capability full_snapshots");
             finding.Degrades = counts.DoubtfulShards > 0;
             yield return ("copies", finding);
         }
 
         foreach (var pause in SchedulingReport.Of(scheduling).Pauses)
         {
-            yield return ("paused", Findings.Warning(pause.Describe(), $"when the reason no longer applies, run 'vectron-pd scheduling resume {pause.Kind}'"));
+            var advice = $"when the reason no longer applies, run 'vectron-pd scheduling resume {pause.Kind}'";
+            yield return ("paused", Findings.Warning(pause.Describe(), advice));
         }
     }
 
     private static IEnumerable<(string Check, HealthFinding Finding)> CheckShards(ClusterPicture picture)
     {
-        (string Check, bool IsError, string Problem, Func<ShardView, bool> IsViolated)[] checks =
+        ShardCheck[] checks =
         [
-            ("shards-no-majority", true, "without a live majority", shard => shard.Health.CountedReplicas < BasicHealth.GetMajority(shard)),
-            ("shards-leaderless", true, "without a serving leader", shard => !shard.Health.HasLeader),
-            ("shards-at-risk", true, "that lose their majority if one more worker fails",
-                shard => shard.Replicas.Count > 1 && shard.Health.CountedReplicas == BasicHealth.GetMajority(shard)),
-            ("shards-under-replicated", false, "with too few replicas", shard => shard.Health.UnderReplicated),
+            new("shards-no-majority", IsError: true, "without a live majority", LacksMajority),
+            new("shards-leaderless", IsError: true, "without a serving leader", shard => !shard.Health.HasLeader),
+            new("shards-at-risk", IsError: true, "that lose their majority if one more worker fails", HasBareMajority),
+            new("shards-under-replicated", IsError: false, "with too few replicas", IsUnderReplicated),
         ];
-        foreach (var (check, isError, problem, isViolated) in checks)
+        var servingShards = picture.Shards.Values.Where(shard => !shard.Retiring && !shard.Forming);
+        foreach (var check in checks)
         {
-            var shards = picture.Shards.Values
-                .Where(shard => !shard.Retiring && !shard.Forming && isViolated(shard))
-                .ToArray();
+            var shards = servingShards.Where(check.IsViolated).ToArray();
             if (shards.Length > 0)
             {
-                var finding = Findings.Create(isError, $"shards {problem}: {shards.Length}", "bring the missing workers back; see 'vectron-pd shards --problems'");
-                (finding.Degrades, finding.Count) = (true, shards.Length);
+                var finding = Findings.Create(
+                    check.IsError,
+                    $"shards {check.Problem}: {shards.Length}",
+                    "bring the missing workers back; see 'vectron-pd shards --problems'");
+                finding.Degrades = true;
+                finding.Count = shards.Length;
                 finding.ShardIds.AddRange(shards.Take(MaxShardIds).Select(shard => shard.ShardId));
-                yield return (check, finding);
+                yield return (check.Name, finding);
             }
         }
     }
 
+    private static bool LacksMajority(ShardView shard) => shard.Health.CountedReplicas < BasicHealth.GetMajority(shard);
+
+    private static bool HasBareMajority(ShardView shard) =>
+        shard.Replicas.Count > 1 && shard.Health.CountedReplicas == BasicHealth.GetMajority(shard);
+
+    private static bool IsUnderReplicated(ShardView shard) => shard.Health.UnderReplicated;
+
     private static IEnumerable<(string Check, HealthFinding Finding)> CheckWorker(WorkerView worker, bool isFrozen)
     {
-        (string Check, bool IsViolated, bool IsError, string Problem, string Advice)[] checks =
-        [
-            ("worker-down", worker.Health is "silent" or "down", worker.Replicas > 0, $"is {worker.Health}",
-                $"start it again; if its disk is lost, run 'vectron-pd worker disk-lost {worker.WorkerId}'{Caveat}"),
-            ("worker-retired", worker.Health == "retired", false, "is retired, and its replicas are not replaced yet", "see 'vectron-pd moves'"),
-            ("worker-joining", worker.Health == "joining", false, "has registered, but sent no heartbeat since", "see its log"),
-            ("worker-later", worker.ShowsLaterState, true, "reports a newer state than the driver has, so it gets empty lists",
-                "mount the right data directory; if the driver was put back to an old state, "
-                + (isFrozen ? "see 'vectron-pd scheduling'" : "run 'vectron-pd freeze declare'")),
-            ("worker-disk", worker is { ShowsLaterState: false, StrangeShardId: not 0 }, true,
-                $"runs shard {worker.StrangeShardId}, which was never assigned to it", "mount the right data directory"),
-            ("worker-hung", worker.HungShards.Count > 0, true, $"does not serve {worker.HungShards.Count} of its shards", "see its log, and restart it"),
-            ("worker-disk-full", worker.Load.DiskMilliPercent > FullDiskMilliPercent, false, $"has used {worker.Load.DiskMilliPercent / 1000}% of its disk",
-                "add workers and rebalance, or give it a larger disk" + Caveat),
-            ("worker-drained", worker is { Serving: true, Draining: true, Replicas: 0 }, false, "is drained",
-                $"stop it, and run 'vectron-pd worker remove {worker.WorkerId}'"),
-        ];
-        foreach (var (check, _, isError, problem, advice) in checks.Where(check => check.IsViolated))
+        var subject = $"worker {worker.WorkerId} at {worker.GrpcAddress}";
+        var results = CheckWorkerLiveness(worker, subject).Concat(CheckWorkerData(worker, subject, isFrozen));
+        foreach (var (check, finding) in results)
         {
-            var finding = Findings.Create(isError, $"worker {worker.WorkerId} at {worker.GrpcAddress} {problem}", advice);
-            finding.Degrades |= worker.Health != "up";
+            if (worker.Health != "up")
+            {
+                finding.Degrades = true;
+            }
+
             finding.WorkerIds.Add(worker.WorkerId);
             yield return (check, finding);
+        }
+    }
+
+    private static IEnumerable<(string Check, HealthFinding Finding)> CheckWorkerLiveness(
+        WorkerView worker, string subject)
+    {
+        if (worker.Health is "silent" or "down")
+        {
+            yield return ("worker-down", Findings.Create(
+                isError: worker.Replicas > 0,
+                $"{subject} is {worker.Health}",
+                $"start it again; if its disk is lost, run 'vectron-pd worker disk-lost {worker.WorkerId}'{Caveat}"));
+        }
+
+        if (worker.Health == "retired")
+        {
+            yield return ("worker-retired", Findings.Warning(
+                $"{subject} is retired, and its replicas are not replaced yet", "see 'vectron-pd moves'"));
+        }
+
+        if (worker.Health == "joining")
+        {
+            yield return ("worker-joining", Findings.Warning(
+                $"{subject} has registered, but sent no heartbeat since", "see its log"));
+        }
+    }
+
+    private static IEnumerable<(string Check, HealthFinding Finding)> CheckWorkerData(
+        WorkerView worker, string subject, bool isFrozen)
+    {
+        var runsStrangeShard = worker.StrangeShardId != 0;
+        if (worker.ShowsLaterState)
+        {
+            var nextStep = isFrozen ? "see 'vectron-pd scheduling'" : "run 'vectron-pd freeze declare'";
+            yield return ("worker-later", Findings.Error(
+                $"{subject} reports a newer state than the driver has, so it gets empty lists",
+                $"mount the right data directory; if the driver was put back to an old state, {nextStep}"));
+        }
+        else if (runsStrangeShard)
+        {
+            yield return ("worker-disk", Findings.Error(
+                $"{subject} runs shard {worker.StrangeShardId}, which was never assigned to it",
+                "mount the right data directory"));
+        }
+
+        if (worker.HungShards.Count > 0)
+        {
+            yield return ("worker-hung", Findings.Error(
+                $"{subject} does not serve {worker.HungShards.Count} of its shards", "see its log, and restart it"));
+        }
+
+        if (worker.Load.DiskMilliPercent > FullDiskMilliPercent)
+        {
+            yield return ("worker-disk-full", Findings.Warning(
+                $"{subject} has used {worker.Load.DiskMilliPercent / 1000}% of its disk",
+                "add workers and rebalance, or give it a larger disk" + Caveat));
+        }
+
+        if (worker is { Serving: true, Draining: true, Replicas: 0 })
+        {
+            yield return ("worker-drained", Findings.Warning(
+                $"{subject} is drained", $"stop it, and run 'vectron-pd worker remove {worker.WorkerId}'"));
         }
     }
 
     private static IEnumerable<(string Check, HealthFinding Finding)> CheckWorkerCount(ClusterPicture picture)
     {
         var workerCount = picture.Workers.Values.Count(worker => worker is { SearchOnly: false, Healthy: true });
-        var usedFactor = picture.Collections.Values.Select(collection => collection.ReplicationFactor).DefaultIfEmpty().Max();
-        var factor = Math.Max(usedFactor, picture.Settings.GetValueOrDefault("replication_factor"));
+        var highestUsedFactor = picture.Collections.Values
+            .Select(collection => collection.ReplicationFactor)
+            .DefaultIfEmpty(0)
+            .Max();
+        var factorForNewCollections = picture.Settings.GetValueOrDefault("replication_factor");
+        var factor = Math.Max(highestUsedFactor, factorForNewCollections);
         if (workerCount < factor)
         {
             yield return ("replication-factor", Findings.Error(
@@ -120,11 +193,13 @@ internal static class BasicChecks
                 "start more workers, or lower replication_factor for new collections" + Caveat));
         }
 
-        if (usedFactor > 1 && workerCount == usedFactor)
+        if (highestUsedFactor > 1 && workerCount == highestUsedFactor)
         {
             yield return ("room", Findings.Warning(
                 "after the next failure, no worker is left to take the missing replicas",
                 "run at least one worker more than replicas" + Caveat));
         }
     }
+
+    private sealed record ShardCheck(string Name, bool IsError, string Problem, Func<ShardView, bool> IsViolated);
 }

@@ -18,7 +18,7 @@ internal static class BasicHealth
     {
         foreach (var worker in picture.Workers.Values)
         {
-            worker.Health = GetStatus(worker);
+            worker.Health = GetWorkerStatus(worker);
             worker.Draining = worker.State == "draining";
             worker.InMaintenance = worker.State == "in maintenance";
         }
@@ -32,7 +32,7 @@ internal static class BasicHealth
     /// <summary>The number of live replicas that a shard needs.</summary>
     public static int GetMajority(ShardView shard) => (shard.Replicas.Count / 2) + 1;
 
-    private static string GetStatus(WorkerView worker) => worker switch
+    private static string GetWorkerStatus(WorkerView worker) => worker switch
     {
         { State: "retired" or "down" } => worker.State,
         { Healthy: false } => "silent",
@@ -41,7 +41,38 @@ internal static class BasicHealth
         _ => "up",
     };
 
-    private static string GetStatus(ShardView shard, int liveCount, int replicationFactor)
+    private static ShardHealthView Evaluate(ClusterPicture picture, ShardView shard)
+    {
+        bool IsServing(ulong workerId) => picture.Workers.GetValueOrDefault(workerId) is { Serving: true };
+
+        var liveCount = shard.Replicas.Count(IsServing);
+        var factor = picture.Collections.GetValueOrDefault(shard.Collection)?.ReplicationFactor ?? 0;
+        var health = new ShardHealthView { CountedReplicas = liveCount, HasLeader = IsServing(shard.LeaderId) };
+        if (shard.Retiring || shard.Forming)
+        {
+            health.Status = shard.Retiring ? "retiring" : "forming";
+            return health;
+        }
+
+        var shortage = FindReplicaShortage(shard, liveCount, factor);
+        health.Status = shortage ?? ReportedHealth.UnknownStatus;
+        health.UnderReplicated = shortage is not null;
+        if (!health.HasLeader)
+        {
+            var problem = shard.LeaderId == 0 ? "no leader yet" : $"leader {shard.LeaderId} is down";
+            health.Problems.Add(problem);
+        }
+
+        if (health.UnderReplicated)
+        {
+            health.Problems.Add($"{liveCount} of {factor} replicas");
+        }
+
+        return health;
+    }
+
+    // Returns the status of a shard with too few live replicas; null if the shard has enough.
+    private static string? FindReplicaShortage(ShardView shard, int liveCount, int replicationFactor)
     {
         if (liveCount == 0)
         {
@@ -53,36 +84,6 @@ internal static class BasicHealth
             return "no majority";
         }
 
-        return liveCount < replicationFactor ? "reduced" : ReportedHealth.UnknownStatus;
-    }
-
-    private static ShardHealthView Evaluate(ClusterPicture picture, ShardView shard)
-    {
-        var liveCount = shard.Replicas.Count(IsServing);
-        var factor = picture.Collections.GetValueOrDefault(shard.Collection)?.ReplicationFactor ?? 0;
-        var health = new ShardHealthView { CountedReplicas = liveCount, HasLeader = IsServing(shard.LeaderId) };
-        if (shard.Retiring || shard.Forming)
-        {
-            health.Status = shard.Retiring ? "retiring" : "forming";
-            return health;
-        }
-
-        health.Status = GetStatus(shard, liveCount, factor);
-
-        // GetStatus returns "unknown" for a shard with enough live replicas. Every other status means too few.
-        health.UnderReplicated = health.Status != ReportedHealth.UnknownStatus;
-        if (!health.HasLeader)
-        {
-            health.Problems.Add(shard.LeaderId == 0 ? "no leader yet" : $"leader {shard.LeaderId} is down");
-        }
-
-        if (health.UnderReplicated)
-        {
-            health.Problems.Add($"{liveCount} of {factor} replicas");
-        }
-
-        return health;
-
-        bool IsServing(ulong workerId) => picture.Workers.GetValueOrDefault(workerId) is { Serving: true };
+        return liveCount < replicationFactor ? "reduced" : null;
     }
 }

@@ -8,10 +8,17 @@ namespace Vectron.PlacementDriver.Cli.Diagnosis;
 /// <summary>Checks the operator's own certificate, which no node keeps track of.</summary>
 internal static class CertificateChecks
 {
-    /// <summary>Reports a certificate that will expire soon, or whose chain will. The file name is null if the operator uses no certificate.</summary>
+    /// <summary>Reports a certificate that will expire soon, or whose chain will.</summary>
+    /// <param name="certificateFile">The certificate's file; null if the operator uses no certificate.</param>
+    /// <param name="nowUnixMs">The current time.</param>
     public static IEnumerable<DoctorFinding> CheckClientCertificate(string? certificateFile, long nowUnixMs)
     {
-        if (certificateFile is null || TryReadExpiry(certificateFile) is not { } expiry)
+        if (certificateFile is null)
+        {
+            return [];
+        }
+
+        if (TryReadExpiry(certificateFile) is not { } expiry)
         {
             return [];
         }
@@ -30,9 +37,15 @@ internal static class CertificateChecks
         {
             var chain = new X509Certificate2Collection();
             chain.ImportFromPem(PemFile.Read(file));
-            return chain.Min(certificate => (long?)new DateTimeOffset(certificate.NotAfter).ToUnixTimeMilliseconds());
+            if (chain.Count == 0)
+            {
+                return null;
+            }
+
+            return chain.Min(certificate => new DateTimeOffset(certificate.NotAfter).ToUnixTimeMilliseconds());
         }
-        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException or CryptographicException)
+        catch (Exception exception)
+            when (exception is IOException or UnauthorizedAccessException or CryptographicException)
         {
             return null;
         }

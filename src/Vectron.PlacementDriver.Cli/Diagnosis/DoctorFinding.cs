@@ -25,14 +25,17 @@ internal sealed record DoctorFinding(DoctorSeverity Severity, string Check, stri
     internal bool IsRisk { get; init; }
 
     /// <summary>Converts a finding of the driver.</summary>
-    public static DoctorFinding Of(HealthFinding finding) =>
-        new(Findings.IsError(finding) ? DoctorSeverity.Error : DoctorSeverity.Warning, finding.Check, finding.Problem, finding.Advice)
+    public static DoctorFinding Of(HealthFinding finding)
+    {
+        var severity = Findings.IsError(finding) ? DoctorSeverity.Error : DoctorSeverity.Warning;
+        return new DoctorFinding(severity, finding.Check, finding.Problem, finding.Advice)
         {
-            IsRisk = !finding.Degrades && !Findings.IsError(finding),
+            IsRisk = severity == DoctorSeverity.Warning && !finding.Degrades,
             Outlook = finding.Outlook,
             ShardIds = [.. finding.ShardIds],
             WorkerIds = [.. finding.WorkerIds],
         };
+    }
 
     /// <summary>Writes the finding as human-readable text.</summary>
     public void Render(IAnsiConsole console)

@@ -7,11 +7,18 @@ namespace Vectron.PlacementDriver.Cli.Diagnosis;
 internal static class InvariantChecks
 {
     private const string Remedy = "keep the nodes' data directories and report this";
+    private const string MismatchCheck = "nodes-differ";
 
     /// <summary>Checks the key ranges and replicas in one node's state.</summary>
-    public static IEnumerable<DoctorFinding> Run(ClusterPicture picture) => picture.Collections.Values
-        .SelectMany(collection => CheckKeyRanges(collection, GetServingShards(picture, collection.Name)))
-        .Concat(picture.Shards.Values.Where(shard => !shard.Retiring).SelectMany(shard => CheckReplicas(picture, shard)));
+    public static IEnumerable<DoctorFinding> Run(ClusterPicture picture)
+    {
+        var keyFindings = picture.Collections.Values
+            .SelectMany(collection => CheckKeyRanges(collection, GetServingShards(picture, collection.Name)));
+        var replicaFindings = picture.Shards.Values
+            .Where(shard => !shard.Retiring)
+            .SelectMany(shard => CheckReplicas(picture, shard));
+        return keyFindings.Concat(replicaFindings);
+    }
 
     /// <summary>Compares the states of two nodes.</summary>
     /// <param name="nodeName">The name of the node to check, for messages.</param>
@@ -22,43 +29,59 @@ internal static class InvariantChecks
     /// At the same revision, the states must be equal. At different revisions, only the cluster id and the shards with
     /// equal epochs are compared.
     /// </remarks>
-    public static IEnumerable<DoctorFinding> Compare(string nodeName, ClusterPicture picture, string referenceName, ClusterPicture reference)
+    public static IEnumerable<DoctorFinding> Compare(
+        string nodeName, ClusterPicture picture, string referenceName, ClusterPicture reference)
     {
         if (picture.ClusterUid != reference.ClusterUid)
         {
-            return [CreateMismatchFinding($"{nodeName} belongs to cluster {picture.ClusterUid}, but {referenceName} belongs to {reference.ClusterUid}")];
+            yield return CreateError(
+                MismatchCheck,
+                $"{nodeName} belongs to cluster {picture.ClusterUid}, "
+                + $"but {referenceName} belongs to {reference.ClusterUid}");
+            yield break;
         }
 
         var isSameRevision = picture.Revision == reference.Revision;
-        var shardFindings = picture.Shards.Values
-            .Where(shard => Differs(shard, reference.Shards.GetValueOrDefault(shard.ShardId), isSameRevision))
-            .Select(shard => CreateMismatchFinding($"shard {shard.ShardId} at epoch {shard.Epoch} is not the same on {nodeName} as on {referenceName}"));
+        foreach (var shard in picture.Shards.Values)
+        {
+            var counterpart = reference.Shards.GetValueOrDefault(shard.ShardId);
+            if (counterpart is not null && Contradicts(shard, counterpart, isSameRevision))
+            {
+                yield return CreateError(
+                    MismatchCheck,
+                    $"shard {shard.ShardId} at epoch {shard.Epoch} "
+                    + $"is not the same on {nodeName} as on {referenceName}");
+            }
+        }
+
         if (!isSameRevision)
         {
-            return shardFindings;
+            yield break;
         }
 
-        var workerFindings = picture.Workers.Values
-            .Where(worker => Differs(worker, reference.Workers.GetValueOrDefault(worker.WorkerId)))
-            .Select(worker => CreateMismatchFinding($"worker {worker.WorkerId} is at {worker.RaftAddress} according to {nodeName}, but at {reference.Workers[worker.WorkerId].RaftAddress} according to {referenceName}"));
-        var findings = shardFindings.Concat(workerFindings);
-        if (HaveSameKeys(picture, reference))
+        foreach (var worker in picture.Workers.Values)
         {
-            return findings;
+            var counterpart = reference.Workers.GetValueOrDefault(worker.WorkerId);
+            if (counterpart is not null && counterpart.RaftAddress != worker.RaftAddress)
+            {
+                yield return CreateError(
+                    MismatchCheck,
+                    $"worker {worker.WorkerId} is at {worker.RaftAddress} according to {nodeName}, "
+                    + $"but at {counterpart.RaftAddress} according to {referenceName}");
+            }
         }
 
-        return findings.Append(CreateMismatchFinding(
-            $"{nodeName} and {referenceName} do not have the same workers, collections and shards "
-            + $"at revision {picture.Revision}"));
+        if (!HaveSameKeys(picture, reference))
+        {
+            yield return CreateError(
+                MismatchCheck,
+                $"{nodeName} and {referenceName} do not have the same workers, collections and shards "
+                + $"at revision {picture.Revision}");
+        }
     }
 
-    private static bool Differs(ShardView shard, ShardView? counterpart, bool isSameRevision)
+    private static bool Contradicts(ShardView shard, ShardView counterpart, bool isSameRevision)
     {
-        if (counterpart is null)
-        {
-            return false;
-        }
-
         var hasSameEpoch = shard.Epoch == counterpart.Epoch;
         var hasSamePlacement = shard.Replicas.Equals(counterpart.Replicas)
             && shard.KeyRangeStart == counterpart.KeyRangeStart
@@ -66,14 +89,13 @@ internal static class InvariantChecks
             && shard.Collection == counterpart.Collection;
         if (isSameRevision)
         {
-            return !hasSameEpoch || !hasSamePlacement || shard.LeaderId != counterpart.LeaderId;
+            var isIdentical = hasSameEpoch && hasSamePlacement && shard.LeaderId == counterpart.LeaderId;
+            return !isIdentical;
         }
 
+        // The placement may change between revisions, but only together with the epoch.
         return hasSameEpoch && !hasSamePlacement;
     }
-
-    private static bool Differs(WorkerView worker, WorkerView? counterpart) =>
-        counterpart is not null && counterpart.RaftAddress != worker.RaftAddress;
 
     private static bool HaveSameKeys(ClusterPicture picture, ClusterPicture reference) =>
         picture.Shards.Keys.SequenceEqual(reference.Shards.Keys)
@@ -93,10 +115,15 @@ internal static class InvariantChecks
         var coversLastKey = false;
         foreach (var shard in shards)
         {
-            if (coversLastKey || shard.KeyRangeStart != expectedStart || shard.KeyRangeEnd < shard.KeyRangeStart)
+            // No range can follow the range that covers the last key.
+            var followsPreviousRange = !coversLastKey && shard.KeyRangeStart == expectedStart;
+            var isReversed = shard.KeyRangeEnd < shard.KeyRangeStart;
+            if (!followsPreviousRange || isReversed)
             {
-                yield return new DoctorFinding(
-                    DoctorSeverity.Error, "keys", $"the key range of shard {shard.ShardId} of {collection.Name} begins at {shard.KeyRangeStart:x16}, not at {expectedStart:x16}, so there is a gap or an overlap", Remedy);
+                yield return CreateError(
+                    "keys",
+                    $"the key range of shard {shard.ShardId} of {collection.Name} begins at {shard.KeyRangeStart:x16}, "
+                    + $"not at {expectedStart:x16}, so there is a gap or an overlap");
             }
 
             coversLastKey = shard.KeyRangeEnd == ulong.MaxValue;
@@ -105,31 +132,36 @@ internal static class InvariantChecks
 
         if (!coversLastKey)
         {
-            yield return new DoctorFinding(
-                DoctorSeverity.Error, "keys", $"the key ranges of {collection.Name} end before the last key", Remedy);
+            yield return CreateError("keys", $"the key ranges of {collection.Name} end before the last key");
         }
     }
 
     private static IEnumerable<DoctorFinding> CheckReplicas(ClusterPicture picture, ShardView shard)
     {
-        if (shard.Replicas.Count == 0 || shard.Replicas.Distinct().Count() != shard.Replicas.Count)
+        var hasDuplicates = shard.Replicas.Distinct().Count() != shard.Replicas.Count;
+        if (shard.Replicas.Count == 0 || hasDuplicates)
         {
-            yield return new DoctorFinding(
-                DoctorSeverity.Error, "replicas", $"shard {shard.ShardId} has no replicas, or two on one worker: [{string.Join(", ", shard.Replicas)}]", Remedy);
+            var workerIds = string.Join(", ", shard.Replicas);
+            yield return CreateError(
+                "replicas", $"shard {shard.ShardId} has no replicas, or two on one worker: [{workerIds}]");
         }
 
         foreach (var worker in shard.Replicas.Where(worker => !picture.Workers.ContainsKey(worker)))
         {
-            yield return new DoctorFinding(
-                DoctorSeverity.Error, "replicas", $"shard {shard.ShardId} is on worker {worker}, which does not exist", Remedy);
+            yield return CreateError("replicas", $"shard {shard.ShardId} is on worker {worker}, which does not exist");
         }
 
-        if (shard.LeaderId != 0 && !shard.Replicas.Contains(shard.LeaderId) && shard.Move is null)
+        var hasLeader = shard.LeaderId != 0;
+        var isLedByNonReplica = hasLeader && !shard.Replicas.Contains(shard.LeaderId);
+
+        // During a move, the source or the target may lead without being listed as a replica.
+        if (isLedByNonReplica && shard.Move is null)
         {
-            yield return new DoctorFinding(
-                DoctorSeverity.Error, "leader", $"shard {shard.ShardId} is led by worker {shard.LeaderId}, which is not one of its replicas", Remedy);
+            yield return CreateError(
+                "leader", $"shard {shard.ShardId} is led by worker {shard.LeaderId}, which is not one of its replicas");
         }
     }
 
-    private static DoctorFinding CreateMismatchFinding(string description) => new(DoctorSeverity.Error, "nodes-differ", description, Remedy);
+    private static DoctorFinding CreateError(string check, string problem) =>
+        new(DoctorSeverity.Error, check, problem, Remedy);
 }

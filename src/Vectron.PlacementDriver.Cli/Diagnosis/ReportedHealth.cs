@@ -31,18 +31,30 @@ internal static class ReportedHealth
     /// <param name="session">The session.</param>
     /// <param name="status">The response.</param>
     /// <param name="isThorough">
-    /// Whether to fetch the whole state just to check the workers' addresses, which is slow in a large cluster. This
-    /// matters only if the node sends findings but no overall status, because such a node lacks that check.
+    /// Whether to check the workers' addresses if the node lacks that check. This needs the whole state, which is slow
+    /// to fetch in a large cluster.
     /// </param>
     /// <param name="cancellationToken">Cancels the calls.</param>
     public static async Task<GetClusterStatusResponse> CompleteAsync(
         Session session, GetClusterStatusResponse status, bool isThorough, CancellationToken cancellationToken)
     {
-        // The first two releases send no health. Some later releases send findings, but no overall status.
-        var needsState = status.Health is null || (isThorough && status.Health.Status.Length == 0);
-        var picture = needsState ? await ClusterStateReader.FetchAsync(session, cancellationToken) : null;
-        var scheduling = status.Health is null ? (await session.Admin.GetSchedulingAsync(new GetSchedulingRequest(), null, cancellationToken)).Value : null;
-        return Complete(status, picture, scheduling);
+        // The first two releases send no health, so all checks must run here.
+        if (status.Health is null)
+        {
+            var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
+            var scheduling = await session.FetchSchedulingAsync(cancellationToken);
+            return Complete(status, picture, scheduling);
+        }
+
+        // The releases that send findings without an overall status do not check the workers' addresses.
+        var lacksAddressCheck = status.Health.Status.Length == 0;
+        if (isThorough && lacksAddressCheck)
+        {
+            var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
+            return Complete(status, picture, scheduling: null);
+        }
+
+        return Complete(status, picture: null, scheduling: null);
     }
 
     /// <summary>Completes the response of a local read, which is all there is while the cluster is unavailable.</summary>
@@ -50,20 +62,22 @@ internal static class ReportedHealth
     /// <param name="readFailure">Why the linearizable read failed; null if none was tried.</param>
     public static GetClusterStatusResponse CompleteLocal(GetClusterStatusResponse status, string? readFailure)
     {
-        ClusterVerdict.MarkUnavailable(Complete(status, picture: null, scheduling: null).Health);
+        Complete(status, picture: null, scheduling: null);
+        ClusterVerdict.MarkUnavailable(status.Health);
         if (readFailure is not null)
         {
-            var reason = readFailure.Length > 0 ? readFailure : "the read timed out";
-            status.Health.NodeFindings.Insert(0, Findings.OfCheck(NoAnswerCheck, Findings.Error(
-                $"the cluster is not responding, so this report shows the local state of one node, which may be outdated: {reason}",
-                "check that a majority of the nodes are running, and that --address lists all of them"))[0]);
+            status.Health.NodeFindings.Insert(0, CreateNoAnswerFinding(readFailure));
         }
 
         return status;
     }
 
-    /// <summary>Adds what an earlier release left out. The picture and the scheduling are null if they were not read.</summary>
-    public static GetClusterStatusResponse Complete(GetClusterStatusResponse status, ClusterPicture? picture, GetSchedulingResponse? scheduling)
+    /// <summary>
+    /// Adds what an earlier release left out to <paramref name="status"/>, and returns that same object. The picture
+    /// and the scheduling are null if they were not read.
+    /// </summary>
+    public static GetClusterStatusResponse Complete(
+        GetClusterStatusResponse status, ClusterPicture? picture, GetSchedulingResponse? scheduling)
     {
         // A node that sends an overall status has run all checks itself.
         if (status.Health is { Status.Length: > 0 })
@@ -71,28 +85,50 @@ internal static class ReportedHealth
             return status;
         }
 
-        var isBasic = status.Health is null;
-        status.Health ??= new ClusterHealth
+        var hasOnlyBasicChecks = status.Health is null;
+        status.Health ??= RunBasicChecks(picture, scheduling, status.Counts);
+        foreach (var error in status.Health.Findings.Where(Findings.IsError))
         {
-            Findings =
-            {
-                picture is null || scheduling is null ? [] : BasicChecks.Run(picture, scheduling, status.Counts),
-                Findings.OfCheck(OldVersionCheck, Findings.Warning(OldVersionProblem, OldVersionRemedy)),
-            },
-        };
-        foreach (var finding in status.Health.Findings)
-        {
-            finding.Degrades |= Findings.IsError(finding);
+            error.Degrades = true;
         }
 
-        WorkerAddresses[] workers =
-            [.. (picture?.Workers.Values ?? []).Select(worker => new WorkerAddresses(worker.WorkerId, worker.GrpcAddress, worker.RaftAddress, worker.State == "retired"))];
-        ClusterVerdict.Complete(status, AddressCheckers.CheckWorkers(workers), isServing: true);
-        if (isBasic && status.Health.Status == ClusterVerdict.Healthy)
+        var workers = picture?.Workers.Values ?? [];
+        var addressFindings = AddressCheckers.CheckWorkers(workers.Select(GetAddresses).ToArray());
+        ClusterVerdict.Complete(status, addressFindings, isServing: true);
+        if (hasOnlyBasicChecks && status.Health.Status == ClusterVerdict.Healthy)
         {
             status.Health.Status = UnknownStatus;
         }
 
         return status;
     }
+
+    private static HealthFinding CreateNoAnswerFinding(string readFailure)
+    {
+        var reason = readFailure.Length > 0 ? readFailure : "the read timed out";
+        var finding = Findings.Error(
+            problem: "the cluster is not responding, so this report shows the local state of one node, "
+                + $"which may be outdated: {reason}",
+            advice: "check that a majority of the nodes are running, and that --address lists all of them");
+        finding.Check = NoAnswerCheck;
+        return finding;
+    }
+
+    private static ClusterHealth RunBasicChecks(
+        ClusterPicture? picture, GetSchedulingResponse? scheduling, ClusterCounts counts)
+    {
+        var health = new ClusterHealth();
+        if (picture is not null && scheduling is not null)
+        {
+            health.Findings.AddRange(BasicChecks.Run(picture, scheduling, counts));
+        }
+
+        var oldVersionWarning = Findings.Warning(OldVersionProblem, OldVersionRemedy);
+        oldVersionWarning.Check = OldVersionCheck;
+        health.Findings.Add(oldVersionWarning);
+        return health;
+    }
+
+    private static WorkerAddresses GetAddresses(WorkerView worker) =>
+        new(worker.WorkerId, worker.GrpcAddress, worker.RaftAddress, IsRetired: worker.State == "retired");
 }
