@@ -1,7 +1,4 @@
 using System.Globalization;
-using System.Security.Cryptography;
-using System.Text;
-using System.Text.Json;
 using System.Text.RegularExpressions;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Serialization;
@@ -23,29 +20,25 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     private const string ExtraSuffix = ".extra.jsonl";
     private const int BufferBytes = 1 << 20;
     private const int BlockBytes = 4096;
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    // The cluster's identity is on the second line of a backup. The first two lines are much shorter than this limit.
-    private const int MaxHeaderBytes = 1 << 20;
-
-    // The last line of a backup, which has the checksum, is shorter than this limit.
-    private const int MaxFooterBytes = 256;
-
-    // The bytes that the last failed backup wrote. This measures the available room better than the volume's free space
-    // does, because it also reflects a quota.
-    private long roomBytes;
+    // Set by Save when it fails, and read by MakeRoom. It measures the available room better than the volume's free
+    // space does, because it also reflects a quota.
+    private long bytesWrittenByFailedBackup;
 
     /// <summary>
     /// Returns the time of this node's newest scheduled backup of the given state or an earlier state; null if there is
     /// none. Backups with a time in the future do not count, because their age is unknown.
     /// </summary>
-    public DateTimeOffset? FindNewestBackupTime(PlacementSnapshot state, DateTimeOffset now) => ListBackups(state, now)
-        .Where(backup => backup.Time <= now && !IsExtra(backup.Path))
-        .Select(backup => (DateTimeOffset?)backup.Time).FirstOrDefault();
+    public DateTimeOffset? FindNewestBackupTime(PlacementSnapshot state, DateTimeOffset now)
+    {
+        var scheduled = ListBackupsNewestFirst(state, now).Where(backup => !IsExtra(backup.Path));
+        return scheduled.FirstOrDefault(backup => backup.Time <= now)?.Time;
+    }
 
     /// <summary>Whether a backup has the state's newest worker and its present assignments.</summary>
-    public bool HasPlacementOf(PlacementSnapshot state, DateTimeOffset now) => ListBackups(state, now).Any(backup =>
-        MatchTotals(backup.Path, totals => totals.GetProperty("nextWorkerId").GetUInt64() == state.NextWorkerId
-            && totals.GetProperty("assignmentsEpoch").GetUInt64() == state.AssignmentsEpoch));
+    public bool HasPlacementOf(PlacementSnapshot state, DateTimeOffset now) =>
+        ListBackupsNewestFirst(state, now).Any(backup => BackupContent.HasPlacementOf(backup.Path, state));
 
     /// <summary>Writes a backup to a temporary file, verifies it, and then renames it.</summary>
     /// <returns>The path of the backup.</returns>
@@ -55,9 +48,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     public string Save(PlacementSnapshot state, DateTimeOffset now, bool isExtra)
     {
         var cluster = state.Identity!;
-        _ = OperatingSystem.IsWindows()
-            ? Directory.CreateDirectory(path)
-            : Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        CreateFolder();
         var time = now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
         var index = state.AppliedIndex.ToString(CultureInfo.InvariantCulture);
         var suffix = isExtra ? ExtraSuffix : ".jsonl";
@@ -68,19 +59,15 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
         File.Delete(temporaryPath);
         try
         {
-            using (var output = createFile?.Invoke(temporaryPath) ?? new FileStream(temporaryPath, CreatePrivateFileOptions()))
-            {
-                SnapshotCodec.Write(state, output);
-                output.Flush();
-            }
-
-            VerifyFile(temporaryPath, state);
+            WriteFile(temporaryPath, state);
+            BackupContent.Verify(temporaryPath, state);
             File.Move(temporaryPath, file, overwrite: true);
             return file;
         }
         catch
         {
-            roomBytes = new FileInfo(temporaryPath) is { Exists: true } unfinished ? unfinished.Length : 0;
+            var unfinished = new FileInfo(temporaryPath);
+            bytesWrittenByFailedBackup = unfinished.Exists ? unfinished.Length : 0;
             File.Delete(temporaryPath);
             throw;
         }
@@ -109,116 +96,33 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     public int MakeRoom(PlacementSnapshot state, DateTimeOffset now, int retainedCount)
     {
         var files = ListDeletableFiles(state, now);
-        var surplus = FindSurplus(files, retainedCount);
-
-        if (surplus.Count == 0 && MayDeleteExtras(files, state))
+        var filesToDelete = FindSurplus(files, retainedCount);
+        if (filesToDelete.Count == 0 && MayDeleteExtras(files, state))
         {
-            surplus = files.FindAll(IsExtra);
+            filesToDelete = files.FindAll(IsExtra);
         }
 
-        surplus.ForEach(File.Delete);
-        return surplus.Count;
+        filesToDelete.ForEach(File.Delete);
+        return filesToDelete.Count;
     }
 
-    private bool MayDeleteExtras(List<string> files, PlacementSnapshot state)
+    private void CreateFolder()
     {
-        var extras = files.FindAll(IsExtra);
-        if (extras.Count == 0 || !files.Except(extras).Any(IsIntact))
+        if (OperatingSystem.IsWindows())
         {
-            return false;
+            Directory.CreateDirectory(path);
         }
-
-        // Delete the extra backup only if the new backup will then fit, because the extra backup has the newest state.
-        return roomBytes + extras.Sum(GetSizeOnDisk) >= SnapshotCodec.GetLength(state);
-    }
-
-    private static bool IsExtra(string file) => file.EndsWith(ExtraSuffix, StringComparison.Ordinal);
-
-    private static long GetSizeOnDisk(string file) =>
-        (new FileInfo(file).Length + BlockBytes - 1) / BlockBytes * BlockBytes;
-
-    // Returns the oldest scheduled backups that would exceed retainedCount once a new backup is added. The newest
-    // intact backup is never returned. The files must be sorted newest first.
-    private static List<string> FindSurplus(List<string> files, int retainedCount)
-    {
-        var scheduled = files.FindAll(file => !IsExtra(file));
-        var surplus = scheduled.Skip(retainedCount - 1).ToList();
-        if (surplus.Count > 0 && scheduled.Find(IsIntact) is { } newestIntact)
+        else
         {
-            _ = surplus.Remove(newestIntact);
-        }
-
-        return surplus;
-    }
-
-    private List<string> ListDeletableFiles(PlacementSnapshot state, DateTimeOffset now) =>
-    [
-        .. ListBackups(state, now)
-            .Select(backup => backup.Path)
-            .Where(file => BelongsTo(file, state.Identity!) && !HasNewerIds(file, state)),
-    ];
-
-    // Ids never go back, so a backup with newer ids shows that the cluster was reset to older data. Such a backup must
-    // be kept. Its log index alone does not reveal the reset, because the reset cluster may reach that index again.
-    private static bool HasNewerIds(string file, PlacementSnapshot state) => MatchTotals(file, totals =>
-        totals.GetProperty("nextWorkerId").GetUInt64() > state.NextWorkerId
-        || totals.GetProperty("nextShardId").GetUInt64() > state.NextShardId);
-
-    // Whether the last line has the SHA-256 of all lines before it.
-    private static bool IsIntact(string file)
-    {
-        using var input = File.OpenRead(file);
-        var buffer = new byte[BufferBytes];
-        var tail = buffer.AsSpan(0, (int)Math.Min(input.Length, MaxFooterBytes));
-        input.Position = input.Length - tail.Length;
-        input.ReadExactly(tail);
-        var footerStart = tail.TrimEnd((byte)'\n').LastIndexOf((byte)'\n') + 1;
-        var footer = tail[footerStart..].ToArray();
-
-        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        input.Position = 0;
-        var remaining = input.Length - footer.Length;
-        while (remaining > 0)
-        {
-            var part = buffer.AsSpan(0, (int)Math.Min(remaining, buffer.Length));
-            input.ReadExactly(part);
-            hash.AppendData(part);
-            remaining = input.Length - footer.Length - input.Position;
-        }
-
-        // The last line ends with the quoted hash and two closing braces.
-        return Encoding.UTF8.GetString(footer).Contains($"\"{Convert.ToHexStringLower(hash.GetCurrentHash())}\"}}}}", StringComparison.Ordinal);
-    }
-
-    // Only compares hashes. Loading the state from the file would double the node's memory use.
-    private static void VerifyFile(string file, PlacementSnapshot state)
-    {
-        using var input = File.OpenRead(file);
-        if (Convert.ToHexStringLower(SHA256.HashData(input)) != SnapshotCodec.ComputeHash(state))
-        {
-            throw new IOException($"{file} failed verification: its content differs from the state that was written");
+            Directory.CreateDirectory(path, OwnerOnly);
         }
     }
 
-    private static bool BelongsTo(string file, ClusterIdentity cluster) =>
-        MatchTotals(file, totals => totals.GetProperty("identity").GetProperty("uid").ValueEquals(cluster.Uid));
-
-    // Tests the object "totals" on the second line of a backup. An unreadable file does not match.
-    private static bool MatchTotals(string file, Func<JsonElement, bool> matches)
+    private void WriteFile(string file, PlacementSnapshot state)
     {
-        try
-        {
-            using var input = File.OpenRead(file);
-            var buffer = new byte[Math.Min(input.Length, MaxHeaderBytes)];
-            input.ReadExactly(buffer);
-            var reader = new Utf8JsonReader(buffer.AsSpan(Array.IndexOf(buffer, (byte)'\n') + 1));
-            return matches(JsonElement.ParseValue(ref reader).GetProperty("totals"));
-        }
-        catch (Exception exception) when (exception is JsonException or KeyNotFoundException or FormatException
-            or InvalidOperationException or IOException or UnauthorizedAccessException)
-        {
-            return false;
-        }
+        using var output = createFile?.Invoke(file) ?? new FileStream(file, CreatePrivateFileOptions());
+        SnapshotCodec.Write(state, output);
+        output.Flush();
     }
 
     // A backup holds the whole state, so other users must not read it. A write returns only when its data is on disk.
@@ -239,39 +143,116 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
         return options;
     }
 
+    // Returns the newest file first.
+    private List<string> ListDeletableFiles(PlacementSnapshot state, DateTimeOffset now)
+    {
+        var filesOfCluster = ListBackupsNewestFirst(state, now)
+            .Select(backup => backup.Path)
+            .Where(file => BackupContent.BelongsTo(file, state.Identity!));
+
+        // Ids never go back, so a backup with newer ids shows that the cluster was reset to older data. Such a backup
+        // must be kept. Its log index alone does not reveal the reset, because the cluster may reach that index again.
+        return [.. filesOfCluster.Where(file => !BackupContent.HasNewerIds(file, state))];
+    }
+
+    // Returns the oldest scheduled backups that would exceed retainedCount once a new backup is added.
+    private static List<string> FindSurplus(List<string> filesNewestFirst, int retainedCount)
+    {
+        var scheduled = filesNewestFirst.FindAll(file => !IsExtra(file));
+        var retainedOldCount = retainedCount - 1;
+        var surplus = scheduled.Skip(retainedOldCount).ToList();
+        if (surplus.Count == 0)
+        {
+            return surplus;
+        }
+
+        // The newest intact backup always stays.
+        if (scheduled.Find(BackupContent.IsIntact) is { } newestIntact)
+        {
+            _ = surplus.Remove(newestIntact);
+        }
+
+        return surplus;
+    }
+
+    private bool MayDeleteExtras(List<string> files, PlacementSnapshot state)
+    {
+        var extras = files.FindAll(IsExtra);
+        if (extras.Count == 0)
+        {
+            return false;
+        }
+
+        var hasIntactScheduledBackup = files.Except(extras).Any(BackupContent.IsIntact);
+        if (!hasIntactScheduledBackup)
+        {
+            return false;
+        }
+
+        // The extra backup has the newest state, so give it up only if the new backup will then fit.
+        var roomAfterDeletion = bytesWrittenByFailedBackup + extras.Sum(GetSizeOnDisk);
+        return roomAfterDeletion >= SnapshotCodec.GetLength(state);
+    }
+
+    private static long GetSizeOnDisk(string file)
+    {
+        var blocksRoundedUp = (new FileInfo(file).Length + BlockBytes - 1) / BlockBytes;
+        return blocksRoundedUp * BlockBytes;
+    }
+
+    private static bool IsExtra(string file) => file.EndsWith(ExtraSuffix, StringComparison.Ordinal);
+
     private string GetOwnerName(ClusterIdentity cluster) =>
         string.Create(CultureInfo.InvariantCulture, $"cluster-{cluster.Number}-{cluster.Uid}-node-{nodeId}");
 
-    // Returns the newest backup first. Sorts by log index rather than by time, because the clock may have been wrong.
-    // Omits backups with a higher index than the state's. They show that the cluster was reset to older data, and may
-    // be the only record of the lost changes.
-    private IEnumerable<(string Path, DateTimeOffset Time, long Index)> ListBackups(PlacementSnapshot state, DateTimeOffset now)
+    private IEnumerable<ListedBackup> ListBackupsNewestFirst(PlacementSnapshot state, DateTimeOffset now)
     {
-        var backups = new List<(string Path, DateTimeOffset Time, long Index)>();
-        foreach (var file in Directory.Exists(path) ? Directory.EnumerateFiles(path) : [])
+        if (!Directory.Exists(path))
         {
-            var match = FileNameRegex().Match(Path.GetFileName(file));
-            if (match.Groups["owner"].Value != GetOwnerName(state.Identity!))
+            return [];
+        }
+
+        var backups = new List<ListedBackup>();
+        foreach (var file in Directory.EnumerateFiles(path))
+        {
+            if (ParseOwnFileName(file, state.Identity!) is not { } backup)
             {
                 continue;
             }
 
-            var culture = CultureInfo.InvariantCulture;
-            var hasTime = DateTimeOffset.TryParseExact(
-                match.Groups["time"].Value, TimeFormat, culture, DateTimeStyles.AssumeUniversal, out var time);
-            var hasIndex = long.TryParse(match.Groups["index"].Value, culture, out var index);
-            if (hasTime && hasIndex && index <= state.AppliedIndex)
+            // After the cluster was reset to older data, a later backup may be the only record of the lost changes.
+            // It is left out, so that it is never deleted.
+            var isLaterThanState = backup.Index > state.AppliedIndex;
+            if (!isLaterThanState)
             {
-                backups.Add((file, time, index));
+                backups.Add(backup);
             }
         }
 
-        // Among backups of the same index, those with a time in the future come last.
+        // The log index counts more than the time, because the clock may have been wrong.
         return backups.OrderByDescending(backup => backup.Index)
-            .ThenBy(backup => backup.Time > now)
+            .ThenBy(backup => backup.Time > now) // Times in the future come last.
             .ThenByDescending(backup => backup.Time);
+    }
+
+    // Returns null unless the file is named like a backup that this node took of the cluster.
+    private ListedBackup? ParseOwnFileName(string file, ClusterIdentity cluster)
+    {
+        var match = FileNameRegex().Match(Path.GetFileName(file));
+        if (match.Groups["owner"].Value != GetOwnerName(cluster))
+        {
+            return null;
+        }
+
+        var culture = CultureInfo.InvariantCulture;
+        var hasTime = DateTimeOffset.TryParseExact(
+            match.Groups["time"].Value, TimeFormat, culture, DateTimeStyles.AssumeUniversal, out var time);
+        var hasIndex = long.TryParse(match.Groups["index"].Value, culture, out var index);
+        return hasTime && hasIndex ? new ListedBackup(file, time, index) : null;
     }
 
     [GeneratedRegex(@"^(?<time>[0-9T]+Z)-(?<owner>.+)-index-(?<index>[0-9]+)(\.extra)?\.jsonl\z")]
     private static partial Regex FileNameRegex();
+
+    private sealed record ListedBackup(string Path, DateTimeOffset Time, long Index);
 }

@@ -33,23 +33,37 @@ internal sealed partial class BackupSchedule : BackgroundService
     private readonly OperatorNotices notices;
     private readonly ILogger<BackupSchedule> logger;
     private readonly CallGate gate;
+    private readonly ExtraBackupTrigger extraTrigger;
+
+    // Null if the node has no -backup-dir.
     private readonly BackupFolder? folder;
-    private readonly ExtraBackupTrigger extra;
+
+    // The time of the newest scheduled backup; null until one has been saved, or found in the folder.
     private DateTimeOffset? newestBackupTime;
     private (long Timestamp, bool WasExtra)? lastFailure;
 
     // The backup age is measured from this time: the time of the newest backup or, if there is no backup, the last time
-    // that the cluster was seen empty.
+    // that the cluster was seen empty. The metric reads it on another thread.
     private long ageOriginUnixMs;
 
     public BackupSchedule(
-        PlacementDriverOptions options, IReplicationHost replication, TimeProvider time, OperatorNotices notices, IMeterFactory meters, ILogger<BackupSchedule> logger,
-        CallGate gate, Func<string, Stream>? createFile = null)
+        PlacementDriverOptions options,
+        IReplicationHost replication,
+        TimeProvider time,
+        OperatorNotices notices,
+        IMeterFactory meters,
+        ILogger<BackupSchedule> logger,
+        CallGate gate,
+        Func<string, Stream>? createFile = null)
     {
+        this.options = options;
+        this.replication = replication;
+        this.time = time;
+        this.notices = notices;
+        this.logger = logger;
         this.gate = gate;
-        (this.options, this.replication, this.time, this.notices, this.logger) = (options, replication, time, notices, logger);
         folder = options.BackupDirectory is { } path ? new BackupFolder(path, options.NodeId, createFile) : null;
-        extra = new ExtraBackupTrigger(options.BackupInterval, time);
+        extraTrigger = new ExtraBackupTrigger(options.BackupInterval, time);
         SetAgeOrigin(time.GetUtcNow());
         var meter = meters.Create(ServerMetrics.MeterName + ".Backups");
         _ = meter.CreateObservableGauge(
@@ -63,7 +77,14 @@ internal sealed partial class BackupSchedule : BackgroundService
     }
 
     /// <summary>The age of the newest scheduled backup, for the metric.</summary>
-    public TimeSpan NewestBackupAge => TimeSpan.FromMilliseconds(Math.Max(0, time.GetUtcNow().ToUnixTimeMilliseconds() - Volatile.Read(ref ageOriginUnixMs)));
+    public TimeSpan NewestBackupAge
+    {
+        get
+        {
+            var ageMs = time.GetUtcNow().ToUnixTimeMilliseconds() - Volatile.Read(ref ageOriginUnixMs);
+            return TimeSpan.FromMilliseconds(Math.Max(0, ageMs));
+        }
+    }
 
     /// <summary>Saves a backup if one is due, and then deletes old ones.</summary>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
@@ -82,10 +103,14 @@ internal sealed partial class BackupSchedule : BackgroundService
         }
 
         // While no scheduled backup is due, an extra backup may be due.
-        var isExtra = !IsBackupDue();
-        if (isExtra && !extra.Check(replication.Current))
+        var isExtra = !IsScheduledBackupDue();
+        if (isExtra)
         {
-            return;
+            extraTrigger.NoteChanges(replication.Current);
+            if (!extraTrigger.IsDue())
+            {
+                return;
+            }
         }
 
         if (HasFailedRecently(isExtra))
@@ -104,15 +129,17 @@ internal sealed partial class BackupSchedule : BackgroundService
             // There is no leader, which is reported elsewhere. Skip the backup, because this node's own state might be
             // stale.
         }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            // The node is stopping, which is no failure of the backup.
+            throw;
+        }
+#pragma warning disable CA1031 // A failed backup must never stop the node.
         catch (Exception failure)
-            when (failure is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
+#pragma warning restore CA1031
         {
             lastFailure = (time.GetTimestamp(), isExtra);
-            var advice = IsVolumeFull(failure) ? ". Enlarge the volume, or lower -backup-keep" : "";
-            Action<ILogger, string, string> logFailure = isExtra ? Log.ExtraFailed : Log.Failed;
-            logFailure(logger, options.BackupDirectory!, failure.Message + advice);
-            _ = notices.Add($"{(isExtra ? "an extra" : "a scheduled")} backup to {options.BackupDirectory} failed "
-                + "within the last hour; see the node's log for the reason");
+            ReportFailure(failure, isExtra);
         }
     }
 
@@ -126,37 +153,7 @@ internal sealed partial class BackupSchedule : BackgroundService
         }
     }
 
-    private static bool IsVolumeFull(Exception failure) => failure is IOException { HResult: NoSpaceLeft or QuotaExceeded };
-
-    // A call to a lost network mount may never return and cannot be cancelled. It blocks only one thread, because no
-    // other backup starts meanwhile.
-    private async Task RunAndReportHangAsync(Action useFolder, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        using var timer = new PeriodicTimer(timeout, time);
-        var work = Task.Factory.StartNew(useFolder, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        var isReported = false;
-        while (await Task.WhenAny(work, timer.WaitForNextTickAsync(cancellationToken).AsTask()) != work)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-            if (!isReported)
-            {
-                Log.Hangs(logger, options.BackupDirectory!, (long)timeout.TotalSeconds);
-                isReported = true;
-            }
-
-            _ = notices.Add($"a scheduled backup to {options.BackupDirectory} hung within the last hour; check the volume");
-        }
-
-        await work;
-    }
-
-    // Only a failure of the same kind counts, so that a failed extra backup does not delay a scheduled one.
-    private bool HasFailedRecently(bool isExtra) =>
-        lastFailure is { } failure
-        && failure.WasExtra == isExtra
-        && time.GetElapsedTime(failure.Timestamp) < RetryDelay;
-
-    private bool IsBackupDue()
+    private bool IsScheduledBackupDue()
     {
         if (newestBackupTime is not { } newest)
         {
@@ -168,19 +165,53 @@ internal sealed partial class BackupSchedule : BackgroundService
         return age >= options.BackupInterval || wasClockSetBack;
     }
 
+    private bool HasFailedRecently(bool isExtra)
+    {
+        if (lastFailure is not { } failure)
+        {
+            return false;
+        }
+
+        // Only a failure of the same kind counts, so that a failed extra backup does not delay a scheduled one.
+        var isSameKind = failure.WasExtra == isExtra;
+        return isSameKind && time.GetElapsedTime(failure.Timestamp) < RetryDelay;
+    }
+
+    // A call to a lost network mount may never return and cannot be cancelled. It blocks only one thread, because no
+    // other backup starts meanwhile.
+    private async Task RunAndReportHangAsync(Action useFolder, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        using var timer = new PeriodicTimer(timeout, time);
+        var work = Task.Factory.StartNew(useFolder, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        var hasLoggedHang = false;
+        while (true)
+        {
+            var nextTick = timer.WaitForNextTickAsync(cancellationToken).AsTask();
+            var firstCompleted = await Task.WhenAny(work, nextTick);
+            if (firstCompleted == work)
+            {
+                break;
+            }
+
+            cancellationToken.ThrowIfCancellationRequested();
+            if (!hasLoggedHang)
+            {
+                Log.Hangs(logger, options.BackupDirectory!, (long)timeout.TotalSeconds);
+                hasLoggedHang = true;
+            }
+
+            _ = notices.Add($"a scheduled backup to {options.BackupDirectory} hung within the last hour; check the volume");
+        }
+
+        await work;
+    }
+
     private void SaveIfDue(BackupFolder backups, PlacementSnapshot state, bool isExtra)
     {
-        // The interval is measured from the newest backup file, not from the node's start. Otherwise, frequent restarts
-        // would either prevent backups, or create so many that all the older backups would be deleted.
         var now = time.GetUtcNow();
-        if (newestBackupTime is null && backups.FindNewestBackupTime(state, now) is { } found)
+        if (newestBackupTime is null)
         {
-            newestBackupTime = found;
-            SetAgeOrigin(found);
-
-            // The node has just started. It needs an extra backup only if no file has the current placement, as when
-            // the node stopped shortly after a change.
-            extra.Reset(state, isSaved: backups.HasPlacementOf(state, now));
+            ResumeFromExistingFiles(backups, state, now);
         }
 
         // Do not back up a frozen state, which is probably outdated. Its backup would replace better backups.
@@ -195,15 +226,20 @@ internal sealed partial class BackupSchedule : BackgroundService
             return;
         }
 
-        // Check again: the backup file that was found above may make this backup unnecessary.
-        var isDue = isExtra ? extra.Check(state) : IsBackupDue();
+        if (isExtra)
+        {
+            extraTrigger.NoteChanges(state);
+        }
+
+        // Check again, because an existing file may have made this backup unnecessary.
+        var isDue = isExtra ? extraTrigger.IsDue() : IsScheduledBackupDue();
         if (!isDue)
         {
             return;
         }
 
-        var file = Save(backups, state, now, isExtra);
-        extra.Reset(state, isSaved: true);
+        var file = SaveMakingRoom(backups, state, now, isExtra);
+        extraTrigger.Reset(state, isSaved: true);
         if (isExtra)
         {
             Log.SavedExtra(logger, file, state.Revision);
@@ -218,7 +254,24 @@ internal sealed partial class BackupSchedule : BackgroundService
         backups.DeleteOldBackups(state, now, file, options.BackupKeep);
     }
 
-    private string Save(BackupFolder backups, PlacementSnapshot state, DateTimeOffset now, bool isExtra)
+    // The interval is measured from the newest backup file, not from the node's start. Otherwise, frequent restarts
+    // would either prevent backups, or create so many that all the older backups would be deleted.
+    private void ResumeFromExistingFiles(BackupFolder backups, PlacementSnapshot state, DateTimeOffset now)
+    {
+        if (backups.FindNewestBackupTime(state, now) is not { } newestFileTime)
+        {
+            return;
+        }
+
+        newestBackupTime = newestFileTime;
+        SetAgeOrigin(newestFileTime);
+
+        // If the node stopped shortly after a change, no file has the current placement, and an extra backup is needed.
+        extraTrigger.Reset(state, isSaved: backups.HasPlacementOf(state, now));
+    }
+
+    // On a full volume, a scheduled backup deletes old files and tries again, until no more files may be deleted.
+    private string SaveMakingRoom(BackupFolder backups, PlacementSnapshot state, DateTimeOffset now, bool isExtra)
     {
         while (true)
         {
@@ -239,10 +292,30 @@ internal sealed partial class BackupSchedule : BackgroundService
             }
             finally
             {
-                extra.PauseAfter(time.GetElapsedTime(startTimestamp));
+                extraTrigger.PauseAfter(time.GetElapsedTime(startTimestamp));
             }
         }
     }
+
+    private void ReportFailure(Exception failure, bool isExtra)
+    {
+        var advice = IsVolumeFull(failure) ? ". Enlarge the volume, or lower -backup-keep" : "";
+        if (isExtra)
+        {
+            Log.ExtraFailed(logger, options.BackupDirectory!, failure.Message + advice);
+        }
+        else
+        {
+            Log.Failed(logger, options.BackupDirectory!, failure.Message + advice);
+        }
+
+        var kind = isExtra ? "an extra" : "a scheduled";
+        _ = notices.Add($"{kind} backup to {options.BackupDirectory} failed "
+            + "within the last hour; see the node's log for the reason");
+    }
+
+    private static bool IsVolumeFull(Exception failure) =>
+        failure is IOException { HResult: NoSpaceLeft or QuotaExceeded };
 
     private void SetAgeOrigin(DateTimeOffset origin) => Volatile.Write(ref ageOriginUnixMs, origin.ToUnixTimeMilliseconds());
 

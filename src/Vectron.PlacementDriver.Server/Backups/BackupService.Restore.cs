@@ -20,9 +20,13 @@ internal sealed partial class BackupService
         var snapshot = await unusedCluster.PrepareAsync(request.Version, request.DryRun, context);
         if (request.DryRun)
         {
-            return RestoreRule.FindObstacle(snapshot) is { } obstacle
-                ? throw RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle))
-                : ToResponse(snapshot, restoreId: 0);
+            if (RestoreRule.FindObstacle(snapshot) is { } obstacle)
+            {
+                throw RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle));
+            }
+
+            // A dry run begins no restore, so it has no id to return.
+            return ToResponse(snapshot, restoreId: 0);
         }
 
         var committed = await calls.ExecuteCommandAsync(command, request, context);
@@ -42,7 +46,8 @@ internal sealed partial class BackupService
     public override async Task<FinishRestoreResponse> FinishRestore(FinishRestoreRequest request, ServerCallContext context)
     {
         var command = new RequestValidator().EnsureValid(new FinishRestore(request.RestoreId, request.Parts, request.Sha256));
-        var state = (await calls.ExecuteCommandAsync(command, request, context)).Snapshot;
+        var committed = await calls.ExecuteCommandAsync(command, request, context);
+        var state = committed.Snapshot;
         return new FinishRestoreResponse
         {
             Revision = state.Revision,

@@ -25,7 +25,7 @@ internal sealed partial class BackupService(
         var snapshot = await calls.ReadAsync(context);
         var cancellationToken = context.CancellationToken;
 
-        // MaxVersion is the newest format (a feature level) that the caller can read; 0 means 1.
+        // MaxVersion is the newest format (a feature level) that the caller can read. If it is unset, level 1 is used.
         var formatLevel = (int)Math.Clamp(request.MaxVersion, 1, int.MaxValue);
         var description = CreateDescription(snapshot, formatLevel);
         if (description.Omissions.Count > 0)

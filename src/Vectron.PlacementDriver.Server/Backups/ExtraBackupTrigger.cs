@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 
@@ -19,21 +20,27 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
     private static readonly TimeSpan SufficientInterval = TimeSpan.FromSeconds(30);
 
     private readonly long startTimestamp = time.GetTimestamp();
+
+    // The state that the next state is compared with; null until the first Reset.
     private PlacementSnapshot? lastState;
 
     // When the oldest change that no backup contains was noticed; null if there is no such change.
     private TimeSpan? unsavedSince;
 
+    // No extra backup is due before this time. Only PauseAfter moves it.
     private TimeSpan pauseEnd;
 
+    // All times in this class are measured from its creation.
     private TimeSpan Now => time.GetElapsedTime(startTimestamp);
 
-    /// <summary>Looks for changes since the last call, and returns whether an extra backup is due.</summary>
-    public bool Check(PlacementSnapshot state)
+    private bool IsDisabled => backupInterval <= SufficientInterval;
+
+    /// <summary>Compares a state with the previous state, and notes the time of the first unsaved change.</summary>
+    public void NoteChanges(PlacementSnapshot state)
     {
-        if (lastState is null || backupInterval <= SufficientInterval)
+        if (lastState is null || IsDisabled)
         {
-            return false;
+            return;
         }
 
         if (unsavedSince is null && HasChanged(lastState, state))
@@ -42,19 +49,34 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
         }
 
         lastState = state;
-        if (state.Freeze is not null || unsavedSince is null)
+    }
+
+    /// <summary>Whether the changes that were noted so far call for an extra backup now.</summary>
+    public bool IsDue()
+    {
+        var isFrozen = lastState is { Freeze: not null };
+        if (IsDisabled || isFrozen)
         {
             return false;
         }
 
-        return Now >= unsavedSince + Delay && Now >= pauseEnd;
+        if (unsavedSince is not { } firstChangeTime)
+        {
+            return false;
+        }
+
+        var isDelayOver = Now >= firstChangeTime + Delay;
+        return isDelayOver && Now >= pauseEnd;
     }
 
     /// <summary>
     /// Sets the baseline for finding changes. If no backup contains this state, it counts as a change itself.
     /// </summary>
-    public void Reset(PlacementSnapshot state, bool isSaved) =>
-        (lastState, unsavedSince) = (state, isSaved ? null : Now);
+    public void Reset(PlacementSnapshot state, bool isSaved)
+    {
+        lastState = state;
+        unsavedSince = isSaved ? null : Now;
+    }
 
     /// <summary>
     /// Postpones the next extra backup in proportion to the duration of a backup that has just ended. Scheduled and
@@ -66,21 +88,43 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
         // when the previous pause ends if that is later.
         var backupStart = Now - duration;
         var reservedFrom = pauseEnd > backupStart ? pauseEnd : backupStart;
-        var end = reservedFrom + (duration * TimeShareDivisor);
+        var reservedUntil = reservedFrom + (duration * TimeShareDivisor);
 
         // The pause lasts at most one backup interval. Otherwise a volume that hung for hours would prevent extra
         // backups for days.
-        pauseEnd = end - Now < backupInterval ? end : Now + backupInterval;
+        var pauseLength = reservedUntil - Now;
+        pauseEnd = pauseLength < backupInterval ? reservedUntil : Now + backupInterval;
     }
 
-    // Looks for workers that were added, removed or retired, and for shards whose placement differs. An added or
-    // removed worker is null on one side, so comparing IsRetired finds that worker too. Collections need no check,
-    // because creating or deleting a collection also changes its shards.
+    // Collections need no check, because creating or deleting a collection also changes its shards.
     private static bool HasChanged(PlacementSnapshot before, PlacementSnapshot after) =>
-        after.Workers.FindChangesSince(before.Workers).Any(pair => pair.Before?.IsRetired != pair.After?.IsRetired)
-        || after.Shards.FindChangesSince(before.Shards).Any(pair => !HasSamePlacement(pair.Before, pair.After));
+        after.Workers.FindChangesSince(before.Workers).Any(ChangesWorkerSet)
+        || after.Shards.FindChangesSince(before.Shards).Any(ChangesPlacement);
 
-    private static bool HasSamePlacement(Shard? before, Shard? after) => before is not null && after is not null
-        && (before.Epoch, before.Retiring, before.IsForming) == (after.Epoch, after.Retiring, after.IsForming)
-        && before.Hosts.SequenceEqual(after.Hosts);
+    private static bool ChangesWorkerSet(EntityChange<Worker> change)
+    {
+        var (before, after) = change;
+        if (before is null || after is null)
+        {
+            // The worker was added or removed.
+            return true;
+        }
+
+        return before.IsRetired != after.IsRetired;
+    }
+
+    private static bool ChangesPlacement(EntityChange<Shard> change)
+    {
+        var (before, after) = change;
+        if (before is null || after is null)
+        {
+            // The shard was added or removed.
+            return true;
+        }
+
+        return before.Epoch != after.Epoch
+            || before.Retiring != after.Retiring
+            || before.IsForming != after.IsForming
+            || !before.Hosts.SequenceEqual(after.Hosts);
+    }
 }

@@ -10,28 +10,38 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// </summary>
 internal sealed class RestoreMonitor(IReplicationHost replication, TimeProvider time) : IScheduledTask
 {
-    // The restore that this leader is watching; 0 for none.
-    private ulong restoreId;
-    private int partCount;
+    // The latest progress that this node has seen as the leader; null while it watches no restore.
+    private Progress? lastProgress;
+
+    // Read from this node's monotonic clock, so that a clock jump or an outage cannot make a restore time out.
     private long lastProgressTimestamp;
 
     /// <inheritdoc/>
     public Command? GetNextCommand()
     {
-        if (replication.Status.Role != RaftRole.Leader || replication.Current.IncomingBackup is not { } pendingRestore)
+        var isLeader = replication.Status.Role == RaftRole.Leader;
+        var watchedRestore = isLeader ? replication.Current.IncomingBackup : null;
+        if (watchedRestore is null)
         {
-            restoreId = 0;
+            lastProgress = null;
             return null;
         }
 
-        // Use this leader's own monotonic clock, so that a clock jump or an outage cannot make a restore time out.
-        if (pendingRestore.Id != restoreId || pendingRestore.Parts.Length != partCount)
+        var progress = new Progress(watchedRestore.Id, watchedRestore.Parts.Length);
+        if (progress != lastProgress)
         {
-            (restoreId, partCount, lastProgressTimestamp) = (pendingRestore.Id, pendingRestore.Parts.Length, time.GetTimestamp());
+            lastProgress = progress;
+            lastProgressTimestamp = time.GetTimestamp();
         }
 
-        return time.GetElapsedTime(lastProgressTimestamp) >= RestoreRule.PartTimeout
-            ? new AbandonRestore(restoreId, partCount, $"no part arrived for {RestoreRule.PartTimeout.TotalMinutes:0} minutes")
-            : null;
+        if (time.GetElapsedTime(lastProgressTimestamp) < RestoreRule.PartTimeout)
+        {
+            return null;
+        }
+
+        var reason = $"no part arrived for {RestoreRule.PartTimeout.TotalMinutes:0} minutes";
+        return new AbandonRestore(progress.RestoreId, progress.PartCount, reason);
     }
+
+    private readonly record struct Progress(ulong RestoreId, int PartCount);
 }
