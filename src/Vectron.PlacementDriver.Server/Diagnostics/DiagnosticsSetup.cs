@@ -16,7 +16,12 @@ internal static class DiagnosticsSetup
                 .AddView(LibraryMetrics.ConfigureView)
                 .AddPrometheusExporter())
             .AddOtlpExport(options);
-        return services.AddSingleton<ServerMetrics>().AddSingleton<StateMetrics>().AddSingleton<HealthMetrics>().AddSingleton<SchedulingMetrics>().AddSingleton<StateReporter>();
+        return services
+            .AddSingleton<ServerMetrics>()
+            .AddSingleton<StateMetrics>()
+            .AddSingleton<HealthMetrics>()
+            .AddSingleton<SchedulingMetrics>()
+            .AddSingleton<StateReporter>();
     }
 
     /// <summary>Maps <c>/metrics</c>.</summary>

@@ -17,39 +17,70 @@ internal sealed class HealthMetrics
     private static readonly string[] Verdicts = [ClusterVerdict.Healthy, ClusterVerdict.Degraded, ClusterVerdict.Unavailable];
     private static readonly string[] Severities = [Findings.WarningSeverity, Findings.ErrorSeverity];
 
-    private readonly Func<GetClusterStatusResponse> getStatus;
+    private readonly IReplicationHost replication;
+    private readonly HealthReportCache reports;
+    private readonly MemberMonitor members;
 
     public HealthMetrics(IMeterFactory meters, IReplicationHost replication, HealthReportCache reports, MemberMonitor members)
     {
-        getStatus = () => ClusterDescription.Of(reports.GetRecent(replication.Current), replication.Status, members.Reports);
+        this.replication = replication;
+        this.reports = reports;
+        this.members = members;
         var meter = meters.Create(ServerMetrics.MeterName);
         meter.CreateObservableGauge(
-            "vectron.pd.health", ObserveVerdict, description: "1 for the cluster's health as this node sees it, by status: healthy, degraded or unavailable.");
-        meter.CreateObservableGauge("vectron.pd.violations", ObserveViolations, "{violation}", "Shards, workers or nodes that fail a health check, by check and severity.");
-        meter.CreateObservableGauge("vectron.pd.node.violations", ObserveOwnViolations, "{violation}", "Findings about this node itself, by check.");
+            "vectron.pd.health",
+            ObserveVerdict,
+            description: "1 for the cluster's health as this node sees it, "
+                + "by status: healthy, degraded or unavailable.");
+        meter.CreateObservableGauge(
+            "vectron.pd.violations",
+            ObserveViolations,
+            unit: "{violation}",
+            "Shards, workers or nodes that fail a health check, by check and severity.");
+        meter.CreateObservableGauge(
+            "vectron.pd.node.violations",
+            ObserveOwnViolations,
+            unit: "{violation}",
+            "Findings about this node itself, by check.");
     }
 
     private IEnumerable<Measurement<int>> ObserveVerdict()
     {
-        var current = getStatus().Health.Status;
-        return Verdicts.Select(verdict => new Measurement<int>(verdict == current ? 1 : 0, CreateTag("status", verdict)));
+        var currentVerdict = GetStatus().Health.Status;
+        foreach (var verdict in Verdicts)
+        {
+            var value = verdict == currentVerdict ? 1 : 0;
+            yield return new Measurement<int>(value, CreateTag("status", verdict));
+        }
     }
 
     private IEnumerable<Measurement<int>> ObserveViolations()
     {
-        var counts = ClusterVerdict.GetFindings(getStatus().Health).ToLookup(finding => (finding.Check, finding.Severity), finding => finding.Count);
-        return from check in HealthReport.CheckNames.Concat(NodeCheckerList.CheckNames)
-               from severity in Severities
-               select new Measurement<int>(
-                   counts[(check, severity)].Sum(), CreateTag("check", check), CreateTag("severity", severity));
+        var findings = ClusterVerdict.GetFindings(GetStatus().Health);
+        var findingsByKind = findings.ToLookup(finding => (finding.Check, finding.Severity));
+        foreach (var check in HealthReport.CheckNames.Concat(NodeCheckerList.CheckNames))
+        {
+            foreach (var severity in Severities)
+            {
+                var count = findingsByKind[(check, severity)].Sum(finding => finding.Count);
+                yield return new Measurement<int>(count, CreateTag("check", check), CreateTag("severity", severity));
+            }
+        }
     }
 
     private IEnumerable<Measurement<int>> ObserveOwnViolations()
     {
-        var status = getStatus();
-        var findings = status.Health.NodeFindings.Where(finding => finding.NodeIds.Contains(status.AnsweringNodeId)).ToLookup(finding => finding.Check);
-        return NodeCheckerList.CheckNames.Select(check => new Measurement<int>(findings[check].Count(), CreateTag("check", check)));
+        var status = GetStatus();
+        var ownFindings = status.Health.NodeFindings.Where(finding => finding.NodeIds.Contains(status.AnsweringNodeId));
+        var findingsByCheck = ownFindings.ToLookup(finding => finding.Check);
+        foreach (var check in NodeCheckerList.CheckNames)
+        {
+            yield return new Measurement<int>(findingsByCheck[check].Count(), CreateTag("check", check));
+        }
     }
+
+    private GetClusterStatusResponse GetStatus() =>
+        ClusterDescription.Of(reports.GetRecent(replication.Current), replication.Status, members.Reports);
 
     private static KeyValuePair<string, object?> CreateTag(string name, string value) => new(name, value);
 }

@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 
 /// <summary>
 /// Selects and renames the Raft library's instruments for export. These instruments measure work inside the library
-/// that we cannot measure ourselves.
+/// that we cannot measure ourselves. Also limits the number of series for the instruments of all other meters.
 /// </summary>
 internal static class LibraryMetrics
 {
@@ -33,10 +33,12 @@ internal static class LibraryMetrics
 
         if (HighCardinalityNames.Contains(instrument.Name))
         {
+            // Keep the exporter's default limit, which is higher than MaxSeries.
             return null;
         }
 
-        if (!instrument.Meter.Name.StartsWith("DotNext.", StringComparison.Ordinal))
+        var isFromRaftLibrary = instrument.Meter.Name.StartsWith("DotNext.", StringComparison.Ordinal);
+        if (!isFromRaftLibrary)
         {
             return new MetricStreamConfiguration { CardinalityLimit = MaxSeries };
         }

@@ -18,20 +18,30 @@ internal sealed class LogQueue : ILogEventSink, ILoggingFailureListener, IAsyncL
 
     private readonly Logger output;
     private readonly Lock disposeLock = new();
+
+    // Shows how full the queue is. Serilog provides it while the queue runs.
     private IAsyncLogEventSinkInspector? inspector;
     private long droppedAuditLines;
     private long droppedOtherLines;
+
+    // Set by any thread that drops a line, and cleared by the thread that raises Recovered.
     private bool hasUnreportedLoss;
     private bool isDisposed;
 
     /// <summary>Creates the queue and starts its thread.</summary>
     /// <param name="writeTo">Configures the output.</param>
     /// <param name="capacity">The number of lines that may wait.</param>
-    public LogQueue(Action<LoggerSinkConfiguration> writeTo, int capacity = 10_000) => output = new LoggerConfiguration()
-        .MinimumLevel.Verbose()
-        // This object is both the monitor of the queue and the listener that is told of dropped lines.
-        .WriteTo.Fallible(sink => sink.Async(writeTo, capacity, blockWhenFull: false, monitor: this), this)
-        .CreateLogger();
+    public LogQueue(Action<LoggerSinkConfiguration> writeTo, int capacity = 10_000)
+    {
+        void WriteThroughQueue(LoggerSinkConfiguration sink) =>
+            sink.Async(writeTo, capacity, blockWhenFull: false, monitor: this);
+
+        // Fallible makes Serilog report dropped lines to this object's OnLoggingFailed.
+        output = new LoggerConfiguration()
+            .MinimumLevel.Verbose()
+            .WriteTo.Fallible(WriteThroughQueue, this)
+            .CreateLogger();
+    }
 
     /// <summary>Raised for each dropped line. Handlers must not log.</summary>
     public event Action? LineDropped;
@@ -62,13 +72,17 @@ internal sealed class LogQueue : ILogEventSink, ILoggingFailureListener, IAsyncL
     {
         // A second caller waits for the first, because either may end the process next.
         using var scope = disposeLock.EnterScope();
-        if (!Interlocked.Exchange(ref isDisposed, true))
+        if (isDisposed)
         {
-            // Disposing of the logger waits for the output without a limit.
-            var flush = new Thread(() => output.Dispose()) { IsBackground = true };
-            flush.Start();
-            _ = flush.Join(FlushTimeout);
+            return;
         }
+
+        isDisposed = true;
+
+        // Disposing of the logger waits for the output without a limit, so another thread does it.
+        var flush = new Thread(() => output.Dispose()) { IsBackground = true };
+        flush.Start();
+        _ = flush.Join(FlushTimeout);
     }
 
     void ILoggingFailureListener.OnLoggingFailed(
@@ -76,9 +90,15 @@ internal sealed class LogQueue : ILogEventSink, ILoggingFailureListener, IAsyncL
     {
         foreach (var logEvent in events ?? [])
         {
-            var isAuditLine = IsFrom(logEvent, AuditLog.Category);
-            ref var droppedLines = ref isAuditLine ? ref droppedAuditLines : ref droppedOtherLines;
-            _ = Interlocked.Increment(ref droppedLines);
+            if (IsFrom(logEvent, AuditLog.Category))
+            {
+                _ = Interlocked.Increment(ref droppedAuditLines);
+            }
+            else
+            {
+                _ = Interlocked.Increment(ref droppedOtherLines);
+            }
+
             Volatile.Write(ref hasUnreportedLoss, true);
             LineDropped?.Invoke();
         }
@@ -103,6 +123,9 @@ internal sealed class LogQueue : ILogEventSink, ILoggingFailureListener, IAsyncL
         }
     }
 
-    private static bool IsFrom(LogEvent logEvent, string? category) =>
-        logEvent.Properties.GetValueOrDefault(Constants.SourceContextPropertyName) is ScalarValue { Value: string source } && source == category;
+    private static bool IsFrom(LogEvent logEvent, string? category)
+    {
+        var source = logEvent.Properties.GetValueOrDefault(Constants.SourceContextPropertyName);
+        return source is ScalarValue { Value: string sourceName } && sourceName == category;
+    }
 }

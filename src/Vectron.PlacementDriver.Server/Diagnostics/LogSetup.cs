@@ -23,10 +23,19 @@ internal static class LogSetup
     private static readonly string[] FrameworkSources = ["Microsoft", "System", "Grpc", "OpenTelemetry"];
 
     /// <summary>Registers the logger and its queue. Serilog's static logger is not used, so each node in a process has its own queue.</summary>
-    public static IServiceCollection AddConsoleLog(this IServiceCollection services, PlacementDriverOptions options) => services
-        .AddSingleton(_ => new LogQueue(sink => WriteToConsole(sink, options.LogFormat)))
-        .AddSerilog((provider, logging) => Configure(logging.WriteTo.Sink(provider.GetRequiredService<LogQueue>()), options), preserveStaticLogger: true)
-        .AddHostedService<LogLossReporter>();
+    public static IServiceCollection AddConsoleLog(this IServiceCollection services, PlacementDriverOptions options)
+    {
+        void ConfigureLogger(IServiceProvider provider, LoggerConfiguration logging)
+        {
+            logging.WriteTo.Sink(provider.GetRequiredService<LogQueue>());
+            Configure(logging, options);
+        }
+
+        return services
+            .AddSingleton(_ => new LogQueue(sink => WriteToConsole(sink, options.LogFormat)))
+            .AddSerilog(ConfigureLogger, preserveStaticLogger: true)
+            .AddHostedService<LogLossReporter>();
+    }
 
     /// <summary>Configures which lines are logged.</summary>
     public static void Configure(LoggerConfiguration logging, PlacementDriverOptions options)
@@ -64,8 +73,15 @@ internal static class LogSetup
 
     private static void WriteToConsole(LoggerSinkConfiguration sink, LogFormat format)
     {
-        var isText = format == LogFormat.Auto ? !Console.IsOutputRedirected : format == LogFormat.Text;
-        ITextFormatter formatter = isText ? new MessageTemplateTextFormatter(PipeOutputTemplate, CultureInfo.InvariantCulture) : new RenderedCompactJsonFormatter();
+        var isText = format switch
+        {
+            LogFormat.Auto => !Console.IsOutputRedirected,
+            LogFormat.Text => true,
+            _ => false,
+        };
+        ITextFormatter formatter = isText
+            ? new MessageTemplateTextFormatter(PipeOutputTemplate, CultureInfo.InvariantCulture)
+            : new RenderedCompactJsonFormatter();
         if (PipeSink.TryCreate(formatter) is { } pipe)
         {
             sink.Sink(pipe);
@@ -80,10 +96,24 @@ internal static class LogSetup
         }
     }
 
-    // The gRPC library logs an error when a client cancels a call before the request has arrived. The library also logs
-    // an error when a call's deadline expires just before the response is written, because the web server then rejects
-    // the write.
-    private static bool IsAbandonedCall(LogEvent logEvent) =>
-        logEvent.Exception is IOException or InvalidOperationException { Source: "Microsoft.AspNetCore.Server.Kestrel.Core" }
-        && logEvent.Properties.GetValueOrDefault("SourceContext") is ScalarValue { Value: "Grpc.AspNetCore.Server.ServerCallHandler" };
+    // Whether the line is an error that the gRPC library logs only because the client has given up on its call.
+    private static bool IsAbandonedCall(LogEvent logEvent)
+    {
+        var hasClientGivenUp = logEvent.Exception switch
+        {
+            // The client cancelled the call before its request had arrived.
+            IOException => true,
+
+            // The deadline expired just before the response was written, so the web server rejected the write.
+            InvalidOperationException { Source: "Microsoft.AspNetCore.Server.Kestrel.Core" } => true,
+            _ => false,
+        };
+        if (!hasClientGivenUp)
+        {
+            return false;
+        }
+
+        var source = logEvent.Properties.GetValueOrDefault("SourceContext");
+        return source is ScalarValue { Value: "Grpc.AspNetCore.Server.ServerCallHandler" };
+    }
 }

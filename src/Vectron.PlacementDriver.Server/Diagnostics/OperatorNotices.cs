@@ -13,14 +13,14 @@ internal sealed class OperatorNotices(TimeProvider time)
     private static readonly TimeSpan Lifetime = TimeSpan.FromHours(1);
 
     private readonly Lock sync = new();
-    private ImmutableArray<(string Text, long Timestamp)> notices = [];
+    private ImmutableArray<Notice> notices = [];
 
     /// <summary>Returns the notices of the last hour, oldest first.</summary>
     public ImmutableArray<string> GetRecent()
     {
         lock (sync)
         {
-            notices = notices.RemoveAll(notice => time.GetElapsedTime(notice.Timestamp) > Lifetime);
+            notices = notices.RemoveAll(IsExpired);
             return [.. notices.Select(notice => notice.Text)];
         }
     }
@@ -31,10 +31,15 @@ internal sealed class OperatorNotices(TimeProvider time)
     {
         lock (sync)
         {
-            var otherNotices = notices.RemoveAll(notice => notice.Text == text || time.GetElapsedTime(notice.Timestamp) > Lifetime);
             var isNew = notices.All(notice => notice.Text != text);
-            notices = [.. otherNotices.TakeLast(MaxNotices - 1), (text, time.GetTimestamp())];
+            var otherNotices = notices.RemoveAll(notice => notice.Text == text);
+            var keptNotices = otherNotices.RemoveAll(IsExpired).TakeLast(MaxNotices - 1);
+            notices = [.. keptNotices, new Notice(text, time.GetTimestamp())];
             return isNew;
         }
     }
+
+    private bool IsExpired(Notice notice) => time.GetElapsedTime(notice.Timestamp) > Lifetime;
+
+    private readonly record struct Notice(string Text, long Timestamp);
 }

@@ -25,9 +25,14 @@ internal sealed class PipeSink(ITextFormatter formatter, Stream pipe, Stream con
     /// <summary>Creates a sink for standard output; null unless that is a pipe or socket.</summary>
     public static PipeSink? TryCreate(ITextFormatter formatter)
     {
-        // Use this sink only in the server's own program. Another program that runs nodes, such as a test, may have
-        // replaced Console.Out, which this sink would bypass.
-        if (!OperatingSystem.IsLinux() || !Console.IsOutputRedirected || Assembly.GetEntryAssembly() != typeof(PipeSink).Assembly)
+        if (!OperatingSystem.IsLinux() || !Console.IsOutputRedirected)
+        {
+            return null;
+        }
+
+        // Another program that runs nodes, such as a test, may have replaced Console.Out, which this sink would bypass.
+        var isInAnotherProgram = Assembly.GetEntryAssembly() != typeof(PipeSink).Assembly;
+        if (isInAnotherProgram)
         {
             return null;
         }
@@ -50,7 +55,8 @@ internal sealed class PipeSink(ITextFormatter formatter, Stream pipe, Stream con
     {
         using var line = new StringWriter(CultureInfo.InvariantCulture);
         formatter.Format(logEvent, line);
-        foreach (var part in Encoding.UTF8.GetBytes(line.ToString()).Chunk(AtomicWriteBytes))
+        var bytes = Encoding.UTF8.GetBytes(line.ToString());
+        foreach (var part in bytes.Chunk(AtomicWriteBytes))
         {
             try
             {

@@ -20,24 +20,24 @@ internal sealed class StateReporter(IReplicationHost replication)
         var snapshot = replication.Current;
         var status = replication.Status;
         return new StateDescription(
-            status.NodeId,
-            RoleName.Of(status.Role),
-            status.Term,
-            status.LeaderNodeId,
-            status.LastIndex,
-            status.CommitIndex,
-            status.AppliedIndex,
-            snapshot.AppliedIndex,
-            snapshot.Revision,
-            snapshot.ClockUnixMs,
-            snapshot.Identity?.Number ?? 0,
-            snapshot.Identity?.Uid ?? "",
-            snapshot.AssignmentsEpoch,
-            snapshot.Workers.Count,
-            snapshot.Collections.Count,
-            snapshot.Shards.Count,
-            status.WaitingFor,
-            GetOrComputeHash(snapshot));
+            NodeId: status.NodeId,
+            Role: RoleName.Of(status.Role),
+            Term: status.Term,
+            LeaderNodeId: status.LeaderNodeId,
+            LastIndex: status.LastIndex,
+            CommitIndex: status.CommitIndex,
+            AppliedIndex: status.AppliedIndex,
+            StateIndex: snapshot.AppliedIndex,
+            Revision: snapshot.Revision,
+            ClockUnixMs: snapshot.ClockUnixMs,
+            ClusterNumber: snapshot.Identity?.Number ?? 0,
+            ClusterUid: snapshot.Identity?.Uid ?? "",
+            AssignmentsEpoch: snapshot.AssignmentsEpoch,
+            Workers: snapshot.Workers.Count,
+            Collections: snapshot.Collections.Count,
+            Shards: snapshot.Shards.Count,
+            WaitingFor: status.WaitingFor,
+            StateHash: GetOrComputeHash(snapshot));
     }
 
     private string GetOrComputeHash(PlacementSnapshot snapshot)

@@ -59,9 +59,13 @@ internal sealed record StateSummary
         foreach (var worker in snapshot.Workers.Values)
         {
             MaxReplicasPerWorker = Math.Max(MaxReplicasPerWorker, worker.Shards.Count);
-            SuspectWorkerCount += worker.IsSuspect ? 1 : 0;
             VectorCount += worker.Load.VectorCount;
             MilliQueriesPerSecond += worker.Load.MilliQueriesPerSecond;
+            if (worker.IsSuspect)
+            {
+                SuspectWorkerCount++;
+            }
+
             if (worker.Healthy)
             {
                 LongestSilenceMs = Math.Max(LongestSilenceMs, snapshot.ClockUnixMs - worker.LastHeartbeatUnixMs);
@@ -73,7 +77,8 @@ internal sealed record StateSummary
             }
         }
 
-        MinReplicasPerWorker = minReplicas == int.MaxValue ? 0 : minReplicas;
+        var hasServingWorker = minReplicas != int.MaxValue;
+        MinReplicasPerWorker = hasServingWorker ? minReplicas : 0;
     }
 
     private void CountShards(PlacementSnapshot snapshot)

@@ -34,14 +34,16 @@ internal static class TelemetryExport
     /// </summary>
     public static IOpenTelemetryBuilder AddOtlpExport(this IOpenTelemetryBuilder telemetry, PlacementDriverOptions options)
     {
+        var instanceId = string.Create(CultureInfo.InvariantCulture, $"{options.ClusterId}/{options.NodeId}");
+
         // OTEL_SERVICE_NAME and OTEL_RESOURCE_ATTRIBUTES are read last, so the operator's values win.
         telemetry.ConfigureResource(resource => resource
             .AddService(
-                "vectron-placementdriver",
-                "vectron",
-                ProgramVersion.Text,
+                serviceName: "vectron-placementdriver",
+                serviceNamespace: "vectron",
+                serviceVersion: ProgramVersion.Text,
                 autoGenerateServiceInstanceId: false,
-                string.Create(CultureInfo.InvariantCulture, $"{options.ClusterId}/{options.NodeId}"))
+                serviceInstanceId: instanceId)
             .AddEnvironmentVariableDetector());
         if (options.OtlpEndpoint is not { } endpoint)
         {
