@@ -10,8 +10,7 @@ namespace Vectron.PlacementDriver.Server.Health;
 internal sealed class EvaluatedState(PlacementSnapshot snapshot, HealthReport report)
 {
     private readonly Lazy<StateSummary> summary = new(() => StateSummary.Of(snapshot));
-    private readonly Lazy<HealthFinding[]> addressFindings = new(() => AddressCheckers.CheckWorkers(
-        [.. snapshot.Workers.Values.Select(worker => new WorkerAddresses(worker.Id, worker.GrpcAddress, worker.RaftAddress, worker.IsRetired))]));
+    private readonly Lazy<HealthFinding[]> addressFindings = new(() => CheckAddresses(snapshot));
 
     /// <summary>The state.</summary>
     public PlacementSnapshot Snapshot => snapshot;
@@ -24,4 +23,11 @@ internal sealed class EvaluatedState(PlacementSnapshot snapshot, HealthReport re
 
     /// <summary>The findings about the workers' addresses.</summary>
     public IReadOnlyList<HealthFinding> AddressFindings => addressFindings.Value;
+
+    private static HealthFinding[] CheckAddresses(PlacementSnapshot state)
+    {
+        var addresses = state.Workers.Values.Select(
+            worker => new WorkerAddresses(worker.Id, worker.GrpcAddress, worker.RaftAddress, worker.IsRetired));
+        return AddressCheckers.CheckWorkers([.. addresses]);
+    }
 }

@@ -17,7 +17,8 @@ internal static class HealthProbe
     {
         var errors = new SettingErrors();
         var reader = new SettingReader(values, errors);
-        var (address, clusterId) = (reader.ReadAddressOrNone(NodeSettings.HttpAddr), reader.ReadId(NodeSettings.ClusterId));
+        var httpAddress = reader.ReadAddressOrNone(NodeSettings.HttpAddr);
+        var clusterId = reader.ReadId(NodeSettings.ClusterId);
         var caFile = reader.ReadOptionalPath(NodeSettings.TlsCa);
         if (caFile is null && reader.ReadOptionalPath(NodeSettings.TlsCert) is not null)
         {
@@ -30,7 +31,7 @@ internal static class HealthProbe
             return ServerExitCode.WrongSettings;
         }
 
-        if (address is not { } httpAddress)
+        if (httpAddress is null)
         {
             await error.WriteLineAsync("healthcheck needs -http-addr, but it is set to none");
             return ServerExitCode.WrongSettings;
@@ -39,9 +40,11 @@ internal static class HealthProbe
         var host = httpAddress.IsWildcard ? httpAddress with { Host = "localhost" } : httpAddress;
         try
         {
-            var certificate = caFile is null ? null : TryLoadCertificate(reader);
+            var usesTls = caFile is not null;
+            var certificate = usesTls ? TryLoadCertificate(reader) : null;
             using var handler = ClientTls.CreateHandler(caFile, clusterId, certificate);
-            return await CallReadyzAsync(new Uri(ClientTls.BuildUrl(caFile, $"{host}/readyz")), handler, output, error);
+            var url = new Uri(ClientTls.BuildUrl(caFile, $"{host}/readyz"));
+            return await CallReadyzAsync(url, handler, output, error);
         }
         catch (Exception exception) when (exception is HttpRequestException or TaskCanceledException)
         {
@@ -60,8 +63,14 @@ internal static class HealthProbe
         using var client = new HttpClient(handler, disposeHandler: false) { Timeout = Timeout };
         using var response = await client.GetAsync(url);
         var text = (await response.Content.ReadAsStringAsync()).TrimEnd();
-        await (response.IsSuccessStatusCode ? output : error).WriteLineAsync(text);
-        return response.IsSuccessStatusCode ? ServerExitCode.Ok : ServerExitCode.Unexpected;
+        if (!response.IsSuccessStatusCode)
+        {
+            await error.WriteLineAsync(text);
+            return ServerExitCode.Unexpected;
+        }
+
+        await output.WriteLineAsync(text);
+        return ServerExitCode.Ok;
     }
 
     // Only authenticated callers are told why a node is not ready. So the probe presents the node's own
@@ -85,5 +94,5 @@ internal static class HealthProbe
     }
 
     private static string GetFailureReason(Exception exception) =>
-        exception.InnerException is AuthenticationException authenticationError ? authenticationError.Message : exception.Message;
+        exception.InnerException is AuthenticationException tlsError ? tlsError.Message : exception.Message;
 }

@@ -13,7 +13,7 @@ internal sealed class HealthReportCache(TimeProvider time)
     // this factor. This limits the time spent building reports to 5% of one core.
     private const int LifetimeFactor = 20;
 
-    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxLifetime = TimeSpan.FromSeconds(5);
 
     private readonly Lock sync = new();
     private Entry? latest;
@@ -23,15 +23,20 @@ internal sealed class HealthReportCache(TimeProvider time)
     {
         lock (sync)
         {
-            if (latest is { State: var cached } && ReferenceEquals(cached.Snapshot, snapshot))
+            if (latest is not null && ReferenceEquals(latest.State.Snapshot, snapshot))
             {
-                return cached;
+                return latest.State;
             }
 
             var startTimestamp = time.GetTimestamp();
             var evaluated = new EvaluatedState(snapshot, HealthReport.Of(snapshot));
             var lifetime = time.GetElapsedTime(startTimestamp) * LifetimeFactor;
-            latest = new Entry(evaluated, time.GetTimestamp(), lifetime < MaxAge ? lifetime : MaxAge);
+            if (lifetime > MaxLifetime)
+            {
+                lifetime = MaxLifetime;
+            }
+
+            latest = new Entry(evaluated, time.GetTimestamp(), lifetime);
             return evaluated;
         }
     }

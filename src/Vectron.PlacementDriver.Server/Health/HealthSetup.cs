@@ -40,20 +40,22 @@ internal static class HealthSetup
 
         // A node exits when its Raft log fails, so any node that responds is alive.
         endpoints.MapMethods("/healthz", ProbeMethods, context => context.Response.WriteAsync("ok\n"));
-        endpoints.MapMethods("/readyz", ProbeMethods, async context =>
-        {
-            var failure = await readiness.FindFailureAsync(context.RequestAborted);
-            if (failure is null)
-            {
-                context.Response.StatusCode = StatusCodes.Status200OK;
-                await context.Response.WriteAsync("ready\n");
-                return;
-            }
-
-            context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-            var reason = CallerAuthenticator.IsUnauthenticated(context) ? failure.PublicReason : failure.Reason;
-            await context.Response.WriteAsync(reason + "\n");
-        });
+        endpoints.MapMethods("/readyz", ProbeMethods, context => ServeReadinessAsync(context, readiness));
         return endpoints;
+    }
+
+    private static async Task ServeReadinessAsync(HttpContext context, ReadinessChecker readiness)
+    {
+        var failure = await readiness.FindFailureAsync(context.RequestAborted);
+        if (failure is null)
+        {
+            context.Response.StatusCode = StatusCodes.Status200OK;
+            await context.Response.WriteAsync("ready\n");
+            return;
+        }
+
+        context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
+        var reason = CallerAuthenticator.IsUnauthenticated(context) ? failure.PublicReason : failure.Reason;
+        await context.Response.WriteAsync(reason + "\n");
     }
 }

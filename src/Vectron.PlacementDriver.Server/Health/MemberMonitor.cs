@@ -46,14 +46,14 @@ internal sealed class MemberMonitor(IReplicationHost replication, TimeProvider t
 #pragma warning restore CA1031
         {
             stoppingToken.ThrowIfCancellationRequested();
-            return
-            [
-                .. Reports.Select(report => new MemberReport(report.NodeId, report.RaftAddress, report.Incarnation)
-                {
-                    Problem = $"its status is unknown: {failure.Message}",
-                    ProblemKind = MemberProblem.Silent,
-                }),
-            ];
+            return [.. Reports.Select(report => WithUnknownStatus(report, failure))];
         }
     }
+
+    private static MemberReport WithUnknownStatus(MemberReport report, Exception failure) =>
+        new(report.NodeId, report.RaftAddress, report.Incarnation)
+        {
+            Problem = $"its status is unknown: {failure.Message}",
+            ProblemKind = MemberProblem.Silent,
+        };
 }

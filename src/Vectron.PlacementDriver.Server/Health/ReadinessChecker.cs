@@ -19,9 +19,10 @@ internal sealed class ReadinessChecker(IReplicationHost replication, CallGate ga
         }
 
         var status = replication.Status;
-        if (status.WaitingFor.Length > 0)
+        var isServing = status.WaitingFor.Length == 0;
+        if (!isServing)
         {
-            return new ReadinessFailure(status.WaitingFor, "this node is not serving");
+            return new ReadinessFailure(status.WaitingFor, PublicReason: "this node is not serving");
         }
 
         if (status.LeaderNodeId == 0)
@@ -33,12 +34,13 @@ internal sealed class ReadinessChecker(IReplicationHost replication, CallGate ga
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            var snapshot = await replication.ReadAsync(time.GetUtcNow().UtcDateTime + ReadTimeout, linkedSource.Token);
+            var deadline = time.GetUtcNow().UtcDateTime + ReadTimeout;
+            var snapshot = await replication.ReadAsync(deadline, linkedSource.Token);
             return snapshot.Identity is null ? new ReadinessFailure("the cluster is not initialized yet") : null;
         }
         catch (ReplicationException exception)
         {
-            return new ReadinessFailure(exception.Message, "a linearizable read failed");
+            return new ReadinessFailure(exception.Message, PublicReason: "a linearizable read failed");
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {

@@ -23,12 +23,15 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
     private static readonly TimeSpan RateLimitWindow = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan SummaryDelay = TimeSpan.FromSeconds(10);
 
+    // By status: the lines that were logged since windowStartTimestamp.
     private readonly Dictionary<string, int> loggedCounts = [];
+
+    // By status: the lines that were left out since firstSuppressedTimestamp. A summary reports and clears the counts.
     private readonly Dictionary<string, int> suppressedCounts = [];
 
     // Workers that became unhealthy and are not Up again yet. Comparing two consecutive states is not enough to detect
     // a recovery, because a restarted worker passes through Joining on its way to Up.
-    private readonly HashSet<ulong> unhealthyWorkerIds = [.. initialState.Workers.Values.Where(worker => IsUnhealthy(HealthOf.Worker(worker))).Select(worker => worker.Id)];
+    private readonly HashSet<ulong> unhealthyWorkerIds = [.. FindUnhealthyWorkerIds(initialState)];
 
     private PlacementSnapshot previousState = initialState;
     private long windowStartTimestamp = time.GetTimestamp();
@@ -37,10 +40,9 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
     /// <summary>Explains a worker's health status; empty if the status needs no explanation.</summary>
     public static string ExplainHealth(Worker worker, long nowUnixMs) => HealthOf.Worker(worker) switch
     {
-        WorkerHealth.Silent or WorkerHealth.Down => $"no heartbeat for {Math.Max(0, nowUnixMs - worker.LastHeartbeatUnixMs) / 1000} s",
+        WorkerHealth.Silent or WorkerHealth.Down => ExplainSilence(worker, nowUnixMs),
         WorkerHealth.Retired => "its disk was lost or replaced",
-        WorkerHealth.Impaired when worker.GetHungShardIds() is { IsEmpty: false } hungShards => $"it has hung replicas ({hungShards.Count} of {worker.Shards.Count})",
-        WorkerHealth.Impaired => "its data does not match the driver's state, so it gets empty assignment lists",
+        WorkerHealth.Impaired => ExplainImpairment(worker),
         _ => "",
     };
 
@@ -55,37 +57,60 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
 
         foreach (var (previous, current) in state.Workers.FindChangesSince(previousState.Workers))
         {
-            if (current is not null)
+            if (current is null)
+            {
+                HandleDeparture(previous!, state);
+            }
+            else
             {
                 LogChanges(previous, current, state);
-                continue;
             }
-
-            // The worker has left the worker list. A retired worker without replicas leaves at once, so its retirement
-            // can be seen only among the absent workers.
-            if (state.AbsentWorkers.GetValueOrDefault(previous!.Id)?.Worker is { IsRetired: true } retired)
-            {
-                LogChanges(previous, retired, state);
-            }
-
-            unhealthyWorkerIds.Remove(previous.Id);
         }
 
         previousState = state;
-        if (suppressedCounts.Count > 0 && time.GetElapsedTime(firstSuppressedTimestamp) >= SummaryDelay)
-        {
-            foreach (var (status, count) in suppressedCounts)
-            {
-                Log.MoreWorkers(logger, status == UpStatus ? LogLevel.Information : LogLevel.Warning, count, status);
-            }
-
-            suppressedCounts.Clear();
-        }
+        LogSummaryIfDue();
     }
+
+    private static IEnumerable<ulong> FindUnhealthyWorkerIds(PlacementSnapshot state) =>
+        state.Workers.Values.Where(worker => IsUnhealthy(HealthOf.Worker(worker))).Select(worker => worker.Id);
 
     private static bool IsUnhealthy(WorkerHealth health) => health is not (WorkerHealth.Up or WorkerHealth.Joining);
 
+    private static string ExplainSilence(Worker worker, long nowUnixMs)
+    {
+        var silenceMs = Math.Max(0, nowUnixMs - worker.LastHeartbeatUnixMs);
+        return $"no heartbeat for {silenceMs / 1000} s";
+    }
+
+    private static string ExplainImpairment(Worker worker)
+    {
+        var hungShardIds = worker.GetHungShardIds();
+        return hungShardIds.IsEmpty
+            ? "its data does not match the driver's state, so it gets empty assignment lists"
+            : $"it has hung replicas ({hungShardIds.Count} of {worker.Shards.Count})";
+    }
+
+    private void HandleDeparture(Worker previous, PlacementSnapshot state)
+    {
+        // A retired worker without replicas leaves the worker list at once, so its retirement can be seen only among
+        // the absent workers.
+        var absentWorker = state.AbsentWorkers.GetValueOrDefault(previous.Id)?.Worker;
+        if (absentWorker is { IsRetired: true })
+        {
+            LogChanges(previous, absentWorker, state);
+        }
+
+        unhealthyWorkerIds.Remove(previous.Id);
+    }
+
+    // For a worker that has just registered, previous is null.
     private void LogChanges(Worker? previous, Worker worker, PlacementSnapshot state)
+    {
+        LogHealthChange(previous, worker, state);
+        WarnIfNewlyUnstable(previous, worker, state.ClockUnixMs);
+    }
+
+    private void LogHealthChange(Worker? previous, Worker worker, PlacementSnapshot state)
     {
         var health = HealthOf.Worker(worker);
         var hasHealthChanged = previous is null || HealthOf.Worker(previous) != health;
@@ -102,18 +127,37 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
         }
         else if (health == WorkerHealth.Up && !worker.IsSuspect)
         {
-            var wasUnhealthy = unhealthyWorkerIds.Remove(worker.Id);
-            if (wasUnhealthy && TryReserveLogLine(UpStatus))
-            {
-                Log.WorkerBack(logger, worker.Id, worker.GrpcAddress, worker.RaftAddress);
-            }
+            LogIfRecovered(worker);
+        }
+    }
+
+    private void LogIfRecovered(Worker worker)
+    {
+        var wasUnhealthy = unhealthyWorkerIds.Remove(worker.Id);
+        if (!wasUnhealthy)
+        {
+            return;
         }
 
-        var hasBecomeUnstable = worker.IsUnstableAt(state.ClockUnixMs)
-            && (previous is null || !previous.IsUnstableAt(state.ClockUnixMs));
-        if (hasBecomeUnstable)
+        if (TryReserveLogLine(UpStatus))
         {
-            Warn(worker, UnsteadyStatus, $"it has restarted {worker.LastReturn!.Restarts} times in a row, and gets no new replicas until it is stable");
+            Log.WorkerBack(logger, worker.Id, worker.GrpcAddress, worker.RaftAddress);
+        }
+    }
+
+    private void WarnIfNewlyUnstable(Worker? previous, Worker worker, long nowUnixMs)
+    {
+        if (!worker.IsUnstableAt(nowUnixMs))
+        {
+            return;
+        }
+
+        var wasUnstable = previous is not null && previous.IsUnstableAt(nowUnixMs);
+        if (!wasUnstable)
+        {
+            var restarts = worker.LastReturn!.Restarts;
+            var reason = $"it has restarted {restarts} times in a row, and gets no new replicas until it is stable";
+            Warn(worker, UnsteadyStatus, reason);
         }
     }
 
@@ -125,6 +169,7 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
         }
     }
 
+    // A line beyond the limit is refused, and counted for the summary.
     private bool TryReserveLogLine(string status)
     {
         if (loggedCounts.GetValueOrDefault(status) < MaxNamedWorkersPerMinute)
@@ -140,6 +185,23 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
 
         suppressedCounts[status] = suppressedCounts.GetValueOrDefault(status) + 1;
         return false;
+    }
+
+    private void LogSummaryIfDue()
+    {
+        var isDue = suppressedCounts.Count > 0 && time.GetElapsedTime(firstSuppressedTimestamp) >= SummaryDelay;
+        if (!isDue)
+        {
+            return;
+        }
+
+        foreach (var (status, count) in suppressedCounts)
+        {
+            var level = status == UpStatus ? LogLevel.Information : LogLevel.Warning;
+            Log.MoreWorkers(logger, level, count, status);
+        }
+
+        suppressedCounts.Clear();
     }
 
     private static partial class Log

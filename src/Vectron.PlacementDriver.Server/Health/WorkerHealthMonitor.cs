@@ -14,7 +14,8 @@ internal sealed class WorkerHealthMonitor(IReplicationHost replication, TimeProv
         try
         {
             using var timer = new PeriodicTimer(Period, time);
-            var log = new WorkerHealthLog(await CatchUpAsync(timer, stoppingToken), time, logger);
+            var initialState = await CatchUpAsync(timer, stoppingToken);
+            var log = new WorkerHealthLog(initialState, time, logger);
             while (await timer.WaitForNextTickAsync(stoppingToken))
             {
                 log.Update(replication.Current);
@@ -34,9 +35,9 @@ internal sealed class WorkerHealthMonitor(IReplicationHost replication, TimeProv
         {
             try
             {
-                // Read only while the node is serving (WaitingFor is empty). Without a leader the read would block,
-                // which would delay a shutdown.
-                if (replication.Status.WaitingFor.Length == 0)
+                // Without a leader the read would block, which would delay a shutdown.
+                var isServing = replication.Status.WaitingFor.Length == 0;
+                if (isServing)
                 {
                     return await replication.ReadAsync(deadline: DateTime.MaxValue, stoppingToken);
                 }
