@@ -43,7 +43,8 @@ internal sealed class CallGate : IDisposable
     /// <summary>Records that a call has ended.</summary>
     public void Leave()
     {
-        if (Interlocked.Decrement(ref inFlightCount) == 0 && isClosed)
+        var remainingCalls = Interlocked.Decrement(ref inFlightCount);
+        if (remainingCalls == 0 && isClosed)
         {
             drained.TrySetResult();
         }
@@ -53,6 +54,8 @@ internal sealed class CallGate : IDisposable
     public Task CloseAsync()
     {
         isClosed = true;
+
+        // TryEnter must be able to see the flag before the count is read here.
         Interlocked.MemoryBarrier();
         if (InFlightCount == 0)
         {

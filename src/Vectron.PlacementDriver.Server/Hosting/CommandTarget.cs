@@ -1,3 +1,4 @@
+using System.Net.Security;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Vectron.PlacementDriver.Server.Security;
@@ -22,14 +23,13 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
     public static CommandTarget Read(CommandLine commandLine, SettingErrors errors, Func<string, string?> getVariable)
     {
         // An empty configuration takes the place of appsettings.json, which is not read here.
-        var values = SettingValues.Merge(
-            commandLine.Values,
-            getVariable,
-            new ConfigurationBuilder().Build().GetSection(NodeSettings.Section));
+        var emptySection = new ConfigurationBuilder().Build().GetSection(NodeSettings.Section);
+        var values = SettingValues.Merge(commandLine.Values, getVariable, emptySection);
         var reader = new SettingReader(values, errors);
         var address = reader.ReadAddress(NodeSettings.GrpcAddr);
+        var dialedAddress = address.IsWildcard ? address with { Host = "localhost" } : address;
         var target = new CommandTarget(
-            (address.IsWildcard ? address with { Host = "localhost" } : address).ToString(),
+            dialedAddress.ToString(),
             reader.ReadId(NodeSettings.ClusterId),
             reader.ReadOptionalPath(NodeSettings.TlsCa))
         {
@@ -37,24 +37,8 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
             KeyFile = reader.ReadOptionalPath(NodeSettings.TlsKey),
             TokenFile = reader.ReadOptionalPath(NodeSettings.TokenFile),
         };
-        var hasCertificate = target.CertificateFile is not null;
-        var hasKey = target.KeyFile is not null;
-        var needsTls = hasCertificate || target.TokenFile is not null;
-        if (needsTls && target.CaFile is null)
-        {
-            errors.Add(values[NodeSettings.TlsCa], "must be set if -tls-cert or -token-file is set: those two flags only work with TLS");
-        }
-        else if (hasCertificate != hasKey)
-        {
-            errors.Add(values[NodeSettings.TlsKey], "must be given together with -tls-cert: set both or neither");
-        }
-
-        // A token normally replaces the certificate. But an operator's certificate that is given as a flag wins over a
-        // token from the environment.
-        var certificateWins = values[NodeSettings.TlsCert].Source == SettingSource.CommandLine
-            && values[NodeSettings.TokenFile].Source != SettingSource.CommandLine
-            && OperatorCertificate.IsIn(target.CertificateFile);
-        return certificateWins ? target with { TokenFile = null } : target;
+        target.ValidateCredentials(values, errors);
+        return target.DoesCertificateOverrideToken(values) ? target with { TokenFile = null } : target;
     }
 
     /// <summary>Opens a channel to a node.</summary>
@@ -62,9 +46,7 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
     public GrpcChannel Connect(string address)
     {
         // A token takes the place of the client certificate.
-        var certificate = TokenFile is null && CertificateFile is not null && KeyFile is not null
-            ? TlsMaterial.ReadContext(CertificateFile, KeyFile, otherIssuers: [])
-            : null;
+        var certificate = TokenFile is null ? ReadCertificate() : null;
         return GrpcChannel.ForAddress(
             ClientTls.BuildUrl(CaFile, address),
             new GrpcChannelOptions
@@ -82,4 +64,39 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
     public Metadata CreateHeaders() => ClientTls.ReadToken(TokenFile) is { } token
         ? new Metadata { { "authorization", $"Bearer {token}" } }
         : [];
+
+    private void ValidateCredentials(SettingValues values, SettingErrors errors)
+    {
+        var hasCertificate = CertificateFile is not null;
+        var hasKey = KeyFile is not null;
+        var needsTls = hasCertificate || TokenFile is not null;
+        if (needsTls && CaFile is null)
+        {
+            errors.Add(
+                values[NodeSettings.TlsCa],
+                "must be set if -tls-cert or -token-file is set: those two flags only work with TLS");
+        }
+        else if (hasCertificate != hasKey)
+        {
+            errors.Add(values[NodeSettings.TlsKey], "must be given together with -tls-cert: set both or neither");
+        }
+    }
+
+    // An operator's certificate that is given as a flag wins over a token from the environment.
+    private bool DoesCertificateOverrideToken(SettingValues values)
+    {
+        var isCertificateFromFlag = values[NodeSettings.TlsCert].Source == SettingSource.CommandLine;
+        var isTokenFromFlag = values[NodeSettings.TokenFile].Source == SettingSource.CommandLine;
+        return isCertificateFromFlag && !isTokenFromFlag && OperatorCertificate.IsIn(CertificateFile);
+    }
+
+    private SslStreamCertificateContext? ReadCertificate()
+    {
+        if (CertificateFile is null || KeyFile is null)
+        {
+            return null;
+        }
+
+        return TlsMaterial.ReadContext(CertificateFile, KeyFile, otherIssuers: []);
+    }
 }

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using System.Net;
+using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
-using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.Server.Security;
 using PlacementService = Vectron.PlacementDriver.Protocol.V1.PlacementService;
@@ -12,12 +12,13 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
 /// Protects the node from connections that cause load without making calls. A connection that sends many control frames
-/// is throttled, and a connection that floods the node is closed (see <see cref="Http2FrameLimiter"/>). An address is
-/// penalized for each flood, and for throttled connections on which no call was answered. If that keeps happening, new
-/// connections from the address are served with an increasing delay. This delay does not apply to connections that are
-/// already open, so other clients behind the same address keep working. A connection that merely ends without a call
-/// is not penalized, because a proxy passes on hundreds of such connections during an outage.
+/// is paused, and a connection that floods the node is closed (see <see cref="Http2FrameLimiter"/>).
 /// </summary>
+/// <remarks>
+/// If an address keeps misbehaving, its new connections are served with an increasing delay. Open connections are not
+/// delayed, so other clients behind the same address keep working. A connection that merely ends without a call does
+/// not count as misbehaving, because a proxy passes on hundreds of such connections during an outage.
+/// </remarks>
 internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
 {
     // A strike is a penalty point against a client address; strikes decay over time. Some strikes are tolerated, because
@@ -26,6 +27,7 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
     private const double MaxStrikes = 120;
     private const double StrikesPerFlood = 20;
     private const int MaxTrackedAddresses = 10_000;
+    private const int IPv6NetworkBytes = 8;
 
     private static readonly TimeSpan DelayPerStrike = TimeSpan.FromMilliseconds(50);
 
@@ -43,36 +45,39 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         var clientAddress = GetClientAddress(connection.RemoteEndPoint);
-        if (!await AdmitAfterDelayAsync(connection, clientAddress))
+        var isAdmitted = await AdmitAfterDelayAsync(connection, clientAddress);
+        if (!isAdmitted)
         {
             return;
         }
 
         var budget = new FrameBudget(time);
         connection.Features.Set(budget);
-        var frames = new Http2FrameLimiter(connection.Transport.Input, budget, delay => PauseOrAbortAsync(connection, clientAddress, budget, delay));
-        connection.Transport = new MeteredPipe(frames, new CountingPipeWriter(connection.Transport.Output, budget));
+        var input = new Http2FrameLimiter(
+            connection.Transport.Input, budget, delay => PauseOrAbortAsync(connection, clientAddress, budget, delay));
+        var output = new CountingPipeWriter(connection.Transport.Output, budget);
+        connection.Transport = new MeteredPipe(input, output);
 
-        // A closed connection normally suggests that its worker has crashed, but not if the node asked to close it.
-        // Kestrel cancels this token whichever side asks. If the client has sent no GOAWAY frame, the node asked.
-        var closeRequested = connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? CancellationToken.None;
-        await using var registration = closeRequested.Register(() =>
-        {
-            if (!frames.HasReceivedGoAway)
-            {
-                connection.Features.Get<HeartbeatConnection>()?.Disregard();
-            }
-        });
+        // Kestrel cancels this token when either side asks to close the connection.
+        var lifetime = connection.Features.Get<IConnectionLifetimeNotificationFeature>();
+        var closeRequested = lifetime?.ConnectionClosedRequested ?? CancellationToken.None;
+        await using var registration = closeRequested.Register(() => OnCloseRequested(connection, input));
         await next(connection);
     }
 
-    /// <summary>
-    /// Middleware that increases a connection's frame budget for each answered call. It skips calls to the placement
-    /// service. For those, <see cref="RpcInterceptor"/> increases the budget, because it already runs code at the end
-    /// of each call. That interceptor also wraps the admin service, so a unary admin call counts twice.
-    /// </summary>
-    public static Task AddFrameBudgetForCallAsync(HttpContext context, RequestDelegate next) =>
-        context.Request.Path.StartsWithSegments(PlacementPath, StringComparison.Ordinal) ? next(context) : InvokeAndAddBudgetAsync(context, next);
+    /// <summary>Middleware that increases a connection's frame budget for each answered call.</summary>
+    public static Task AddFrameBudgetForCallAsync(HttpContext context, RequestDelegate next)
+    {
+        var isPlacementCall = context.Request.Path.StartsWithSegments(PlacementPath, StringComparison.Ordinal);
+        if (isPlacementCall)
+        {
+            // RpcInterceptor increases the budget for these calls, because it already runs code when they end.
+            return next(context);
+        }
+
+        // Unary admin calls also pass RpcInterceptor, so they count twice.
+        return InvokeAndAddBudgetAsync(context, next);
+    }
 
     private static async Task InvokeAndAddBudgetAsync(HttpContext context, RequestDelegate next)
     {
@@ -80,19 +85,29 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         context.Features.Get<FrameBudget>()?.RecordAnsweredCall();
     }
 
-    private async Task PauseOrAbortAsync(ConnectionContext connection, IPAddress clientAddress, FrameBudget budget, TimeSpan delay)
+    private static void OnCloseRequested(ConnectionContext connection, Http2FrameLimiter input)
     {
-        // A flood always earns strikes. A shorter pause earns strikes only if no call was answered on the connection.
-        // Each connection has a fresh budget, so a client could otherwise avoid the limit by reconnecting.
-        if (delay > MaxPause || budget.AnsweredCallCount == 0)
+        // A client asks to close its connection with a GOAWAY frame.
+        var isRequestedByNode = !input.HasReceivedGoAway;
+        if (isRequestedByNode)
         {
-            GetOrAddRecord(clientAddress).AddStrikes(StrikesPerFlood * Math.Min(1, delay / MaxPause), time);
+            KeepWorkerFromSuspicion(connection);
         }
+    }
 
-        if (delay > MaxPause)
+    // A closed connection normally makes its worker suspect. That would be wrong if this node closes the connection.
+    private static void KeepWorkerFromSuspicion(ConnectionContext connection) =>
+        connection.Features.Get<HeartbeatConnection>()?.Disregard();
+
+    private async Task PauseOrAbortAsync(
+        ConnectionContext connection, IPAddress clientAddress, FrameBudget budget, TimeSpan delay)
+    {
+        var isFlood = delay > MaxPause;
+        if (isFlood)
         {
+            GetOrAddRecord(clientAddress).AddStrikes(StrikesPerFlood, time);
             refusalLog.Flood(connection.RemoteEndPoint);
-            connection.Features.Get<HeartbeatConnection>()?.Disregard();
+            KeepWorkerFromSuspicion(connection);
             var reason = new ConnectionAbortedException("the connection sends a flood of HTTP/2 frames that belong to no call");
             connection.Abort(reason);
 
@@ -100,7 +115,15 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
             throw reason;
         }
 
-        await Task.Delay(delay, time, connection.ConnectionClosed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        // Each connection has a fresh budget, so a client could avoid the limit by reconnecting. Therefore even a pause
+        // earns strikes if no call was answered on the connection.
+        if (budget.AnsweredCallCount == 0)
+        {
+            var fractionOfFlood = delay / MaxPause;
+            GetOrAddRecord(clientAddress).AddStrikes(StrikesPerFlood * fractionOfFlood, time);
+        }
+
+        await WaitUnlessClosedAsync(connection, delay);
     }
 
     private async ValueTask<bool> AdmitAfterDelayAsync(ConnectionContext connection, IPAddress clientAddress)
@@ -110,7 +133,8 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
             return true;
         }
 
-        var delay = (record.GetCurrentStrikes(time) - ToleratedStrikes) * DelayPerStrike;
+        var excessStrikes = record.GetCurrentStrikes(time) - ToleratedStrikes;
+        var delay = excessStrikes * DelayPerStrike;
         if (delay <= TimeSpan.Zero)
         {
             return true;
@@ -120,26 +144,30 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         refusalLog.Tarpit(connection.RemoteEndPoint);
         if (!record.TryStartWaiting())
         {
+            // Too many connections from this address are already waiting.
             connection.Abort();
             return false;
         }
 
-        await Task.Delay(delay, time, connection.ConnectionClosed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await WaitUnlessClosedAsync(connection, delay);
         record.StopWaiting();
         return !connection.ConnectionClosed.IsCancellationRequested;
     }
+
+    private ConfiguredTaskAwaitable WaitUnlessClosedAsync(ConnectionContext connection, TimeSpan delay) =>
+        Task.Delay(delay, time, connection.ConnectionClosed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private AddressRecord GetOrAddRecord(IPAddress clientAddress)
     {
         if (records.Count >= MaxTrackedAddresses)
         {
-            RemoveExpiredRecords();
+            MakeRoomForRecord();
         }
 
         return records.GetOrAdd(clientAddress, static _ => new AddressRecord());
     }
 
-    private void RemoveExpiredRecords()
+    private void MakeRoomForRecord()
     {
         foreach (var (address, record) in records)
         {
@@ -151,6 +179,7 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
 
         if (records.Count >= MaxTrackedAddresses)
         {
+            // All tracked addresses still have strikes. Forget them anyway, to limit memory use.
             records.Clear();
         }
     }
@@ -168,9 +197,14 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
             return address.MapToIPv4();
         }
 
-        // Keep the first eight bytes. An IPv4 address has only four, so it stays unchanged.
         var bytes = address.GetAddressBytes();
-        bytes.AsSpan(Math.Min(bytes.Length, 8)).Clear();
+        var isIPv6 = bytes.Length > IPv6NetworkBytes;
+        if (isIPv6)
+        {
+            var hostPart = bytes.AsSpan(start: IPv6NetworkBytes);
+            hostPart.Clear();
+        }
+
         return new IPAddress(bytes);
     }
 
@@ -190,7 +224,8 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         {
             lock (sync)
             {
-                return Math.Max(0, strikes - (time.GetElapsedTime(lastStrikeTimestamp).TotalSeconds * StrikeDecayPerSecond));
+                var decayedStrikes = time.GetElapsedTime(lastStrikeTimestamp).TotalSeconds * StrikeDecayPerSecond;
+                return Math.Max(0, strikes - decayedStrikes);
             }
         }
 
@@ -207,9 +242,13 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         {
             lock (sync)
             {
-                var hasRoom = waitingCount < MaxWaitingConnections;
-                waitingCount += hasRoom ? 1 : 0;
-                return hasRoom;
+                if (waitingCount >= MaxWaitingConnections)
+                {
+                    return false;
+                }
+
+                waitingCount++;
+                return true;
             }
         }
 

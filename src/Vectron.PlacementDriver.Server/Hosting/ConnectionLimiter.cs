@@ -39,16 +39,11 @@ internal sealed class ConnectionLimiter(RefusalLog refusalLog)
     /// <param name="next">The rest of the connection pipeline.</param>
     public async Task ServeAsync(ConnectionContext connection, ListenerKind kind, int totalLimit, ConnectionDelegate next)
     {
-        var reservedConnections = Math.Min(MaxReservedConnections, totalLimit / 10);
-        var limit = kind switch
-        {
-            ListenerKind.Clients => totalLimit - (2 * reservedConnections),
-            ListenerKind.Http => totalLimit - reservedConnections,
-            _ => totalLimit,
-        };
+        var limit = GetListenerLimit(kind, totalLimit);
         try
         {
-            if (Interlocked.Increment(ref openCount) <= limit)
+            var countWithThisConnection = Interlocked.Increment(ref openCount);
+            if (countWithThisConnection <= limit)
             {
                 await next(connection);
                 return;
@@ -61,5 +56,17 @@ internal sealed class ConnectionLimiter(RefusalLog refusalLog)
         {
             Interlocked.Decrement(ref openCount);
         }
+    }
+
+    private static int GetListenerLimit(ListenerKind kind, int totalLimit)
+    {
+        var reservedForPeers = Math.Min(MaxReservedConnections, totalLimit / 10);
+        var reservedForHttp = reservedForPeers;
+        return kind switch
+        {
+            ListenerKind.Clients => totalLimit - reservedForPeers - reservedForHttp,
+            ListenerKind.Http => totalLimit - reservedForPeers,
+            _ => totalLimit,
+        };
     }
 }

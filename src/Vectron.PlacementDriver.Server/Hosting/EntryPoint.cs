@@ -22,24 +22,32 @@ internal static partial class EntryPoint
     /// <param name="error">Receives errors that occur before logging is set up.</param>
     public static async Task<ServerExitCode> RunAsync(string[] args, TextWriter output, Stream binaryOutput, TextWriter error)
     {
-        if (args.Length > 0 && OfflineCommands.IsOfflineCommand(args[0]))
+        var firstArgument = args.FirstOrDefault("");
+        if (OfflineCommands.IsOfflineCommand(firstArgument))
         {
             return await OfflineCommands.RunAsync(args, binaryOutput, error, CancellationToken.None);
         }
 
-        var isHealthCheck = args.Length > 0 && args[0] == HealthCheckCommand;
-        var isReadmit = args.Length > 0 && args[0] == ReadmitCommand.Name;
-        var commandLine = CommandLine.Parse(isHealthCheck || isReadmit ? args[1..] : args, takesOperands: isReadmit);
+        var isHealthCheck = firstArgument == HealthCheckCommand;
+        var isReadmit = firstArgument == ReadmitCommand.Name;
+        var hasSubcommand = isHealthCheck || isReadmit;
+        var remainingArguments = hasSubcommand ? args[1..] : args;
+        var commandLine = CommandLine.Parse(remainingArguments, takesOperands: isReadmit);
         if (commandLine.Error is { } parseError)
         {
             await error.WriteLineAsync($"{ProgramName}: {parseError}; '{ProgramName} -help' lists every flag");
             return ServerExitCode.WrongSettings;
         }
 
-        if (commandLine.IsHelpRequested || commandLine.IsVersionRequested)
+        if (commandLine.IsHelpRequested)
         {
-            var text = commandLine.IsHelpRequested ? HelpText.Render() : $"{ProgramName} {ProgramVersion.Text}\n";
-            await output.WriteAsync(text);
+            await output.WriteAsync(HelpText.Render());
+            return ServerExitCode.Ok;
+        }
+
+        if (commandLine.IsVersionRequested)
+        {
+            await output.WriteAsync($"{ProgramName} {ProgramVersion.Text}\n");
             return ServerExitCode.Ok;
         }
 
@@ -48,30 +56,21 @@ internal static partial class EntryPoint
             return await ReadmitCommand.RunAsync(commandLine, TimeProvider.System, output, error);
         }
 
-        if (ReadAppSettings(out var readError) is not { } appSettings)
+        var appSettings = ReadAppSettings(out var readError);
+        if (appSettings is null)
         {
             await error.WriteLineAsync($"{ProgramName} cannot start, {readError}");
             return ServerExitCode.WrongSettings;
         }
 
-        var variables = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>()
-            .ToDictionary(variable => (string)variable.Key, variable => (string?)variable.Value ?? "", StringComparer.Ordinal);
-        var values = SettingValues.Merge(commandLine.Values, Environment.GetEnvironmentVariable, appSettings.GetSection(NodeSettings.Section));
+        var nodeSection = appSettings.GetSection(NodeSettings.Section);
+        var values = SettingValues.Merge(commandLine.Values, Environment.GetEnvironmentVariable, nodeSection);
         if (isHealthCheck)
         {
             return await HealthProbe.RunAsync(values, output, error);
         }
 
-        var errors = new SettingErrors();
-        var options = OptionsReader.Read(values, errors);
-        string[] warnings = [.. IgnoredSettings.FindInEnvironment(variables), .. IgnoredSettings.FindInFile(appSettings), .. errors.Warnings];
-        if (errors.HasErrors)
-        {
-            await error.WriteLineAsync($"{ProgramName} cannot start, {errors}{string.Concat(warnings.Select(warning => $"\nwarning: {warning}"))}");
-            return ServerExitCode.WrongSettings;
-        }
-
-        return await ServeAsync(options, warnings, error);
+        return await ValidateAndServeAsync(values, appSettings, error);
     }
 
     private static IConfigurationRoot? ReadAppSettings(out string? readError)
@@ -90,18 +89,52 @@ internal static partial class EntryPoint
         }
     }
 
-    // The exception counts lines from 0, but editors count from 1.
     private static string DescribeParseError(Exception failure)
     {
         for (var cause = failure; cause is not null; cause = cause.InnerException)
         {
             if (cause is JsonException { LineNumber: { } line })
             {
-                return $"line {line + 1}: {cause.Message.Split(" LineNumber: ")[0]}";
+                // The exception counts lines from 0, but editors count from 1.
+                var editorLine = line + 1;
+                var messageWithoutPosition = cause.Message.Split(" LineNumber: ")[0];
+                return $"line {editorLine}: {messageWithoutPosition}";
             }
         }
 
         return failure.InnerException?.Message ?? failure.Message;
+    }
+
+    private static async Task<ServerExitCode> ValidateAndServeAsync(
+        SettingValues values, IConfigurationRoot appSettings, TextWriter error)
+    {
+        var errors = new SettingErrors();
+        var options = OptionsReader.Read(values, errors);
+        string[] warnings =
+        [
+            .. IgnoredSettings.FindInEnvironment(ReadEnvironment()),
+            .. IgnoredSettings.FindInFile(appSettings),
+            .. errors.Warnings,
+        ];
+        if (errors.HasErrors)
+        {
+            var warningLines = string.Concat(warnings.Select(warning => $"\nwarning: {warning}"));
+            await error.WriteLineAsync($"{ProgramName} cannot start, {errors}{warningLines}");
+            return ServerExitCode.WrongSettings;
+        }
+
+        return await ServeAsync(options, warnings, error);
+    }
+
+    private static Dictionary<string, string> ReadEnvironment()
+    {
+        var variables = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables())
+        {
+            variables[(string)variable.Key] = (string?)variable.Value ?? "";
+        }
+
+        return variables;
     }
 
     private static async Task<ServerExitCode> ServeAsync(PlacementDriverOptions options, string[] warnings, TextWriter error)
@@ -110,16 +143,10 @@ internal static partial class EntryPoint
         try
         {
             GoDriverData.ThrowIfPresent(options);
-            var app = PlacementDriverApp.Build(
-                options,
-                builder =>
-                {
-                    ReplicationWiring.AddReplicationServices(builder, options);
-                    builder.Services.AddSingleton<IHostLifetime, SignalLifetime>();
-                },
-                ReplicationWiring.MapPeers);
+            var app = BuildApp(options);
 
-            // The container gives up at the first service whose disposal fails, but the log must still be flushed.
+            // Disposing of the queue flushes the log. The app may not get that far, because its disposal ends at the
+            // first service that throws.
             using var logQueue = app.Services.GetRequiredService<LogQueue>();
             Task failure;
             await using (app)
@@ -144,11 +171,20 @@ internal static partial class EntryPoint
             var text = exitCode == ServerExitCode.Unexpected ? exception.ToString() : exception.Message;
 
             // Standard error often shares its pipe with the log, and the process must exit even if nobody reads that pipe.
-            await Task.Run(() => error.WriteLine($"{ProgramName}: {text}"))
-                .WaitAsync(LogQueue.FlushTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var write = Task.Run(() => error.WriteLine($"{ProgramName}: {text}"));
+            await write.WaitAsync(LogQueue.FlushTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return exitCode;
         }
     }
+
+    private static WebApplication BuildApp(PlacementDriverOptions options) => PlacementDriverApp.Build(
+        options,
+        builder =>
+        {
+            ReplicationWiring.AddReplicationServices(builder, options);
+            builder.Services.AddSingleton<IHostLifetime, SignalLifetime>();
+        },
+        ReplicationWiring.MapPeers);
 
     private static async Task StartUnlessStoppedAsync(WebApplication app)
     {
@@ -167,10 +203,15 @@ internal static partial class EntryPoint
         AddressUnavailableException => ServerExitCode.AddressUnavailable,
         CredentialException => ServerExitCode.WrongSettings,
         DataDirectoryException => ServerExitCode.DataDirectoryRefused,
-        TimeoutException or OperationCanceledException => ServerExitCode.ShutdownTimedOut,
-        AggregateException aggregate when aggregate.InnerExceptions.All(inner => GetExitCode(inner) == ServerExitCode.ShutdownTimedOut) =>
-            ServerExitCode.ShutdownTimedOut,
+        _ when IsShutdownTimeout(exception) => ServerExitCode.ShutdownTimedOut,
         _ => ServerExitCode.Unexpected,
+    };
+
+    private static bool IsShutdownTimeout(Exception exception) => exception switch
+    {
+        TimeoutException or OperationCanceledException => true,
+        AggregateException aggregate => aggregate.InnerExceptions.All(IsShutdownTimeout),
+        _ => false,
     };
 
     private static partial class Log

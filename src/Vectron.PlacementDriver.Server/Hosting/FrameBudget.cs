@@ -36,15 +36,24 @@ internal sealed class FrameBudget(TimeProvider time)
 
     private static readonly TimeSpan MinAgeForFreeReset = TimeSpan.FromMilliseconds(20);
 
+    // Any thread adds to these two counters. Spend subtracts the bytes that it has turned into frames.
+    private long answeredCallCount;
+    private long sentBytes;
+
+    // The answered calls that Spend has already turned into frames and free resets.
     private long creditedCallCount;
     private long freeResets;
-    private long sentBytes;
+
+    // The frames that were left at the last refill; negative if the client has exceeded its budget.
     private double balance = MaxBurstFrames;
-    private long answeredCallCount;
     private long lastRefillTimestamp = time.GetTimestamp();
+
+    // A checkpoint is the id of the stream that was the newest at a certain time.
     private int checkpointStreamId;
-    private int maxFreeResetStreamId;
     private long checkpointTimestamp = time.GetTimestamp();
+
+    // The stream id of the previous checkpoint.
+    private int maxFreeResetStreamId;
 
     /// <summary>The number of answered calls.</summary>
     public long AnsweredCallCount => Interlocked.Read(ref answeredCallCount);
@@ -59,8 +68,7 @@ internal sealed class FrameBudget(TimeProvider time)
     /// <param name="newestStreamId">The newest call's stream id. Stream ids only grow (RFC 9113, section 5.1.1).</param>
     public int UpdateFreeResetThreshold(int newestStreamId)
     {
-        // A checkpoint notes the newest stream id and the time. Once the checkpoint is old enough, so are all streams
-        // up to its id, and a new checkpoint is taken.
+        // Once the checkpoint is old enough, so are all streams up to its id.
         if (time.GetElapsedTime(checkpointTimestamp) >= MinAgeForFreeReset)
         {
             maxFreeResetStreamId = checkpointStreamId;
@@ -85,23 +93,38 @@ internal sealed class FrameBudget(TimeProvider time)
             return TimeSpan.Zero;
         }
 
-        // Each call that was answered since the last charge earns one free reset.
+        Refill();
+        var usedFreeResets = Math.Min(resets, freeResets);
+        freeResets -= usedFreeResets;
+        var paidResets = resets - usedFreeResets;
+        balance -= frames;
+        balance -= paidResets * FramesPerReset;
+        if (balance >= 0)
+        {
+            return TimeSpan.Zero;
+        }
+
+        var owedFrames = -balance;
+        return TimeSpan.FromSeconds(owedFrames / FramesPerSecond);
+    }
+
+    // Adds the frames and free resets that the connection has earned since the last refill.
+    private void Refill()
+    {
         var newCallCount = AnsweredCallCount - creditedCallCount;
         creditedCallCount += newCallCount;
         freeResets = Math.Min(MaxFreeResets, freeResets + newCallCount);
-        var usedFreeResets = Math.Min(resets, freeResets);
-        freeResets -= usedFreeResets;
-
-        // Frames are earned by elapsed time, by sent bytes and by answered calls. Leftover bytes count next time.
-        var now = time.GetTimestamp();
-        var refill = time.GetElapsedTime(lastRefillTimestamp, now).TotalSeconds * FramesPerSecond;
-        lastRefillTimestamp = now;
-        var framesForBytes = Interlocked.Read(ref sentBytes) / SentBytesPerEarnedFrame;
-        Interlocked.Add(ref sentBytes, -framesForBytes * SentBytesPerEarnedFrame);
         var framesForCalls = newCallCount * FramesPerAnsweredCall;
-        var available = Math.Min(MaxBurstFrames, balance + refill + framesForBytes + framesForCalls);
-        var costOfResets = (resets - usedFreeResets) * FramesPerReset;
-        balance = available - frames - costOfResets;
-        return balance >= 0 ? TimeSpan.Zero : TimeSpan.FromSeconds(-balance / FramesPerSecond);
+
+        var now = time.GetTimestamp();
+        var framesForTime = time.GetElapsedTime(lastRefillTimestamp, now).TotalSeconds * FramesPerSecond;
+        lastRefillTimestamp = now;
+
+        // Bytes that do not earn a whole frame stay for the next refill.
+        var framesForBytes = Interlocked.Read(ref sentBytes) / SentBytesPerEarnedFrame;
+        var creditedBytes = framesForBytes * SentBytesPerEarnedFrame;
+        Interlocked.Add(ref sentBytes, -creditedBytes);
+
+        balance = Math.Min(MaxBurstFrames, balance + framesForTime + framesForBytes + framesForCalls);
     }
 }

@@ -18,21 +18,7 @@ internal static class GoDriverData
     /// <exception cref="DataDirectoryException">The directory belongs to the Go driver.</exception>
     public static void ThrowIfPresent(PlacementDriverOptions options)
     {
-        if (HasOwnData(options.NodeDirectory))
-        {
-            return;
-        }
-
-        // Go data in this node's own folder is always refused. Go data in another node's folder is refused only if no
-        // node of this program uses the data directory yet.
-        var nodeDirectories = ListNodeDirectories(options.DataDirectory);
-        var goDataPath = FindGoData(options.NodeDirectory);
-        if (goDataPath is null && !nodeDirectories.Any(HasOwnData))
-        {
-            goDataPath = nodeDirectories.Select(FindGoData).FirstOrDefault(path => path is not null);
-        }
-
-        if (goDataPath is not null)
+        if (FindConflictingGoData(options) is { } goDataPath)
         {
             throw new DataDirectoryException(
                 $"data directory {Path.GetFullPath(options.DataDirectory)} holds the data of the Go placement driver ({Path.GetFullPath(goDataPath)}), " +
@@ -41,12 +27,36 @@ internal static class GoDriverData
         }
     }
 
-    private static bool HasOwnData(string nodeDirectory) => File.Exists(Path.Combine(nodeDirectory, "identity.json"));
+    private static string? FindConflictingGoData(PlacementDriverOptions options)
+    {
+        if (HasDataOfThisProgram(options.NodeDirectory))
+        {
+            return null;
+        }
+
+        var nodeDirectories = ListNodeDirectories(options.DataDirectory);
+        if (FindGoData(options.NodeDirectory) is { } goDataOfThisNode)
+        {
+            return goDataOfThisNode;
+        }
+
+        // Go data in other nodes' folders is tolerated once a node of this program uses the data directory.
+        if (nodeDirectories.Any(HasDataOfThisProgram))
+        {
+            return null;
+        }
+
+        return nodeDirectories.Select(FindGoData).FirstOrDefault(path => path is not null);
+    }
+
+    private static bool HasDataOfThisProgram(string nodeDirectory) =>
+        File.Exists(Path.Combine(nodeDirectory, "identity.json"));
 
     // The Go driver keeps the state of node N in node-N/nodehost-N.
     private static string? FindGoData(string nodeDirectory)
     {
-        var path = Path.Combine(nodeDirectory, "nodehost-" + Path.GetFileName(nodeDirectory)[NodePrefix.Length..]);
+        var nodeId = Path.GetFileName(nodeDirectory)[NodePrefix.Length..];
+        var path = Path.Combine(nodeDirectory, "nodehost-" + nodeId);
         return Directory.Exists(path) ? path : null;
     }
 

@@ -16,6 +16,7 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
 {
     private const int FrameHeaderBytes = 9;
     private const int StreamIdOffset = 5;
+    private const int StreamIdMask = 0x7FFF_FFFF;
     private const byte DataFrameType = 0;
     private const byte HeadersFrameType = 1;
     private const byte ResetStreamFrameType = 3;
@@ -24,18 +25,22 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     // The length of the HTTP/2 connection preface: "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".
     private const int PrefaceBytes = 24;
 
+    // Collects the header of the next frame, which may arrive in pieces.
     private readonly byte[] header = new byte[FrameHeaderBytes];
     private int headerBytesRead;
     private int newestStreamId;
 
     // Streams up to this id are old enough that resetting them is not charged to the budget.
     private int maxFreeResetStreamId;
+
+    // The bytes until the next frame header: the rest of the preface, or of the current frame's payload.
     private long bytesToSkip = PrefaceBytes;
+
+    // What the latest read returned.
+    private ReadOnlySequence<byte> buffer;
 
     // The bytes at the start of the buffer that were already counted. A read returns unconsumed bytes again.
     private long countedBytes;
-
-    private ReadOnlySequence<byte> buffer;
 
     /// <summary>Whether the client has announced that it closes the connection.</summary>
     public bool HasReceivedGoAway { get; private set; }
@@ -72,7 +77,9 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     /// <inheritdoc/>
     public override void AdvanceTo(SequencePosition consumed, SequencePosition examined)
     {
-        countedBytes -= buffer.Slice(buffer.Start, consumed).Length;
+        // The next read's buffer starts after the consumed bytes.
+        var consumedBytes = buffer.Slice(buffer.Start, consumed).Length;
+        countedBytes -= consumedBytes;
         inner.AdvanceTo(consumed, examined);
     }
 
@@ -86,8 +93,10 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     {
         buffer = result.Buffer;
         maxFreeResetStreamId = budget.UpdateFreeResetThreshold(newestStreamId);
-        var (frames, resets) = (0, 0);
-        foreach (var segment in buffer.Slice(countedBytes))
+        var frames = 0;
+        var resets = 0;
+        var newBytes = buffer.Slice(countedBytes);
+        foreach (var segment in newBytes)
         {
             CountFrames(segment.Span, ref frames, ref resets);
         }
@@ -96,7 +105,7 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
         return budget.Spend(frames, resets);
     }
 
-    // Alternates between collecting a frame's header and skipping its payload. Either may span several calls.
+    // Alternates between collecting a frame's header and skipping its payload. Either may span several reads.
     private void CountFrames(ReadOnlySpan<byte> bytes, ref int frames, ref int resets)
     {
         while (!bytes.IsEmpty)
@@ -115,30 +124,46 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
             bytes = bytes[bytesToCopy..];
             if (headerBytesRead == FrameHeaderBytes)
             {
+                var frame = ParseHeader();
                 headerBytesRead = 0;
-
-                // A frame header has the payload's length (three bytes), the type (one byte), the flags (one byte)
-                // and the stream id (four bytes, of which the top bit is reserved).
-                var payloadLength = (header[0] << 16) | (header[1] << 8) | header[2];
-                var frameType = header[3];
-                bytesToSkip = payloadLength;
-                var streamId = BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(StreamIdOffset)) & int.MaxValue;
-                switch (frameType)
-                {
-                    case HeadersFrameType:
-                        newestStreamId = Math.Max(newestStreamId, streamId);
-                        break;
-                    case DataFrameType when payloadLength > 0:
-                        break;
-                    case ResetStreamFrameType:
-                        resets += streamId > maxFreeResetStreamId ? 1 : 0;
-                        break;
-                    default:
-                        HasReceivedGoAway |= frameType == GoAwayFrameType;
-                        frames++;
-                        break;
-                }
+                bytesToSkip = frame.PayloadLength;
+                RecordFrame(frame, ref frames, ref resets);
             }
         }
     }
+
+    // A frame header has the payload's length (three bytes), the type (one byte), the flags (one byte) and the stream
+    // id (four bytes, of which the top bit is reserved).
+    private FrameHeader ParseHeader() => new(
+        PayloadLength: (header[0] << 16) | (header[1] << 8) | header[2],
+        Type: header[3],
+        StreamId: BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(StreamIdOffset)) & StreamIdMask);
+
+    private void RecordFrame(FrameHeader frame, ref int frames, ref int resets)
+    {
+        switch (frame.Type)
+        {
+            case HeadersFrameType:
+                newestStreamId = Math.Max(newestStreamId, frame.StreamId);
+                break;
+            case DataFrameType when frame.PayloadLength > 0:
+                // The body of a call is free.
+                break;
+            case ResetStreamFrameType when frame.StreamId <= maxFreeResetStreamId:
+                // The call has run long enough for a free reset.
+                break;
+            case ResetStreamFrameType:
+                resets++;
+                break;
+            case GoAwayFrameType:
+                HasReceivedGoAway = true;
+                frames++;
+                break;
+            default:
+                frames++;
+                break;
+        }
+    }
+
+    private readonly record struct FrameHeader(int PayloadLength, byte Type, int StreamId);
 }

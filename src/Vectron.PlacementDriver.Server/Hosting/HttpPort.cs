@@ -17,17 +17,22 @@ internal sealed partial class HttpPort : IDisposable
     public HttpPort(PlacementDriverOptions options, ILogger<HttpPort> logger)
     {
         Address = options.HttpListen;
-        if (options is not { HttpIsOptional: true, HttpListen: { } http })
+        if (options.HttpListen is not { } http)
         {
             return;
         }
 
-        var isUsedByThisNode = http.Overlaps(options.GrpcListen) || http.Overlaps(options.RaftListen);
-        if (isUsedByThisNode || !TryReserve(http.Port))
+        // Only the default address is optional. If a configured address is taken, the node fails to start.
+        if (!options.HttpIsOptional)
+        {
+            return;
+        }
+
+        if (!TryReserve(http, options))
         {
             Log.Taken(logger, http);
             Address = null;
-            Dispose();
+            ReleaseReservedSockets();
         }
     }
 
@@ -36,10 +41,20 @@ internal sealed partial class HttpPort : IDisposable
 
     /// <summary>Opens a listening socket, or returns the reserved socket. The caller must dispose the socket.</summary>
     /// <exception cref="SocketException">The address cannot be used.</exception>
-    public Socket OpenSocket(EndPoint endpoint) => reservedSockets.Remove(endpoint, out var socket) ? socket : Listen(endpoint);
+    public Socket OpenSocket(EndPoint endpoint)
+    {
+        if (reservedSockets.Remove(endpoint, out var reservedSocket))
+        {
+            return reservedSocket;
+        }
+
+        return Listen(endpoint);
+    }
 
     /// <inheritdoc/>
-    public void Dispose()
+    public void Dispose() => ReleaseReservedSockets();
+
+    private void ReleaseReservedSockets()
     {
         foreach (var socket in reservedSockets.Values)
         {
@@ -65,12 +80,18 @@ internal sealed partial class HttpPort : IDisposable
         }
     }
 
-    // The default host is localhost, which has an IPv4 and an IPv6 address.
-    private bool TryReserve(int port)
+    private bool TryReserve(HostPort http, PlacementDriverOptions options)
     {
+        var isUsedByThisNode = http.Overlaps(options.GrpcListen) || http.Overlaps(options.RaftListen);
+        if (isUsedByThisNode)
+        {
+            return false;
+        }
+
+        // The default host is localhost, which has an IPv4 and an IPv6 address.
         foreach (var address in new[] { IPAddress.Loopback, IPAddress.IPv6Loopback })
         {
-            var endpoint = new IPEndPoint(address, port);
+            var endpoint = new IPEndPoint(address, http.Port);
             try
             {
                 reservedSockets[endpoint] = Listen(endpoint);

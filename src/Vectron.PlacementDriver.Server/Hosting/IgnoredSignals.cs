@@ -17,10 +17,9 @@ internal sealed partial class IgnoredSignals : IDisposable
     private readonly ImmutableArray<PosixSignalRegistration> registrations;
 
     /// <summary>Starts to ignore the signals.</summary>
-    public IgnoredSignals() => registrations =
-        [.. Signals.Select(entry => PosixSignalRegistration.Create(entry.Signal, context => Ignore(context, entry.Name)))];
+    public IgnoredSignals() => registrations = [.. Signals.Select(entry => Register(entry.Signal, entry.Name))];
 
-    /// <summary>Gets a line for each signal; null while the node is loading its state and has no logger yet.</summary>
+    /// <summary>Logs each ignored signal; null while the node is loading its state and has no logger yet.</summary>
     public ILogger? Logger { get; set; }
 
     /// <inheritdoc/>
@@ -31,6 +30,9 @@ internal sealed partial class IgnoredSignals : IDisposable
             registration.Dispose();
         }
     }
+
+    private PosixSignalRegistration Register(PosixSignal signal, string name) =>
+        PosixSignalRegistration.Create(signal, context => Ignore(context, name));
 
     private void Ignore(PosixSignalContext context, string name)
     {

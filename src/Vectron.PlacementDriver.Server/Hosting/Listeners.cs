@@ -32,7 +32,7 @@ internal static class Listeners
     /// <param name="refusalLog">Logs clients that start a TLS handshake on a plain-text listener.</param>
     /// <param name="limiter">Closes connections that exceed the connection limit. Runs first, on all listeners.</param>
     /// <param name="guard">Slows down clients that misbehave. Runs second, on the client listener only.</param>
-    public static void Configure(
+    public static void ConfigureServer(
         KestrelServerOptions kestrel,
         PlacementDriverOptions options,
         HostPort? httpAddress,
@@ -49,13 +49,7 @@ internal static class Listeners
         kestrel.AllowAlternateSchemes = true;
         kestrel.RequestHeaderEncodingSelector = AuthorityEncoding.SelectForHeader;
         SetLimits(kestrel.Limits, options);
-        Listen(kestrel, options.GrpcListen, ListenerKind.Clients, HttpProtocols.Http2, (kind, listener) =>
-        {
-            AddMiddleware(kind, listener);
-            listener.Use(next => connection => guard.ServeAsync(connection, next));
-            var closedConnections = kestrel.ApplicationServices.GetRequiredService<ClosedConnectionMonitor>();
-            listener.Use(next => connection => closedConnections.ServeAsync(connection, next));
-        });
+        Listen(kestrel, options.GrpcListen, ListenerKind.Clients, HttpProtocols.Http2, AddMiddleware);
         Listen(kestrel, options.RaftListen, ListenerKind.Peers, HttpProtocols.Http2, AddMiddleware);
         if (httpAddress is { } http)
         {
@@ -68,16 +62,18 @@ internal static class Listeners
             listener.Use(next => connection => limiter.ServeAsync(connection, kind, totalLimit, next));
             if (configureTls is null)
             {
-                listener.Use(next => connection =>
-                {
-                    // Log any client that starts a TLS handshake on this plain-text listener.
-                    connection.Transport = new PlainTextPipe(connection.Transport, () => refusalLog.Handshake(connection.RemoteEndPoint, kind));
-                    return next(connection);
-                });
+                LogUnexpectedTlsHandshakes(listener, kind, refusalLog);
             }
             else
             {
                 configureTls(kind, listener);
+            }
+
+            if (kind == ListenerKind.Clients)
+            {
+                listener.Use(next => connection => guard.ServeAsync(connection, next));
+                var closedConnections = kestrel.ApplicationServices.GetRequiredService<ClosedConnectionMonitor>();
+                listener.Use(next => connection => closedConnections.ServeAsync(connection, next));
             }
         }
     }
@@ -85,7 +81,7 @@ internal static class Listeners
     /// <summary>
     /// Configures the sockets. If binding fails, the error names the command-line flag for that address.
     /// </summary>
-    public static void Configure(SocketTransportOptions transport, PlacementDriverOptions options, HttpPort port)
+    public static void ConfigureSockets(SocketTransportOptions transport, PlacementDriverOptions options, HttpPort port)
     {
         // By default, even a connection that is about to be refused fills a buffer of 1 MB.
         transport.MaxReadBufferSize = MaxUnreadBytes;
@@ -116,12 +112,24 @@ internal static class Listeners
         return next(context);
     }
 
-    // Every bind error is fatal, unless a loopback address is merely unavailable. A machine without IPv6 has no ::1,
-    // and Kestrel then serves localhost over IPv4 alone.
+    private static void LogUnexpectedTlsHandshakes(ListenOptions listener, ListenerKind kind, RefusalLog refusalLog) =>
+        listener.Use(next => connection =>
+        {
+            connection.Transport = new PlainTextPipe(
+                connection.Transport, onTlsHandshake: () => refusalLog.Handshake(connection.RemoteEndPoint, kind));
+            return next(connection);
+        });
+
     private static bool IsFatalBindError(EndPoint endpoint, SocketError error)
     {
+        if (error is SocketError.AddressAlreadyInUse or SocketError.AccessDenied)
+        {
+            return true;
+        }
+
+        // A loopback address may be missing. A machine without IPv6 has no ::1, and Kestrel then uses IPv4 alone.
         var isLoopback = endpoint is IPEndPoint ip && IPAddress.IsLoopback(ip.Address);
-        return error is SocketError.AddressAlreadyInUse or SocketError.AccessDenied || !isLoopback;
+        return !isLoopback;
     }
 
     private static string GetAddressFlag(EndPoint endpoint, PlacementDriverOptions options)
@@ -132,7 +140,12 @@ internal static class Listeners
             return "-" + NodeSettings.GrpcAddr.Flag;
         }
 
-        return port == options.RaftListen.Port ? "-" + NodeSettings.RaftAddr.Flag : "-" + NodeSettings.HttpAddr.Flag;
+        if (port == options.RaftListen.Port)
+        {
+            return "-" + NodeSettings.RaftAddr.Flag;
+        }
+
+        return "-" + NodeSettings.HttpAddr.Flag;
     }
 
     private static void SetLimits(KestrelServerLimits limits, PlacementDriverOptions options)

@@ -11,11 +11,8 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 internal sealed partial class LoopbackNameCheck(
     PlacementDriverOptions options, Func<string, IPAddress[]> resolve, ILogger logger)
 {
+    // Computed on first use, because it needs a DNS lookup for each member.
     private bool? isLocalCluster;
-
-    // Nodes that share one machine use loopback on purpose.
-    private bool IsLocalCluster => isLocalCluster ??= options.InitialMembers.Length > 1
-        && options.InitialMembers.All(member => FindLoopback(member.RaftAddress) is not null);
 
     /// <summary>
     /// Logs a warning for each listener whose name resolves to loopback. Returns the warning about the Raft listener;
@@ -23,20 +20,33 @@ internal sealed partial class LoopbackNameCheck(
     /// </summary>
     public string? Run()
     {
-        _ = Check(NodeSettings.GrpcAddr, options.GrpcListen);
-        _ = Check(NodeSettings.HttpAddr, options.HttpListen);
-        return Check(NodeSettings.RaftAddr, options.RaftListen);
+        _ = WarnIfNameIsLoopback(NodeSettings.GrpcAddr, options.GrpcListen);
+        _ = WarnIfNameIsLoopback(NodeSettings.HttpAddr, options.HttpListen);
+        return WarnIfNameIsLoopback(NodeSettings.RaftAddr, options.RaftListen);
     }
 
-    private string? Check(Setting setting, HostPort? address)
+    private string? WarnIfNameIsLoopback(Setting setting, HostPort? address)
     {
-        if (address is null || address.IsWildcard || address.IsLoopback)
+        if (address is null)
+        {
+            return null;
+        }
+
+        // Such an address does what the operator expects: it names all interfaces, or loopback explicitly.
+        if (address.IsWildcard || address.IsLoopback)
         {
             return null;
         }
 
         var loopback = FindLoopback(address);
-        if (loopback is null || IsLocalCluster)
+        if (loopback is null)
+        {
+            return null;
+        }
+
+        // Nodes that share one machine use loopback on purpose.
+        isLocalCluster ??= AreSeveralMembersAllOnLoopback();
+        if (isLocalCluster.Value)
         {
             return null;
         }
@@ -48,6 +58,11 @@ internal sealed partial class LoopbackNameCheck(
         return problem;
     }
 
+    private bool AreSeveralMembersAllOnLoopback() =>
+        options.InitialMembers.Length > 1
+        && options.InitialMembers.All(member => FindLoopback(member.RaftAddress) is not null);
+
+    // Returns null unless the host resolves to loopback addresses only.
     private IPAddress? FindLoopback(HostPort address)
     {
         try

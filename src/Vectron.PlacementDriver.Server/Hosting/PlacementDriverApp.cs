@@ -31,7 +31,8 @@ internal static class PlacementDriverApp
         builder.Configuration.AddTelemetryVariables();
         builder.Services.AddConsoleLog(options);
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => ConfigureListeners(kestrel, options, credentials));
-        builder.Services.AddOptions<SocketTransportOptions>().Configure<HttpPort>((transport, port) => Listeners.Configure(transport, options, port));
+        builder.Services.AddOptions<SocketTransportOptions>()
+            .Configure<HttpPort>((transport, port) => Listeners.ConfigureSockets(transport, options, port));
         builder.Services
             .AddSingleton<HttpPort>()
             .Configure<HostOptions>(host => host.ShutdownTimeout = options.ShutdownTimeout)
@@ -60,39 +61,45 @@ internal static class PlacementDriverApp
         return app;
     }
 
+    // Each listener has its own middleware and routes, so its endpoints cannot be reached through another listener.
     private static void MapListeners(
         WebApplication app, PlacementDriverOptions options, Action<IEndpointRouteBuilder> mapPeers)
     {
-        MapListener(
-            ListenerKind.Clients,
-            endpoints => endpoints.MapPlacementRpc(),
-            HeartbeatConnection.NoteHeartbeatAsync,
-            app.Services.GetRequiredService<LoadSheddingMiddleware>().InvokeAsync,
-            ConnectionGuard.AddFrameBudgetForCallAsync);
-        MapListener(ListenerKind.Peers, mapPeers, Listeners.RemoveBodySizeLimit);
-        MapListener(
-            ListenerKind.Http,
-            endpoints => endpoints.MapNodeHealth().MapNodeMetrics().MapDebugState().MapPage(),
-            options is { Tls: null, HttpListen.IsLoopback: true } ? [DnsRebindingGuard.InvokeAsync] : []);
-
-        // Each listener has its own routes: an endpoint that is mapped for one listener cannot be reached through
-        // another listener.
-        void MapListener(ListenerKind kind, Action<IEndpointRouteBuilder> mapEndpoints, params Func<HttpContext, RequestDelegate, Task>[] middleware) =>
-            app.MapWhen(context => context.Features.Get<ListenerFeature>()?.ListenerKind == kind, branch =>
+        var loadShedding = app.Services.GetRequiredService<LoadSheddingMiddleware>();
+        app.MapWhen(ArrivesAt(ListenerKind.Clients), clients =>
+        {
+            clients.Use(HeartbeatConnection.NoteHeartbeatAsync);
+            clients.Use(loadShedding.InvokeAsync);
+            clients.Use(ConnectionGuard.AddFrameBudgetForCallAsync);
+            UseRoutes(clients, endpoints => endpoints.MapPlacementRpc());
+        });
+        app.MapWhen(ArrivesAt(ListenerKind.Peers), peers =>
+        {
+            peers.Use(Listeners.RemoveBodySizeLimit);
+            UseRoutes(peers, mapPeers);
+        });
+        app.MapWhen(ArrivesAt(ListenerKind.Http), http =>
+        {
+            var isPlainTextOnLoopback = options is { Tls: null, HttpListen.IsLoopback: true };
+            if (isPlainTextOnLoopback)
             {
-                foreach (var step in middleware)
-                {
-                    branch.Use(step);
-                }
+                http.Use(DnsRebindingGuard.InvokeAsync);
+            }
 
-                branch.UseRouting().UseAccessControl().Use(ExactMethodPathMiddleware.InvokeAsync).UseEndpoints(mapEndpoints);
-            });
+            UseRoutes(http, endpoints => endpoints.MapNodeHealth().MapNodeMetrics().MapDebugState().MapPage());
+        });
     }
+
+    private static Func<HttpContext, bool> ArrivesAt(ListenerKind kind) =>
+        context => context.Features.Get<ListenerFeature>()?.ListenerKind == kind;
+
+    private static void UseRoutes(IApplicationBuilder branch, Action<IEndpointRouteBuilder> mapEndpoints) =>
+        branch.UseRouting().UseAccessControl().Use(ExactMethodPathMiddleware.InvokeAsync).UseEndpoints(mapEndpoints);
 
     private static void ConfigureListeners(KestrelServerOptions kestrel, PlacementDriverOptions options, Credentials? credentials)
     {
         var services = kestrel.ApplicationServices;
-        Listeners.Configure(
+        Listeners.ConfigureServer(
             kestrel,
             options,
             services.GetRequiredService<HttpPort>().Address,
@@ -102,8 +109,20 @@ internal static class PlacementDriverApp
             services.GetRequiredService<ConnectionGuard>());
     }
 
-    private static Action<ListenerKind, ListenOptions>? CreateTlsConfigurator(IServiceProvider services, Credentials? credentials) => credentials is null
-        ? null
-        : (kind, listener) => new TlsListener(
-            credentials, kind, services.GetRequiredService<RefusalLog>(), services.GetRequiredService<TimeProvider>()).Configure(listener);
+    private static Action<ListenerKind, ListenOptions>? CreateTlsConfigurator(
+        IServiceProvider services, Credentials? credentials)
+    {
+        if (credentials is null)
+        {
+            // The node runs without TLS.
+            return null;
+        }
+
+        return (kind, listener) =>
+        {
+            var refusalLog = services.GetRequiredService<RefusalLog>();
+            var time = services.GetRequiredService<TimeProvider>();
+            new TlsListener(credentials, kind, refusalLog, time).Configure(listener);
+        };
+    }
 }

@@ -22,8 +22,12 @@ internal sealed class PlainTextPipe(IDuplexPipe inner, Action onTlsHandshake) : 
     public PipeWriter Output => inner.Output;
 
     /// <inheritdoc/>
-    public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) =>
-        DetectHandshake(await inner.Input.ReadAsync(cancellationToken));
+    public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
+    {
+        var result = await inner.Input.ReadAsync(cancellationToken);
+        DetectHandshake(result);
+        return result;
+    }
 
     /// <inheritdoc/>
     public override bool TryRead(out ReadResult result)
@@ -49,17 +53,17 @@ internal sealed class PlainTextPipe(IDuplexPipe inner, Action onTlsHandshake) : 
     /// <inheritdoc/>
     public override void Complete(Exception? exception = null) => inner.Input.Complete(exception);
 
-    private ReadResult DetectHandshake(ReadResult result)
+    private void DetectHandshake(ReadResult result)
     {
-        if (!hasCheckedFirstByte && !result.Buffer.IsEmpty)
+        if (hasCheckedFirstByte || result.Buffer.IsEmpty)
         {
-            hasCheckedFirstByte = true;
-            if (result.Buffer.FirstSpan[0] == HandshakeRecordType)
-            {
-                onTlsHandshake();
-            }
+            return;
         }
 
-        return result;
+        hasCheckedFirstByte = true;
+        if (result.Buffer.FirstSpan[0] == HandshakeRecordType)
+        {
+            onTlsHandshake();
+        }
     }
 }

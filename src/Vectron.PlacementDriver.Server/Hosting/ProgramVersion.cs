@@ -20,15 +20,30 @@ internal static class ProgramVersion
 
     private static string BuildVersionText()
     {
-        var informationalVersion = typeof(ProgramVersion).Assembly
-            .GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "0";
-        var parts = informationalVersion.Split('+', 2);
+        var attribute = typeof(ProgramVersion).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>();
+        var informationalVersion = attribute?.InformationalVersion ?? "0";
+        var parts = informationalVersion.Split('+', count: 2);
+        var release = parts[0];
         var hasRevision = parts.Length > 1;
-        var revision = hasRevision ? parts[1][..Math.Min(RevisionDigits, parts[1].Length)] + "." : "";
+        if (!hasRevision)
+        {
+            return $"{release}+{ComputeBuildHash()}";
+        }
+
+        var revision = parts[1];
+        var shortRevision = revision[..Math.Min(RevisionDigits, revision.Length)];
+        return $"{release}+{shortRevision}.{ComputeBuildHash()}";
+    }
+
+    private static string ComputeBuildHash()
+    {
+        // These types stand for their projects: Server, Replication, Domain and Protocol.
+        Type[] types =
+            [typeof(ProgramVersion), typeof(IReplicationHost), typeof(PlacementSnapshot), typeof(WorkerInfo)];
 
         // The compiler derives a module's id from everything that it compiles.
-        var moduleIds = new[] { typeof(ProgramVersion), typeof(IReplicationHost), typeof(PlacementSnapshot), typeof(WorkerInfo) }
-            .SelectMany(type => type.Module.ModuleVersionId.ToByteArray()).ToArray();
-        return $"{parts[0]}+{revision}{Convert.ToHexStringLower(SHA256.HashData(moduleIds).AsSpan(0, BuildHashBytes))}";
+        var moduleIds = types.SelectMany(type => type.Module.ModuleVersionId.ToByteArray()).ToArray();
+        var hash = SHA256.HashData(moduleIds);
+        return Convert.ToHexStringLower(hash.AsSpan(0, BuildHashBytes));
     }
 }

@@ -29,8 +29,7 @@ internal static class ReadmitCommand
             return ServerExitCode.WrongSettings;
         }
 
-        if (commandLine.Operands is not [var nodeIdText, var incarnation]
-            || !ulong.TryParse(nodeIdText, NumberStyles.None, CultureInfo.InvariantCulture, out var nodeId))
+        if (ParseRequest(commandLine) is not { } request)
         {
             await error.WriteLineAsync("readmit: usage: readmit -grpc-addr HOST:PORT NODE_ID INCARNATION");
             return ServerExitCode.WrongSettings;
@@ -38,7 +37,6 @@ internal static class ReadmitCommand
 
         try
         {
-            var request = new ReadmitMemberRequest { NodeId = nodeId, Incarnation = incarnation };
             return await ReadmitAtLeaderAsync(target, request, time, output, error);
         }
         catch (CredentialException exception)
@@ -46,6 +44,21 @@ internal static class ReadmitCommand
             await error.WriteLineAsync($"{Name}: {exception.Message}");
             return ServerExitCode.WrongSettings;
         }
+    }
+
+    private static ReadmitMemberRequest? ParseRequest(CommandLine commandLine)
+    {
+        if (commandLine.Operands is not [var nodeIdText, var incarnation])
+        {
+            return null;
+        }
+
+        if (!ulong.TryParse(nodeIdText, NumberStyles.None, CultureInfo.InvariantCulture, out var nodeId))
+        {
+            return null;
+        }
+
+        return new ReadmitMemberRequest { NodeId = nodeId, Incarnation = incarnation };
     }
 
     private static async Task<ServerExitCode> ReadmitAtLeaderAsync(
@@ -64,12 +77,15 @@ internal static class ReadmitCommand
             return ServerExitCode.Ok;
         }
 
-        await error.WriteLineAsync(failure.Status.DebugException is { } transportError
-            ? $"{Name}: no answer from {target.Address}: {transportError.GetBaseException().Message}"
-            : $"{Name}: {failure.Status.Detail} ({failure.StatusCode})");
-        return failure.StatusCode == StatusCode.InvalidArgument ? ServerExitCode.WrongSettings : ServerExitCode.Unexpected;
+        var reason = failure.Status.DebugException is { } transportError
+            ? $"no answer from {target.Address}: {transportError.GetBaseException().Message}"
+            : $"{failure.Status.Detail} ({failure.StatusCode})";
+        await error.WriteLineAsync($"{Name}: {reason}");
+        var isRequestInvalid = failure.StatusCode == StatusCode.InvalidArgument;
+        return isRequestInvalid ? ServerExitCode.WrongSettings : ServerExitCode.Unexpected;
     }
 
+    // Returns the call's failure; null if the call succeeded.
     private static async Task<RpcException?> SendRequestAsync(
         CommandTarget target, string address, ReadmitMemberRequest request, TimeProvider time)
     {

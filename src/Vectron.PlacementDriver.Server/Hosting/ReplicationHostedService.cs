@@ -21,9 +21,10 @@ internal sealed partial class ReplicationHostedService(
         await replication.StartAsync(cancellationToken);
         _ = ExitOnFailureAsync();
 
-        // During a stop, calls wait for a leader for at most a quarter of the shutdown timeout. They thus end before
-        // CallDrain gives up, after half of the timeout. A node that was removed or cut off would never find a leader.
-        _ = lifetime.ApplicationStopping.Register(() => replication.BeginStop(options.ShutdownTimeout / 4));
+        // A node that was removed or cut off never finds a leader, so a stop limits how long calls wait for one.
+        // They must end before CallDrain gives up, which it does after half of the shutdown timeout.
+        var maxWaitForLeader = options.ShutdownTimeout / 4;
+        _ = lifetime.ApplicationStopping.Register(() => replication.BeginStop(maxWaitForLeader));
     }
 
     /// <inheritdoc/>
@@ -32,7 +33,10 @@ internal sealed partial class ReplicationHostedService(
     // Exits at once, not gracefully: a node that cannot write must not answer another call.
     private async Task ExitOnFailureAsync()
     {
-        Log.Broken(logger, await replication.Failure);
+        var failure = await replication.Failure;
+        Log.Broken(logger, failure);
+
+        // Disposing of the queue writes the waiting log lines.
         logQueue.Dispose();
         Environment.Exit((int)ServerExitCode.Broken);
     }

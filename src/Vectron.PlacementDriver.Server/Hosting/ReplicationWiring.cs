@@ -17,20 +17,9 @@ internal static class ReplicationWiring
     /// </remarks>
     public static void AddReplicationServices(WebApplicationBuilder builder, PlacementDriverOptions options) =>
         builder.Services
-            .AddReplication(ToReplicationOptions(options), (services, replicationOptions) =>
-            {
-                var notices = services.GetRequiredService<OperatorNotices>();
-                var logger = services.GetRequiredService<ILogger<LoopbackNameCheck>>();
-                replicationOptions = replicationOptions with
-                {
-                    GetOperatorNotices = notices.GetRecent,
-                    AddOperatorNotice = text => notices.Add(text),
-                    ListenerProblem = new LoopbackNameCheck(options, Dns.GetHostAddresses, logger).Run(),
-                };
-                return services.GetService<PeerTls>() is { } tls
-                    ? replicationOptions with { ConfigureTls = tls.ConfigureHandler, GetCertificateExpiry = () => tls.CertificateExpiry }
-                    : replicationOptions;
-            })
+            .AddReplication(
+                ToReplicationOptions(options),
+                (services, baseOptions) => ConnectToServices(baseOptions, services, options))
             .AddSingleton(provider => new NodeIncarnation(provider.GetRequiredService<ReplicationHost>().Incarnation))
             .AddHostedService<ReplicationHostedService>();
 
@@ -59,4 +48,29 @@ internal static class ReplicationWiring
         SnapshotInterval = options.SnapshotInterval,
         MaxQueue = options.MaxQueue,
     };
+
+    // Adds the options that need other services, and so cannot be set before the container is built.
+    private static ReplicationOptions ConnectToServices(
+        ReplicationOptions baseOptions, IServiceProvider services, PlacementDriverOptions options)
+    {
+        var notices = services.GetRequiredService<OperatorNotices>();
+        var logger = services.GetRequiredService<ILogger<LoopbackNameCheck>>();
+        var raftListenerProblem = new LoopbackNameCheck(options, Dns.GetHostAddresses, logger).Run();
+        var optionsWithoutTls = baseOptions with
+        {
+            GetOperatorNotices = notices.GetRecent,
+            AddOperatorNotice = text => notices.Add(text),
+            ListenerProblem = raftListenerProblem,
+        };
+        if (services.GetService<PeerTls>() is not { } tls)
+        {
+            return optionsWithoutTls;
+        }
+
+        return optionsWithoutTls with
+        {
+            ConfigureTls = tls.ConfigureHandler,
+            GetCertificateExpiry = () => tls.CertificateExpiry,
+        };
+    }
 }

@@ -30,7 +30,8 @@ internal sealed partial class SignalLifetime(IHostApplicationLifetime lifetime, 
     private void OnSignal(PosixSignalContext context)
     {
         context.Cancel = true;
-        if (Interlocked.Increment(ref signalCount) == 1)
+        var isFirstSignal = Interlocked.Increment(ref signalCount) == 1;
+        if (isFirstSignal)
         {
             Log.Stopping(logger, context.Signal);
             lifetime.StopApplication();
@@ -38,6 +39,8 @@ internal sealed partial class SignalLifetime(IHostApplicationLifetime lifetime, 
         else
         {
             Log.Interrupted(logger, context.Signal);
+
+            // Disposing of the queue writes the waiting log lines.
             logQueue.Dispose();
             Environment.Exit((int)ServerExitCode.Interrupted);
         }
