@@ -18,6 +18,7 @@ internal static class OfflineCommands
     private const string DiffCommand = "diff";
     private const string SalvageCommand = "salvage";
     private const string AcceptLossFlag = "--accept-loss";
+    private const int WriteBufferBytes = 64 * 1024;
 
     /// <summary>The usage of these subcommands, for the help text.</summary>
     public const string Usage =
@@ -40,10 +41,13 @@ internal static class OfflineCommands
     /// <summary>Runs a subcommand.</summary>
     public static async Task<ServerExitCode> RunAsync(string[] args, Stream output, TextWriter error, CancellationToken cancellationToken)
     {
-        var position = Array.IndexOf(args, "");
-        if (position > 0)
+        var command = args[0];
+        var emptyPosition = Array.IndexOf(args, "");
+        var hasEmptyOperand = emptyPosition > 0;
+        if (hasEmptyOperand)
         {
-            await error.WriteLineAsync($"{args[0]}: argument {position} is empty, so a path or an index is missing");
+            await error.WriteLineAsync(
+                $"{command}: argument {emptyPosition} is empty, so a path or an index is missing");
             return ServerExitCode.WrongSettings;
         }
 
@@ -58,10 +62,10 @@ internal static class OfflineCommands
                     await InspectAsync(path, ParseIndex(index), output, cancellationToken);
                     return ServerExitCode.Ok;
                 case [DumpCommand, var path]:
-                    SnapshotCodec.Write((await ReadStateAsync(path, index: null, cancellationToken)).State, output);
+                    await DumpAsync(path, index: null, output, cancellationToken);
                     return ServerExitCode.Ok;
                 case [DumpCommand, var path, var index]:
-                    SnapshotCodec.Write((await ReadStateAsync(path, ParseIndex(index), cancellationToken)).State, output);
+                    await DumpAsync(path, ParseIndex(index), output, cancellationToken);
                     return ServerExitCode.Ok;
                 case [DiffCommand, var path, var from]:
                     await CompareAsync(path, from, toIndex: null, output, cancellationToken);
@@ -74,18 +78,18 @@ internal static class OfflineCommands
                 case [SalvageCommand, var path, var file, AcceptLossFlag]:
                     return await SalvageAsync(path, file, isLossAccepted: true, error, cancellationToken);
                 default:
-                    await error.WriteLineAsync($"{args[0]}: usage:\n{Usage}");
+                    await error.WriteLineAsync($"{command}: usage:\n{Usage}");
                     return ServerExitCode.WrongSettings;
             }
         }
-        catch (Exception e) when (e is FormatException)
+        catch (FormatException e)
         {
-            await error.WriteLineAsync($"{args[0]}: {e.Message}");
+            await error.WriteLineAsync($"{command}: {e.Message}");
             return ServerExitCode.WrongSettings;
         }
         catch (Exception e) when (e is DataDirectoryException or UnreadableStateException or IOException or UnauthorizedAccessException)
         {
-            await error.WriteLineAsync($"{args[0]}: {e.Message}");
+            await error.WriteLineAsync($"{command}: {e.Message}");
             return ServerExitCode.DataDirectoryRefused;
         }
     }
@@ -94,24 +98,32 @@ internal static class OfflineCommands
     {
         var loaded = await ReadStateAsync(path, index, cancellationToken);
         var state = loaded.State;
+        var isBackup = loaded.NodeId == 0;
+        var kind = isBackup ? "backup" : "directory";
         var description = new OfflineDescription(
-            loaded.NodeId == 0 ? "backup" : "directory",
-            loaded.NodeId,
-            loaded.OldestIndex,
-            loaded.CommitIndex,
-            loaded.LastIndex,
-            state.AppliedIndex,
-            state.Revision,
-            state.ClockUnixMs,
-            state.Identity?.Number ?? loaded.ClusterNumber,
-            state.Identity?.Uid ?? loaded.ClusterUid,
-            state.AssignmentsEpoch,
-            state.Workers.Count,
-            state.Collections.Count,
-            state.Shards.Count,
-            StateHash.Of(state).Hash);
+            Kind: kind,
+            NodeId: loaded.NodeId,
+            OldestIndex: loaded.OldestIndex,
+            CommitIndex: loaded.CommitIndex,
+            LastIndex: loaded.LastIndex,
+            StateIndex: state.AppliedIndex,
+            Revision: state.Revision,
+            ClockUnixMs: state.ClockUnixMs,
+            ClusterNumber: state.Identity?.Number ?? loaded.ClusterNumber,
+            ClusterUid: state.Identity?.Uid ?? loaded.ClusterUid,
+            AssignmentsEpoch: state.AssignmentsEpoch,
+            Workers: state.Workers.Count,
+            Collections: state.Collections.Count,
+            Shards: state.Shards.Count,
+            StateHash: StateHash.Of(state).Hash);
         await JsonSerializer.SerializeAsync(output, description, OfflineJson.Default.OfflineDescription, cancellationToken);
         output.WriteByte((byte)'\n');
+    }
+
+    private static async Task DumpAsync(string path, long? index, Stream output, CancellationToken cancellationToken)
+    {
+        var loaded = await ReadStateAsync(path, index, cancellationToken);
+        SnapshotCodec.Write(loaded.State, output);
     }
 
     private static async Task CompareAsync(
@@ -119,7 +131,7 @@ internal static class OfflineCommands
     {
         // The arguments are either two backup files, or one data directory and the indexes to compare.
         OfflineState before, after;
-        if (File.Exists(path))
+        if (IsBackupFile(path))
         {
             before = await ReadStateAsync(path, index: null, cancellationToken);
             after = await ReadStateAsync(fromIndexOrSecondFile, index: null, cancellationToken);
@@ -127,11 +139,11 @@ internal static class OfflineCommands
         else
         {
             before = await ReadStateAsync(path, ParseIndex(fromIndexOrSecondFile), cancellationToken);
-            after = await ReadStateAsync(path, toIndex is null ? null : ParseIndex(toIndex), cancellationToken);
+            long? afterIndex = toIndex is null ? null : ParseIndex(toIndex);
+            after = await ReadStateAsync(path, afterIndex, cancellationToken);
         }
 
-        var writer = new StreamWriter(output, leaveOpen: true) { NewLine = "\n" };
-        await using var writerScope = writer;
+        await using var writer = new StreamWriter(output, leaveOpen: true) { NewLine = "\n" };
         foreach (var line in StateDifference.Between(before.State, after.State))
         {
             await writer.WriteLineAsync(VisibleText.Of(line));
@@ -149,8 +161,8 @@ internal static class OfflineCommands
         var loaded = await OfflineDirectory.ReadAsync(path, index: null, withUncommitted: true, cancellationToken);
         if (isLossAccepted)
         {
-            var target = new FileStream(file, FileMode.CreateNew, FileAccess.Write, FileShare.None, 1 << 16, FileOptions.WriteThrough);
-            await using var targetScope = target;
+            await using var target = new FileStream(
+                file, FileMode.CreateNew, FileAccess.Write, FileShare.None, WriteBufferBytes, FileOptions.WriteThrough);
             SnapshotCodec.Write(loaded.State, target);
         }
 
@@ -160,8 +172,17 @@ internal static class OfflineCommands
                 $"warning: the state of node {loaded.NodeId} differed from the majority's. Before you restore it, compare it with a backup of the cluster, using '{DiffCommand}'");
         }
 
+        var nextStep = isLossAccepted
+            ? $"Wrote {file}. Next, run 'vectron-pd restore {file}'."
+            : $"Nothing was written. If the other nodes are gone for good, repeat the command with {AcceptLossFlag}";
+        await error.WriteLineAsync(DescribeSalvage(loaded, nextStep));
+        return isLossAccepted ? ServerExitCode.Ok : ServerExitCode.WrongSettings;
+    }
+
+    private static string DescribeSalvage(OfflineState loaded, string nextStep)
+    {
         var state = loaded.State;
-        await error.WriteLineAsync(string.Create(
+        return string.Create(
             CultureInfo.InvariantCulture,
             $"""
              Node {loaded.NodeId} has the log up to index {loaded.LastIndex} (workers: {state.Workers.Count}, collections: {state.Collections.Count}, shards: {state.Shards.Count}).
@@ -170,33 +191,38 @@ internal static class OfflineCommands
              registered, collections that were created or deleted, replicas that moved.
              Salvage every surviving node, and restore the backup with the highest index into a new cluster with empty data
              directories. The new cluster may use the same -cluster-id. Never start the nodes of the old cluster again.
-             {(isLossAccepted ? $"Wrote {file}. Next, run 'vectron-pd restore {file}'." : $"Nothing was written. If the other nodes are gone for good, repeat the command with {AcceptLossFlag}")}
-             """));
-        return isLossAccepted ? ServerExitCode.Ok : ServerExitCode.WrongSettings;
+             {nextStep}
+             """);
     }
 
+    // A path that is not a file is taken for a data directory.
+    private static bool IsBackupFile(string path) => File.Exists(path);
+
+    // Without an index, reads the newest committed state.
     private static async Task<OfflineState> ReadStateAsync(string path, long? index, CancellationToken cancellationToken)
     {
-        if (!File.Exists(path))
+        if (!IsBackupFile(path))
         {
             return await OfflineDirectory.ReadAsync(path, index, withUncommitted: false, cancellationToken);
         }
 
-        var file = File.OpenRead(path);
-        await using var fileScope = file;
+        await using var file = File.OpenRead(path);
         var state = SnapshotCodec.Read(file);
+        if (index is not null && index != state.AppliedIndex)
+        {
+            throw new DataDirectoryException(
+                $"{path} is a backup and has only the state at index {state.AppliedIndex}");
+        }
 
         // A backup has no node identity and no log, so its ids are empty and all its log indexes are the state's index.
-        return index is null || index == state.AppliedIndex
-            ? new OfflineState(
-                NodeId: 0,
-                ClusterNumber: 0,
-                ClusterUid: "",
-                OldestIndex: state.AppliedIndex,
-                CommitIndex: state.AppliedIndex,
-                LastIndex: state.AppliedIndex,
-                State: state)
-            : throw new DataDirectoryException($"{path} is a backup and has only the state at index {state.AppliedIndex}");
+        return new OfflineState(
+            NodeId: 0,
+            ClusterNumber: 0,
+            ClusterUid: "",
+            OldestIndex: state.AppliedIndex,
+            CommitIndex: state.AppliedIndex,
+            LastIndex: state.AppliedIndex,
+            State: state);
     }
 
     private static long ParseIndex(string text) =>

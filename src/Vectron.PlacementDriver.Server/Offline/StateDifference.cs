@@ -17,14 +17,14 @@ internal static class StateDifference
     {
         var oldLines = SerializeToLines(before);
         var newLines = SerializeToLines(after);
-        var otherLines = newLines.ToHashSet(StringComparer.Ordinal);
-        foreach (var line in oldLines.Where(line => !otherLines.Contains(line)))
+        var newLineSet = newLines.ToHashSet(StringComparer.Ordinal);
+        foreach (var line in oldLines.Where(line => !newLineSet.Contains(line)))
         {
             yield return $"- {line}";
         }
 
-        otherLines = oldLines.ToHashSet(StringComparer.Ordinal);
-        foreach (var line in newLines.Where(line => !otherLines.Contains(line)))
+        var oldLineSet = oldLines.ToHashSet(StringComparer.Ordinal);
+        foreach (var line in newLines.Where(line => !oldLineSet.Contains(line)))
         {
             yield return $"+ {line}";
         }
