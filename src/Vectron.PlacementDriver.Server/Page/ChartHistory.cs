@@ -16,8 +16,10 @@ internal sealed class ChartHistory(IReplicationHost replication, TimeProvider ti
     private ITimer? timer;
     private PlacementSnapshot lastSampledState = PlacementSnapshot.Empty;
     private long lastSampleTimestamp;
-    private double queriesPerSecond;
     private long sequence;
+
+    // The total of the last sample. It is added up again only when a worker has changed.
+    private double queriesPerSecond;
 
     /// <summary>Returns the samples after a sequence number, oldest first.</summary>
     public IReadOnlyList<ChartSample> GetSamplesAfter(long lastSeenSequence)
@@ -56,19 +58,34 @@ internal sealed class ChartHistory(IReplicationHost replication, TimeProvider ti
             var state = replication.Current;
             if (!ReferenceEquals(state.Workers, lastSampledState.Workers))
             {
-                queriesPerSecond = state.Workers.Values.Where(worker => worker.Healthy).Sum(worker => worker.Load.MilliQueriesPerSecond / MilliQueriesPerQuery);
+                var healthyWorkers = state.Workers.Values.Where(worker => worker.Healthy);
+                queriesPerSecond = healthyWorkers.Sum(
+                    worker => worker.Load.MilliQueriesPerSecond / MilliQueriesPerQuery);
             }
 
-            // When a node first loads the state, the revision jumps from 0 to its current value. That jump covers the
-            // cluster's whole history, so it does not count towards the rate of changes.
-            var changes = lastSampledState.Revision == 0 ? 0 : Math.Max(0, state.Revision - lastSampledState.Revision);
-            samples.Enqueue(new ChartSample(++sequence, time.GetUtcNow().ToUnixTimeMilliseconds(), changes / elapsed.TotalSeconds, queriesPerSecond));
+            var changesPerSecond = CountChangesSinceLastSample(state) / elapsed.TotalSeconds;
+            var nowUnixMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+            sequence++;
+            samples.Enqueue(new ChartSample(sequence, nowUnixMs, changesPerSecond, queriesPerSecond));
             if (samples.Count > MaxSamples)
             {
                 samples.Dequeue();
             }
 
-            (lastSampledState, lastSampleTimestamp) = (state, time.GetTimestamp());
+            lastSampledState = state;
+            lastSampleTimestamp = time.GetTimestamp();
         }
+    }
+
+    private long CountChangesSinceLastSample(PlacementSnapshot state)
+    {
+        // When a node first loads the state, the revision jumps from 0 to its current value. That jump covers the
+        // cluster's whole history, so it does not count towards the rate of changes.
+        if (lastSampledState.Revision == 0)
+        {
+            return 0;
+        }
+
+        return Math.Max(0, state.Revision - lastSampledState.Revision);
     }
 }

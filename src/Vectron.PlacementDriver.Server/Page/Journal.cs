@@ -1,5 +1,6 @@
 using System.Globalization;
 using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -59,19 +60,28 @@ internal sealed class Journal
         lock (sync)
         {
             var leader = after.LeaderNodeId == 0 ? "no leader is known" : $"node {after.LeaderNodeId} leads";
-            Add(nowUnixMs, "node", FormatId(after.NodeId), $"{leader} in term {after.Term}; node {after.NodeId} is {RoleName.Of(after.Role)}", after.WaitingFor);
+            var text = $"{leader} in term {after.Term}; node {after.NodeId} is {RoleName.Of(after.Role)}";
+            Add(nowUnixMs, "node", FormatId(after.NodeId), text, reason: after.WaitingFor);
         }
     }
 
     /// <summary>Records the nodes that have stopped or resumed answering.</summary>
-    public void RecordChanges(IReadOnlyList<MemberReport> before, IReadOnlyList<MemberReport> after, long nowUnixMs)
+    public void RecordReachability(
+        IReadOnlyList<MemberReport> before, IReadOnlyList<MemberReport> after, long nowUnixMs)
     {
         lock (sync)
         {
             foreach (var member in after.Where(member => HasReachabilityChanged(member, before)))
             {
-                var text = member.Status is null ? $"node {member.NodeId} is unreachable" : $"node {member.NodeId} is reachable";
-                Add(nowUnixMs, "node", FormatId(member.NodeId), text, member.Status is null ? $"{member.RaftAddress}: {member.Problem}" : "");
+                if (IsReachable(member))
+                {
+                    Add(nowUnixMs, "node", FormatId(member.NodeId), $"node {member.NodeId} is reachable");
+                }
+                else
+                {
+                    var reason = $"{member.RaftAddress}: {member.Problem}";
+                    Add(nowUnixMs, "node", FormatId(member.NodeId), $"node {member.NodeId} is unreachable", reason);
+                }
             }
         }
     }
@@ -81,7 +91,12 @@ internal sealed class Journal
     {
         lock (sync)
         {
-            return sequence == lastSeenSequence ? [] : [.. entries.Where(entry => entry.Sequence > lastSeenSequence)];
+            if (sequence == lastSeenSequence)
+            {
+                return [];
+            }
+
+            return [.. entries.Where(entry => entry.Sequence > lastSeenSequence)];
         }
     }
 
@@ -97,40 +112,52 @@ internal sealed class Journal
         {
             if (collection is null)
             {
-                Add(after.ClockUnixMs, "collection", previous!.Name, "deleted", "its shards stay listed until their workers have dropped them");
+                var reason = "its shards stay listed until their workers have dropped them";
+                Add(after.ClockUnixMs, "collection", previous!.Name, "deleted", reason);
             }
             else if (previous is null)
             {
-                var reason = after.Shards.GetValueOrDefault(collection.Routes.ShardIds.FirstOrDefault())?.PlacementReason ?? "";
-                var shards = collection.Routes.ShardIds.Length == 1 ? "1 shard" : $"{collection.Routes.ShardIds.Length} shards";
-                Add(after.ClockUnixMs, "collection", collection.Name, $"created with {shards}, replication factor {collection.ReplicationFactor}", reason);
+                RecordCreation(collection, after);
             }
         }
+    }
+
+    private void RecordCreation(Collection collection, PlacementSnapshot after)
+    {
+        var shardIds = collection.Routes.ShardIds;
+        var shards = shardIds.Length == 1 ? "1 shard" : $"{shardIds.Length} shards";
+        var text = $"created with {shards}, replication factor {collection.ReplicationFactor}";
+
+        // The reason for the first shard's placement stands for the whole collection.
+        var firstShard = after.Shards.GetValueOrDefault(shardIds.FirstOrDefault());
+        var reason = firstShard?.PlacementReason ?? "";
+        Add(after.ClockUnixMs, "collection", collection.Name, text, reason);
     }
 
     private void RecordWorkerChanges(StateChanges changes, PlacementSnapshot after)
     {
         foreach (var (previous, current) in changes.Workers)
         {
-            var (text, reason) = DescribeChange(previous, current, after);
-            if (text is not null)
+            if (DescribeWorkerChange(previous, current, after) is { } description)
             {
-                Add(after.ClockUnixMs, "worker", FormatId((current ?? previous)!.Id), text, reason);
+                var worker = current ?? previous!;
+                Add(after.ClockUnixMs, "worker", FormatId(worker.Id), description.Text, description.Reason);
             }
         }
     }
 
-    private static (string? Text, string Reason) DescribeChange(
+    // Returns null for a change that needs no entry.
+    private static (string Text, string Reason)? DescribeWorkerChange(
         Worker? previous, Worker? current, PlacementSnapshot after)
     {
         if (current is null)
         {
-            return ("removed", "");
+            return ("removed", Reason: "");
         }
 
         if (previous is null)
         {
-            return ($"registered at {current.GrpcAddress}", "");
+            return ($"registered at {current.GrpcAddress}", Reason: "");
         }
 
         var health = HealthOf.Worker(current);
@@ -150,30 +177,46 @@ internal sealed class Journal
         var hasLeftMaintenance = previous.IsInMaintenance && !current.IsInMaintenance;
         if (hasLeftMaintenance && previous.MaintenanceUntilUnixMs <= after.ClockUnixMs)
         {
-            return ("its maintenance has run out", "");
+            return ("its maintenance has run out", Reason: "");
         }
 
-        return (null, "");
+        return null;
     }
 
     private void RecordLeaderChanges(StateChanges changes, PlacementSnapshot after)
     {
-        var leaderChanges = changes.Shards
-            .Where(change => change is ({ } previous, { } current) && previous.LeaderId != current.LeaderId)
-            .ToLookup(change => change.After!.Collection);
-        foreach (var group in leaderChanges)
+        var changesByCollection = changes.Shards.Where(HasLeaderChanged).ToLookup(change => change.After!.Collection);
+        foreach (var group in changesByCollection)
         {
             if (group.Count() > MaxIndividualShardEntries)
             {
-                Add(after.ClockUnixMs, "collection", group.Key, $"{group.Count()} shards have new leaders", "");
+                Add(after.ClockUnixMs, "collection", group.Key, $"{group.Count()} shards have new leaders");
                 continue;
             }
 
             foreach (var (previous, current) in group)
             {
-                Add(after.ClockUnixMs, "shard", FormatId(current!.Id), DescribeChange(previous!, current), "");
+                Add(after.ClockUnixMs, "shard", FormatId(current!.Id), DescribeLeaderChange(previous!, current));
             }
         }
+    }
+
+    private static bool HasLeaderChanged(EntityChange<Shard> change)
+    {
+        if (change.Before is null || change.After is null)
+        {
+            return false;
+        }
+
+        return change.Before.LeaderId != change.After.LeaderId;
+    }
+
+    private static string DescribeLeaderChange(Shard previous, Shard current)
+    {
+        var hadLeader = previous.LeaderId != 0;
+        return hadLeader
+            ? $"leader: worker {previous.LeaderId} → {current.LeaderId} ({current.Collection})"
+            : $"worker {current.LeaderId} leads it ({current.Collection})";
     }
 
     // Adds decisions from the cluster's own history, which includes the reasons. Skips the status of workers and
@@ -182,7 +225,8 @@ internal sealed class Journal
     {
         foreach (var entry in decisions.Where(entry => !IsStatusChange(entry)))
         {
-            Add(entry.UnixMs, entry.Subject.ToString().ToLowerInvariant(), GetSubjectName(entry), entry.Text, "");
+            var kind = entry.Subject.ToString().ToLowerInvariant();
+            Add(entry.UnixMs, kind, GetSubjectName(entry), entry.Text);
         }
     }
 
@@ -197,13 +241,10 @@ internal sealed class Journal
         _ => "",
     };
 
-    private static string DescribeChange(Shard previous, Shard current) => previous.LeaderId == 0
-        ? $"worker {current.LeaderId} leads it ({current.Collection})"
-        : $"leader: worker {previous.LeaderId} → {current.LeaderId} ({current.Collection})";
-
-    private void Add(long unixMs, string kind, string subject, string text, string reason)
+    private void Add(long unixMs, string kind, string subject, string text, string reason = "")
     {
-        entries.Enqueue(new JournalEntry(++sequence, unixMs, kind, subject, text, reason));
+        sequence++;
+        entries.Enqueue(new JournalEntry(sequence, unixMs, kind, subject, text, reason));
         if (entries.Count > MaxEntries)
         {
             entries.Dequeue();

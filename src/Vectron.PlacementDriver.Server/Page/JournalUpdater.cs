@@ -14,25 +14,31 @@ internal sealed class JournalUpdater(Journal journal, IReplicationHost replicati
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var (state, status, reports) = (replication.Current, replication.Status, members.Reports);
+        var state = replication.Current;
+        var status = replication.Status;
+        var reports = members.Reports;
         journal.SeedFromHistory(state);
         try
         {
             using var timer = new PeriodicTimer(Period, time);
             while (await timer.WaitForNextTickAsync(stoppingToken))
             {
-                var (newState, newStatus, newReports) = (replication.Current, replication.Status, members.Reports);
+                var newState = replication.Current;
+                var newStatus = replication.Status;
+                var newReports = members.Reports;
 
                 // These events get the node's current time, not the time in the state. They often happen while there is
                 // no leader, and the state's clock stands still then.
-                journal.RecordChanges(reports, newReports, replication.NowUnixMs);
+                journal.RecordReachability(reports, newReports, replication.NowUnixMs);
                 journal.RecordChanges(status, newStatus, replication.NowUnixMs);
                 if (!ReferenceEquals(state, newState))
                 {
                     journal.RecordChanges(state, newState);
                 }
 
-                (state, status, reports) = (newState, newStatus, newReports);
+                state = newState;
+                status = newStatus;
+                reports = newReports;
             }
         }
         catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)

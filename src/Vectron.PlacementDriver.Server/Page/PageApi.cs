@@ -27,9 +27,11 @@ internal sealed class PageApi(IReplicationHost replication, ForecastRunner forec
     public Task ServeExplanationAsync(HttpContext context)
     {
         var state = replication.Current;
-        if (!TryParseId(context.GetRouteValue("id") as string, out var id))
+        var shardParameter = context.GetRouteValue("id") as string;
+        if (!TryParseId(shardParameter, out var id))
         {
-            return WriteErrorAsync(context, StatusCodes.Status400BadRequest, $"shard id '{context.GetRouteValue("id")}' must be a whole number");
+            return WriteErrorAsync(
+                context, StatusCodes.Status400BadRequest, $"shard id '{shardParameter}' must be a whole number");
         }
 
         if (!state.Shards.TryGetValue(id, out var shard))
@@ -58,8 +60,11 @@ internal sealed class PageApi(IReplicationHost replication, ForecastRunner forec
     }
 
     /// <summary>Reports the progress of the moves; the response is at most a few seconds old.</summary>
-    public async Task ServeProgressAsync(HttpContext context) =>
-        await WriteJsonAsync(context, await forecasts.RunAsync(GetProgress, context.RequestAborted), PageJson.Default.PageProgress);
+    public async Task ServeProgressAsync(HttpContext context)
+    {
+        var progress = await forecasts.RunAsync(GetProgress, context.RequestAborted);
+        await WriteJsonAsync(context, progress, PageJson.Default.PageProgress);
+    }
 
     // Needs no lock, because forecasts run one at a time.
     private PageProgress GetProgress(CancellationToken cancellationToken)
@@ -79,7 +84,10 @@ internal sealed class PageApi(IReplicationHost replication, ForecastRunner forec
 
     private async Task ExplainAsync(HttpContext context, PlacementSnapshot state, Shard shard, Worker? worker)
     {
-        var explanation = await forecasts.ShareAsync(state, (shard.Id, worker?.Id), token => PageExplanation.Of(state, shard, worker, token), context.RequestAborted);
+        // Requests with the same question about the same revision share one answer.
+        var question = (ShardId: shard.Id, WorkerId: worker?.Id);
+        var explanation = await forecasts.ShareAsync(
+            state, question, token => PageExplanation.Of(state, shard, worker, token), context.RequestAborted);
         await WriteJsonAsync(context, explanation, PageJson.Default.PageExplanation);
     }
 

@@ -13,20 +13,26 @@ internal sealed class PageAssets
     public const string IndexFileName = "index.html";
 
     private const string ResourcePrefix = "page/";
+    private const int ETagDigits = 16;
 
     // Allows content from this node only, and forbids framing.
     private const string ContentSecurityPolicy =
         "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' data:; " +
         "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-    private readonly Dictionary<string, PageAsset> files;
+    private readonly Dictionary<string, PageAsset> files = new(StringComparer.Ordinal);
 
     public PageAssets()
     {
         var assembly = typeof(PageAssets).Assembly;
-        files = assembly.GetManifestResourceNames()
-            .Where(name => name.StartsWith(ResourcePrefix, StringComparison.Ordinal))
-            .ToDictionary(name => name[ResourcePrefix.Length..].Replace('\\', '/'), name => Load(assembly, name), StringComparer.Ordinal);
+        foreach (var resourceName in assembly.GetManifestResourceNames())
+        {
+            if (resourceName.StartsWith(ResourcePrefix, StringComparison.Ordinal))
+            {
+                var fileName = resourceName[ResourcePrefix.Length..].Replace('\\', '/');
+                files.Add(fileName, Load(assembly, resourceName));
+            }
+        }
     }
 
     /// <summary>The names of the files.</summary>
@@ -54,10 +60,15 @@ internal sealed class PageAssets
             return Task.CompletedTask;
         }
 
-        var acceptsGzip = context.Request.Headers.AcceptEncoding.ToString().Contains("gzip", StringComparison.OrdinalIgnoreCase);
-        headers.ContentEncoding = acceptsGzip ? "gzip" : default;
+        var content = file.Content;
+        var acceptedEncodings = context.Request.Headers.AcceptEncoding.ToString();
+        if (acceptedEncodings.Contains("gzip", StringComparison.OrdinalIgnoreCase))
+        {
+            headers.ContentEncoding = "gzip";
+            content = file.GzipContent;
+        }
+
         context.Response.ContentType = file.ContentType;
-        var content = acceptsGzip ? file.GzipContent : file.Content;
         context.Response.ContentLength = content.Length;
         return context.Response.Body.WriteAsync(content, context.RequestAborted).AsTask();
     }
@@ -67,14 +78,20 @@ internal sealed class PageAssets
         using var resource = assembly.GetManifestResourceStream(name)!;
         using var uncompressed = new MemoryStream();
         resource.CopyTo(uncompressed);
+        var content = uncompressed.ToArray();
+        var hash = Convert.ToHexStringLower(SHA256.HashData(content));
+        return new PageAsset(GetContentType(name), content, Compress(content), ETag: $"\"{hash[..ETagDigits]}\"");
+    }
+
+    private static byte[] Compress(byte[] content)
+    {
         using var compressed = new MemoryStream();
         using (var gzip = new GZipStream(compressed, CompressionLevel.SmallestSize, leaveOpen: true))
         {
-            gzip.Write(uncompressed.GetBuffer().AsSpan(0, (int)uncompressed.Length));
+            gzip.Write(content);
         }
 
-        var bytes = uncompressed.ToArray();
-        return new PageAsset(GetContentType(name), bytes, compressed.ToArray(), $"\"{Convert.ToHexStringLower(SHA256.HashData(bytes))[..16]}\"");
+        return compressed.ToArray();
     }
 
     private static string GetContentType(string name) => Path.GetExtension(name) switch

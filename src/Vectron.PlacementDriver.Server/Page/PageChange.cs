@@ -71,15 +71,19 @@ internal sealed record PageChange
         PageState? previous, PageState current, PageNode node, GetClusterStatusResponse status, IReadOnlyList<JournalEntry> journal)
     {
         var newSnapshot = current.Snapshot;
-        var changes = StateChanges.Between(previous?.Snapshot ?? PlacementSnapshot.Empty, newSnapshot);
+        var oldSnapshot = previous?.Snapshot ?? PlacementSnapshot.Empty;
+        var changes = StateChanges.Between(oldSnapshot, newSnapshot);
+        var changedWorkers = GetNewOrChanged(changes.Workers);
+        var changedShards = GetNewOrChanged(changes.Shards);
+        if (previous is not null)
+        {
+            // The health of a worker's copies, or of a shard, can change while the object itself stays the same.
+            var workersWithChangedCopies = current.FindWorkersWithChangedCopies(previous);
+            var shardsWithChangedHealth = current.FindShardsWithChangedHealth(previous);
+            changedWorkers = changedWorkers.UnionBy(workersWithChangedCopies, worker => worker.Id);
+            changedShards = changedShards.UnionBy(shardsWithChangedHealth, shard => shard.Id);
+        }
 
-        // An unchanged worker or shard is sent too if its health has changed. The first message has every object
-        // anyway, so it compares the current health with itself, which adds nothing.
-        var healthBaseline = previous ?? current;
-        var changedWorkers = GetPresent(changes.Workers)
-            .UnionBy(current.FindWorkersWithChangedCopies(healthBaseline), worker => worker.Id);
-        var changedShards = GetPresent(changes.Shards)
-            .UnionBy(current.FindShardsWithChangedHealth(healthBaseline), shard => shard.Id);
         return new PageChange
         {
             Whole = previous is null,
@@ -93,7 +97,7 @@ internal sealed record PageChange
             Members = [.. status.GetMembers().Select(member => PageMember.Of(status, member))],
             Workers = [.. changedWorkers.Select(worker => PageWorker.Of(current, worker))],
             WorkersGone = [.. GetRemoved(changes.Workers).Select(worker => worker.Id)],
-            Collections = [.. GetPresent(changes.Collections).Select(PageCollection.Of)],
+            Collections = [.. GetNewOrChanged(changes.Collections).Select(PageCollection.Of)],
             CollectionsGone = [.. GetRemoved(changes.Collections).Select(collection => collection.Name)],
             Shards = [.. changedShards.Select(shard => PageShard.Of(current, shard))],
             ShardsGone = [.. GetRemoved(changes.Shards).Select(shard => shard.Id)],
@@ -101,8 +105,8 @@ internal sealed record PageChange
         };
     }
 
-    private static IEnumerable<T> GetPresent<T>(IEnumerable<EntityChange<T>> changes)
-        where T : class => changes.Select(change => change.After).OfType<T>();
+    private static IEnumerable<T> GetNewOrChanged<T>(IEnumerable<EntityChange<T>> changes)
+        where T : class => changes.Where(change => change.After is not null).Select(change => change.After!);
 
     private static IEnumerable<T> GetRemoved<T>(IEnumerable<EntityChange<T>> changes)
         where T : class => changes.Where(change => change.After is null).Select(change => change.Before!);

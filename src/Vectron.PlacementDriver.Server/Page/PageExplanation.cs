@@ -38,30 +38,44 @@ internal sealed record PageExplanation(
             [.. shard.Replicas.Select(workerId => DescribeReplica(state, shard, workerId))]);
     }
 
-    private static string Summarize(Shard shard, ShardTally replicaCounts) => shard.Retiring
-        ? $"Retiring: dropped by {shard.ReleasedBy.Length} of {shard.Replicas.Length} workers."
-        : replicaCounts.Health switch
+    private static string Summarize(Shard shard, ShardTally replicaCounts)
+    {
+        if (shard.Retiring)
+        {
+            return $"Retiring: dropped by {shard.ReleasedBy.Length} of {shard.Replicas.Length} workers.";
+        }
+
+        return replicaCounts.Health switch
         {
             ShardHealth.Full => $"Serving with full redundancy: {replicaCounts.Describe()}.",
             ShardHealth.Reduced => $"Serving with reduced redundancy: {replicaCounts.Describe()}.",
             ShardHealth.NoMajority => $"Writes fail: too few replicas are live ({replicaCounts.LiveCount} of {shard.Replicas.Length}).",
             _ => "Unavailable: no replica is live.",
         };
+    }
 
     private static PageReplica DescribeReplica(PlacementSnapshot state, Shard shard, ulong workerId)
     {
         var replica = state.GetReplica(shard, workerId);
-        var worker = replica.Worker;
-        string[] places = worker?.Location is { } location ? [location.Region, location.Zone, location.Rack] : [];
-        var locationText = string.Join(" / ", places.Where(place => place.Length > 0));
         return new PageReplica(
-            workerId,
-            worker?.GrpcAddress ?? "",
-            locationText,
-            HealthNames.Of(replica.Health),
-            HealthNames.Of(replica.Copy),
-            workerId == shard.LeaderId,
-            replica.LeaderView,
-            replica.IsInitialMember);
+            Worker: workerId,
+            Address: replica.Worker?.GrpcAddress ?? "",
+            Place: DescribeLocation(replica.Worker),
+            Health: HealthNames.Of(replica.Health),
+            Copy: HealthNames.Of(replica.Copy),
+            Leads: workerId == shard.LeaderId,
+            Names: replica.LeaderView,
+            Founder: replica.IsInitialMember);
+    }
+
+    private static string DescribeLocation(Worker? worker)
+    {
+        if (worker?.Location is not { } location)
+        {
+            return "";
+        }
+
+        string[] places = [location.Region, location.Zone, location.Rack];
+        return string.Join(" / ", places.Where(place => place.Length > 0));
     }
 }

@@ -33,13 +33,16 @@ internal sealed class PageFeed(
     private const int PauseFactor = 20;
 
     private readonly Lock sync = new();
+
+    // The state that all browsers are sent. GetCurrentState replaces it, under the lock, for each new health report.
     private PageState? sharedState;
     private int browserCount;
 
     /// <summary>Serves one browser until it disconnects or the node stops.</summary>
     public async Task ServeAsync(HttpContext context)
     {
-        if (Interlocked.Increment(ref browserCount) > MaxBrowsers)
+        var countWithThisBrowser = Interlocked.Increment(ref browserCount);
+        if (countWithThisBrowser > MaxBrowsers)
         {
             Interlocked.Decrement(ref browserCount);
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
@@ -71,28 +74,16 @@ internal sealed class PageFeed(
         context.Response.Headers.CacheControl = "no-store, no-transform";
         context.Features.Get<IHttpResponseBodyFeature>()?.DisableBuffering();
         await using var output = CreateOutputStream(context);
-        PageState? lastSentState = null;
-        var journalSequence = 0L;
-        var chartSequence = 0L;
+        var position = new FeedPosition();
         await members.FirstSurvey.WaitAsync(cancellationToken);
         while (true)
         {
             var startTimestamp = time.GetTimestamp();
             var state = GetCurrentState();
-            var newEntries = journal.GetEntriesAfter(journalSequence);
-            journalSequence = newEntries.Count > 0 ? newEntries[^1].Sequence : journalSequence;
-            var samples = charts.GetSamplesAfter(chartSequence);
-            chartSequence = samples.Count > 0 ? samples[^1].Sequence : chartSequence;
-            var localNode = replication.Status;
-            var status = ClusterDescription.Of(state.Source, localNode, members.Reports);
-            var change = PageChange.Between(lastSentState, state, DescribeNode(localNode), status, newEntries) with { Samples = samples };
+            var change = DescribeChangesSince(position, state);
             await WriteEventAsync(output, change, cancellationToken);
-
-            // The first event does not lengthen the pause. It holds the whole state, so later events cost far less.
-            var elapsed = lastSentState is null ? TimeSpan.Zero : time.GetElapsedTime(startTimestamp);
-            lastSentState = state;
-            var pause = elapsed * PauseFactor;
-            await Task.Delay(pause < MinEventInterval ? MinEventInterval : pause, time, cancellationToken);
+            position.Advance(state, change);
+            await Task.Delay(GetPauseAfter(change, startTimestamp), time, cancellationToken);
         }
     }
 
@@ -110,9 +101,32 @@ internal sealed class PageFeed(
         }
     }
 
+    private PageChange DescribeChangesSince(FeedPosition position, PageState state)
+    {
+        var newEntries = journal.GetEntriesAfter(position.JournalSequence);
+        var newSamples = charts.GetSamplesAfter(position.ChartSequence);
+        var localNode = replication.Status;
+        var status = ClusterDescription.Of(state.Source, localNode, members.Reports);
+        var change = PageChange.Between(position.State, state, DescribeNode(localNode), status, newEntries);
+        return change with { Samples = newSamples };
+    }
+
+    private TimeSpan GetPauseAfter(PageChange change, long startTimestamp)
+    {
+        // Only the first event holds the whole state. Later events cost far less, so its cost is ignored.
+        if (change.Whole)
+        {
+            return MinEventInterval;
+        }
+
+        var pause = time.GetElapsedTime(startTimestamp) * PauseFactor;
+        return pause < MinEventInterval ? MinEventInterval : pause;
+    }
+
     private static Stream CreateOutputStream(HttpContext context)
     {
-        if (!context.Request.Headers.AcceptEncoding.ToString().Contains("gzip", StringComparison.OrdinalIgnoreCase))
+        var acceptedEncodings = context.Request.Headers.AcceptEncoding.ToString();
+        if (!acceptedEncodings.Contains("gzip", StringComparison.OrdinalIgnoreCase))
         {
             return context.Response.Body;
         }
@@ -132,4 +146,28 @@ internal sealed class PageFeed(
     private static PageNode DescribeNode(RaftNodeStatus status) => new(
         status.NodeId, RoleName.Of(status.Role), status.Term, status.LeaderNodeId, status.LastIndex, status.CommitIndex,
         status.AppliedIndex, status.WaitingFor, ProgramVersion.Text);
+
+    // What one browser has been sent so far.
+    private sealed class FeedPosition
+    {
+        public PageState? State { get; private set; }
+
+        public long JournalSequence { get; private set; }
+
+        public long ChartSequence { get; private set; }
+
+        public void Advance(PageState sentState, PageChange sentChange)
+        {
+            State = sentState;
+            if (sentChange.Journal.Count > 0)
+            {
+                JournalSequence = sentChange.Journal[^1].Sequence;
+            }
+
+            if (sentChange.Samples.Count > 0)
+            {
+                ChartSequence = sentChange.Samples[^1].Sequence;
+            }
+        }
+    }
 }

@@ -32,16 +32,21 @@ internal sealed record PageHealth(
     private const int MaxFindings = 30;
 
     /// <summary>Describes the cluster's health in the given state.</summary>
-    public static PageHealth Of(EvaluatedState state, ClusterHealth health) => new(
-        health.Status,
-        ClusterVerdict.ServesNoShard(health),
-        ClusterVerdict.GetFindings(health).Count(finding => finding.Degrades),
-        ClusterVerdict.GetFindings(health).Count(finding => !finding.Degrades),
-        [.. ClusterVerdict.GetFindings(health).Take(MaxFindings).Select(PageFinding.Of)],
-        Math.Max(0, ClusterVerdict.GetFindings(health).Count() - MaxFindings),
-        health.Workers.ToDictionary(count => count.Status, count => count.Count),
-        health.Shards.ToDictionary(count => count.Status, count => count.Count),
-        state.Summary.RetiringShardCount,
-        state.Report.LeaderlessShardCount,
-        state.Summary.ReplicaCount);
+    public static PageHealth Of(EvaluatedState state, ClusterHealth health)
+    {
+        var findingsWorstFirst = ClusterVerdict.GetFindings(health).ToList();
+        var shownFindings = findingsWorstFirst.Take(MaxFindings).Select(PageFinding.Of).ToList();
+        return new PageHealth(
+            Status: health.Status,
+            ServesNoShard: ClusterVerdict.ServesNoShard(health),
+            Problems: findingsWorstFirst.Count(finding => finding.Degrades),
+            Risks: findingsWorstFirst.Count(finding => !finding.Degrades),
+            Findings: shownFindings,
+            Omitted: findingsWorstFirst.Count - shownFindings.Count,
+            Workers: health.Workers.ToDictionary(count => count.Status, count => count.Count),
+            Shards: health.Shards.ToDictionary(count => count.Status, count => count.Count),
+            Retiring: state.Summary.RetiringShardCount,
+            Leaderless: state.Report.LeaderlessShardCount,
+            Replicas: state.Summary.ReplicaCount);
+    }
 }

@@ -21,23 +21,44 @@ namespace Vectron.PlacementDriver.Server.Page;
 internal sealed record PageMove(
     string Kind, string Phase, ulong From, ulong To, long Began, long Since, int Attempts, ulong Behind, string Waits, string Reason)
 {
-    /// <summary>Describes the move of a shard; null if the shard is not moving.</summary>
-    public static PageMove? Of(PlacementSnapshot state, Shard shard) => shard.Move is not { } move ? null : new PageMove(
-        MoveName.Of(move.Kind),
-        MoveName.Of(move.Phase),
-        move.SourceId,
-        move.TargetId,
-        move.StartedUnixMs,
-        move.PhaseSinceUnixMs,
-        move.Attempts,
-        GetTargetLag(move),
-        MoveProgress.DescribeWait(state, shard),
-        move.Reason);
+    private const ulong UnknownLag = 0;
 
-    // Returns 0 if the lag is unknown: the target is not catching up, or has not reported an applied index.
+    /// <summary>Describes the move of a shard; null if the shard is not moving.</summary>
+    public static PageMove? Of(PlacementSnapshot state, Shard shard)
+    {
+        if (shard.Move is not { } move)
+        {
+            return null;
+        }
+
+        return new PageMove(
+            Kind: MoveName.Of(move.Kind),
+            Phase: MoveName.Of(move.Phase),
+            From: move.SourceId,
+            To: move.TargetId,
+            Began: move.StartedUnixMs,
+            Since: move.PhaseSinceUnixMs,
+            Attempts: move.Attempts,
+            Behind: GetTargetLag(move),
+            Waits: MoveProgress.DescribeWait(state, shard),
+            Reason: move.Reason);
+    }
+
     private static ulong GetTargetLag(ShardMove move)
     {
-        var appliedIndex = move.Phase == MovePhase.CatchingUp ? move.GetEvidence(move.TargetId).AppliedIndex : 0;
-        return appliedIndex > 0 && appliedIndex < move.CatchUpGoal ? move.CatchUpGoal - appliedIndex : 0;
+        if (move.Phase != MovePhase.CatchingUp)
+        {
+            return UnknownLag;
+        }
+
+        var appliedIndex = move.GetEvidence(move.TargetId).AppliedIndex;
+        var hasReportedIndex = appliedIndex > 0;
+        if (!hasReportedIndex)
+        {
+            return UnknownLag;
+        }
+
+        var isBehind = appliedIndex < move.CatchUpGoal;
+        return isBehind ? move.CatchUpGoal - appliedIndex : 0;
     }
 }

@@ -17,6 +17,10 @@ internal sealed record PageProgress(
     {
         var progress = MoveProgress.Of(state, cancellationToken);
         return new PageProgress(
-            state.Revision, progress.MovingShards.Length, progress.PlannedCount, progress.RecentlyCompletedCount, progress.Describe(state));
+            Revision: state.Revision,
+            Moving: progress.MovingShards.Length,
+            Wanted: progress.PlannedCount,
+            Completed: progress.RecentlyCompletedCount,
+            Sentences: progress.Describe(state));
     }
 }

@@ -34,15 +34,17 @@ internal static class PageSetup
     private static Task ServeFileAsync(HttpContext context)
     {
         // The page's relative links need the trailing slash.
-        var lacksTrailingSlash = context.Request.Path.Value?.Length < RootPath.Length;
+        var path = context.Request.Path.Value;
+        var lacksTrailingSlash = path is not null && !path.StartsWith(RootPath, StringComparison.OrdinalIgnoreCase);
         if (lacksTrailingSlash)
         {
             return RedirectToRoot(context);
         }
 
         var assets = context.RequestServices.GetRequiredService<PageAssets>();
-        var file = context.GetRouteValue("file") as string;
-        return assets.ServeAsync(context, string.IsNullOrEmpty(file) ? PageAssets.IndexFileName : file);
+        var requestedFile = context.GetRouteValue("file") as string;
+        var file = string.IsNullOrEmpty(requestedFile) ? PageAssets.IndexFileName : requestedFile;
+        return assets.ServeAsync(context, file);
     }
 
     // The target is relative, because a reverse proxy may publish this node under a path that the node does not see.

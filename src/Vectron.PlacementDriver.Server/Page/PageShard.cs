@@ -25,23 +25,38 @@ internal sealed record PageShard(
     ulong Id, string C, string S, string E, ulong Ep, ulong L, ImmutableArray<ulong> R, bool Gone, string H, bool Led, ulong[]? D, PageMove? M, long Sc)
 {
     /// <summary>Describes a shard, using the given state for its health and its move.</summary>
-    public static PageShard Of(PageState state, Shard shard) => new(
-        shard.Id,
-        shard.Collection,
-        ToHex(shard.Range.Start),
-        ToHex(shard.Range.End),
-        shard.Epoch,
-        shard.LeaderId,
-        shard.Replicas,
-        shard.Retiring,
-        state.GetShardHealth(shard.Id).Status,
-        state.GetShardHealth(shard.Id).HasLeader,
-        FindNotLive(shard, state.GetShardHealth(shard.Id).NotLiveMask),
-        PageMove.Of(state.Snapshot, shard),
-        shard.Scrub?.CleanUnixMs ?? 0);
+    public static PageShard Of(PageState state, Shard shard)
+    {
+        var health = state.GetShardHealth(shard.Id);
+        return new PageShard(
+            Id: shard.Id,
+            C: shard.Collection,
+            S: ToHex(shard.Range.Start),
+            E: ToHex(shard.Range.End),
+            Ep: shard.Epoch,
+            L: shard.LeaderId,
+            R: shard.Replicas,
+            Gone: shard.Retiring,
+            H: health.Status,
+            Led: health.HasLeader,
+            D: FindNotLiveWorkerIds(shard, health.NotLiveMask),
+            M: PageMove.Of(state.Snapshot, shard),
+            Sc: shard.Scrub?.CleanUnixMs ?? 0);
+    }
 
     // Bit N of the mask is set if the shard's replica at position N is not live.
-    private static ulong[]? FindNotLive(Shard shard, ulong mask) => mask == 0 ? null : [.. shard.Replicas.Where((_, position) => (mask & (1UL << position)) != 0)];
+    private static ulong[]? FindNotLiveWorkerIds(Shard shard, ulong notLiveMask)
+    {
+        if (notLiveMask == 0)
+        {
+            // Unlike an empty array, null is left out of the JSON.
+            return null;
+        }
+
+        return [.. shard.Replicas.Where((_, position) => IsBitSet(notLiveMask, position))];
+    }
+
+    private static bool IsBitSet(ulong mask, int position) => (mask & (1UL << position)) != 0;
 
     private static string ToHex(ulong hash) => hash.ToString("x16", CultureInfo.InvariantCulture);
 }

@@ -28,9 +28,7 @@ internal sealed class PageState
                 unhealthyShards[shard.Id] = health;
             }
 
-            // Look for incomplete copies only where they are possible. A shard with full redundancy can have such a
-            // copy only among its surplus replicas, or as a marked copy on a search-only worker.
-            if (health != PageShardHealth.Full || shard.Replicas.Length > shard.ReplicationFactor || !shard.GetMarkedWorkerIds().IsEmpty)
+            if (MayHaveIncompleteCopies(shard, health))
             {
                 foreach (var id in ShardContents.FindIncompleteWorkerIds(Snapshot, shard))
                 {
@@ -60,18 +58,41 @@ internal sealed class PageState
             return [];
         }
 
-        return unhealthyShards.Keys.Union(previous.unhealthyShards.Keys)
-            .Where(id => GetShardHealth(id) != previous.GetShardHealth(id))
-            .Select(Snapshot.FindShard)
-            .OfType<Shard>();
+        var shardIds = unhealthyShards.Keys.Union(previous.unhealthyShards.Keys);
+        var changedIds = shardIds.Where(id => GetShardHealth(id) != previous.GetShardHealth(id));
+
+        // OfType skips the shards that no longer exist.
+        return changedIds.Select(Snapshot.FindShard).OfType<Shard>();
     }
 
     /// <summary>Counts a worker's incomplete copies.</summary>
     public int CountIncompleteCopies(ulong workerId) => incompleteCopiesByWorker.GetValueOrDefault(workerId);
 
     /// <summary>Finds the workers whose number of incomplete copies has changed since an earlier state.</summary>
-    public IEnumerable<Worker> FindWorkersWithChangedCopies(PageState previous) => incompleteCopiesByWorker.Keys.Union(previous.incompleteCopiesByWorker.Keys)
-        .Where(id => CountIncompleteCopies(id) != previous.CountIncompleteCopies(id))
-        .Select(Snapshot.FindWorker)
-        .OfType<Worker>();
+    public IEnumerable<Worker> FindWorkersWithChangedCopies(PageState previous)
+    {
+        var workerIds = incompleteCopiesByWorker.Keys.Union(previous.incompleteCopiesByWorker.Keys);
+        var changedIds = workerIds.Where(id => CountIncompleteCopies(id) != previous.CountIncompleteCopies(id));
+
+        // OfType skips the workers that no longer exist.
+        return changedIds.Select(Snapshot.FindWorker).OfType<Worker>();
+    }
+
+    // A cheap check that saves the search for most shards.
+    private static bool MayHaveIncompleteCopies(Shard shard, PageShardHealth health)
+    {
+        if (health != PageShardHealth.Full)
+        {
+            return true;
+        }
+
+        // Full redundancy says nothing about the replicas beyond the replication factor.
+        if (shard.Replicas.Length > shard.ReplicationFactor)
+        {
+            return true;
+        }
+
+        // A search-only worker has no replica, but its copy can be marked.
+        return !shard.GetMarkedWorkerIds().IsEmpty;
+    }
 }

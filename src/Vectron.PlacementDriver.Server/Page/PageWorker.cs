@@ -58,34 +58,36 @@ internal sealed record PageWorker(
     private const double MilliUnitsPerUnit = 1000;
 
     /// <summary>Describes a worker.</summary>
-    public static PageWorker Of(PageState state, Worker worker) => Of(state, worker, MeasuredLoad.Of(
-        worker.Load.CpuMilliPercent,
-        worker.Load.MemoryMilliPercent,
-        worker.Load.DiskMilliPercent,
-        worker.Load.VectorCount));
-
-    private static PageWorker Of(PageState state, Worker worker, MeasuredLoad load) => new(
-        worker.Id,
-        worker.GrpcAddress,
-        worker.RaftAddress,
-        HealthNames.Of(HealthOf.Worker(worker)),
-        worker.IsSuspect,
-        worker.IsDraining,
-        worker is { IsDraining: true, Shards.IsEmpty: true },
-        worker.IsInMaintenance,
-        worker.IsSearchOnly,
-        worker.Location.Region,
-        worker.Location.Zone,
-        worker.Location.Rack,
-        worker.LastHeartbeatUnixMs,
-        worker.Healthy ? load.CpuPercent : null,
-        worker.Healthy ? load.MemoryPercent : null,
-        load.DiskPercent,
-        worker.Healthy ? worker.Load.MilliQueriesPerSecond / MilliUnitsPerUnit : null,
-        load.Vectors,
-        worker.Shards.Count,
-        worker.StrangeShardId,
-        worker.ShowsLaterState == true,
-        worker.GetHungShardIds().Count,
-        state.CountIncompleteCopies(worker.Id));
+    public static PageWorker Of(PageState state, Worker worker)
+    {
+        var reported = worker.Load;
+        var measured = MeasuredLoad.Of(
+            reported.CpuMilliPercent, reported.MemoryMilliPercent, reported.DiskMilliPercent, reported.VectorCount);
+        var queriesPerSecond = reported.MilliQueriesPerSecond / MilliUnitsPerUnit;
+        var isSilent = !worker.Healthy;
+        return new PageWorker(
+            Id: worker.Id,
+            Grpc: worker.GrpcAddress,
+            Raft: worker.RaftAddress,
+            Health: HealthNames.Of(HealthOf.Worker(worker)),
+            Suspect: worker.IsSuspect,
+            Draining: worker.IsDraining,
+            Drained: worker.IsDraining && worker.Shards.IsEmpty,
+            Maintenance: worker.IsInMaintenance,
+            SearchOnly: worker.IsSearchOnly,
+            Region: worker.Location.Region,
+            Zone: worker.Location.Zone,
+            Rack: worker.Location.Rack,
+            Beat: worker.LastHeartbeatUnixMs,
+            Cpu: isSilent ? null : measured.CpuPercent,
+            Memory: isSilent ? null : measured.MemoryPercent,
+            Disk: measured.DiskPercent,
+            Qps: isSilent ? null : queriesPerSecond,
+            Vectors: measured.Vectors,
+            Replicas: worker.Shards.Count,
+            Strange: worker.StrangeShardId,
+            Later: worker.ShowsLaterState == true,
+            Hung: worker.GetHungShardIds().Count,
+            Incomplete: state.CountIncompleteCopies(worker.Id));
+    }
 }
