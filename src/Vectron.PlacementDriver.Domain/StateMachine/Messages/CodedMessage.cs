@@ -14,7 +14,11 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 [JsonConverter(typeof(CodedMessageConverter))]
 public sealed class CodedMessage : IEquatable<CodedMessage>
 {
-    internal CodedMessage(MessageCode code, ImmutableArray<MessageArgument> arguments) => (Code, Arguments) = (code, arguments);
+    internal CodedMessage(MessageCode code, ImmutableArray<MessageArgument> arguments)
+    {
+        Code = code;
+        Arguments = arguments;
+    }
 
     private CodedMessage(string text) => Text = text;
 
@@ -44,6 +48,7 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
 
     /// <summary>
     /// Whether the message may say that a worker or collection came or went, or that a worker's health changed.
+    /// Always true for plain text, which could say anything.
     /// </summary>
     public bool MayIndicateStatus => Code is null or MessageCode.CollectionCreated or MessageCode.CollectionDeleted
         or MessageCode.WorkerRegistered or MessageCode.WorkerRegisteredAndBack or MessageCode.WorkerRegisteredElsewhere
@@ -84,7 +89,15 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
 
     /// <summary>Whether the message has this code, or is the text that a cluster at feature level 1 stored instead.</summary>
     /// <remarks>Stored text is recognized only for a code without arguments.</remarks>
-    internal bool HasCode(MessageCode code) => Code is null ? Text == Level1Messages.Table.FindTemplate(code) : Code == code;
+    internal bool HasCode(MessageCode code)
+    {
+        if (Code is null)
+        {
+            return Text == Level1Messages.Table.FindTemplate(code);
+        }
+
+        return Code == code;
+    }
 
     /// <summary>
     /// Converts the message to the form that is stored at the given feature level. If the message uses a code that does
@@ -102,25 +115,41 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
             return FromText(Level1Messages.Table.Render(this));
         }
 
-        // Codes are declared in the order of their feature levels. Each pair is a level and the first code that it
-        // added.
-        var usesLaterCode = Needs(FeatureLevels.MarkedCopies, MessageCode.CopiesMarked)
-            || Needs(FeatureLevels.ProvenRemovals, MessageCode.MembersNotHeardSinceMove)
-            || Needs(FeatureLevels.FirstPlacement, MessageCode.SecondVoterAlone);
-        return usesLaterCode ? FromText(ToString()) : this;
+        if (FindFirstUnsupportedCode(featureLevel) is { } firstUnsupported && UsesCodeAtOrAbove(firstUnsupported))
+        {
+            return FromText(ToString());
+        }
 
-        bool Needs(int laterLevel, MessageCode firstCode) => featureLevel < laterLevel && UsesCodeAtOrAbove(firstCode);
+        return this;
     }
 
-    private bool UsesCodeAtOrAbove(MessageCode firstCode) => Code >= firstCode || Arguments.Any(argument => UsesCodeAtOrAbove(argument, firstCode));
+    // Codes are declared in the order of the feature levels that added them, so all codes after the result are
+    // unsupported too. Returns null if the level supports every code.
+    private static MessageCode? FindFirstUnsupportedCode(int featureLevel) => featureLevel switch
+    {
+        < FeatureLevels.MarkedCopies => MessageCode.CopiesMarked,
+        < FeatureLevels.ProvenRemovals => MessageCode.MembersNotHeardSinceMove,
+        < FeatureLevels.FirstPlacement => MessageCode.SecondVoterAlone,
+        _ => null,
+    };
 
-    private static bool UsesCodeAtOrAbove(MessageArgument argument, MessageCode firstCode)
+    private bool UsesCodeAtOrAbove(MessageCode firstCode)
+    {
+        if (Code is { } code && code >= firstCode)
+        {
+            return true;
+        }
+
+        return Arguments.Any(argument => ArgumentUsesCodeAtOrAbove(argument, firstCode));
+    }
+
+    private static bool ArgumentUsesCodeAtOrAbove(MessageArgument argument, MessageCode firstCode)
     {
         if (argument.Message is { } message)
         {
             return message.UsesCodeAtOrAbove(firstCode);
         }
 
-        return !argument.List.IsDefault && argument.List.Any(item => UsesCodeAtOrAbove(item, firstCode));
+        return argument.IsList && argument.List.Any(item => ArgumentUsesCodeAtOrAbove(item, firstCode));
     }
 }

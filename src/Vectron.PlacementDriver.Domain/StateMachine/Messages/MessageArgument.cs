@@ -16,6 +16,8 @@ public readonly struct MessageArgument : IEquatable<MessageArgument>
     /// <summary>The items of a list. If the argument is not a list, the result's <c>IsDefault</c> is true.</summary>
     internal ImmutableArray<MessageArgument> List => value is ImmutableArray<MessageArgument> list ? list : default;
 
+    internal bool IsList => !List.IsDefault;
+
     internal string? Text => value as string;
 
     internal ulong? Number => value as ulong?;
@@ -52,9 +54,15 @@ public readonly struct MessageArgument : IEquatable<MessageArgument>
     public static implicit operator MessageArgument(ImmutableArray<MessageArgument> list) => new(list);
 
     /// <inheritdoc/>
-    public bool Equals(MessageArgument other) => List.IsDefault
-        ? Equals(value, other.value)
-        : !other.List.IsDefault && List.SequenceEqual(other.List);
+    public bool Equals(MessageArgument other)
+    {
+        if (IsList)
+        {
+            return other.IsList && List.SequenceEqual(other.List);
+        }
+
+        return Equals(value, other.value);
+    }
 
     /// <inheritdoc/>
     public override bool Equals(object? obj) => obj is MessageArgument other && Equals(other);
@@ -63,8 +71,15 @@ public readonly struct MessageArgument : IEquatable<MessageArgument>
     public override int GetHashCode() => ToString().Length;
 
     /// <summary>The argument as text.</summary>
-    public override string ToString() =>
-        List.IsDefault ? Convert.ToString(value, CultureInfo.InvariantCulture) ?? "" : string.Join(", ", List);
+    public override string ToString()
+    {
+        if (IsList)
+        {
+            return string.Join(", ", List);
+        }
+
+        return Convert.ToString(value, CultureInfo.InvariantCulture) ?? "";
+    }
 
     /// <summary>Compares values.</summary>
     public static bool operator ==(MessageArgument left, MessageArgument right) => left.Equals(right);

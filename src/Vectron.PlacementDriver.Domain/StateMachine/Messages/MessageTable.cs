@@ -34,11 +34,13 @@ internal sealed class MessageTable
     {
         var count = 0;
         var template = templates[(int)code] ?? "";
-        for (var i = template.IndexOf('{', StringComparison.Ordinal); i >= 0; i = template.IndexOf('{', i + 1))
+        for (var i = 0; i < template.Length; i++)
         {
-            // The digit after the opening brace is the argument's index.
-            var argumentIndex = template[i + 1] - '0';
-            count = Math.Max(count, argumentIndex + 1);
+            if (template[i] == '{')
+            {
+                var argumentIndex = ReadArgumentIndex(template, openingBrace: i);
+                count = Math.Max(count, argumentIndex + 1);
+            }
         }
 
         return count;
@@ -64,25 +66,34 @@ internal sealed class MessageTable
             }
 
             // A placeholder is "{", a one-digit argument index, an optional ":format", and "}".
-            var argument = message.Arguments[template[i + 1] - '0'];
-            var end = template.IndexOf('}', i);
-            var format = template[(i + 2)..end].TrimStart(':');
-            text.Append(format switch
-            {
-                "" => Render(argument),
-                "q" => quote(Render(argument)),
-                var noun => argument.Number is { } count ? Plural.Of(count, noun) : $"{Render(argument)} {noun}s",
-            });
-            i = end;
+            var argument = message.Arguments[ReadArgumentIndex(template, openingBrace: i)];
+            var afterIndex = i + "{0".Length;
+            var closingBrace = template.IndexOf('}', i);
+            var format = template[afterIndex..closingBrace].TrimStart(':');
+            text.Append(RenderPlaceholder(argument, format));
+            i = closingBrace;
         }
 
         return text.ToString();
     }
 
-    private string Render(MessageArgument argument) => argument switch
+    // The index is the digit after the opening brace.
+    private static int ReadArgumentIndex(string template, int openingBrace) => template[openingBrace + 1] - '0';
+
+    private string RenderPlaceholder(MessageArgument argument, string format) => format switch
+    {
+        "" => RenderArgument(argument),
+        "q" => quote(RenderArgument(argument)),
+        _ => RenderCount(argument, noun: format),
+    };
+
+    private string RenderCount(MessageArgument argument, string noun) =>
+        argument.Number is { } count ? Plural.Of(count, noun) : $"{RenderArgument(argument)} {noun}s";
+
+    private string RenderArgument(MessageArgument argument) => argument switch
     {
         { Message: { } nested } => Render(nested),
-        { List: { IsDefault: false } list } => string.Join(", ", list.Select(Render)),
+        { IsList: true } => string.Join(", ", argument.List.Select(RenderArgument)),
         _ => argument.ToString(),
     };
 }

@@ -10,13 +10,18 @@ public sealed record RegisterPeer(
     ulong NodeId, string GrpcAddress, string RaftAddress, string Incarnation, string Version) : Command
 {
     /// <inheritdoc/>
-    public override string? Validate() =>
-        NodeId == 0
-            ? "node id 0 must be at least 1"
-            : AddressRule.Validate("node grpc_address", GrpcAddress)
-                ?? AddressRule.Validate("node raft_address", RaftAddress)
-                ?? TextRule.Validate("node incarnation", Incarnation)
-                ?? TextRule.Validate("node version", Version);
+    public override string? Validate()
+    {
+        if (NodeId == 0)
+        {
+            return "node id 0 must be at least 1";
+        }
+
+        return AddressRule.Validate("node grpc_address", GrpcAddress)
+            ?? AddressRule.Validate("node raft_address", RaftAddress)
+            ?? TextRule.Validate("node incarnation", Incarnation)
+            ?? TextRule.Validate("node version", Version);
+    }
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
