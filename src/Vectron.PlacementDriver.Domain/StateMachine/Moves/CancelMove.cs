@@ -50,29 +50,53 @@ public sealed record CancelMove(ulong ShardId) : Command
         return CommandOutcome.Accepted();
     }
 
-    private static CodedMessage? FindRefusal(PlacementDraft draft, Shard shard) => shard.Move switch
+    private static CodedMessage? FindRefusal(PlacementDraft draft, Shard shard)
     {
-        _ when !shard.IsMoving => MessageCode.NoMoveToCancel.With(shard.Id),
-        { IsRollBack: true } => MessageCode.MoveAlreadyRolledBack.With(shard.Id),
+        if (!shard.IsMoving)
+        {
+            return MessageCode.NoMoveToCancel.With(shard.Id);
+        }
 
-        // Too late: the shard's leader was already told to remove the source.
-        { SourceId: not 0 } move when !shard.Replicas.Contains(move.SourceId) =>
-            MessageCode.RemovalAlreadyServed.With(MoveName.Of(shard.Id, move), move.SourceId),
-        { SourceId: not 0 } move when shard.Replicas.Contains(move.TargetId) && WouldLoseBetterCopy(draft, shard, move) =>
-            MessageCode.CancelWouldLoseCopy.With(MoveName.Of(shard.Id, move), move.SourceId),
-        _ => null,
-    };
+        var move = shard.Move!;
+        if (move.IsRollBack)
+        {
+            return MessageCode.MoveAlreadyRolledBack.With(shard.Id);
+        }
 
-    // A cancellation removes the target and keeps the source. This loses the better copy if the target's copy is
-    // complete (it counts for redundancy), while the source is not live or its copy is not complete.
+        if (!move.HasSource)
+        {
+            return null;
+        }
+
+        if (!shard.Replicas.Contains(move.SourceId))
+        {
+            // Too late: the shard's leader was already told to remove the source.
+            return MessageCode.RemovalAlreadyServed.With(MoveName.Of(shard.Id, move), move.SourceId);
+        }
+
+        var hasTargetJoined = shard.Replicas.Contains(move.TargetId);
+        if (hasTargetJoined && WouldLoseBetterCopy(draft, shard, move))
+        {
+            return MessageCode.CancelWouldLoseCopy.With(MoveName.Of(shard.Id, move), move.SourceId);
+        }
+
+        return null;
+    }
+
+    // A cancellation removes the target and keeps the source.
     private static bool WouldLoseBetterCopy(PlacementDraft draft, Shard shard, ShardMove move)
     {
-        if (!draft.GetReplica(shard, move.TargetId).Copy.Allows(Permission.Redundancy))
+        var target = draft.GetReplica(shard, move.TargetId);
+        if (!HasCompleteCopy(target))
         {
             return false;
         }
 
         var source = draft.GetReplica(shard, move.SourceId);
-        return !source.IsLive || !source.Copy.Allows(Permission.Redundancy);
+        var isSourceAsGood = source.IsLive && HasCompleteCopy(source);
+        return !isSourceAsGood;
     }
+
+    // Only a complete copy counts for redundancy.
+    private static bool HasCompleteCopy(in Replica replica) => replica.Copy.Allows(Permission.Redundancy);
 }

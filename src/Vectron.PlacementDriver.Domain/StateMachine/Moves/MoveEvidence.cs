@@ -42,46 +42,76 @@ internal static class MoveEvidence
     {
         foreach (var id in worker.MovingShards)
         {
-            if (draft.FindShard(id) is { Move: { } move } shard)
+            if (draft.FindShard(id) is not { Move: { } move } shard)
             {
-                draft.Put(shard with
-                {
-                    Move = move.WithEvidence(
-                        new ReplicaEvidence(worker.Id, ShownEpoch: 0, AppliedIndex: 0, RunningSinceUnixMs: 0)) with
-                    {
-                        // If the move's newest epoch was sent to the previous process, it counts as unsent again.
-                        ServedLeaderId = move.ServedLeaderId == worker.Id ? 0 : move.ServedLeaderId,
-                    },
-                });
+                continue;
             }
+
+            var noEvidence = new ReplicaEvidence(worker.Id, ShownEpoch: 0, AppliedIndex: 0, RunningSinceUnixMs: 0);
+            var clearedMove = move.WithEvidence(noEvidence);
+            if (move.ServedLeaderId == worker.Id)
+            {
+                // The newest epoch was sent to the worker's previous process, so it counts as unsent again.
+                clearedMove = clearedMove with { ServedLeaderId = 0 };
+            }
+
+            draft.Put(shard with { Move = clearedMove });
         }
     }
 
     private static void ApplyReport(PlacementDraft draft, Shard shard, Worker worker, ShardReport report)
     {
         var isLeader = shard.LeaderId == worker.Id && draft.GetReplica(shard, worker).ClaimsToLead;
-        if (isLeader && report.Membership is { } membership && ConfirmsCurrentMembers(shard, worker.Id, membership))
+        if (isLeader && report.Membership is { } membership)
         {
-            ApplyMembership(draft, shard with { ConfigChangeId = membership.ConfigChangeId }, worker.Id, membership);
+            ApplyMembership(draft, shard, worker.Id, membership);
         }
 
+        // Any step may change the shard or end its move, so each of the following steps reads the shard again.
         RecordEvidence(draft, shard.Id, worker.Id, report, isLeader);
-        if (report.IsRunning
-            && draft.FindShard(shard.Id) is { Move.Phase: MovePhase.CatchingUp } currentShard
-            && currentShard.Move.TargetId == worker.Id)
+        if (report.IsRunning)
         {
-            EvaluateCatchUp(draft, currentShard, currentShard.Move);
+            TrackCatchUp(draft, shard.Id, worker.Id);
         }
 
-        Advance(draft, shard.Id, worker, isLeader);
+        Advance(draft, shard.Id, worker.Id, isLeader);
     }
 
-    // The leader must have seen the current epoch, and its report must list every replica of that epoch.
+    private static void ApplyMembership(
+        PlacementDraft draft, Shard shard, ulong leaderId, ShardMembershipReport membership)
+    {
+        if (!ConfirmsCurrentMembers(shard, leaderId, membership))
+        {
+            return;
+        }
+
+        var move = shard.Move!;
+        var confirmed = shard with { ConfigChangeId = membership.ConfigChangeId };
+        if (move.Phase == MovePhase.Adding)
+        {
+            // The leader has confirmed the current members, so the earlier memberships can be discarded.
+            MoveSteps.EnterPhase(draft, confirmed with { Move = move with { Earlier = [] } }, MovePhase.CatchingUp);
+        }
+        else if (move.Phase == MovePhase.Removing && ConfirmsSourceLeft(move, leaderId, membership))
+        {
+            MoveSteps.ReleaseSource(draft, confirmed);
+        }
+        else
+        {
+            draft.Put(confirmed);
+        }
+    }
+
     private static bool ConfirmsCurrentMembers(Shard shard, ulong leaderId, ShardMembershipReport membership)
     {
-        // ShownEpoch is the highest epoch that the leader has reported.
-        if (membership.ConfigChangeId < shard.ConfigChangeId
-            || shard.Move!.GetEvidence(leaderId).ShownEpoch < shard.Epoch)
+        var isOutdated = membership.ConfigChangeId < shard.ConfigChangeId;
+        if (isOutdated)
+        {
+            return false;
+        }
+
+        var hasLeaderReportedCurrentEpoch = shard.Move!.GetEvidence(leaderId).ShownEpoch >= shard.Epoch;
+        if (!hasLeaderReportedCurrentEpoch)
         {
             return false;
         }
@@ -97,65 +127,70 @@ internal static class MoveEvidence
         return true;
     }
 
-    private static void ApplyMembership(
-        PlacementDraft draft, Shard shard, ulong leaderId, ShardMembershipReport membership)
-    {
-        var move = shard.Move!;
-        switch (move.Phase)
-        {
-            case MovePhase.Adding:
-                // The leader has confirmed the current members, so the earlier memberships can be discarded.
-                MoveSteps.EnterPhase(draft, shard with { Move = move with { Earlier = [] } }, MovePhase.CatchingUp);
-                break;
-            case MovePhase.Removing when leaderId != move.SourceId && !membership.Members.Contains(move.SourceId):
-                MoveSteps.ReleaseSource(draft, shard);
-                break;
-            default:
-                draft.Put(shard);
-                break;
-        }
-    }
+    // The source cannot confirm its own removal.
+    private static bool ConfirmsSourceLeft(ShardMove move, ulong leaderId, ShardMembershipReport membership) =>
+        leaderId != move.SourceId && !membership.Members.Contains(move.SourceId);
 
-    private static void RecordEvidence(PlacementDraft draft, ulong shardId, ulong workerId, ShardReport report, bool isLeader)
+    private static void RecordEvidence(
+        PlacementDraft draft, ulong shardId, ulong workerId, ShardReport report, bool isLeader)
     {
         if (draft.FindShard(shardId) is not { Move: { } move } shard)
         {
             return;
         }
 
-        // A RunningSinceUnixMs of 0 means that the replica does not run. An index of 0 means that none was reported.
-        var previous = move.GetEvidence(workerId);
-        var runningSinceUnixMs = previous.RunningSinceUnixMs == 0 ? draft.ClockUnixMs : previous.RunningSinceUnixMs;
-        var updated = shard with
+        var evidence = MergeReport(move.GetEvidence(workerId), report, draft.ClockUnixMs);
+        var updated = shard with { Move = move.WithEvidence(evidence) };
+        if (isLeader)
         {
-            Move = move.WithEvidence(new ReplicaEvidence(
-                workerId,
-                Math.Max(previous.ShownEpoch, report.Progress.ShardEpoch),
-                report.Progress.AppliedIndex == 0 ? previous.AppliedIndex : report.Progress.AppliedIndex,
-                report.IsRunning ? runningSinceUnixMs : 0)),
-        };
-        draft.Put(isLeader ? PublishEpoch(updated, workerId, report.Progress.ShardEpoch) : updated);
+            updated = PublishEpoch(updated, workerId, report.Progress.ShardEpoch);
+        }
+
+        draft.Put(updated);
     }
 
-    // Publishes the newest epoch to gateways at once, because the response to this heartbeat delivers that epoch to the
-    // shard's leader. If the next heartbeat shows that the response was lost, the epoch that the leader knows is
-    // published instead. A null Shard.Published means that the newest epoch is published.
+    private static ReplicaEvidence MergeReport(ReplicaEvidence previous, ShardReport report, long nowUnixMs)
+    {
+        var merged = previous with { ShownEpoch = Math.Max(previous.ShownEpoch, report.Progress.ShardEpoch) };
+        var reportsIndex = report.Progress.AppliedIndex != 0;
+        if (reportsIndex)
+        {
+            merged = merged with { AppliedIndex = report.Progress.AppliedIndex };
+        }
+
+        if (!report.IsRunning)
+        {
+            return merged with { RunningSinceUnixMs = 0 };
+        }
+
+        var wasRunning = previous.RunningSinceUnixMs != 0;
+        return wasRunning ? merged : merged with { RunningSinceUnixMs = nowUnixMs };
+    }
+
+    // Chooses the epoch that gateways get. They get the newest epoch while Shard.Published is null.
     private static Shard PublishEpoch(Shard shard, ulong leaderId, ulong reportedEpoch)
     {
         var move = shard.Move!;
-        // ServedLeaderId is the leader to which the newest epoch was already sent.
-        if (move.ServedLeaderId != leaderId)
+        var wasNewestEpochSentToLeader = move.ServedLeaderId == leaderId;
+        if (!wasNewestEpochSentToLeader)
         {
+            // The response to this heartbeat delivers the newest epoch, so gateways can have it at once.
             return shard with { Published = null, Move = move with { ServedLeaderId = leaderId } };
         }
 
-        // A heartbeat without an epoch does not show whether the response arrived.
+        // A heartbeat without an epoch does not show whether the earlier response arrived.
         if (reportedEpoch == 0)
         {
             return shard;
         }
 
-        return shard with { Published = reportedEpoch >= shard.Epoch ? null : FindMembership(move, reportedEpoch) };
+        if (reportedEpoch < shard.Epoch)
+        {
+            // The response was lost, so gateways get the epoch that the leader knows.
+            return shard with { Published = FindMembership(move, reportedEpoch) };
+        }
+
+        return shard with { Published = null };
     }
 
     // Finds the newest earlier membership at or below the epoch. If all are above it, returns the oldest.
@@ -173,26 +208,26 @@ internal static class MoveEvidence
         return found;
     }
 
-    private static void EvaluateCatchUp(PlacementDraft draft, Shard shard, ShardMove move)
+    private static void TrackCatchUp(PlacementDraft draft, ulong shardId, ulong workerId)
     {
-        var targetEvidence = move.GetEvidence(move.TargetId);
-        var highestMemberIndex = move.GetHighestMemberIndex();
-
-        // CatchUpGoal is the members' highest index at the target's previous heartbeat. A higher index now means that
-        // the shard was written to since then, so its quiet time starts again.
-        var quietSinceUnixMs = highestMemberIndex > move.CatchUpGoal ? draft.ClockUnixMs : move.QuietSinceUnixMs;
-        var waitedMs = draft.ClockUnixMs - Math.Max(move.PhaseSinceUnixMs, targetEvidence.RunningSinceUnixMs);
-        var quietMs = Math.Min(waitedMs, draft.ClockUnixMs - quietSinceUnixMs);
-
-        // An index of 0 means that none was reported. If no other member reports an index, the target gets a fixed
-        // time. If only the target reports none, the shard must have had no writes for a while.
-        var hasCaughtUp = (highestMemberIndex, targetIndex: targetEvidence.AppliedIndex) switch
+        if (draft.FindShard(shardId) is not { Move: { Phase: MovePhase.CatchingUp } move } shard)
         {
-            { highestMemberIndex: 0 } => waitedMs >= draft.Settings.CatchUpWaitMs,
-            { targetIndex: 0 } => quietMs >= draft.Settings.CatchUpIdleMs,
-            _ => move.HasReachedCatchUpGoal(move.TargetId),
-        };
-        var updated = shard with { Move = move with { CatchUpGoal = highestMemberIndex, QuietSinceUnixMs = quietSinceUnixMs } };
+            return;
+        }
+
+        if (workerId != move.TargetId)
+        {
+            return;
+        }
+
+        // CatchUpGoal is the members' highest index at the target's previous heartbeat.
+        var highestMemberIndex = move.GetHighestMemberIndex();
+        var hasNewWrites = highestMemberIndex > move.CatchUpGoal;
+        var quietSinceUnixMs = hasNewWrites ? draft.ClockUnixMs : move.QuietSinceUnixMs;
+        var hasCaughtUp = HasTargetCaughtUp(draft, move, highestMemberIndex, quietSinceUnixMs);
+
+        var moveWithNextGoal = move with { CatchUpGoal = highestMemberIndex, QuietSinceUnixMs = quietSinceUnixMs };
+        var updated = shard with { Move = moveWithNextGoal };
         if (hasCaughtUp)
         {
             MoveSteps.CompleteCatchUp(draft, updated);
@@ -203,31 +238,64 @@ internal static class MoveEvidence
         }
     }
 
-    private static void Advance(PlacementDraft draft, ulong shardId, Worker worker, bool isLeader)
+    private static bool HasTargetCaughtUp(
+        PlacementDraft draft, ShardMove move, ulong highestMemberIndex, long quietSinceUnixMs)
+    {
+        var target = move.GetEvidence(move.TargetId);
+        var catchingUpSinceUnixMs = Math.Max(move.PhaseSinceUnixMs, target.RunningSinceUnixMs);
+        var catchingUpMs = draft.ClockUnixMs - catchingUpSinceUnixMs;
+        if (highestMemberIndex == 0)
+        {
+            // No other member reports an index, so the target gets a fixed time.
+            return catchingUpMs >= draft.Settings.CatchUpWaitMs;
+        }
+
+        if (target.AppliedIndex == 0)
+        {
+            // The target reports no index, so it must have had some time to catch up without new writes.
+            var quietMs = draft.ClockUnixMs - quietSinceUnixMs;
+            return Math.Min(catchingUpMs, quietMs) >= draft.Settings.CatchUpIdleMs;
+        }
+
+        return move.HasReachedCatchUpGoal(move.TargetId);
+    }
+
+    private static void Advance(PlacementDraft draft, ulong shardId, ulong workerId, bool isLeader)
     {
         if (draft.FindShard(shardId) is not { Move: { } move } shard)
         {
             return;
         }
 
-        if (move is { Phase: MovePhase.RemovalDue, RemovesFirst: true }
-            && move.SourceId == worker.Id
-            && draft.IsLive(shard, worker.Id))
-        {
-            // The move was about to remove a dead replica, but that replica is live again.
-            MoveSteps.End(draft, shard, isCompleted: false, MessageCode.ReplacedWorkerBack.With());
-        }
-        else if (isLeader && move.Phase == MovePhase.Starting && MoveObstacle.Find(draft, shard) is null)
+        if (move.Phase == MovePhase.Starting && MayChangeMembership(draft, shard, isLeader))
         {
             MoveSteps.AddTarget(draft, shard);
         }
         else if (move.Phase == MovePhase.RemovalDue)
         {
-            shard = RouteGrace.Update(draft, shard);
-            if (isLeader && MoveObstacle.Find(draft, shard) is null)
-            {
-                MoveSteps.RemoveSource(draft, shard);
-            }
+            AdvanceDueRemoval(draft, shard, workerId, isLeader);
+        }
+    }
+
+    private static bool MayChangeMembership(PlacementDraft draft, Shard shard, bool isLeader) =>
+        isLeader && MoveObstacle.Find(draft, shard) is null;
+
+    private static void AdvanceDueRemoval(PlacementDraft draft, Shard shard, ulong workerId, bool isLeader)
+    {
+        var move = shard.Move!;
+
+        // A move removes its source first only if the source was not live when the move began.
+        var wasPresumedDead = move.RemovesFirst && workerId == move.SourceId;
+        if (wasPresumedDead && draft.IsLive(shard, workerId))
+        {
+            MoveSteps.End(draft, shard, isCompleted: false, MessageCode.ReplacedWorkerBack.With());
+            return;
+        }
+
+        var updated = RouteGrace.Update(draft, shard);
+        if (MayChangeMembership(draft, updated, isLeader))
+        {
+            MoveSteps.RemoveSource(draft, updated);
         }
     }
 }

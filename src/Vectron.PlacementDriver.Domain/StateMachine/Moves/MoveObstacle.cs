@@ -17,16 +17,24 @@ public static class MoveObstacle
     /// The reason; null if the next heartbeat from the shard's leader will trigger the step. In the Adding, CatchingUp
     /// and Removing phases, the move is waiting for a worker's report, so there is always a reason.
     /// </returns>
-    public static CodedMessage? Find(IPlacementState state, Shard shard) => shard.Move switch
+    public static CodedMessage? Find(IPlacementState state, Shard shard)
     {
-        null => MessageCode.NoMoveUnderWay.With(),
-        { Phase: MovePhase.Starting } move => ObsoleteMoves.FindReason(state, shard) ?? FindAddObstacle(state, shard, move),
-        { Phase: MovePhase.Adding } move => MessageCode.WaitsForMember.With(shard.LeaderId, move.TargetId, shard.Epoch),
-        { Phase: MovePhase.CatchingUp } move => DescribeCatchUp(move),
-        { Phase: MovePhase.RemovalDue } move =>
-            FindRemovalRisk(state, shard, move) ?? RouteGrace.FindObstacle(state, shard, move) ?? FindLeaderObstacle(state, shard),
-        { } move => MessageCode.WaitsForRemoval.With(move.SourceId, shard.Epoch),
-    };
+        if (shard.Move is not { } move)
+        {
+            return MessageCode.NoMoveUnderWay.With();
+        }
+
+        return move.Phase switch
+        {
+            MovePhase.Starting => ObsoleteMoves.FindReason(state, shard) ?? FindAddObstacle(state, shard, move),
+            MovePhase.Adding => MessageCode.WaitsForMember.With(shard.LeaderId, move.TargetId, shard.Epoch),
+            MovePhase.CatchingUp => DescribeCatchUp(move),
+            MovePhase.RemovalDue => FindRemovalRisk(state, shard, move)
+                ?? RouteGrace.FindObstacle(state, shard, move)
+                ?? FindLeaderObstacle(state, shard),
+            _ => MessageCode.WaitsForRemoval.With(move.SourceId, shard.Epoch),
+        };
+    }
 
     /// <summary>
     /// Checks whether a silent worker is still running, by looking for a witness. A witness is a live replica that
@@ -45,11 +53,30 @@ public static class MoveObstacle
 
         foreach (var id in worker.Shards)
         {
-            if (state.FindShard(id) is { } shard
-                && shard.LeaderId == workerId
-                && FindWitnessInShard(state, shard, workerId) is var witnessId and not 0)
+            var shard = state.FindShard(id);
+            if (shard is null || shard.LeaderId != workerId)
+            {
+                continue;
+            }
+
+            var witnessId = FindWitnessInShard(state, shard, leaderId: workerId);
+            if (witnessId != 0)
             {
                 return witnessId;
+            }
+        }
+
+        return 0;
+    }
+
+    private static ulong FindWitnessInShard(IPlacementState state, Shard shard, ulong leaderId)
+    {
+        foreach (var replica in state.GetReplicas(shard))
+        {
+            var isLiveFollower = replica.WorkerId != leaderId && replica.IsLive;
+            if (isLiveFollower && replica.LeaderView == leaderId)
+            {
+                return replica.WorkerId;
             }
         }
 
@@ -74,126 +101,125 @@ public static class MoveObstacle
                 : MessageCode.SourceNotDown.With(move.SourceId);
         }
 
-        if (!isSourceLive && FindLivenessWitness(state, move.SourceId) is var witnessId and not 0)
+        if (!isSourceLive)
         {
-            // The source is still running, and has only lost contact with the driver.
-            return MessageCode.SourceCutOff.With(witnessId, move.SourceId);
+            var witnessId = FindLivenessWitness(state, move.SourceId);
+            if (witnessId != 0)
+            {
+                // The source is still running, and has only lost contact with the driver.
+                return MessageCode.SourceCutOff.With(witnessId, move.SourceId);
+            }
         }
 
-        var otherLiveCount = 0;
-        foreach (var id in replicas)
-        {
-            otherLiveCount += id != move.SourceId && HasRecentHeartbeat(state, shard, id) ? 1 : 0;
-        }
-
-        // A majority of the group must be live both before and after the removal.
-        var liveCount = otherLiveCount + (isSourceLive ? 1 : 0);
-        var hasMajorityBefore = liveCount > replicas.Length / 2;
-        var hasMajorityAfter = otherLiveCount > (replicas.Length - 1) / 2;
-        if (!hasMajorityBefore || !hasMajorityAfter)
-        {
-            return MessageCode.NoLiveMajority.With(replicas.Length, liveCount);
-        }
-
-        var obstacle = CopyRule.FindObstacleToLeaving(state, shard, move) ?? FindMajorityObstacle(state, shard, move);
-        if (obstacle is not null || !isSourceLive)
+        var otherLiveCount = CountLiveOthers(state, shard, move.SourceId);
+        var obstacle = FindLiveMajorityObstacle(shard, otherLiveCount, isSourceLive)
+            ?? CopyRule.FindObstacleToLeaving(state, shard, move)
+            ?? FindParticipationObstacle(state, shard, move)
+            ?? FindUnheardMembersObstacle(state, shard, move);
+        if (obstacle is not null)
         {
             return obstacle;
         }
 
-        // The source is live. Without it, the shard must still have as many live replicas as when the move began, or as
-        // many as its replication factor.
-        var requiredLiveCount = Math.Min(move.LiveAtStart, shard.ReplicationFactor);
-        return otherLiveCount < requiredLiveCount
-            ? MessageCode.TooFewWithoutSource.With(move.SourceId, otherLiveCount, requiredLiveCount)
-            : FindRecentRestartObstacle(state, shard, move);
+        if (isSourceLive)
+        {
+            return FindRedundancyObstacle(shard, move, otherLiveCount) ?? FindRecentRestartObstacle(state, shard, move);
+        }
+
+        return null;
     }
 
-    private static ulong FindWitnessInShard(IPlacementState state, Shard shard, ulong workerId)
+    private static int CountLiveOthers(IPlacementState state, Shard shard, ulong sourceId)
     {
-        foreach (var replica in state.GetReplicas(shard))
+        var count = 0;
+        foreach (var id in shard.Replicas)
         {
-            if (replica.WorkerId != workerId && replica.IsLive && replica.LeaderView == workerId)
+            if (id != sourceId && IsLiveAndRecentlyHeard(state, shard, id))
             {
-                return replica.WorkerId;
+                count++;
             }
         }
 
-        return 0;
+        return count;
     }
 
-    private static CodedMessage? FindAddObstacle(IPlacementState state, Shard shard, ShardMove move)
+    private static bool IsLiveAndRecentlyHeard(IPlacementState state, Shard shard, ulong workerId)
     {
-        var target = state.FindWorker(move.TargetId);
-        var isSuspect = target is { IsSuspect: true } && state.FeatureLevel >= FeatureLevels.Participation;
-        if (target is not { IsServing: true } || isSuspect)
+        if (!state.IsLive(shard, workerId))
         {
-            return MessageCode.TargetSilent.With(move.TargetId);
+            return false;
         }
 
-        // RunningSinceUnixMs is 0 until a heartbeat during this move reports the shard as running.
-        if (move.GetEvidence(move.TargetId).RunningSinceUnixMs == 0)
-        {
-            return MessageCode.TargetNotRunning.With(move.TargetId);
-        }
-
-        foreach (var replicaId in shard.Replicas)
-        {
-            if (!HasRecentHeartbeat(state, shard, replicaId) || move.GetEvidence(replicaId).RunningSinceUnixMs == 0)
-            {
-                return MessageCode.ReplicaSilent.With(replicaId);
-            }
-
-            // The source is exempt, so that a worker that is cut off from its groups can be drained.
-            if (replicaId != move.SourceId && !CountsAsTakingPart(state.GetReplica(shard, replicaId)))
-            {
-                return MessageCode.ReplicaTakesNoPart.With(replicaId);
-            }
-        }
-
-        return FindLeaderObstacle(state, shard);
+        // A newly elected driver leader may not have noticed yet that the worker is silent.
+        var silenceMs = state.ClockUnixMs - state.FindWorker(workerId)!.LastHeartbeatUnixMs;
+        return silenceMs <= state.Settings.UnhealthyAfterMs;
     }
 
-    // A replica is removed only if a majority of the remaining members take part in the group, and have reported since
-    // the removal became due. Being live is not enough: a member counts as live for half a minute after its death, and
-    // meanwhile the group may depend on the vote of the source, even if the source is silent.
-    private static CodedMessage? FindMajorityObstacle(IPlacementState state, Shard shard, ShardMove move)
+    // A majority of the group must be live both before and after the removal.
+    private static CodedMessage? FindLiveMajorityObstacle(Shard shard, int otherLiveCount, bool isSourceLive)
     {
+        var memberCount = shard.Replicas.Length;
+        var liveCount = isSourceLive ? otherLiveCount + 1 : otherLiveCount;
+        var hasMajorityBefore = IsMajority(liveCount, memberCount);
+        var hasMajorityAfter = IsMajority(otherLiveCount, memberCount - 1);
+        return hasMajorityBefore && hasMajorityAfter ? null : MessageCode.NoLiveMajority.With(memberCount, liveCount);
+    }
+
+    private static bool IsMajority(int count, int memberCount) => count > memberCount / 2;
+
+    // A majority of the remaining members must take part in the group.
+    private static CodedMessage? FindParticipationObstacle(IPlacementState state, Shard shard, ShardMove move)
+    {
+        if (state.FeatureLevel < FeatureLevels.Participation)
+        {
+            return null;
+        }
+
         var remainingCount = shard.Replicas.Length - 1;
-        if (state.FeatureLevel >= FeatureLevels.Participation)
+        var takingPartCount = state.GetReplicas(shard).Count(replica => replica.TakesPart, exceptId: move.SourceId);
+        return IsMajority(takingPartCount, remainingCount)
+            ? null
+            : MessageCode.TooFewTakePart.With(takingPartCount, remainingCount, move.SourceId);
+    }
+
+    // A majority of the remaining members must have reported since the removal became due. A member counts as live for
+    // half a minute after its death, and meanwhile the group may depend on the vote of the source, even a silent one.
+    private static CodedMessage? FindUnheardMembersObstacle(IPlacementState state, Shard shard, ShardMove move)
+    {
+        if (state.FeatureLevel < FeatureLevels.ProvenRemovals)
         {
-            var count = state.GetReplicas(shard).Count(replica => replica.TakesPart, exceptId: move.SourceId);
-            if (count <= remainingCount / 2)
-            {
-                return MessageCode.TooFewTakePart.With(count, remainingCount, move.SourceId);
-            }
+            return null;
         }
+
+        var remainingCount = shard.Replicas.Length - 1;
+        var heardCount = state.GetReplicas(shard).Count(WasHeardInThisPhase, exceptId: move.SourceId);
+        return IsMajority(heardCount, remainingCount)
+            ? null
+            : MessageCode.MembersNotHeardSinceMove.With(heardCount, remainingCount, move.SourceId);
 
         bool WasHeardInThisPhase(Replica replica) => CountsAsTakingPart(replica)
             && replica.Worker!.LastHeartbeatUnixMs >= move.PhaseSinceUnixMs
-            && move.GetEvidence(replica.WorkerId).RunningSinceUnixMs != 0;
-
-        var heardCount = state.GetReplicas(shard).Count(WasHeardInThisPhase, exceptId: move.SourceId);
-        return heardCount > remainingCount / 2 || state.FeatureLevel < FeatureLevels.ProvenRemovals
-            ? null
-            : MessageCode.MembersNotHeardSinceMove.With(heardCount, remainingCount, move.SourceId);
+            && move.IsReportedRunningBy(replica.WorkerId);
     }
 
     private static bool CountsAsTakingPart(in Replica replica) =>
         replica.State.FeatureLevel >= FeatureLevels.Participation ? replica.TakesPart : replica.IsLive;
 
-    // Before a membership change, also check the time of the worker's last heartbeat. The Healthy flag can be outdated,
-    // because a newly elected driver leader may not have noticed yet that the worker is silent.
-    private static bool HasRecentHeartbeat(IPlacementState state, Shard shard, ulong workerId) =>
-        state.IsLive(shard, workerId)
-        && state.ClockUnixMs - state.FindWorker(workerId)!.LastHeartbeatUnixMs <= state.Settings.UnhealthyAfterMs;
+    // The shard must keep as many live replicas as it had when the move began, up to its replication factor.
+    private static CodedMessage? FindRedundancyObstacle(Shard shard, ShardMove move, int otherLiveCount)
+    {
+        var requiredLiveCount = Math.Min(move.LiveAtStart, shard.ReplicationFactor);
+        return otherLiveCount >= requiredLiveCount
+            ? null
+            : MessageCode.TooFewWithoutSource.With(move.SourceId, otherLiveCount, requiredLiveCount);
+    }
 
     // A restarted worker may have come back with an empty disk, and the driver cannot tell. So no live replica is
     // removed until that worker has caught up or enough time has passed.
     private static CodedMessage? FindRecentRestartObstacle(IPlacementState state, Shard shard, ShardMove move)
     {
-        // The highest index is 0 if no member reports its progress. The fixed catch-up time then applies.
-        var requiredUptimeMs = move.GetHighestMemberIndex() == 0 ? state.Settings.CatchUpWaitMs : state.Settings.CatchUpIdleMs;
+        var doMembersReportProgress = move.GetHighestMemberIndex() != 0;
+        var requiredUptimeMs = doMembersReportProgress ? state.Settings.CatchUpIdleMs : state.Settings.CatchUpWaitMs;
         foreach (var id in shard.Replicas)
         {
             if (id == move.SourceId || state.FindWorker(id) is not { } worker)
@@ -212,6 +238,38 @@ public static class MoveObstacle
         return null;
     }
 
+    private static CodedMessage? FindAddObstacle(IPlacementState state, Shard shard, ShardMove move)
+    {
+        var target = state.FindWorker(move.TargetId);
+        var isSuspect = target is { IsSuspect: true } && state.FeatureLevel >= FeatureLevels.Participation;
+        if (target is not { IsServing: true } || isSuspect)
+        {
+            return MessageCode.TargetSilent.With(move.TargetId);
+        }
+
+        if (!move.IsReportedRunningBy(move.TargetId))
+        {
+            return MessageCode.TargetNotRunning.With(move.TargetId);
+        }
+
+        foreach (var replicaId in shard.Replicas)
+        {
+            var isKnownToRun = IsLiveAndRecentlyHeard(state, shard, replicaId) && move.IsReportedRunningBy(replicaId);
+            if (!isKnownToRun)
+            {
+                return MessageCode.ReplicaSilent.With(replicaId);
+            }
+
+            // The source is exempt, so that a worker that is cut off from its groups can be drained.
+            if (replicaId != move.SourceId && !CountsAsTakingPart(state.GetReplica(shard, replicaId)))
+            {
+                return MessageCode.ReplicaTakesNoPart.With(replicaId);
+            }
+        }
+
+        return FindLeaderObstacle(state, shard);
+    }
+
     private static CodedMessage? FindLeaderObstacle(IPlacementState state, Shard shard)
     {
         if (state.FindWorker(shard.LeaderId) is not { IsServing: true } leader)
@@ -224,44 +282,53 @@ public static class MoveObstacle
             return basicWorkerObstacle;
         }
 
-        // A worker gets no assignments while it runs a shard that was never assigned to it (StrangeShardId), or while
-        // it reports a state newer than the driver's (ShowsLaterState).
+        // A worker gets no assignments while it runs a shard that was never assigned to it.
         if (leader.StrangeShardId != 0)
         {
             return MessageCode.LeaderWithoutList.With(leader.Id, leader.StrangeShardId);
         }
 
+        // A worker also gets no assignments while it reports a state newer than the driver's.
         if (leader.ShowsLaterState == true)
         {
             return MessageCode.WorkerShowsLaterState.With(leader.Id);
         }
 
-        var changesInProgress = 0;
-        foreach (var id in leader.MovingShards)
-        {
-            var other = state.FindShard(id);
-            if (other is { Move.Phase: MovePhase.Adding or MovePhase.Removing } && other.LeaderId == leader.Id)
-            {
-                changesInProgress++;
-            }
-        }
-
+        var changesInProgress = CountMembershipChangesLedBy(state, leader);
         return changesInProgress < state.Settings.MaxMovesPerLeader
             ? null
             : MessageCode.LeaderBusy.With(leader.Id, changesInProgress);
     }
 
+    private static int CountMembershipChangesLedBy(IPlacementState state, Worker leader)
+    {
+        var count = 0;
+        foreach (var id in leader.MovingShards)
+        {
+            var shard = state.FindShard(id);
+            if (shard is { Move.Phase: MovePhase.Adding or MovePhase.Removing } && shard.LeaderId == leader.Id)
+            {
+                count++;
+            }
+        }
+
+        return count;
+    }
+
     private static CodedMessage DescribeCatchUp(ShardMove move)
     {
-        var targetEvidence = move.GetEvidence(move.TargetId);
-        if (targetEvidence.RunningSinceUnixMs == 0)
+        if (!move.IsReportedRunningBy(move.TargetId))
         {
             return MessageCode.CatchUpNotRunning.With(move.TargetId);
         }
 
         // If no member reports its progress, there is no catch-up goal. The target then gets a fixed time to catch up.
-        return move.CatchUpGoal == 0
-            ? MessageCode.CatchUpByTime.With(move.TargetId)
-            : MessageCode.CatchUpProgress.With(move.TargetId, targetEvidence.AppliedIndex, move.CatchUpGoal);
+        if (move.CatchUpGoal == 0)
+        {
+            return MessageCode.CatchUpByTime.With(move.TargetId);
+        }
+
+        var targetIndex = move.GetEvidence(move.TargetId).AppliedIndex;
+        return MessageCode.CatchUpProgress.With(move.TargetId, targetIndex, move.CatchUpGoal);
     }
 }

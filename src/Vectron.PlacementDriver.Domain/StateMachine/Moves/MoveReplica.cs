@@ -41,7 +41,8 @@ public sealed record MoveReplica(ulong ShardId, ulong SourceId, ulong TargetId) 
         }
 
         var kind = source.IsDraining ? MoveKind.Drain : MoveKind.Rebalance;
-        var plannedMove = new MoveStart(ShardId, kind, SourceId, TargetId, shard.Epoch, MessageCode.RequestedByOperator.With());
+        var reason = MessageCode.RequestedByOperator.With();
+        var plannedMove = new MoveStart(ShardId, kind, SourceId, TargetId, shard.Epoch, reason);
         var refusal = StartMoves.FindRefusal(draft, new PlacementContext(draft), plannedMove)
             ?? MoveStartRule.ExplainIfNotIntact(draft, shard);
         if (refusal is not null)

@@ -27,7 +27,14 @@ public static class MoveStartRule
         shard.Replicas.Length == shard.ReplicationFactor && state.CountLiveReplicas(shard) == shard.Replicas.Length;
 
     /// <summary>Explains why a shard is not intact; null if the shard is intact.</summary>
-    internal static CodedMessage? ExplainIfNotIntact(IPlacementState state, Shard shard) => IsIntact(state, shard)
-        ? null
-        : MessageCode.ShardNotIntact.With(shard.Id, state.CountLiveReplicas(shard), shard.Replicas.Length, shard.ReplicationFactor);
+    internal static CodedMessage? ExplainIfNotIntact(IPlacementState state, Shard shard)
+    {
+        if (IsIntact(state, shard))
+        {
+            return null;
+        }
+
+        var liveCount = state.CountLiveReplicas(shard);
+        return MessageCode.ShardNotIntact.With(shard.Id, liveCount, shard.Replicas.Length, shard.ReplicationFactor);
+    }
 }

@@ -15,31 +15,30 @@ internal static class MoveSteps
     /// <summary>Begins a move.</summary>
     public static void Begin(PlacementDraft draft, Shard shard, MoveStart start)
     {
-        // A move that only adds a replica has source id 0. A move that only removes a replica has target id 0.
-        var removesFirst = start.SourceId != 0 && !draft.IsLive(shard, start.SourceId);
-        var phase = removesFirst || start.TargetId == 0 ? MovePhase.RemovalDue : MovePhase.Starting;
-        draft.Put(shard with
+        var hasSource = start.SourceId != 0;
+        var removesFirst = hasSource && !draft.IsLive(shard, start.SourceId);
+        var onlyRemoves = start.TargetId == 0;
+        var phase = removesFirst || onlyRemoves ? MovePhase.RemovalDue : MovePhase.Starting;
+        var move = new ShardMove
         {
-            Move = new ShardMove
-            {
-                Kind = start.Kind,
-                Phase = phase,
-                SourceId = start.SourceId,
-                TargetId = start.TargetId,
-                RemovesFirst = removesFirst,
-                Reason = draft.ToStoredForm(start.Reason),
-                LiveAtStart = draft.CountLiveReplicas(shard),
-                StartedUnixMs = draft.ClockUnixMs,
-                PhaseSinceUnixMs = draft.ClockUnixMs,
-                DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.GetPhaseTimeoutMs(draft, attempts: 0),
-            },
-        });
+            Kind = start.Kind,
+            Phase = phase,
+            SourceId = start.SourceId,
+            TargetId = start.TargetId,
+            RemovesFirst = removesFirst,
+            Reason = draft.ToStoredForm(start.Reason),
+            LiveAtStart = draft.CountLiveReplicas(shard),
+            StartedUnixMs = draft.ClockUnixMs,
+            PhaseSinceUnixMs = draft.ClockUnixMs,
+            DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.GetPhaseTimeoutMs(draft, attempts: 0),
+        };
+        draft.Put(shard with { Move = move });
         if (phase == MovePhase.Starting)
         {
             draft.MarkListChanged(start.TargetId);
         }
 
-        AddHistoryEntry(draft, shard, MessageCode.MoveBegun.With(MoveName.Of(shard.Id, draft.FindShard(shard.Id)!.Move!), start.Reason));
+        AddHistoryEntry(draft, shard, MessageCode.MoveBegun.With(MoveName.Of(shard.Id, move), start.Reason));
     }
 
     /// <summary>Enters another phase.</summary>
@@ -79,14 +78,17 @@ internal static class MoveSteps
     public static void CompleteCatchUp(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
-        shard = CopyProof.Evaluate(draft.GetReplica(shard, move.TargetId));
-        if (move.SourceId != 0 && shard.Replicas.Contains(move.SourceId))
+
+        // Now that the target has caught up, its copy may be proven. Evaluate returns the shard with that result.
+        var updated = CopyProof.Evaluate(draft.GetReplica(shard, move.TargetId));
+        var isSourceYetToLeave = move.HasSource && updated.Replicas.Contains(move.SourceId);
+        if (isSourceYetToLeave)
         {
-            EnterPhase(draft, shard, MovePhase.RemovalDue);
+            EnterPhase(draft, updated, MovePhase.RemovalDue);
         }
         else
         {
-            End(draft, shard, isCompleted: true, MessageCode.NewReplicaCaughtUp.With());
+            End(draft, updated, isCompleted: true, MessageCode.NewReplicaCaughtUp.With());
         }
     }
 
@@ -94,26 +96,28 @@ internal static class MoveSteps
     public static void ReleaseSource(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
-        var withoutSource = RecordFormerHost(draft, ShardLeadership.RemoveLeavingView(shard), move.SourceId, wasMember: true) with
+        var updated = ShardLeadership.RemoveLeavingView(shard);
+        updated = MakeFormerHost(draft, updated, move.SourceId, wasMember: true);
+
+        // The leader has confirmed the current members, so the earlier memberships can be discarded.
+        updated = updated with { Move = move with { Earlier = [] } };
+
+        var isTargetYetToStart = move.RemovesFirst && move.HasTarget;
+        if (!isTargetYetToStart)
         {
-            // Forget the earlier memberships.
-            Move = move with { Earlier = [] },
-        };
-        if (!move.RemovesFirst || move.TargetId == 0)
-        {
-            End(draft, withoutSource, isCompleted: !move.IsRollBack, MessageCode.ReplicaLeft.With());
+            End(draft, updated, isCompleted: !move.IsRollBack, MessageCode.ReplicaLeft.With());
+            return;
         }
-        else if (MoveTimeouts.FindTargetRefusal(draft, move.TargetId) is { } refusal)
+
+        // The target may have changed since the move began. For example, an operator may have removed it.
+        if (MoveTimeouts.FindTargetRefusal(draft, move.TargetId) is { } refusal)
         {
-            // The source has left, but the target can no longer take the replica, so the move ends. For example, the
-            // target does not hold the shard yet, so it may have been removed or have become search-only.
-            End(draft, withoutSource, isCompleted: false, MessageCode.ReplicaLeftBut.With(refusal));
+            End(draft, updated, isCompleted: false, MessageCode.ReplicaLeftBut.With(refusal));
+            return;
         }
-        else
-        {
-            EnterPhase(draft, withoutSource, MovePhase.Starting);
-            draft.MarkListChanged(move.TargetId);
-        }
+
+        EnterPhase(draft, updated, MovePhase.Starting);
+        draft.MarkListChanged(move.TargetId);
     }
 
     /// <summary>
@@ -122,13 +126,21 @@ internal static class MoveSteps
     public static void End(PlacementDraft draft, Shard shard, bool isCompleted, CodedMessage reason)
     {
         var move = shard.Move!;
-        var updated = shard.JoiningWorkerId == 0 ? shard : RecordFormerHost(draft, shard, move.TargetId, wasMember: false);
+        var updated = shard;
+        var isTargetStillJoining = shard.JoiningWorkerId != 0;
+        if (isTargetStillJoining)
+        {
+            updated = MakeFormerHost(draft, shard, move.TargetId, wasMember: false);
+        }
 
         // Remember where an operator has put a replica, so that balancing does not move it away again.
-        var pinsTarget = isCompleted && move.IsByHand && draft.FeatureLevel >= FeatureLevels.PatientPlanning;
-        var placedByHand = pinsTarget
-            ? [.. shard.Replicas.Where(id => id == move.TargetId || shard.PlacedByHand?.Contains(id) == true)]
-            : shard.PlacedByHand;
+        var placedByHand = shard.PlacedByHand;
+        var isCompletedManualMove = isCompleted && move.IsByHand;
+        if (isCompletedManualMove && draft.FeatureLevel >= FeatureLevels.PatientPlanning)
+        {
+            placedByHand = ListReplicasPlacedByHand(shard, newlyPlacedId: move.TargetId);
+        }
+
         draft.Put(updated with { Move = null, Published = null, PlacedByHand = placedByHand });
         RecordStartResult(draft, move, isCompleted);
         var seconds = (draft.ClockUnixMs - move.StartedUnixMs) / 1000;
@@ -148,18 +160,19 @@ internal static class MoveSteps
     /// </param>
     public static void Cancel(PlacementDraft draft, Shard shard, CodedMessage reason, bool barsTarget)
     {
-        var target = draft.FindWorker(shard.Move!.TargetId);
+        var targetBefore = draft.FindWorker(shard.Move!.TargetId);
         End(draft, shard, isCompleted: false, reason);
-        if (target is not null)
+        if (targetBefore is not null)
         {
             // End may have recorded a failed start. Restore the earlier value.
-            draft.Put(draft.FindWorker(target.Id)! with { StartFailedUnixMs = target.StartFailedUnixMs });
+            var target = draft.FindWorker(targetBefore.Id)!;
+            draft.Put(target with { StartFailedUnixMs = targetBefore.StartFailedUnixMs });
         }
 
-        if (!barsTarget && draft.FindShard(shard.Id) is { FormerHosts: [.. var earlierHosts, var formerTarget] } ended)
+        if (!barsTarget)
         {
-            // End has recorded the target as the last former host. A time of 0 ends the target's cooldown.
-            draft.Put(ended with { FormerHosts = earlierHosts.Add(formerTarget with { UnixMs = 0 }) });
+            // End has recorded the target as the last former host, which bars it for a while.
+            UnbarLastFormerHost(draft, shard.Id);
         }
     }
 
@@ -168,18 +181,17 @@ internal static class MoveSteps
     {
         var move = shard.Move!;
         AddHistoryEntry(draft, shard, MessageCode.MoveRolledBack.With(MoveName.Of(shard.Id, move), cause));
-        EnterPhase(draft, shard with
+        var hasCopyFailed = CopyRule.HasCopyFailed(draft, shard, move);
+        var copyFailedUnixMs = hasCopyFailed ? draft.ClockUnixMs : shard.CopyFailedUnixMs;
+        var rollBack = move with
         {
-            CopyFailedUnixMs = CopyRule.HasCopyFailed(draft, shard, move) ? draft.ClockUnixMs : shard.CopyFailedUnixMs,
-            Move = move with
-            {
-                SourceId = move.TargetId,
-                TargetId = 0,
-                RemovesFirst = false,
-                IsRollBack = true,
-                Reason = draft.ToStoredForm(MessageCode.ReasonRolledBack.With(move.Reason, cause)),
-            },
-        }, MovePhase.RemovalDue);
+            SourceId = move.TargetId,
+            TargetId = 0,
+            RemovesFirst = false,
+            IsRollBack = true,
+            Reason = draft.ToStoredForm(MessageCode.ReasonRolledBack.With(move.Reason, cause)),
+        };
+        EnterPhase(draft, shard with { CopyFailedUnixMs = copyFailedUnixMs, Move = rollBack }, MovePhase.RemovalDue);
     }
 
     /// <summary>
@@ -188,19 +200,21 @@ internal static class MoveSteps
     /// </summary>
     public static void RemoveDeadReplicaInstead(PlacementDraft draft, Shard shard, ulong deadWorkerId, CodedMessage cause)
     {
-        AddHistoryEntry(draft, shard, MessageCode.MoveChanged.With(MoveName.Of(shard.Id, shard.Move!), cause));
-        EnterPhase(draft, shard with
+        var move = shard.Move!;
+        AddHistoryEntry(draft, shard, MessageCode.MoveChanged.With(MoveName.Of(shard.Id, move), cause));
+        var repair = move with
         {
-            Move = shard.Move! with
-            {
-                Kind = MoveKind.Repair,
-                SourceId = deadWorkerId,
-                // From the feature level CompleteCopies on, the move stops being a rollback. A rollback skips the
-                // checks that protect complete copies, and the dead replica's copy may be complete.
-                IsRollBack = shard.Move.IsRollBack && draft.FeatureLevel < FeatureLevels.CompleteCopies,
-                Reason = draft.ToStoredForm(MessageCode.ReasonChanged.With(shard.Move.Reason, cause)),
-            },
-        }, MovePhase.RemovalDue);
+            Kind = MoveKind.Repair,
+            SourceId = deadWorkerId,
+            Reason = draft.ToStoredForm(MessageCode.ReasonChanged.With(move.Reason, cause)),
+        };
+        if (repair.IsRollBack && draft.FeatureLevel >= FeatureLevels.CompleteCopies)
+        {
+            // A rollback skips the checks that protect complete copies, and the dead replica's copy may be complete.
+            repair = repair with { IsRollBack = false };
+        }
+
+        EnterPhase(draft, shard with { Move = repair }, MovePhase.RemovalDue);
     }
 
     /// <summary>Extends an expired deadline, doubling the timeout.</summary>
@@ -243,27 +257,59 @@ internal static class MoveSteps
         draft.MarkListsChanged(changed, requiresAction: true);
     }
 
-    // Records a failed start against a target that does not run the shard. A completed move clears that record.
+    private static ImmutableArray<ulong> ListReplicasPlacedByHand(Shard shard, ulong newlyPlacedId)
+    {
+        var placedEarlier = shard.PlacedByHand ?? [];
+        return [.. shard.Replicas.Where(id => id == newlyPlacedId || placedEarlier.Contains(id))];
+    }
+
     private static void RecordStartResult(PlacementDraft draft, ShardMove move, bool isCompleted)
     {
-        var hasFailedToStart = move.Phase == MovePhase.Starting && move.GetEvidence(move.TargetId).RunningSinceUnixMs == 0;
-        if (draft.FindWorker(move.TargetId) is { } target && (hasFailedToStart || isCompleted))
+        if (draft.FindWorker(move.TargetId) is not { } target)
         {
-            draft.Put(target with { StartFailedUnixMs = hasFailedToStart ? draft.ClockUnixMs : 0 });
+            return;
         }
+
+        var hasFailedToStart = move.Phase == MovePhase.Starting && !move.IsReportedRunningBy(move.TargetId);
+        if (hasFailedToStart)
+        {
+            draft.Put(target with { StartFailedUnixMs = draft.ClockUnixMs });
+        }
+        else if (isCompleted)
+        {
+            // A completed move clears any earlier failure.
+            draft.Put(target with { StartFailedUnixMs = 0 });
+        }
+    }
+
+    private static void UnbarLastFormerHost(PlacementDraft draft, ulong shardId)
+    {
+        if (draft.FindShard(shardId) is not { FormerHosts.IsEmpty: false } shard)
+        {
+            return;
+        }
+
+        // The cooldown counts from UnixMs, so a time of 0 ends it.
+        var lastPosition = shard.FormerHosts.Length - 1;
+        var unbarred = shard.FormerHosts[lastPosition] with { UnixMs = 0 };
+        draft.Put(shard with { FormerHosts = shard.FormerHosts.SetItem(lastPosition, unbarred) });
     }
 
     private static void AddHistoryEntry(PlacementDraft draft, Shard shard, CodedMessage text) =>
         draft.AddHistoryEntry(HistorySubject.Move, text, shardId: shard.Id, collection: shard.Collection);
 
-    private static Shard RecordFormerHost(PlacementDraft draft, Shard shard, ulong workerId, bool wasMember)
+    // Marks the worker's assignment list as changed, and returns the shard with the worker as its last former host.
+    private static Shard MakeFormerHost(PlacementDraft draft, Shard shard, ulong workerId, bool wasMember)
     {
         draft.MarkListChanged(workerId);
         var address = draft.FindWorker(workerId)?.RaftAddress ?? "";
-        // The same worker may fail to start the shard many times. Keep only the entry for its last attempt.
-        var retainedHosts = draft.FeatureLevel >= FeatureLevels.DeduplicatedFormerHosts
-            ? shard.FormerHosts.RemoveAll(formerHost => formerHost.WorkerId == workerId && !formerHost.WasMember)
-            : shard.FormerHosts;
+        var retainedHosts = shard.FormerHosts;
+        if (draft.FeatureLevel >= FeatureLevels.DeduplicatedFormerHosts)
+        {
+            // The same worker may fail to start the shard many times. Drop the entries for its earlier attempts.
+            retainedHosts = retainedHosts.RemoveAll(host => host.WorkerId == workerId && !host.WasMember);
+        }
+
         return shard with
         {
             FormerHosts = retainedHosts.Add(new FormerHost(workerId, address, wasMember, draft.ClockUnixMs)),

@@ -39,18 +39,31 @@ public static class MoveTimeouts
     /// <param name="state">The state.</param>
     /// <param name="shard">A shard of that state with a move in progress.</param>
     /// <param name="nowUnixMs">The current time by the cluster clock, in Unix milliseconds.</param>
-    public static MoveVerdict Evaluate(IPlacementState state, Shard shard, long nowUnixMs) => shard.Move switch
+    public static MoveVerdict Evaluate(IPlacementState state, Shard shard, long nowUnixMs)
     {
-        { Phase: MovePhase.Starting } when ObsoleteMoves.FindReason(state, shard) is { } reason => new MoveVerdict(MoveAction.Cancel, reason),
-        { Phase: MovePhase.Starting } move => EvaluateStarting(state, shard, move, nowUnixMs),
-        { Phase: MovePhase.Adding or MovePhase.CatchingUp } move => EvaluateAddingOrCatchingUp(state, shard, move, nowUnixMs),
-        { Phase: MovePhase.RemovalDue } move => EvaluateRemoval(state, shard, move, nowUnixMs),
-        { Phase: MovePhase.Removing } move => RetryIfOverdue(move, nowUnixMs),
-        _ => new MoveVerdict(MoveAction.Wait),
-    };
+        if (shard.Move is not { } move)
+        {
+            return new MoveVerdict(MoveAction.Wait);
+        }
+
+        return move.Phase switch
+        {
+            MovePhase.Starting => EvaluateStarting(state, shard, move, nowUnixMs),
+            MovePhase.Adding or MovePhase.CatchingUp => EvaluateAddingOrCatchingUp(state, shard, move, nowUnixMs),
+            MovePhase.RemovalDue when move.RemovesFirst => EvaluateDeadSourceRemoval(state, shard, move, nowUnixMs),
+            MovePhase.RemovalDue => EvaluateFinalRemoval(state, shard, move, nowUnixMs),
+            MovePhase.Removing => RetryIfOverdue(move, nowUnixMs),
+            _ => new MoveVerdict(MoveAction.Wait),
+        };
+    }
 
     private static MoveVerdict EvaluateStarting(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
+        if (ObsoleteMoves.FindReason(state, shard) is { } whyObsolete)
+        {
+            return new MoveVerdict(MoveAction.Cancel, whyObsolete);
+        }
+
         // Check again for basic workers, which cannot report membership changes. The driver can recognize a basic
         // worker only after it starts running a replica, and this move may have given the worker its first replica.
         var refusal = FindTargetRefusal(state, move.TargetId) ?? BasicWorkers.FindObstacle(state, shard);
@@ -63,8 +76,8 @@ public static class MoveTimeouts
         {
             if (state.IsDead(shard, replicaId))
             {
-                // The dead replica must be replaced before any other replica is moved. The target is not at fault, and
-                // the repair may need it.
+                // The dead replica must be replaced before any other replica is moved. Unlike GiveUp, Cancel does not
+                // bar the target, which is not at fault and may be needed for the repair.
                 var action = state.FeatureLevel >= FeatureLevels.RepairsFirst ? MoveAction.Cancel : MoveAction.GiveUp;
                 return new MoveVerdict(action, MessageCode.ReplicaDiedFirst.With(replicaId));
             }
@@ -80,7 +93,7 @@ public static class MoveTimeouts
             return new MoveVerdict(MoveAction.RollBack, MessageCode.WorkerDied.With(move.TargetId));
         }
 
-        if (nowUnixMs < move.DeadlineUnixMs || move.Attempts < MoveLimits.MaxMembershipChangeAttempts)
+        if (!HasLastAttemptExpired(move, nowUnixMs, MoveLimits.MaxMembershipChangeAttempts))
         {
             return RetryIfOverdue(move, nowUnixMs);
         }
@@ -91,6 +104,7 @@ public static class MoveTimeouts
             return new MoveVerdict(MoveAction.RollBack, reason);
         }
 
+        // A removed member cannot rejoin. So if no other worker can take the replica, wait for the target to restart.
         if (state.GetReplica(shard, move.TargetId).IsHung && CanAnotherWorkerJoin(state, shard))
         {
             return new MoveVerdict(MoveAction.RollBack, MessageCode.TargetHangs.With(move.TargetId));
@@ -99,39 +113,94 @@ public static class MoveTimeouts
         return RetryIfOverdue(move, nowUnixMs);
     }
 
-    // Roll back only if another worker can take the replica. Otherwise wait for the hung target to restart, because a
-    // removed member cannot rejoin.
     private static bool CanAnotherWorkerJoin(IPlacementState state, Shard shard)
     {
         var context = new PlacementContext(state);
-        return state.AllWorkers.Any(worker => DeciderChain.Evaluate(new PlacementRequest(context, worker, shard, shard.Move!.Kind)) == Verdict.Yes);
+        foreach (var worker in state.AllWorkers)
+        {
+            var request = new PlacementRequest(context, worker, shard, shard.Move!.Kind);
+            if (DeciderChain.Evaluate(request) == Verdict.Yes)
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
-    private static MoveVerdict EvaluateRemoval(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
+    private static MoveVerdict EvaluateDeadSourceRemoval(
+        IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
-        if (move.RemovesFirst)
+        // If the source replica is live again, it no longer needs to be removed.
+        if (state.IsLive(shard, move.SourceId))
         {
-            return EvaluateRemovalFirst(state, shard, move, nowUnixMs);
+            return new MoveVerdict(MoveAction.GiveUp, MessageCode.SourceBack.With(move.SourceId));
         }
 
-        if (move.Kind == MoveKind.Trim
-            && shard.Replicas.Length <= shard.ReplicationFactor
-            && state.FeatureLevel >= FeatureLevels.CancelUnneededRemovals)
+        if (move.HasTarget && FindTargetRefusal(state, move.TargetId) is { } refusal)
         {
-            // The shard no longer has more replicas than it should, so the removal is not needed.
-            return new MoveVerdict(
-                MoveAction.GiveUp,
-                MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor));
+            return new MoveVerdict(MoveAction.GiveUp, refusal);
         }
 
+        return RetryOrGiveUp(state, shard, move, nowUnixMs, MoveLimits.MaxMembershipChangeAttempts);
+    }
+
+    // Evaluates a removal that is the move's last step.
+    private static MoveVerdict EvaluateFinalRemoval(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
+    {
+        var isUnneededTrim = move.Kind == MoveKind.Trim && shard.Replicas.Length <= shard.ReplicationFactor;
+        if (isUnneededTrim && state.FeatureLevel >= FeatureLevels.CancelUnneededRemovals)
+        {
+            var reason = MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor);
+            return new MoveVerdict(MoveAction.GiveUp, reason);
+        }
+
+        if (FindVerdictOnOtherDeadReplica(state, shard, move) is { } verdict)
+        {
+            return verdict;
+        }
+
+        if (!IsOverdue(move, nowUnixMs))
+        {
+            return new MoveVerdict(MoveAction.Wait);
+        }
+
+        if (CopyRule.MayYetBeProven(state.GetReplica(shard, move.TargetId)))
+        {
+            return new MoveVerdict(MoveAction.Retry);
+        }
+
+        if (CopyRule.FindObstacleToLeaving(state, shard, move) is { } copyObstacle)
+        {
+            // The source's copy is still needed, and no proven replacement can be expected.
+            var action = move.HasTarget ? MoveAction.RollBack : MoveAction.GiveUp;
+            return new MoveVerdict(action, copyObstacle);
+        }
+
+        return new MoveVerdict(MoveAction.Retry);
+    }
+
+    // If another replica has died during the move, try to remove that replica and keep the source.
+    private static MoveVerdict? FindVerdictOnOtherDeadReplica(IPlacementState state, Shard shard, ShardMove move)
+    {
         foreach (var replicaId in shard.Replicas)
         {
-            // If another replica has died during the move, try to remove that replica and keep the source. Skip a dead
-            // replica while its grace period runs (the end time is not 0), because it may be about to return.
-            var hasDiedInsteadOfSource =
-                replicaId != move.SourceId && state.IsDead(shard, replicaId) && !state.IsDead(shard, move.SourceId);
-            if (!hasDiedInsteadOfSource || GracePeriod.FindEndUnixMs(state, shard, replicaId) != 0)
+            var isOtherDeadReplica = replicaId != move.SourceId && state.IsDead(shard, replicaId);
+            if (!isOtherDeadReplica)
             {
+                continue;
+            }
+
+            if (state.IsDead(shard, move.SourceId))
+            {
+                // The source is dead too, so keeping it would gain nothing.
+                return null;
+            }
+
+            var isInGracePeriod = GracePeriod.FindEndUnixMs(state, shard, replicaId) != 0;
+            if (isInGracePeriod)
+            {
+                // The dead replica may be about to return.
                 continue;
             }
 
@@ -147,41 +216,13 @@ public static class MoveTimeouts
             }
         }
 
-        var isOverdue = nowUnixMs >= move.DeadlineUnixMs;
-
-        // An overdue move is abandoned if the source's copy is still needed, and the target can no longer be proven to
-        // hold all vectors.
-        var isWaitInVain = isOverdue && !CopyRule.MayYetBeProven(state.GetReplica(shard, move.TargetId));
-        if (isWaitInVain && CopyRule.FindObstacleToLeaving(state, shard, move) is { } copyObstacle)
-        {
-            return new MoveVerdict(move.TargetId != 0 ? MoveAction.RollBack : MoveAction.GiveUp, copyObstacle);
-        }
-
-        return RetryIfOverdue(move, nowUnixMs);
-    }
-
-    private static MoveVerdict EvaluateRemovalFirst(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
-    {
-        // If the source replica is live again, it no longer needs to be removed.
-        if (state.IsLive(shard, move.SourceId))
-        {
-            return new MoveVerdict(MoveAction.GiveUp, MessageCode.SourceBack.With(move.SourceId));
-        }
-
-        var hasTarget = move.TargetId != 0;
-        if (hasTarget && FindTargetRefusal(state, move.TargetId) is { } refusal)
-        {
-            return new MoveVerdict(MoveAction.GiveUp, refusal);
-        }
-
-        return RetryOrGiveUp(state, shard, move, nowUnixMs, MoveLimits.MaxMembershipChangeAttempts);
+        return null;
     }
 
     private static MoveVerdict RetryOrGiveUp(
         IPlacementState state, Shard shard, ShardMove move, long nowUnixMs, int maxAttempts)
     {
-        var isOverdue = nowUnixMs >= move.DeadlineUnixMs;
-        if (isOverdue && move.Attempts >= maxAttempts)
+        if (HasLastAttemptExpired(move, nowUnixMs, maxAttempts))
         {
             var reason = MoveObstacle.Find(state, shard) ?? MessageCode.LeaderDidNotReport.With();
             return new MoveVerdict(MoveAction.GiveUp, reason);
@@ -191,7 +232,12 @@ public static class MoveTimeouts
     }
 
     private static MoveVerdict RetryIfOverdue(ShardMove move, long nowUnixMs) =>
-        new(nowUnixMs >= move.DeadlineUnixMs ? MoveAction.Retry : MoveAction.Wait);
+        IsOverdue(move, nowUnixMs) ? new MoveVerdict(MoveAction.Retry) : new MoveVerdict(MoveAction.Wait);
+
+    private static bool HasLastAttemptExpired(ShardMove move, long nowUnixMs, int maxAttempts) =>
+        IsOverdue(move, nowUnixMs) && move.Attempts >= maxAttempts;
+
+    private static bool IsOverdue(ShardMove move, long nowUnixMs) => nowUnixMs >= move.DeadlineUnixMs;
 
     /// <summary>Explains why the target of a move can no longer get the replica.</summary>
     /// <returns>The reason; null if the target can still get the replica.</returns>

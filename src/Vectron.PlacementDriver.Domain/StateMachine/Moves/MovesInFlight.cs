@@ -15,7 +15,7 @@ public sealed class MovesInFlight
     private readonly IPlacementState state;
     private readonly SortedDictionary<ulong, WorkerCounts> countsByWorker = [];
     private readonly SortedDictionary<ulong, int> movesByLeader = [];
-    private readonly SortedDictionary<ulong, (int All, int PastAdding)> optionalMovesByLeader = [];
+    private readonly SortedDictionary<ulong, OptionalMoveCounts> optionalMovesByLeader = [];
     private readonly SortedDictionary<WorkerLocation, int> movesByTargetZone;
     private readonly SortedSet<ulong> slowTargetIds = [];
     private readonly bool reservesRepairSlots;
@@ -25,7 +25,8 @@ public sealed class MovesInFlight
 
     private MovesInFlight(IPlacementState state, bool reservesRepairSlots)
     {
-        (this.state, this.reservesRepairSlots) = (state, reservesRepairSlots);
+        this.state = state;
+        this.reservesRepairSlots = reservesRepairSlots;
         movesByTargetZone = new(LocationComparer.ByZone(state.FeatureLevel));
     }
 
@@ -85,9 +86,7 @@ public sealed class MovesInFlight
     /// <returns>The limit that is reached; null if there is none.</returns>
     internal CodedMessage? FindReachedLimit(MoveKind? kind, ulong leaderId = 0, ulong sourceId = 0, Worker? target = null)
     {
-        // A repair may bypass stalled moves, unless a stalled move is already waiting for the repair's target.
-        var isRepair = kind is MoveKind.Repair or MoveKind.FillUp;
-        var bypassed = isRepair && !IsSlowTarget(target?.Id ?? 0) ? stalled : null;
+        var bypassed = MayBypassStalledMoves(kind, target) ? stalled : null;
         var totalLimit = GetLimit(kind, state.Settings.MaxMoves, bypassed?.Total);
         if (Total >= totalLimit)
         {
@@ -118,7 +117,20 @@ public sealed class MovesInFlight
 
     private static bool IsOptional(MoveKind? kind) => kind is MoveKind.Rebalance or MoveKind.Rule;
 
-    private int GetLimit(MoveKind? kind, int setting, int? stalledCount)
+    private bool MayBypassStalledMoves(MoveKind? kind, Worker? target)
+    {
+        var isRepair = kind is MoveKind.Repair or MoveKind.FillUp;
+        if (!isRepair)
+        {
+            return false;
+        }
+
+        // A target that already holds up a stalled move gets no extra slot.
+        return target is null || !IsSlowTarget(target.Id);
+    }
+
+    // bypassedCount is the number of stalled moves that the new move may bypass; null for none.
+    private int GetLimit(MoveKind? kind, int setting, int? bypassedCount)
     {
         if (IsOptional(kind) && reservesRepairSlots)
         {
@@ -126,30 +138,43 @@ public sealed class MovesInFlight
             return Math.Max(setting * 3 / 4, 1);
         }
 
-        // The limit is normally the setting. If stalled moves hold all slots, a repair gets one slot more than they
-        // hold, up to twice the setting. stalledCount is null if there are no stalled moves that this move may bypass.
-        var slotsToBypassStalled = (stalledCount ?? 0) + 1;
-        return Math.Clamp(slotsToBypassStalled, setting, 2 * setting);
+        if (bypassedCount is not { } stalledCount)
+        {
+            return setting;
+        }
+
+        // Even if stalled moves hold all slots, there is one more slot for a repair.
+        return Math.Clamp(stalledCount + 1, min: setting, max: 2 * setting);
+    }
+
+    private CodedMessage? CheckLeaderLimit(MoveKind? kind, ulong leaderId, MovesInFlight? bypassed)
+    {
+        var limit = GetLeaderLimit(kind, leaderId, bypassed);
+        return CountForLeader(leaderId) >= limit ? MessageCode.TooManyMovesOfLeader.With(leaderId, limit) : null;
     }
 
     // The limit per leader has extra slots, because one worker often leads all shards of a collection, and a move
-    // spends most of its time waiting for reports. Optional moves get the whole setting here, not three quarters. Each
-    // one that has added its target and is not stalled makes room for another, up to twice the setting. Repairs and
-    // drains always have a quarter of the setting, rounded up, beyond the slots that optional moves hold.
-    private CodedMessage? CheckLeaderLimit(MoveKind? kind, ulong leaderId, MovesInFlight? bypassed)
+    // spends most of its time waiting for reports.
+    private int GetLeaderLimit(MoveKind? kind, ulong leaderId, MovesInFlight? bypassed)
     {
         var setting = state.Settings.MaxMovesPerLeader;
-        var limit = GetLimit(kind, setting, bypassed?.CountForLeader(leaderId));
-        if (state.FeatureLevel >= FeatureLevels.ExtraLeaderSlots)
+        var usualLimit = GetLimit(kind, setting, bypassed?.CountForLeader(leaderId));
+        if (state.FeatureLevel < FeatureLevels.ExtraLeaderSlots)
         {
-            var (optionalCount, pastAddingCount) = optionalMovesByLeader.GetValueOrDefault(leaderId);
-            var quarterOfSetting = (setting + 3) / 4;
-            limit = IsOptional(kind)
-                ? setting + Math.Min(pastAddingCount, setting)
-                : Math.Max(limit, optionalCount + quarterOfSetting);
+            return usualLimit;
         }
 
-        return CountForLeader(leaderId) >= limit ? MessageCode.TooManyMovesOfLeader.With(leaderId, limit) : null;
+        var optionalMoves = optionalMovesByLeader.GetValueOrDefault(leaderId);
+        if (IsOptional(kind))
+        {
+            // Each optional move that has added its target and is not stalled makes room for another.
+            var extraSlots = Math.Min(optionalMoves.PastAdding, setting);
+            return setting + extraSlots;
+        }
+
+        // Repairs and drains always have a quarter of the setting beyond the slots that optional moves hold.
+        var quarterRoundedUp = (setting + 3) / 4;
+        return Math.Max(usualLimit, optionalMoves.All + quarterRoundedUp);
     }
 
     private CodedMessage? CheckWorkerLimit(MoveKind? kind, ulong workerId, MovesInFlight? bypassed)
@@ -167,7 +192,7 @@ public sealed class MovesInFlight
     private void AddRunning(Shard shard, ShardMove move)
     {
         var isLeaving = shard.IsHost(move.SourceId);
-        var isArriving = move.TargetId != 0 && !shard.IsHost(move.TargetId);
+        var isArriving = move.HasTarget && !shard.IsHost(move.TargetId);
         AddToCounts(shard, move.Kind, move.SourceId, move.TargetId, isLeaving, isArriving);
         if (state.FeatureLevel >= FeatureLevels.RepairsFirst && StalledMoves.IsStalled(state, move))
         {
@@ -186,35 +211,77 @@ public sealed class MovesInFlight
         movesByLeader[shard.LeaderId] = CountForLeader(shard.LeaderId) + 1;
         if (IsOptional(kind))
         {
-            var (all, pastAdding) = optionalMovesByLeader.GetValueOrDefault(shard.LeaderId);
-            var isPastAdding = shard.Move is { Phase: not (MovePhase.Starting or MovePhase.Adding) } move && !StalledMoves.IsStalled(state, move);
-            optionalMovesByLeader[shard.LeaderId] = (all + 1, pastAdding + (isPastAdding ? 1 : 0));
+            AddOptionalMove(shard);
         }
 
         if (state.FindWorker(sourceId) is { } source)
         {
-            var counts = countsByWorker.GetValueOrDefault(sourceId);
-            // A move away from an unhealthy worker puts no load on that worker, so it is not added to Moves.
-            countsByWorker[sourceId] = counts with
-            {
-                Moves = counts.Moves + (source.Healthy ? 1 : 0),
-                Leaving = counts.Leaving + (isLeaving ? 1 : 0),
-            };
+            AddMoveFrom(source, isLeaving);
         }
 
         if (state.FindWorker(targetId) is { } target)
         {
-            var counts = countsByWorker.GetValueOrDefault(targetId);
-            countsByWorker[targetId] = counts with
-            {
-                Moves = counts.Moves + 1,
-                Arriving = counts.Arriving + (isArriving ? 1 : 0),
-                // Sizes are added up only for a target that has reported the size of its disk.
-                IncomingSize = target.Resources.DiskBytes > 0 ? counts.IncomingSize.Add(ReplicaSize.Of(state, shard)) : default,
-            };
-            movesByTargetZone[target.Location] = CountIntoZone(target.Location) + 1;
+            AddMoveTo(target, shard, isArriving);
         }
     }
 
-    private readonly record struct WorkerCounts(int Moves, int Leaving, int Arriving, ReplicaSize IncomingSize);
+    private void AddOptionalMove(Shard shard)
+    {
+        var counts = optionalMovesByLeader.GetValueOrDefault(shard.LeaderId);
+        counts.All++;
+        if (IsProgressingPastAdding(shard.Move))
+        {
+            counts.PastAdding++;
+        }
+
+        optionalMovesByLeader[shard.LeaderId] = counts;
+    }
+
+    private bool IsProgressingPastAdding(ShardMove? move) => move switch
+    {
+        null => false, // The move has not begun yet.
+        { Phase: MovePhase.Starting or MovePhase.Adding } => false,
+        _ => !StalledMoves.IsStalled(state, move),
+    };
+
+    private void AddMoveFrom(Worker source, bool isLeaving)
+    {
+        var counts = countsByWorker.GetValueOrDefault(source.Id);
+
+        // A move puts load on its source only if that worker is healthy.
+        if (source.Healthy)
+        {
+            counts.Moves++;
+        }
+
+        if (isLeaving)
+        {
+            counts.Leaving++;
+        }
+
+        countsByWorker[source.Id] = counts;
+    }
+
+    private void AddMoveTo(Worker target, Shard shard, bool isArriving)
+    {
+        var counts = countsByWorker.GetValueOrDefault(target.Id);
+        counts.Moves++;
+        if (isArriving)
+        {
+            counts.Arriving++;
+        }
+
+        var isDiskSizeKnown = target.Resources.DiskBytes > 0;
+        if (isDiskSizeKnown)
+        {
+            counts.IncomingSize = counts.IncomingSize.Add(ReplicaSize.Of(state, shard));
+        }
+
+        countsByWorker[target.Id] = counts;
+        movesByTargetZone[target.Location] = CountIntoZone(target.Location) + 1;
+    }
+
+    private record struct WorkerCounts(int Moves, int Leaving, int Arriving, ReplicaSize IncomingSize);
+
+    private record struct OptionalMoveCounts(int All, int PastAdding);
 }

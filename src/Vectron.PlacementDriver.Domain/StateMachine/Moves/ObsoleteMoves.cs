@@ -14,10 +14,22 @@ internal static class ObsoleteMoves
     /// <returns>Null if the move is still needed, or has already changed the shard's replicas.</returns>
     public static CodedMessage? FindReason(IPlacementState state, Shard shard)
     {
-        if (state.FeatureLevel < FeatureLevels.PatientPlanning
-            || shard.Move is not { Phase: MovePhase.Starting, RemovesFirst: false } move
-            || state.FindCollection(shard.Collection)?.Placement is not { } rules
-            || state.FindWorker(move.TargetId) is not { } target)
+        if (state.FeatureLevel < FeatureLevels.PatientPlanning)
+        {
+            return null;
+        }
+
+        if (shard.Move is not { Phase: MovePhase.Starting, RemovesFirst: false } move)
+        {
+            return null;
+        }
+
+        if (state.FindCollection(shard.Collection)?.Placement is not { } rules)
+        {
+            return null;
+        }
+
+        if (state.FindWorker(move.TargetId) is not { } target)
         {
             return null;
         }
@@ -27,9 +39,7 @@ internal static class ObsoleteMoves
             return MessageCode.RulesChanged.With(shard.Collection);
         }
 
-        // A planner stores a PlanTarget message as the move's reason. Its first argument is a nested message, whose
-        // code says what caused the move.
-        var cause = move.Reason is { Code: MessageCode.PlanTarget, Arguments: [var first, ..] } ? first.Message?.Code : null;
+        var cause = FindCause(move);
         if (state.FindWorker(move.SourceId) is not { } source)
         {
             // A move without a source only adds a replica.
@@ -45,25 +55,43 @@ internal static class ObsoleteMoves
             return null;
         }
 
-        // The source is not draining, and the rules allow it. So a move is obsolete if its cause was a drain, or a
-        // rule that the source did not meet (PlanLack).
         var hasRoom = source.Load.DiskMilliPercent < state.Settings.DiskHighWaterMilliPercent;
         return cause switch
         {
             MessageCode.DeciderDraining => MessageCode.DrainEnded.With(source.Id),
+            // PlanLack means that the rules did not allow the source when the move was planned.
             MessageCode.PlanLack => MessageCode.RulesChanged.With(shard.Collection),
             MessageCode.PlanFullDisk when hasRoom => MessageCode.DiskHasRoomAgain.With(source.Id),
-            _ => move.Kind == MoveKind.Rebalance ? FindChange(state, shard, move) : null,
+            _ when move.Kind == MoveKind.Rebalance => FindWorkerChange(state, shard, move),
+            _ => null,
         };
+    }
+
+    // A planner stores a PlanTarget message as the move's reason. Its first argument is a nested message, whose code
+    // says what caused the move.
+    private static MessageCode? FindCause(ShardMove move)
+    {
+        if (move.Reason is { Code: MessageCode.PlanTarget, Arguments: [var cause, ..] })
+        {
+            return cause.Message?.Code;
+        }
+
+        return null;
     }
 
     // A balancing move is obsolete if the target or any replica's worker has changed its location or size since the
     // move began. All replicas count, because they all determine the shard's spread over zones and racks.
-    private static CodedMessage? FindChange(IPlacementState state, Shard shard, ShardMove move)
+    private static CodedMessage? FindWorkerChange(IPlacementState state, Shard shard, ShardMove move)
     {
-        var changedId = shard.Replicas
-            .Append(move.TargetId)
-            .FirstOrDefault(id => state.FindWorker(id)?.LastChange?.UnixMs > move.StartedUnixMs);
-        return changedId == 0 ? null : MessageCode.WorkerChangedSincePlan.With(changedId);
+        foreach (var id in shard.Replicas.Append(move.TargetId))
+        {
+            var lastChange = state.FindWorker(id)?.LastChange;
+            if (lastChange is not null && lastChange.UnixMs > move.StartedUnixMs)
+            {
+                return MessageCode.WorkerChangedSincePlan.With(id);
+            }
+        }
+
+        return null;
     }
 }

@@ -22,39 +22,38 @@ internal static class RemovalTable
         { IsDiskLost: true } => RemovalVerdict.DiskLost,
         _ when IsUnprovenRollBack(replica) => RemovalVerdict.RolledBack,
         _ when SurplusRule.IsLossAccepted(replica) => RemovalVerdict.LossAccepted,
-        _ when replica.Shard.FindMarkedReplica() != 0 && !IsExpendableMarkedCopy(replica) => RemovalVerdict.KeptForMark,
+        _ when IsKeptForMark(replica) => RemovalVerdict.KeptForMark,
         _ when replica.State.Settings.TrustsReplicas => RemovalVerdict.Trusted,
-        _ when replacement != Replacement.Proven && SurplusRule.FindObstacle(replica) is not null => RemovalVerdict.KeptForScrub,
-        { IsNewcomer: true } when HasProvenOthers(replica, 1) => RemovalVerdict.NeverProven,
-        _ when HasProvenOthers(replica, replica.Shard.ReplicationFactor) => RemovalVerdict.EnoughProven,
+        _ when IsKeptForScrub(replica, replacement) => RemovalVerdict.KeptForScrub,
+        { IsNewcomer: true } when HasProvenOthers(replica, atLeast: 1) => RemovalVerdict.NeverProven,
+        _ when HasProvenOthers(replica, atLeast: replica.Shard.ReplicationFactor) => RemovalVerdict.EnoughProven,
         _ when replacement == Replacement.Proven => RemovalVerdict.Replaced,
-        _ when replacement == Replacement.Assured && HasProvenOthers(replica, 1) => RemovalVerdict.Replaceable,
+        _ when replacement == Replacement.Assured && HasProvenOthers(replica, atLeast: 1) => RemovalVerdict.Replaceable,
         _ => RemovalVerdict.KeptAsUnproven,
     };
 
     /// <summary>Whether the replica may be removed.</summary>
-    public static bool AllowsRemoval(this RemovalVerdict verdict) => verdict is not (RemovalVerdict.KeptForMark or RemovalVerdict.KeptForScrub or RemovalVerdict.KeptAsUnproven);
+    public static bool AllowsRemoval(this RemovalVerdict verdict) => verdict switch
+    {
+        RemovalVerdict.KeptForMark or RemovalVerdict.KeptForScrub or RemovalVerdict.KeptAsUnproven => false,
+        _ => true,
+    };
 
     /// <summary>
     /// Counts the other replicas that are proven and live. A replica that is not live may be missing writes.
     /// </summary>
-    public static int CountProvenOthers(in Replica replica) =>
-        replica.State.GetReplicas(replica.Shard).Count(other => other is { IsProven: true, IsLive: true }, exceptId: replica.WorkerId);
-
-    private static bool HasProvenOthers(in Replica replica, int count)
+    public static int CountProvenOthers(in Replica replica)
     {
-        // Checking otherCount first is only a shortcut. Health reports call this method for every shard, and most
-        // shards have fewer other replicas than the requested count.
-        var replicaIds = replica.Shard.Replicas;
-        var otherCount = replicaIds.Length - replicaIds.AsSpan().Count(replica.WorkerId);
-        return otherCount >= count && CountProvenOthers(replica) >= count;
+        var replicas = replica.State.GetReplicas(replica.Shard);
+        return replicas.Count(other => other.IsProven && other.IsLive, exceptId: replica.WorkerId);
     }
 
-    // Whether a rollback is removing this replica, and the replica is not proven. A replica that is merely in doubt may
-    // go only if another copy is complete, because it could otherwise be the shard's only complete copy.
     private static bool IsUnprovenRollBack(in Replica replica)
     {
-        if (replica.Shard.Move is not { IsRollBack: true } move || move.SourceId != replica.WorkerId)
+        // The source of a rollback is the replica that the move had added.
+        var move = replica.Shard.Move;
+        var isBeingRolledBack = move is { IsRollBack: true } && move.SourceId == replica.WorkerId;
+        if (!isBeingRolledBack)
         {
             return false;
         }
@@ -64,15 +63,47 @@ internal static class RemovalTable
             return Level4CopyRule.MayRollBack(replica);
         }
 
-        if (replica.Reason > CopyReason.Doubt)
+        if (replica.Reason == CopyReason.Doubt)
         {
-            return true;
+            // A copy that is merely in doubt could be the only complete one, so another must remain.
+            return HasCompleteOther(replica);
         }
 
-        return replica.Reason == CopyReason.Doubt
-            && replica.State.GetReplicas(replica.Shard).Any(other => !other.HasEvidence, exceptId: replica.WorkerId);
+        return replica.Reason > CopyReason.Doubt;
     }
 
-    // A copy is marked if a scrub found it faulty. Such a copy is not needed while another replica is proven and live.
-    private static bool IsExpendableMarkedCopy(in Replica replica) => replica.IsMarked && HasProvenOthers(replica, 1);
+    // A copy is complete if there is no evidence against it.
+    private static bool HasCompleteOther(in Replica replica) =>
+        replica.State.GetReplicas(replica.Shard).Any(other => !other.HasEvidence, exceptId: replica.WorkerId);
+
+    private static bool IsKeptForMark(in Replica replica)
+    {
+        var hasShardMarkedReplica = replica.Shard.FindMarkedReplica() != 0;
+        if (!hasShardMarkedReplica)
+        {
+            return false;
+        }
+
+        // Only a marked copy may leave such a shard, and only while another replica is proven and live.
+        var isExpendable = replica.IsMarked && HasProvenOthers(replica, atLeast: 1);
+        return !isExpendable;
+    }
+
+    // A surplus replica waits for a scrub, unless a proven replica takes its place.
+    private static bool IsKeptForScrub(in Replica replica, Replacement replacement) =>
+        replacement != Replacement.Proven && SurplusRule.FindObstacle(replica) is not null;
+
+    private static bool HasProvenOthers(in Replica replica, int atLeast)
+    {
+        var replicaIds = replica.Shard.Replicas;
+        var ownCount = replicaIds.AsSpan().Count(replica.WorkerId);
+        var otherCount = replicaIds.Length - ownCount;
+        if (otherCount < atLeast)
+        {
+            // This common case is only a shortcut. It matters because health reports ask about every shard.
+            return false;
+        }
+
+        return CountProvenOthers(replica) >= atLeast;
+    }
 }

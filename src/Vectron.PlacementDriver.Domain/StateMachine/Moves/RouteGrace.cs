@@ -23,15 +23,17 @@ internal static class RouteGrace
     public static Shard Update(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
-        var isUnrouted = IsNeeded(draft, shard, move) && MoveObstacle.FindRemovalRisk(draft, shard, move) is null;
-        long? sinceUnixMs = isUnrouted ? move.UnroutedSinceUnixMs ?? draft.ClockUnixMs : null;
-        if (sinceUnixMs != move.UnroutedSinceUnixMs)
+        var shouldBeUnrouted = IsNeeded(draft, shard, move) && MoveObstacle.FindRemovalRisk(draft, shard, move) is null;
+        var isUnrouted = move.UnroutedSinceUnixMs is not null;
+        if (isUnrouted == shouldBeUnrouted)
         {
-            shard = shard with { Move = move with { UnroutedSinceUnixMs = sinceUnixMs } };
-            draft.Put(shard);
+            return shard;
         }
 
-        return shard;
+        long? sinceUnixMs = shouldBeUnrouted ? draft.ClockUnixMs : null;
+        var updated = shard with { Move = move with { UnroutedSinceUnixMs = sinceUnixMs } };
+        draft.Put(updated);
+        return updated;
     }
 
     /// <summary>Explains that cached routes may still name the source; null if they have expired.</summary>
@@ -47,8 +49,11 @@ internal static class RouteGrace
     }
 
     // Only a live source needs a grace period. Routes already avoid any other source where they can.
-    private static bool IsNeeded(IPlacementState state, Shard shard, ShardMove move) =>
-        state.FeatureLevel >= FeatureLevels.Participation && GetDurationMs(state) > 0 && state.IsLive(shard, move.SourceId);
+    private static bool IsNeeded(IPlacementState state, Shard shard, ShardMove move)
+    {
+        var isEnabled = state.FeatureLevel >= FeatureLevels.Participation && GetDurationMs(state) > 0;
+        return isEnabled && state.IsLive(shard, move.SourceId);
+    }
 
     /// <summary>How long a source stays out of the routes before it leaves.</summary>
     public static long GetDurationMs(IPlacementState state) => state.Settings.RouteGraceMs ?? DefaultMs;

@@ -92,6 +92,12 @@ public sealed record ShardMove
     /// <summary>What the members and the target have reported, in order of their ids.</summary>
     public ImmutableArray<ReplicaEvidence> Evidence { get; init; } = [];
 
+    /// <summary>Whether the move removes a replica.</summary>
+    internal bool HasSource => SourceId != 0;
+
+    /// <summary>Whether the move adds a replica.</summary>
+    internal bool HasTarget => TargetId != 0;
+
     /// <summary>Whether an operator chose this move.</summary>
     internal bool IsByHand => Reason.Code == MessageCode.RequestedByOperator;
 
@@ -108,6 +114,9 @@ public sealed record ShardMove
 
         return new ReplicaEvidence(workerId, ShownEpoch: 0, AppliedIndex: 0, RunningSinceUnixMs: 0);
     }
+
+    /// <summary>Whether a worker's last heartbeat during this move reported the shard as running.</summary>
+    internal bool IsReportedRunningBy(ulong workerId) => GetEvidence(workerId).RunningSinceUnixMs != 0;
 
     /// <summary>Returns a copy of the move with new evidence about a worker.</summary>
     internal ShardMove WithEvidence(ReplicaEvidence evidence)
@@ -130,7 +139,11 @@ public sealed record ShardMove
     /// <summary>
     /// Whether a worker has reported an index of at least <see cref="CatchUpGoal"/> since it last registered.
     /// </summary>
-    internal bool HasReachedCatchUpGoal(ulong workerId) => CatchUpGoal > 0 && GetEvidence(workerId).AppliedIndex >= CatchUpGoal;
+    internal bool HasReachedCatchUpGoal(ulong workerId)
+    {
+        var hasGoal = CatchUpGoal > 0;
+        return hasGoal && GetEvidence(workerId).AppliedIndex >= CatchUpGoal;
+    }
 
     /// <summary>The highest index that a worker other than the target has reported; 0 for none.</summary>
     internal ulong GetHighestMemberIndex()
@@ -138,7 +151,10 @@ public sealed record ShardMove
         ulong highest = 0;
         foreach (var evidence in Evidence)
         {
-            highest = evidence.WorkerId == TargetId ? highest : Math.Max(highest, evidence.AppliedIndex);
+            if (evidence.WorkerId != TargetId)
+            {
+                highest = Math.Max(highest, evidence.AppliedIndex);
+            }
         }
 
         return highest;

@@ -24,28 +24,48 @@ internal readonly record struct ShardReport(
     /// </summary>
     public static ShardReport Of(RecordHeartbeat heartbeat, ulong shardId)
     {
-        var progress = new ShardProgressReport(shardId, AppliedIndex: 0, ShardEpoch: 0);
+        var progress = GetHighestProgress(heartbeat, shardId);
+        var membership = FindNewestMembership(heartbeat, shardId);
+        return new ShardReport(IsRunning: heartbeat.RunningShards.Contains(shardId), progress, membership);
+    }
+
+    private static ShardProgressReport GetHighestProgress(RecordHeartbeat heartbeat, ulong shardId)
+    {
+        ulong appliedIndex = 0;
+        ulong shardEpoch = 0;
         foreach (var report in heartbeat.Progress)
         {
-            if (report.ShardId == shardId)
+            if (report.ShardId != shardId)
             {
-                progress = new ShardProgressReport(
-                    shardId,
-                    IsPlausibleIndex(report.AppliedIndex) ? Math.Max(progress.AppliedIndex, report.AppliedIndex) : progress.AppliedIndex,
-                    Math.Max(progress.ShardEpoch, report.ShardEpoch));
+                continue;
+            }
+
+            shardEpoch = Math.Max(shardEpoch, report.ShardEpoch);
+            if (IsPlausibleIndex(report.AppliedIndex))
+            {
+                appliedIndex = Math.Max(appliedIndex, report.AppliedIndex);
             }
         }
 
-        ShardMembershipReport? membership = null;
+        return new ShardProgressReport(shardId, appliedIndex, shardEpoch);
+    }
+
+    private static ShardMembershipReport? FindNewestMembership(RecordHeartbeat heartbeat, ulong shardId)
+    {
+        ShardMembershipReport? newest = null;
         foreach (var report in heartbeat.Memberships)
         {
-            var hasFoundNewerReport = membership?.ConfigChangeId > report.ConfigChangeId;
-            if (report.ShardId == shardId && IsPlausibleIndex(report.ConfigChangeId) && !hasFoundNewerReport)
+            if (report.ShardId != shardId || !IsPlausibleIndex(report.ConfigChangeId))
             {
-                membership = report;
+                continue;
+            }
+
+            if (newest is null || report.ConfigChangeId >= newest.Value.ConfigChangeId)
+            {
+                newest = report;
             }
         }
 
-        return new ShardReport(heartbeat.RunningShards.Contains(shardId), progress, membership);
+        return newest;
     }
 }

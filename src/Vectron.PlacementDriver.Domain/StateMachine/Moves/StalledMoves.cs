@@ -11,14 +11,16 @@ internal static class StalledMoves
     /// <summary>Whether a move is stalled.</summary>
     public static bool IsStalled(IPlacementState state, ShardMove move)
     {
-        // A target that reports no progress is given a fixed time to catch up. That time does not count as stalling.
         var settings = state.Settings;
-        var fixedWaitMs = move.Phase == MovePhase.CatchingUp && move.GetEvidence(move.TargetId).AppliedIndex == 0
-            ? Math.Max(settings.CatchUpWaitMs, settings.CatchUpIdleMs)
-            : 0;
-        var patienceMs = Math.Min(settings.MovePatienceMs, 2 * settings.UnhealthyAfterMs);
+        var allowedMs = Math.Min(settings.MovePatienceMs, 2 * settings.UnhealthyAfterMs);
+        if (move.Phase == MovePhase.CatchingUp && move.GetEvidence(move.TargetId).AppliedIndex == 0)
+        {
+            // A target that reports no index is given a fixed time to catch up. That time does not count as stalling.
+            allowedMs += Math.Max(settings.CatchUpWaitMs, settings.CatchUpIdleMs);
+        }
+
         var timeInPhaseMs = state.ClockUnixMs - move.PhaseSinceUnixMs;
-        return timeInPhaseMs >= fixedWaitMs + patienceMs;
+        return timeInPhaseMs >= allowedMs;
     }
 
     /// <summary>Whether a shard's move is stalled because its target is slow to start the replica or to catch up.</summary>
@@ -29,8 +31,7 @@ internal static class StalledMoves
             return false;
         }
 
-        // RunningSinceUnixMs is 0 while the target does not report the shard as running.
-        var awaitsStart = move.Phase == MovePhase.Starting && move.GetEvidence(move.TargetId).RunningSinceUnixMs == 0;
+        var awaitsStart = move.Phase == MovePhase.Starting && !move.IsReportedRunningBy(move.TargetId);
         var awaitsTarget = move.Phase == MovePhase.CatchingUp || awaitsStart;
         return awaitsTarget && IsStalled(state, move);
     }

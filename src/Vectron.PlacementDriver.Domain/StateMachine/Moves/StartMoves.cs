@@ -34,7 +34,8 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
 
         foreach (var move in Moves)
         {
-            if (!Enum.IsDefined(move.Kind) || move.Reason.Validate("move reason", MaxReasonBytes) is not null)
+            var isValid = Enum.IsDefined(move.Kind) && move.Reason.Validate("move reason", MaxReasonBytes) is null;
+            if (!isValid)
             {
                 return InvariantText.Of(
                     $"move of shard {move.ShardId}: its kind must be a known one and its reason text of at most {MaxReasonBytes} bytes");
@@ -83,12 +84,15 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
         if (EndsNewcomerWait == true)
         {
             NewcomerWait.End(draft);
+            return CommandOutcome.Accepted(startedCount);
         }
 
-        var hadEffect = startedCount > 0 || EndsNewcomerWait == true;
-        return !hadEffect && firstRefusal is not null
-            ? CommandOutcome.Rejected(RejectionReason.Outdated, firstRefusal)
-            : CommandOutcome.Accepted(startedCount);
+        if (startedCount == 0 && firstRefusal is not null)
+        {
+            return CommandOutcome.Rejected(RejectionReason.Outdated, firstRefusal);
+        }
+
+        return CommandOutcome.Accepted(startedCount);
     }
 
     /// <summary>Explains why a move may not start now; null when it may.</summary>
@@ -99,9 +103,9 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
             return MessageCode.ShardGone.With(start.ShardId);
         }
 
-        if (FindObstacle(draft, shard, start) is { } obstacle)
+        if (FindShardRefusal(draft, shard, start) is { } refusal)
         {
-            return obstacle;
+            return refusal;
         }
 
         // A move without a target (id 0) only removes a replica.
@@ -110,7 +114,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
             : FindTargetRefusal(draft, context, shard, start);
     }
 
-    private static CodedMessage? FindObstacle(PlacementDraft draft, Shard shard, MoveStart start)
+    private static CodedMessage? FindShardRefusal(PlacementDraft draft, Shard shard, MoveStart start)
     {
         if (shard.Epoch != start.Epoch)
         {
@@ -122,12 +126,14 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
             return obstacle;
         }
 
-        if (start.SourceId == 0 && start.TargetId == 0)
+        var hasSource = start.SourceId != 0;
+        var hasTarget = start.TargetId != 0;
+        if (!hasSource && !hasTarget)
         {
             return MessageCode.MoveWithoutWorkers.With(shard.Id);
         }
 
-        if (start.SourceId != 0 && !shard.Replicas.Contains(start.SourceId))
+        if (hasSource && !shard.Replicas.Contains(start.SourceId))
         {
             return MessageCode.NoReplicaToMove.With(start.SourceId, shard.Id);
         }
