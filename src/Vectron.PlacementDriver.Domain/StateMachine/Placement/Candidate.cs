@@ -58,11 +58,19 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     /// <summary>Adds a replica set that contains the candidate.</summary>
     public void AddReplicaSet(ImmutableArray<ulong> replicaSet)
     {
-        FirstReplicaCount += replicaSet[0] == Id ? 1 : 0;
         replicaSets.Enqueue(replicaSet);
+        if (replicaSet[0] == Id)
+        {
+            FirstReplicaCount++;
+        }
+
         if (replicaSets.Count > MaxReplicaSets)
         {
-            FirstReplicaCount -= replicaSets.Dequeue()[0] == Id ? 1 : 0;
+            var oldestSet = replicaSets.Dequeue();
+            if (oldestSet[0] == Id)
+            {
+                FirstReplicaCount--;
+            }
         }
     }
 
@@ -74,7 +82,10 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     {
         Load++;
         CollectionReplicaCount++;
-        Excess++;
+        if (Excess is not null)
+        {
+            Excess++;
+        }
     }
 
     /// <summary>
@@ -88,8 +99,12 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     /// <paramref name="other"/>, relative to capacity. Every such move lowers the sum of the squared loads, so
     /// balancing terminates and never reverses a move.
     /// </summary>
-    public bool CanOffloadTo(Candidate other) =>
-        (UInt128)(uint)Math.Max(Load - 1, 0) * other.Capacity >= (UInt128)(uint)(other.Load + 1) * Capacity;
+    public bool CanOffloadTo(Candidate other)
+    {
+        var loadAfterMove = Math.Max(Load - 1, 0);
+        var otherLoadAfterMove = other.Load + 1;
+        return CompareRelativeLoads(loadAfterMove, Capacity, otherLoadAfterMove, other.Capacity) >= 0;
+    }
 
     /// <summary>
     /// Compares by <see cref="Excess"/>, then by load relative to capacity, then by
@@ -104,13 +119,21 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
 
         // Candidates that are equally far below their shares tie, because both will get more replicas whatever their
         // load. The tie lets placement vary which workers hold a shard together.
-        if (Excess < 0)
+        var areBothBelowShare = Excess is < 0;
+        if (areBothBelowShare)
         {
             return 0;
         }
 
-        // Cross-multiplying compares the two ratios of load to capacity without rounding.
-        var comparison = ((UInt128)(uint)Load * other.Capacity).CompareTo((UInt128)(uint)other.Load * Capacity);
+        var comparison = CompareRelativeLoads(Load, Capacity, other.Load, other.Capacity);
         return comparison != 0 ? comparison : CollectionReplicaCount.CompareTo(other.CollectionReplicaCount);
+    }
+
+    // Compares load / capacity with otherLoad / otherCapacity. Cross-multiplying avoids rounding.
+    private static int CompareRelativeLoads(int load, ulong capacity, int otherLoad, ulong otherCapacity)
+    {
+        var scaledLoad = (UInt128)(uint)load * otherCapacity;
+        var otherScaledLoad = (UInt128)(uint)otherLoad * capacity;
+        return scaledLoad.CompareTo(otherScaledLoad);
     }
 }

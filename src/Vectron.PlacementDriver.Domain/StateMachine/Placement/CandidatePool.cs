@@ -44,32 +44,15 @@ internal sealed class CandidatePool
         candidatesById = new Candidate[workers.Length];
         for (var i = 0; i < workers.Length; i++)
         {
-            var location = workers[i].Location;
-            if (!racksByLocation.TryGetValue(location, out var rack))
+            var worker = workers[i];
+            var rack = GetOrAddRack(worker.Location);
+            candidatesById[i] = new Candidate(worker, getReplicaCount(worker), getCapacity(worker), rack)
             {
-                if (!zonesByLocation.TryGetValue(location, out var zone))
-                {
-                    zonesByLocation.Add(location, zone = new Zone());
-                }
-
-                racksByLocation.Add(location, rack = new Rack(zone));
-            }
-
-            candidatesById[i] = new Candidate(workers[i], getReplicaCount(workers[i]), getCapacity(workers[i]), rack) { Excess = spread?.GetExcess(workers[i].Id) };
+                Excess = spread?.GetExcess(worker.Id),
+            };
         }
 
-        foreach (var rackGroup in candidatesById.GroupBy(candidate => candidate.Rack))
-        {
-            rackGroup.Key.SetCandidates(rackGroup);
-            rackGroup.Key.Zone.CandidateCount += rackGroup.Key.Candidates.Count;
-        }
-
-        foreach (var rack in racksByLocation.Values)
-        {
-            rack.Zone.Racks.Add(rack);
-        }
-
-        zones.UnionWith(zonesByLocation.Values);
+        FillRacksAndZones();
         HasUniformCapacity = candidatesById.All(candidate => candidate.Capacity == candidatesById[0].Capacity);
         Array.Sort(candidatesById, (one, other) => one.Id.CompareTo(other.Id));
         index = new WorkerIndex(Array.ConvertAll(candidatesById, candidate => candidate.Worker));
@@ -79,7 +62,7 @@ internal sealed class CandidatePool
     public int Count => candidatesById.Length;
 
     /// <summary>A candidate by id; null when the worker is not a candidate.</summary>
-    public Candidate? Find(ulong id) => index.IndexOf(id) is >= 0 and var position ? candidatesById[position] : null;
+    public Candidate? Find(ulong id) => index.TryGetPosition(id, out var position) ? candidatesById[position] : null;
 
     /// <summary>All candidates, in order of their ids.</summary>
     public IReadOnlyList<Candidate> All => candidatesById;
@@ -132,6 +115,42 @@ internal sealed class CandidatePool
         }
     }
 
+    private Rack GetOrAddRack(WorkerLocation location)
+    {
+        if (racksByLocation.TryGetValue(location, out var existingRack))
+        {
+            return existingRack;
+        }
+
+        if (!zonesByLocation.TryGetValue(location, out var zone))
+        {
+            zone = new Zone();
+            zonesByLocation.Add(location, zone);
+        }
+
+        var rack = new Rack(zone);
+        racksByLocation.Add(location, rack);
+        return rack;
+    }
+
+    // A rack or zone is sorted by its least loaded candidate, so it must be filled before it is added to a sorted set.
+    private void FillRacksAndZones()
+    {
+        foreach (var candidatesInRack in candidatesById.GroupBy(candidate => candidate.Rack))
+        {
+            var rack = candidatesInRack.Key;
+            rack.SetCandidates(candidatesInRack);
+            rack.Zone.CandidateCount += rack.Candidates.Count;
+        }
+
+        foreach (var rack in racksByLocation.Values)
+        {
+            rack.Zone.Racks.Add(rack);
+        }
+
+        zones.UnionWith(zonesByLocation.Values);
+    }
+
     // A sorted set does not notice that an element has changed. So the candidate, its rack and its zone are taken out
     // of their sets before the change, and put back afterwards.
     private void UpdateAndReorder(Candidate candidate, Action<Candidate> change)
@@ -156,7 +175,7 @@ internal sealed class CandidatePool
     {
         foreach (var separation in (ReadOnlySpan<Separation>)[Separation.Zone, Separation.Rack, Separation.Worker])
         {
-            if (FindBestWithSeparation(chosen, separation, donor: null, static _ => true) is { } best)
+            if (FindBestWithSeparation(chosen, separation, donor: null, isAcceptable: static _ => true) is { } best)
             {
                 return FindTies(best, chosen, separation).Take(MaxTiedCandidates);
             }
@@ -194,12 +213,20 @@ internal sealed class CandidatePool
 
     /// <summary>Lists all candidates of a small pool, or a few lightly loaded ones from each zone of a large pool.</summary>
     /// <param name="others">Candidates that represent the locations of a shard's other replicas.</param>
-    /// <param name="skipsTheirZones">Whether to leave out the zones of these replicas.</param>
-    public IEnumerable<Candidate> Sample(IReadOnlyList<Candidate> others, bool skipsTheirZones) => Count <= MaxSampleSize
-        ? candidatesById
-        : zones.Where(zone => !skipsTheirZones || IsFreeOfReplicas(zone, others))
-            .SelectMany(zone => zone.Racks.SelectMany(rack => rack.Candidates).Take(MaxSampleSizePerZone))
-            .Take(MaxSampleSize);
+    /// <param name="skipsTheirZones">Whether a large pool leaves out the zones of these replicas.</param>
+    public IEnumerable<Candidate> Sample(IReadOnlyList<Candidate> others, bool skipsTheirZones)
+    {
+        if (Count <= MaxSampleSize)
+        {
+            return candidatesById;
+        }
+
+        var sampledZones = skipsTheirZones ? zones.Where(zone => IsFreeOfReplicas(zone, others)) : zones;
+        return sampledZones.SelectMany(SampleZone).Take(MaxSampleSize);
+    }
+
+    private static IEnumerable<Candidate> SampleZone(Zone zone) =>
+        zone.Racks.SelectMany(rack => rack.Candidates).Take(MaxSampleSizePerZone);
 
     // Zones and racks are sorted by their best candidates, so the search can stop at the first zone or rack that is
     // worse than the current best.
@@ -209,7 +236,7 @@ internal sealed class CandidatePool
         Candidate? best = null;
         foreach (var zone in zones)
         {
-            if (best is not null && LoadComparer.Instance.Compare(best, zone.LeastLoaded) < 0)
+            if (best is not null && IsBetter(best, than: zone.LeastLoaded))
             {
                 break;
             }
@@ -224,7 +251,7 @@ internal sealed class CandidatePool
                 continue;
             }
 
-            if (best is null || LoadComparer.Instance.Compare(found, best) < 0)
+            if (best is null || IsBetter(found, than: best))
             {
                 best = found;
             }
@@ -239,7 +266,7 @@ internal sealed class CandidatePool
         Candidate? best = null;
         foreach (var rack in zone.Racks)
         {
-            if (best is not null && LoadComparer.Instance.Compare(best, rack.LeastLoaded) < 0)
+            if (best is not null && IsBetter(best, than: rack.LeastLoaded))
             {
                 break;
             }
@@ -251,7 +278,7 @@ internal sealed class CandidatePool
 
             foreach (var candidate in rack.Candidates)
             {
-                if (best is not null && LoadComparer.Instance.Compare(best, candidate) < 0)
+                if (best is not null && IsBetter(best, than: candidate))
                 {
                     break;
                 }
@@ -273,13 +300,16 @@ internal sealed class CandidatePool
         return best;
     }
 
+    private static bool IsBetter(Candidate candidate, Candidate than) =>
+        LoadComparer.Instance.Compare(candidate, than) < 0;
+
     // Lists the candidates that are as loaded as the best candidate and have the given separation from the chosen
     // candidates. Zones, racks and candidates are sorted by load, so a loop can stop at the first higher load.
     private IEnumerable<Candidate> FindTies(Candidate best, IReadOnlyList<Candidate> chosen, Separation separation)
     {
         foreach (var zone in zones)
         {
-            if (separation == Separation.Zone && zone.LeastLoaded.CompareLoad(best) > 0)
+            if (zone.LeastLoaded.CompareLoad(best) > 0)
             {
                 yield break;
             }
@@ -291,7 +321,7 @@ internal sealed class CandidatePool
 
             foreach (var rack in zone.Racks)
             {
-                if (separation != Separation.Worker && rack.LeastLoaded.CompareLoad(best) > 0)
+                if (rack.LeastLoaded.CompareLoad(best) > 0)
                 {
                     break;
                 }

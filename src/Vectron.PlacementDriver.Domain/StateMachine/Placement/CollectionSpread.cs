@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Placement;
@@ -9,6 +10,8 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// </summary>
 internal sealed class CollectionSpread
 {
+    private const int TypicalReplicationFactor = 3;
+
     private readonly FairShares shares;
     private readonly int shardCount;
 
@@ -23,24 +26,27 @@ internal sealed class CollectionSpread
     /// <param name="shardCount">The number of shards, including those that are about to be placed.</param>
     public CollectionSpread(FairShares shares, IEnumerable<Shard> shards, int shardCount)
     {
-        (this.shares, this.shardCount) = (shares, shardCount);
-        var replicas = new List<ulong>(shardCount * 3);
+        this.shares = shares;
+        this.shardCount = shardCount;
+        var holderIds = new List<ulong>(shardCount * TypicalReplicationFactor);
         foreach (var shard in shards)
         {
-            // Count a move as done. Its target may be a replica already, so remove the target before adding it.
-            var holderIds = shard.Move is { } move
-                ? shard.Replicas.Remove(move.SourceId).Remove(move.TargetId).Add(move.TargetId)
-                : shard.Replicas;
-            replicas.AddRange(holderIds.AsSpan());
+            holderIds.AddRange(GetReplicasAfterMove(shard).AsSpan());
         }
 
-        replicas.Sort();
-        foreach (var id in replicas)
+        holderIds.Sort();
+        foreach (var id in holderIds)
         {
-            // The ids arrive in order, so no search is needed: a worker is either the last entry or must be appended.
-            // As in List.BinarySearch, the position ~n means "insert at index n".
-            var isListed = workerIds is [.., var last] && last == id;
-            Add(isListed ? workerIds.Count - 1 : ~workerIds.Count, id, count: 1);
+            var isSameAsPrevious = workerIds.Count > 0 && workerIds[^1] == id;
+            if (isSameAsPrevious)
+            {
+                counts[^1]++;
+            }
+            else
+            {
+                workerIds.Add(id);
+                counts.Add(1);
+            }
         }
     }
 
@@ -52,7 +58,7 @@ internal sealed class CollectionSpread
     {
         for (var position = 0; position < counts.Count; position++)
         {
-            // The count is checked first, because that is much cheaper than computing the share.
+            // An excess is never above the count, and checking the count is much cheaper than computing the share.
             if (counts[position] < minExcess)
             {
                 continue;
@@ -67,7 +73,11 @@ internal sealed class CollectionSpread
     }
 
     /// <summary>The number of replicas on a worker.</summary>
-    public int GetCount(ulong workerId) => workerIds.BinarySearch(workerId) is >= 0 and var position ? counts[position] : 0;
+    public int GetCount(ulong workerId)
+    {
+        var position = workerIds.BinarySearch(workerId);
+        return position >= 0 ? counts[position] : 0;
+    }
 
     /// <summary>A worker's share, rounded down.</summary>
     public int GetShare(ulong workerId) => shares.GetShare(workerId, shardCount);
@@ -81,14 +91,18 @@ internal sealed class CollectionSpread
         var lowest = int.MaxValue;
         foreach (var id in shares.LargestFirst)
         {
-            // A worker's excess is at least minus its share. The remaining workers have no larger shares, so they
-            // cannot have a lower excess.
-            if (-GetShare(id) >= lowest)
+            // A worker's excess is lowest when it holds nothing. The remaining workers have no larger shares, so their
+            // excess cannot be below this bound either.
+            var lowestPossibleExcess = -GetShare(id);
+            if (lowestPossibleExcess >= lowest)
             {
                 break;
             }
 
-            lowest = workers.Contains(id) ? Math.Min(lowest, GetExcess(id)) : lowest;
+            if (workers.Contains(id))
+            {
+                lowest = Math.Min(lowest, GetExcess(id));
+            }
         }
 
         return lowest;
@@ -97,22 +111,40 @@ internal sealed class CollectionSpread
     /// <summary>Counts a planned move. An id of 0 means that the move has no source or no target.</summary>
     public void AddMove(ulong sourceId, ulong targetId)
     {
-        Add(workerIds.BinarySearch(sourceId), sourceId, -1);
-        Add(workerIds.BinarySearch(targetId), targetId, 1);
+        if (sourceId != 0)
+        {
+            AddToCount(sourceId, change: -1);
+        }
+
+        if (targetId != 0)
+        {
+            AddToCount(targetId, change: 1);
+        }
     }
 
-    // Adds to a worker's count. As in List.BinarySearch, a negative position means that the worker is not listed yet
-    // and belongs at index ~position. Worker id 0, the missing source or target of a move, is ignored.
-    private void Add(int position, ulong workerId, int count)
+    private static ImmutableArray<ulong> GetReplicasAfterMove(Shard shard)
     {
+        if (shard.Move is not { } move)
+        {
+            return shard.Replicas;
+        }
+
+        var remaining = shard.Replicas.Remove(move.SourceId);
+        var isTargetYetToJoin = move.HasTarget && !remaining.Contains(move.TargetId);
+        return isTargetYetToJoin ? remaining.Add(move.TargetId) : remaining;
+    }
+
+    private void AddToCount(ulong workerId, int change)
+    {
+        var position = workerIds.BinarySearch(workerId);
         if (position >= 0)
         {
-            counts[position] += count;
+            counts[position] += change;
+            return;
         }
-        else if (workerId != 0)
-        {
-            workerIds.Insert(~position, workerId);
-            counts.Insert(~position, count);
-        }
+
+        var insertionPoint = ~position;
+        workerIds.Insert(insertionPoint, workerId);
+        counts.Insert(insertionPoint, change);
     }
 }

@@ -31,7 +31,7 @@ internal static class CopyRule
             return Level3CopyRule.NewReplicaMayBeEmpty(state, shard, target);
         }
 
-        if (!CopyProof.IsRequired(state) || WillGetAllVectors(state, shard, target))
+        if (!CopyProof.IsRequired(state) || IsCertainToGetAllVectors(state, shard, target))
         {
             return false;
         }
@@ -55,21 +55,15 @@ internal static class CopyRule
             return Level3CopyRule.MayReplace(state, shard, kind, sourceId, target);
         }
 
-        var source = state.GetReplica(shard, sourceId);
-        var replacement = Replacement.None;
-        if (!source.IsLive)
+        var onlyAddsReplica = sourceId == 0;
+        if (onlyAddsReplica)
         {
-            // Such a source is removed before its replacement is added, so the move cannot wait for a proof.
-            replacement = ForecastReplacement(state, shard, target);
-        }
-        else if (kind != MoveKind.Trim && !NewReplicaMayBeEmpty(state, shard, target))
-        {
-            // A live source stays until its replacement is proven, so it is enough that a proof is possible.
-            replacement = Replacement.Proven;
+            return true;
         }
 
-        // A move without a source (id 0) only adds a replica, which is always allowed.
-        return sourceId == 0 || RemovalTable.Decide(source, replacement).AllowsRemoval();
+        var source = state.GetReplica(shard, sourceId);
+        var replacement = GetPlannedReplacement(source, kind, target);
+        return RemovalTable.Decide(source, replacement).AllowsRemoval();
     }
 
     /// <summary>Explains why <see cref="MayReplace"/> does not allow a replica to be replaced.</summary>
@@ -82,8 +76,9 @@ internal static class CopyRule
             return obstacle;
         }
 
-        // A move without a target (id 0) only removes a replica. Any other move explains the extra replica.
-        var isSurplus = shard.Replicas.Length > shard.ReplicationFactor && shard.Move is null or { TargetId: 0 };
+        // An extra replica is not surplus while a move to another worker accounts for it.
+        var isMovingToTarget = shard.Move is { HasTarget: true };
+        var isSurplus = shard.Replicas.Length > shard.ReplicationFactor && !isMovingToTarget;
         if (IsLegacy(state) || !isSurplus)
         {
             return MessageCode.CopyUnproven.With(shard.Id);
@@ -96,10 +91,7 @@ internal static class CopyRule
     /// <summary>Explains why a scrub's marks prevent a replica's removal; null if they do not.</summary>
     public static CodedMessage? FindMarkObstacle(IPlacementState state, Shard shard, ulong workerId)
     {
-        var isKeptForMark = IsLegacy(state)
-            ? !Level3CopyRule.DoMarksAllowRemoval(state, shard, workerId)
-            : RemovalTable.Decide(state.GetReplica(shard, workerId), Replacement.None) == RemovalVerdict.KeptForMark;
-        if (!isKeptForMark)
+        if (!IsKeptForMark(state, shard, workerId))
         {
             return null;
         }
@@ -120,9 +112,17 @@ internal static class CopyRule
     }
 
     /// <summary>Whether a replica would be kept if its worker went silent, because its replacement might be empty.</summary>
-    public static bool IsKeptWhileSilent(IPlacementState state, Shard shard, ulong workerId) => IsLegacy(state)
-        ? Level3CopyRule.IsKeptWhileSilent(state, shard, workerId)
-        : !RemovalTable.Decide(state.GetReplica(shard, workerId), ForecastReplacement(state, shard, target: null)).AllowsRemoval();
+    public static bool IsKeptWhileSilent(IPlacementState state, Shard shard, ulong workerId)
+    {
+        if (IsLegacy(state))
+        {
+            return Level3CopyRule.IsKeptWhileSilent(state, shard, workerId);
+        }
+
+        var replica = state.GetReplica(shard, workerId);
+        var replacement = GetReplacementAddedAfterRemoval(state, shard, target: null);
+        return !RemovalTable.Decide(replica, replacement).AllowsRemoval();
+    }
 
     /// <summary>Finds the reason why the source of a move must not leave the shard yet; null if it may.</summary>
     public static CodedMessage? FindObstacleToLeaving(IPlacementState state, Shard shard, ShardMove move)
@@ -132,24 +132,21 @@ internal static class CopyRule
             return Level3CopyRule.FindObstacleToLeaving(state, shard, move);
         }
 
-        var (source, target) = (state.GetReplica(shard, move.SourceId), state.GetReplica(shard, move.TargetId));
+        var source = state.GetReplica(shard, move.SourceId);
+        var target = state.GetReplica(shard, move.TargetId);
         var hasTargetJoined = shard.Replicas.Contains(move.TargetId);
-        var replacement = Replacement.None;
-        if (hasTargetJoined && target is { IsProven: true, IsLive: true })
+        var verdict = RemovalTable.Decide(source, GetCurrentReplacement(source, target, hasTargetJoined));
+        if (verdict.AllowsRemoval())
         {
-            replacement = Replacement.Proven;
-        }
-        else if (!source.IsLive && !hasTargetJoined)
-        {
-            replacement = ForecastReplacement(state, shard, target.Worker);
+            return null;
         }
 
-        return RemovalTable.Decide(source, replacement) switch
+        if (verdict == RemovalVerdict.KeptAsUnproven && hasTargetJoined)
         {
-            var verdict when verdict.AllowsRemoval() => null,
-            RemovalVerdict.KeptAsUnproven when hasTargetJoined => MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id),
-            _ => ExplainWhyKept(state, shard, move.SourceId),
-        };
+            return MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id);
+        }
+
+        return ExplainWhyKept(state, shard, move.SourceId);
     }
 
     /// <summary>
@@ -173,9 +170,15 @@ internal static class CopyRule
             return true;
         }
 
-        // The reason says why the copy is distrusted. A clean scrub can clear Doubt (the replica seemed to lag). Equal
-        // vector counts can clear Late (the replica joined after the first write).
-        var isProvable = target is { Reason: CopyReason.Doubt } or { Reason: CopyReason.Late, VectorCount: not null };
+        var isProvable = target.Reason switch
+        {
+            // A clean scrub can clear a doubt.
+            CopyReason.Doubt => true,
+
+            // Equal vector counts can prove a late copy.
+            CopyReason.Late => target.VectorCount is not null,
+            _ => false,
+        };
         return isProvable && target.Shard.Move!.Attempts < MaxWaitsForEqualCounts;
     }
 
@@ -195,19 +198,72 @@ internal static class CopyRule
             : target.Reason != CopyReason.None;
     }
 
-    private static bool HasUnmarkedReplicaWithDisk(IPlacementState state, Shard shard) =>
-        state.GetReplicas(shard).Any(replica => replica is { IsMarked: false, IsDiskLost: false });
-
     private static bool IsLegacy(IPlacementState state) => state.FeatureLevel < FeatureLevels.ProvenRemovals;
 
-    // With trust_replicas=1, no proof is required and RemovalTable ignores the replacement. The costly check
-    // WillGetAllVectors is skipped in that case.
-    private static Replacement ForecastReplacement(IPlacementState state, Shard shard, Worker? target) =>
-        CopyProof.IsRequired(state) && WillGetAllVectors(state, shard, target) ? Replacement.Assured : Replacement.None;
+    // Vector counts give no certainty in advance, because they can be compared only after the new replica exists.
+    private static bool IsCertainToGetAllVectors(IPlacementState state, Shard shard, Worker? target)
+    {
+        var getsFullSnapshot = CopyProof.CanSendAllVectors(state, shard, shard.LeaderId) && AcceptsFullSnapshot(target);
+        return getsFullSnapshot || CopyProof.WasNeverWrittenTo(state, shard);
+    }
 
-    // A new replica is certain to be complete if it gets a snapshot with all vectors, or if the shard has no writes.
-    // Vector counts give no such certainty, because they can be compared only after the new replica exists.
-    private static bool WillGetAllVectors(IPlacementState state, Shard shard, Worker? target) =>
-        (CopyProof.CanSendAllVectors(state, shard, shard.LeaderId) && (target is null || target.HasFullSnapshots))
-        || CopyProof.WasNeverWrittenTo(state, shard);
+    // A target that is not chosen yet is assumed to support full snapshots.
+    private static bool AcceptsFullSnapshot(Worker? target) => target is null || target.HasFullSnapshots;
+
+    private static Replacement GetPlannedReplacement(in Replica source, MoveKind kind, Worker? target)
+    {
+        if (!source.IsLive)
+        {
+            // Such a source is removed before its replacement is added, so the move cannot wait for a proof.
+            return GetReplacementAddedAfterRemoval(source.State, source.Shard, target);
+        }
+
+        if (kind == MoveKind.Trim)
+        {
+            return Replacement.None;
+        }
+
+        // A live source stays until its replacement is proven, so it is enough that a proof is possible.
+        return NewReplicaMayBeEmpty(source.State, source.Shard, target) ? Replacement.None : Replacement.Proven;
+    }
+
+    private static Replacement GetCurrentReplacement(in Replica source, in Replica target, bool hasTargetJoined)
+    {
+        if (hasTargetJoined)
+        {
+            return target is { IsProven: true, IsLive: true } ? Replacement.Proven : Replacement.None;
+        }
+
+        if (!source.IsLive)
+        {
+            return GetReplacementAddedAfterRemoval(source.State, source.Shard, target.Worker);
+        }
+
+        return Replacement.None;
+    }
+
+    private static Replacement GetReplacementAddedAfterRemoval(IPlacementState state, Shard shard, Worker? target)
+    {
+        if (!CopyProof.IsRequired(state))
+        {
+            // With trust_replicas=1, RemovalTable ignores the replacement, so the costly check below is skipped.
+            return Replacement.None;
+        }
+
+        return IsCertainToGetAllVectors(state, shard, target) ? Replacement.Assured : Replacement.None;
+    }
+
+    private static bool IsKeptForMark(IPlacementState state, Shard shard, ulong workerId)
+    {
+        if (IsLegacy(state))
+        {
+            return !Level3CopyRule.DoMarksAllowRemoval(state, shard, workerId);
+        }
+
+        var replica = state.GetReplica(shard, workerId);
+        return RemovalTable.Decide(replica, Replacement.None) == RemovalVerdict.KeptForMark;
+    }
+
+    private static bool HasUnmarkedReplicaWithDisk(IPlacementState state, Shard shard) =>
+        state.GetReplicas(shard).Any(replica => replica is { IsMarked: false, IsDiskLost: false });
 }

@@ -41,9 +41,7 @@ internal static class DrainCheck
             return MessageCode.CannotDrainBecause.With(worker.Id, obstacle);
         }
 
-        var mightTargetLackData = otherWorkers.Workers.Any(target =>
-            DeciderChain.FindObjectingDecider(CreateRequest(context, firstStuckShard, target, worker)) is CopyDecider);
-        if (mightTargetLackData)
+        if (IsAnyTargetRefusedForEmptyCopy(context, firstStuckShard, worker, otherWorkers))
         {
             return MessageCode.CannotDrainCopies.With(worker.Id, stuckCount, worker.Shards.Count, firstStuckShard.Id);
         }
@@ -71,9 +69,16 @@ internal static class DrainCheck
                 return true;
             }
 
-            var canBeTarget = otherWorker.Id != drainedWorker.Id
-                && DeciderChain.EvaluateShard(CreateRequest(context, shard, otherWorker, drainedWorker)) != Verdict.No;
-            neededTargets -= canBeTarget ? 1 : 0;
+            if (otherWorker.Id == drainedWorker.Id)
+            {
+                continue;
+            }
+
+            var request = CreateRequest(context, shard, otherWorker, drainedWorker);
+            if (DeciderChain.EvaluateShard(request) != Verdict.No)
+            {
+                neededTargets--;
+            }
         }
 
         return neededTargets <= 0;
@@ -82,13 +87,24 @@ internal static class DrainCheck
     // For a move in progress, counts the new replica instead of the replica that it replaces.
     private static int CountRemainingReplicas(PlacementContext context, Shard shard, Worker drainedWorker)
     {
-        // An id of 0 means that there is no source or no target.
-        var (sourceId, targetId) = (shard.Move?.SourceId ?? 0, shard.Move?.TargetId ?? 0);
-        var isTargetYetToJoin = targetId != 0 && !shard.Replicas.Contains(targetId);
-        var remaining = isTargetYetToJoin && KeepsReplica(targetId) ? 1 : 0;
-        foreach (var replica in shard.Replicas)
+        var remaining = 0;
+        var move = shard.Move;
+        if (move is { HasTarget: true })
         {
-            remaining += replica != sourceId && KeepsReplica(replica) ? 1 : 0;
+            var isTargetYetToJoin = !shard.Replicas.Contains(move.TargetId);
+            if (isTargetYetToJoin && KeepsReplica(move.TargetId))
+            {
+                remaining++;
+            }
+        }
+
+        foreach (var replicaId in shard.Replicas)
+        {
+            var isMovingAway = move is not null && move.SourceId == replicaId;
+            if (!isMovingAway && KeepsReplica(replicaId))
+            {
+                remaining++;
+            }
         }
 
         return remaining;
@@ -97,15 +113,35 @@ internal static class DrainCheck
             id != drainedWorker.Id && context.State.FindWorker(id) is { IsDraining: false, IsDown: false };
     }
 
-    private static CodedMessage ExplainRejections(PlacementContext context, Shard shard, Worker drainedWorker, EligibleWorkers otherWorkers)
+    // CopyDecider refuses a target whose new copy might be empty.
+    private static bool IsAnyTargetRefusedForEmptyCopy(
+        PlacementContext context, Shard shard, Worker drainedWorker, EligibleWorkers otherWorkers)
+    {
+        foreach (var otherWorker in otherWorkers.Workers)
+        {
+            var request = CreateRequest(context, shard, otherWorker, drainedWorker);
+            if (DeciderChain.FindObjectingDecider(request) is CopyDecider)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static CodedMessage ExplainRejections(
+        PlacementContext context, Shard shard, Worker drainedWorker, EligibleWorkers otherWorkers)
     {
         var rejectionCounts = new SortedDictionary<MessageCode, int>();
         foreach (var otherWorker in otherWorkers.Workers)
         {
             var request = CreateRequest(context, shard, otherWorker, drainedWorker);
-            if (DeciderChain.FindObjectingDecider(request) is { } refusal && refusal.Evaluate(request) == Verdict.No)
+            var decider = DeciderChain.FindObjectingDecider(request);
+
+            // An objecting decider may merely throttle the move, which does not rule the worker out.
+            if (decider is not null && decider.Evaluate(request) == Verdict.No)
             {
-                var code = refusal.ShortReason.Code!.Value;
+                var code = decider.ShortReason.Code!.Value;
                 rejectionCounts[code] = rejectionCounts.GetValueOrDefault(code) + 1;
             }
         }

@@ -56,15 +56,15 @@ internal sealed class EligibleWorkers
     }
 
     // Returns one item of the explanation, such as "3 joining".
-    private MessageArgument DescribeRejections(IDecider decider)
-    {
-        var workerCount = rejectionCounts.GetValueOrDefault(GetReasonCode(decider));
-        return MessageCode.ListItemWithCount.With(workerCount, decider.ShortReason);
-    }
+    private MessageArgument DescribeRejections(IDecider decider) =>
+        MessageCode.ListItemWithCount.With(CountRejectedBy(decider), decider.ShortReason);
 
     // At the first feature level, the text of ExplainIneligible is stored in the state and must not change.
     // The "serving" decider was added later, so its reason is listed only if it rejected a worker.
-    private bool ShouldOmitReason(IDecider decider) => decider == WorkerDecider.Serving && !rejectionCounts.ContainsKey(GetReasonCode(decider));
+    private bool ShouldOmitReason(IDecider decider) =>
+        decider == WorkerDecider.Serving && CountRejectedBy(decider) == 0;
+
+    private int CountRejectedBy(IDecider decider) => rejectionCounts.GetValueOrDefault(GetReasonCode(decider));
 
     private static MessageCode GetReasonCode(IDecider decider) => decider.ShortReason.Code!.Value;
 }

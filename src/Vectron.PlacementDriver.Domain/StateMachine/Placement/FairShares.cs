@@ -10,12 +10,13 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// </summary>
 internal sealed class FairShares
 {
-    // replicasPerShard holds each worker's share of one shard, as a fixed-point number from 0 to 1. The numbers are
-    // rounded up. Otherwise a share of 1/3 in each of 3 shards would add up to less than one replica.
+    // Fractions of a replica are fixed-point numbers.
     private const int FractionBits = 32;
     private const long OneReplica = 1L << FractionBits;
 
     private readonly WorkerIndex index;
+
+    // Each worker's share of one shard, from 0 to OneReplica, at the worker's position in the index.
     private readonly long[] replicasPerShard;
 
     /// <summary>Computes the shares.</summary>
@@ -28,42 +29,15 @@ internal sealed class FairShares
     {
         index = new WorkerIndex([.. workers]);
         replicasPerShard = new long[workers.Length];
-        ulong[] capacities = [.. workers.Select(getCapacity)];
-        var domains = GroupByDomain(workers, featureLevel)
-            .Select(domain => (
-                domain.Positions,
-                domain.IsNamed,
-                Capacity: domain.Positions.Aggregate(UInt128.Zero, (sum, position) => sum + capacities[position])))
-            .OrderByDescending(domain => domain.Capacity).ToArray();
-
-        // Only domains with a name count, because workers that report no zone or rack could be anywhere.
-        var namedDomainCount = Math.Max(domains.Count(domain => domain.IsNamed), 1);
-        var maxPerDomain = (uint)((replicationFactor + namedDomainCount - 1) / namedDomainCount);
-        var replicasLeft = (uint)replicationFactor;
-        var capacityLeft = domains.Aggregate(UInt128.Zero, (sum, domain) => sum + domain.Capacity);
-
-        // The largest domains come first, because capping one domain raises the shares of those that follow it.
-        foreach (var (positions, isNamed, capacity) in domains)
-        {
-            // A domain's proportional share is replicasLeft * capacity / capacityLeft. If that exceeds the maximum, the
-            // domain gets the maximum. The uncapped domains share what is left as one pool, so they subtract nothing.
-            var isCapped = isNamed && replicasLeft * capacity > maxPerDomain * capacityLeft;
-            var (replicas, totalCapacity) = isCapped ? (maxPerDomain, capacity) : (replicasLeft, capacityLeft);
-            if (isCapped)
-            {
-                replicasLeft -= maxPerDomain;
-                capacityLeft -= capacity;
-            }
-
-            foreach (var position in positions)
-            {
-                var numerator = ((UInt128)replicas * capacities[position]) << FractionBits;
-                var shareRoundedUp = (numerator + totalCapacity - 1) / totalCapacity;
-                replicasPerShard[position] = Math.Min((long)shareRoundedUp, OneReplica);
-            }
-        }
-
-        LargestFirst = [.. Enumerable.Range(0, workers.Length).OrderByDescending(position => replicasPerShard[position]).Select(position => workers[position].Id)];
+        var members = workers.Select((worker, position) => new Member(position, worker.Location, getCapacity(worker)));
+        var domains = GroupByDomain([.. members], featureLevel);
+        DivideAmongDomains(domains, replicationFactor);
+        LargestFirst =
+        [
+            .. Enumerable.Range(0, workers.Length)
+                .OrderByDescending(position => replicasPerShard[position])
+                .Select(position => workers[position].Id),
+        ];
     }
 
     /// <summary>The ids of the workers, in descending order of their shares.</summary>
@@ -72,22 +46,85 @@ internal sealed class FairShares
     /// <summary>
     /// A worker's share of a collection with this many shards, rounded down; 0 for an unknown worker.
     /// </summary>
-    public int GetShare(ulong workerId, int shardCount) =>
-        index.IndexOf(workerId) is >= 0 and var position ? (int)((replicasPerShard[position] * shardCount) >> FractionBits) : 0;
-
-    // Groups the workers' array positions by zone, or by rack if there is only one zone. IsNamed is false for a group
-    // whose workers report no name for their zone or rack.
-    private static IEnumerable<(int[] Positions, bool IsNamed)> GroupByDomain(
-        ImmutableArray<Worker> workers, int featureLevel)
+    public int GetShare(ulong workerId, int shardCount)
     {
-        var positions = Enumerable.Range(0, workers.Length).ToArray();
-        var zones = positions.ToLookup(i => LocationComparer.GetZoneKey(workers[i].Location, featureLevel));
-        if (zones.Count > 1)
+        if (!index.TryGetPosition(workerId, out var position))
         {
-            return zones.Select(zone => (zone.ToArray(), zone.Any(i => workers[i].Location.Zone.Length > 0)));
+            return 0;
         }
 
-        var racks = positions.ToLookup(i => LocationComparer.GetRackKey(workers[i].Location, featureLevel));
-        return racks.Select(rack => (rack.ToArray(), rack.Any(i => workers[i].Location.Rack.Length > 0)));
+        var fixedPointShare = replicasPerShard[position] * shardCount;
+        return (int)(fixedPointShare >> FractionBits);
     }
+
+    private static FailureDomain[] GroupByDomain(Member[] members, int featureLevel)
+    {
+        var zones = members.ToLookup(member => LocationComparer.GetZoneKey(member.Location, featureLevel));
+        if (zones.Count > 1)
+        {
+            return [.. zones.Select(zone => CreateDomain([.. zone], getName: location => location.Zone))];
+        }
+
+        var racks = members.ToLookup(member => LocationComparer.GetRackKey(member.Location, featureLevel));
+        return [.. racks.Select(rack => CreateDomain([.. rack], getName: location => location.Rack))];
+    }
+
+    private static FailureDomain CreateDomain(Member[] members, Func<WorkerLocation, string> getName)
+    {
+        var isNamed = false;
+        var capacity = UInt128.Zero;
+        foreach (var member in members)
+        {
+            isNamed |= getName(member.Location).Length > 0;
+            capacity += member.Capacity;
+        }
+
+        return new FailureDomain(members, isNamed, capacity);
+    }
+
+    private void DivideAmongDomains(FailureDomain[] domains, int replicationFactor)
+    {
+        // Only domains with a name count, because workers that report no zone or rack could be anywhere.
+        var namedDomainCount = Math.Max(domains.Count(domain => domain.IsNamed), 1);
+        var maxPerDomain = (uint)DivideRoundingUp((uint)replicationFactor, (uint)namedDomainCount);
+
+        // All domains start in one pool, and share its replicas by capacity. A domain that would get more than the
+        // maximum leaves the pool with exactly the maximum.
+        var poolReplicas = (uint)replicationFactor;
+        var poolCapacity = domains.Aggregate(UInt128.Zero, (sum, domain) => sum + domain.Capacity);
+
+        // The largest domains come first, because a domain that leaves the pool raises the shares of the rest.
+        foreach (var domain in domains.OrderByDescending(domain => domain.Capacity))
+        {
+            // The domain would get poolReplicas * domain.Capacity / poolCapacity. Cross-multiplying avoids rounding.
+            var exceedsMaximum = poolReplicas * domain.Capacity > maxPerDomain * poolCapacity;
+            if (domain.IsNamed && exceedsMaximum)
+            {
+                SetProportionalShares(domain.Members, maxPerDomain, domain.Capacity);
+                poolReplicas -= maxPerDomain;
+                poolCapacity -= domain.Capacity;
+            }
+            else
+            {
+                SetProportionalShares(domain.Members, poolReplicas, poolCapacity);
+            }
+        }
+    }
+
+    private void SetProportionalShares(Member[] members, uint totalReplicas, UInt128 totalCapacity)
+    {
+        var fixedPointReplicas = (UInt128)totalReplicas << FractionBits;
+        foreach (var member in members)
+        {
+            // Round up. Otherwise a share of 1/3 in each of 3 shards would add up to less than one replica.
+            var share = DivideRoundingUp(fixedPointReplicas * member.Capacity, totalCapacity);
+            replicasPerShard[member.Position] = Math.Min((long)share, OneReplica);
+        }
+    }
+
+    private static UInt128 DivideRoundingUp(UInt128 dividend, UInt128 divisor) => (dividend + divisor - 1) / divisor;
+
+    private readonly record struct Member(int Position, WorkerLocation Location, ulong Capacity);
+
+    private readonly record struct FailureDomain(Member[] Members, bool IsNamed, UInt128 Capacity);
 }

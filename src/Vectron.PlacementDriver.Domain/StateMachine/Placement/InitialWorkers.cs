@@ -31,14 +31,14 @@ internal static class InitialWorkers
             return FrequentRestartDecider.PreferStableWorkers(state, unsuspected, replicationFactor);
         }
 
-        var fallbacks = eligible.Where(worker => worker.IsSuspect)
-            .Concat(rules.Filter(FindInMaintenance(state)))
-            .ToList();
+        var suspects = eligible.Where(worker => worker.IsSuspect);
+        var inMaintenance = rules.Filter(FindInMaintenance(state));
+        var fallbacks = suspects.Concat(inMaintenance).ToList();
         var chosen = unsuspected.ToList();
         var byZone = LocationComparer.ByZone(state.FeatureLevel);
-        while (chosen.Count < replicationFactor
-            && fallbacks.MinBy(worker => GetRank(worker, chosen, byZone)) is { } next)
+        while (chosen.Count < replicationFactor && fallbacks.Count > 0)
         {
+            var next = ChooseFallback(fallbacks, chosen, byZone);
             chosen.Add(next);
             fallbacks.Remove(next);
         }
@@ -58,15 +58,21 @@ internal static class InitialWorkers
 
     private static bool CanStart(Worker worker) => worker is { IsServing: true, IsSuspect: false };
 
-    // The lowest rank is chosen first, and false sorts before true. A worker in maintenance is expected back, so it
-    // comes before a suspect worker, which may have crashed.
-    private static (bool CannotStart, bool MayHaveCrashed, int ChosenInZone, int ShardCount, ulong Id) GetRank(
-        Worker worker, List<Worker> chosen, LocationComparer byZone) => (
-        !CanStart(worker),
-        !worker.IsInMaintenance,
-        chosen.Count(other => byZone.Compare(other.Location, worker.Location) == 0),
-        worker.Shards.Count,
-        worker.Id);
+    // Workers that can start the shards come first. Then a worker in maintenance, which is expected back, comes before
+    // a suspect worker, which may have crashed.
+    private static Worker ChooseFallback(List<Worker> fallbacks, List<Worker> chosen, LocationComparer byZone)
+    {
+        return fallbacks
+            .OrderByDescending(CanStart)
+            .ThenByDescending(worker => worker.IsInMaintenance)
+            .ThenBy(CountChosenInSameZone)
+            .ThenBy(worker => worker.Shards.Count)
+            .ThenBy(worker => worker.Id)
+            .First();
+
+        int CountChosenInSameZone(Worker worker) =>
+            chosen.Count(other => byZone.Compare(other.Location, worker.Location) == 0);
+    }
 
     // The workers that would be eligible if their maintenance were over.
     private static ImmutableArray<Worker> FindInMaintenance(IPlacementState state)

@@ -24,6 +24,9 @@ public sealed class LoadMap
     /// </summary>
     internal const long MaxBytes = 1L << 44;
 
+    private const int MaxReportsPerShard = 16;
+
+    // The shards are sorted by id. The other arrays hold each shard's values at the same position.
     private readonly Shard[] shards;
     private readonly long[] vectors;
     private readonly long[] milliQueryRates;
@@ -60,63 +63,90 @@ public sealed class LoadMap
             return None;
         }
 
-        var map = new LoadMap(
-            [.. snapshot.Shards.Values.Where(shard => !shard.Retiring && !shard.IsForming)], snapshot.Settings.HotShardPercent);
+        var activeShards = snapshot.Shards.Values.Where(shard => !shard.Retiring && !shard.IsForming);
+        var map = new LoadMap([.. activeShards], snapshot.Settings.HotShardPercent);
         var workers = new WorkerIndex([.. snapshot.Workers.Values]);
-        Span<long> vectorCounts = stackalloc long[MaxReplicas];
-        for (var i = 0; i < map.shards.Length; i++)
+        Span<long> vectorCountBuffer = stackalloc long[MaxReportsPerShard];
+        for (var position = 0; position < map.shards.Length; position++)
         {
-            map.AddReports(i, workers, vectorCounts);
+            map.AddReports(position, workers, vectorCountBuffer);
         }
 
         return map;
     }
 
     /// <summary>Whether any replica has reported the size of a shard, even a size of 0.</summary>
-    public bool HasReportFor(ulong shardId) => IndexOf(shardId) is >= 0 and var position && hasReport[position];
+    public bool HasReportFor(ulong shardId) => TryGetPosition(shardId, out var position) && hasReport[position];
 
     /// <summary>Number of vectors in each replica of a shard; 0 when unknown.</summary>
-    public long GetVectorCount(ulong shardId) => IndexOf(shardId) is >= 0 and var position ? vectors[position] : 0;
+    public long GetVectorCount(ulong shardId) => TryGetPosition(shardId, out var position) ? vectors[position] : 0;
 
     /// <summary>
     /// The size in bytes of the vectors in each replica of a shard; 0 when unknown. The search index is not included.
     /// </summary>
-    public long GetBytes(ulong shardId) => IndexOf(shardId) is >= 0 and var position ? GetBytesAt(position) : 0;
+    public long GetBytes(ulong shardId) => TryGetPosition(shardId, out var position) ? GetBytesAt(position) : 0;
 
     /// <summary>The query rate of a shard, in thousandths of a query per second; 0 when unknown.</summary>
-    public long GetMilliQueryRate(ulong shardId) => IndexOf(shardId) is >= 0 and var position ? milliQueryRates[position] : 0;
+    public long GetMilliQueryRate(ulong shardId) =>
+        TryGetPosition(shardId, out var position) ? milliQueryRates[position] : 0;
 
     /// <summary>Whether a shard's query rate is many times the mean.</summary>
-    public bool IsHot(ulong shardId) => IsHot(GetMilliQueryRate(shardId));
+    public bool IsHot(ulong shardId) => IsHotRate(GetMilliQueryRate(shardId));
 
     /// <summary>How many shards are hot.</summary>
-    public int CountHotShards() => milliQueryRates.Count(IsHot);
+    public int CountHotShards() => milliQueryRates.Count(IsHotRate);
 
     /// <summary>The size in bytes of the given number of vectors in a shard.</summary>
-    internal static long GetBytes(Shard shard, long vectors) => (long)UInt128.Min((UInt128)vectors * (uint)shard.Dimension * BytesPerComponent, MaxBytes);
+    internal static long GetBytes(Shard shard, long vectors)
+    {
+        var bytes = (UInt128)vectors * (uint)shard.Dimension * BytesPerComponent;
+        return (long)UInt128.Min(bytes, MaxBytes);
+    }
+
+    /// <summary>Sorts the values, and returns the middle one, or the lower of the two middle ones.</summary>
+    internal static long SortAndGetMedian(Span<long> values)
+    {
+        values.Sort();
+        return values[(values.Length - 1) / 2];
+    }
 
     internal long GetBytesAt(int position) => GetBytes(shards[position], vectors[position]);
 
     internal long GetMilliQueryRateAt(int position) => milliQueryRates[position];
 
-    private const int MaxReplicas = 16;
+    private bool IsHotRate(long milliQueryRate)
+    {
+        if (milliQueryRate < MinHotMilliQueriesPerSecond)
+        {
+            return false;
+        }
 
-    // A hot shard has at least hotShardPercent percent of the mean rate. Cross-multiplying avoids rounding the mean.
-    private bool IsHot(long milliQueryRate) => milliQueryRate >= MinHotMilliQueriesPerSecond
-        && (UInt128)milliQueryRate * (uint)shards.Length * 100 >= totalMilliQueryRate * (uint)hotShardPercent;
+        // A hot shard has at least hotShardPercent percent of the mean rate. Comparing totals avoids rounding the mean.
+        var totalIfAllHadThisRate = (UInt128)milliQueryRate * (uint)shards.Length;
+        return totalIfAllHadThisRate * 100 >= totalMilliQueryRate * (uint)hotShardPercent;
+    }
 
-    private void AddReports(int position, WorkerIndex workers, Span<long> vectorCounts)
+    private void AddReports(int position, WorkerIndex workers, Span<long> vectorCountBuffer)
     {
         var shard = shards[position];
         var reportCount = 0;
         long queryRate = 0;
         foreach (var id in shard.Replicas)
         {
-            if (workers.Find(id) is { ShardLoads.IsEmpty: false } worker
-                && IShardKeyed.Find(worker.ShardLoads.AsSpan(), shard.Id) is { } load
-                && reportCount < MaxReplicas)
+            if (workers.Find(id) is not { ShardLoads.IsEmpty: false } worker)
             {
-                vectorCounts[reportCount++] = load.Vectors;
+                continue;
+            }
+
+            if (IShardKeyed.Find(worker.ShardLoads.AsSpan(), shard.Id) is not { } load)
+            {
+                continue;
+            }
+
+            if (reportCount < MaxReportsPerShard)
+            {
+                vectorCountBuffer[reportCount] = load.Vectors;
+                reportCount++;
                 queryRate += load.MilliQueriesPerSecond;
             }
         }
@@ -126,14 +156,18 @@ public sealed class LoadMap
             return;
         }
 
-        HasAnyReports = hasReport[position] = true;
-        vectorCounts[..reportCount].Sort();
-        vectors[position] = vectorCounts[(reportCount - 1) / 2];
+        HasAnyReports = true;
+        hasReport[position] = true;
+        vectors[position] = SortAndGetMedian(vectorCountBuffer[..reportCount]);
         milliQueryRates[position] = Math.Min(queryRate, ShardLoad.MaxMilliQueriesPerSecond);
         totalMilliQueryRate += (UInt128)milliQueryRates[position];
     }
 
-    private int IndexOf(ulong shardId) => Math.Max(-1, shards.AsSpan().BinarySearch(new ShardById(shardId)));
+    private bool TryGetPosition(ulong shardId, out int position)
+    {
+        position = shards.AsSpan().BinarySearch(new ShardById(shardId));
+        return position >= 0;
+    }
 
     private readonly struct ShardById(ulong shardId) : IComparable<Shard>
     {

@@ -14,8 +14,11 @@ internal sealed class LocationComparer : IComparer<WorkerLocation>
     private readonly int featureLevel;
     private readonly bool comparesRacks;
 
-    private LocationComparer(int featureLevel, bool comparesRacks) =>
-        (this.featureLevel, this.comparesRacks) = (featureLevel, comparesRacks);
+    private LocationComparer(int featureLevel, bool comparesRacks)
+    {
+        this.featureLevel = featureLevel;
+        this.comparesRacks = comparesRacks;
+    }
 
     public static LocationComparer ByZone(int featureLevel) => new(featureLevel, comparesRacks: false);
 
@@ -32,12 +35,21 @@ internal sealed class LocationComparer : IComparer<WorkerLocation>
 
     public int Compare(WorkerLocation? x, WorkerLocation? y)
     {
-        var (one, other) = (GetZoneKey(x!, featureLevel), GetZoneKey(y!, featureLevel));
-        var order = string.CompareOrdinal(one.Zone, other.Zone);
-        order = order != 0 ? order : string.CompareOrdinal(one.Region, other.Region);
-        return order != 0 || !comparesRacks
-            ? order
-            : string.CompareOrdinal(GetRackKey(x!, featureLevel), GetRackKey(y!, featureLevel));
+        var zoneOrder = CompareZones(x!, y!);
+        if (zoneOrder == 0 && comparesRacks)
+        {
+            return string.CompareOrdinal(GetRackKey(x!, featureLevel), GetRackKey(y!, featureLevel));
+        }
+
+        return zoneOrder;
+    }
+
+    private int CompareZones(WorkerLocation x, WorkerLocation y)
+    {
+        var xKey = GetZoneKey(x, featureLevel);
+        var yKey = GetZoneKey(y, featureLevel);
+        var nameOrder = string.CompareOrdinal(xKey.Zone, yKey.Zone);
+        return nameOrder != 0 ? nameOrder : string.CompareOrdinal(xKey.Region, yKey.Region);
     }
 
     private static string OmitDefault(string name, string defaultName, int featureLevel) =>

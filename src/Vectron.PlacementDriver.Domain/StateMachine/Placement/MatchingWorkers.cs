@@ -10,6 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// <summary>The workers that satisfy the placement rules of a collection. Not thread-safe.</summary>
 internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacement rules)
 {
+    // All fields are caches, which are filled on first use.
     private readonly SortedDictionary<int, FairShares> sharesByReplicationFactor = [];
     private ImmutableArray<Worker>? eligible;
     private WorkerIndex? eligibleIndex;
@@ -23,15 +24,13 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     /// <summary>
     /// The matching workers that could hold replicas, including those that are down, draining or full.
     /// </summary>
-    public Topology Known => known ??= CreateTopology(rules.Filter(
-        [.. context.State.AllWorkers.Where(worker => worker is { IsRetired: false, IsSearchOnly: false })]));
+    public Topology Known => known ??= CreateKnownTopology();
 
     /// <summary>The matching workers that may get replicas now, in order of their ids.</summary>
     public ImmutableArray<Worker> EligibleWorkers => eligible ??= rules.Filter(context.Eligible);
 
     /// <summary>The <see cref="EligibleWorkers"/> by zone and rack.</summary>
-    public Topology Eligible =>
-        eligibleTopology ??= EligibleWorkers.Length == Known.Count ? Known : CreateTopology(EligibleWorkers);
+    public Topology Eligible => eligibleTopology ??= Narrow(Known, subset: EligibleWorkers);
 
     /// <summary>The eligible workers that could be the target of this kind of move, regardless of the shard.</summary>
     /// <remarks>No move goes to a worker that keeps restarting. Balancing also avoids nearly full disks.</remarks>
@@ -58,49 +57,69 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     }
 
     /// <summary>Whether some eligible worker was never a member of the shard, and so could replace a dead replica.</summary>
-    public bool HasSpareWorker(Shard shard) => HasSpareWorkers(shard, 1);
+    public bool HasSpareWorker(Shard shard) => HasEnoughSpareWorkers(shard, needed: 1);
 
     /// <summary>Whether a shard has a spare worker left after one more move.</summary>
-    public bool KeepsSpareWorker(Shard shard) => HasSpareWorkers(shard, 2);
+    public bool KeepsSpareWorker(Shard shard) => HasEnoughSpareWorkers(shard, needed: 2);
 
     /// <summary>Counts the eligible workers that were never members of the shard, and are not the target of its move.</summary>
     public int CountSpareWorkers(Shard shard)
     {
-        var index = eligibleIndex ??= new WorkerIndex([.. EligibleWorkers]);
         var spareCount = EligibleWorkers.Length;
+
+        // A target is not a host yet while its move removes a dead source first.
         if (shard.Move is { } move && !shard.IsHost(move.TargetId))
         {
-            spareCount -= CountIfEligible(move.TargetId);
+            SubtractIfEligible(move.TargetId);
         }
 
         foreach (var hostId in shard.Hosts)
         {
-            spareCount -= CountIfEligible(hostId);
+            SubtractIfEligible(hostId);
         }
 
         foreach (var formerHost in shard.FormerHosts)
         {
             if (formerHost.WasMember && !shard.IsHost(formerHost.WorkerId))
             {
-                spareCount -= CountIfEligible(formerHost.WorkerId);
+                SubtractIfEligible(formerHost.WorkerId);
             }
         }
 
         return spareCount;
 
-        int CountIfEligible(ulong workerId) => index.IndexOf(workerId) >= 0 ? 1 : 0;
+        void SubtractIfEligible(ulong workerId)
+        {
+            if (EligibleIndex.Contains(workerId))
+            {
+                spareCount--;
+            }
+        }
     }
 
-    // The first condition avoids counting in a large cluster: enough workers remain even without the shard's replicas,
-    // its former hosts, and the 2 workers of a move (source and target).
-    private bool HasSpareWorkers(Shard shard, int count) =>
-        EligibleWorkers.Length >= shard.Replicas.Length + shard.FormerHosts.Length + 2 + count || CountSpareWorkers(shard) >= count;
+    private WorkerIndex EligibleIndex => eligibleIndex ??= new WorkerIndex([.. EligibleWorkers]);
 
-    private Topology Exclude(Topology all, Predicate<Worker> isExcluded)
+    private bool HasEnoughSpareWorkers(Shard shard, int needed)
     {
-        var remaining = all.Workers.RemoveAll(isExcluded);
-        return remaining.Length == all.Count ? all : CreateTopology(remaining);
+        // In a large cluster, a lower bound is enough and saves counting.
+        const int WorkersPerMove = 2;
+        var maxUsedCount = shard.Replicas.Length + shard.FormerHosts.Length + WorkersPerMove;
+        var minSpareCount = EligibleWorkers.Length - maxUsedCount;
+        return minSpareCount >= needed || CountSpareWorkers(shard) >= needed;
     }
+
+    private Topology CreateKnownTopology()
+    {
+        var possibleHosts = context.State.AllWorkers.Where(worker => !worker.IsRetired && !worker.IsSearchOnly);
+        return CreateTopology(rules.Filter([.. possibleHosts]));
+    }
+
+    private Topology Exclude(Topology all, Predicate<Worker> isExcluded) =>
+        Narrow(all, subset: all.Workers.RemoveAll(isExcluded));
+
+    // Reuses the topology if the subset has all its workers.
+    private Topology Narrow(Topology all, ImmutableArray<Worker> subset) =>
+        subset.Length == all.Count ? all : CreateTopology(subset);
 
     private Topology CreateTopology(ImmutableArray<Worker> workers) => new(workers, context.State.FeatureLevel);
 }

@@ -46,23 +46,25 @@ public sealed class ReplicaPlacer
         IEnumerable<Worker>? allWorkers = null,
         IReadOnlyCollection<Shard>? siblings = null)
     {
-        var getCapacity = WorkerCapacity.ChooseCapacityFunction(workers, allWorkers ?? workers, featureLevel);
+        allWorkers ??= workers;
+        siblings ??= [];
+        var getCapacity = WorkerCapacity.ChooseCapacityFunction(workers, allWorkers, featureLevel);
         CollectionSpread? spread = null;
         if (featureLevel >= FeatureLevels.CollectionSpread)
         {
             ImmutableArray<Worker> workersById = [.. workers.OrderBy(worker => worker.Id)];
             var shares = new FairShares(workersById, getCapacity, replicationFactor, featureLevel);
-            spread = new CollectionSpread(shares, siblings ?? [], shardCount + (siblings?.Count ?? 0));
+            spread = new CollectionSpread(shares, siblings, shardCount + siblings.Count);
         }
 
         var candidates = new CandidatePool(workers, countReplicas, getCapacity, featureLevel, spread);
         var placer = new ReplicaPlacer(candidates, findShard);
         var sets = ImmutableArray.CreateBuilder<ReplicaSet>(shardCount);
-        var reason = CodedMessage.Empty;
+        var previousReason = CodedMessage.Empty;
         for (var i = 0; i < shardCount; i++)
         {
-            var set = placer.PlaceShard(replicationFactor, reason);
-            reason = set.Reason;
+            var set = placer.PlaceShard(replicationFactor, previousReason);
+            previousReason = set.Reason;
             sets.Add(set);
         }
 
@@ -71,20 +73,7 @@ public sealed class ReplicaPlacer
 
     private ReplicaSet PlaceShard(int replicationFactor, CodedMessage previousReason)
     {
-        var chosen = new List<Candidate>(replicationFactor);
-        var partners = new List<Candidate>();
-        while (chosen.Count < replicationFactor && ChooseNext(chosen) is { } next)
-        {
-            LoadExistingReplicaSets(next);
-            chosen.Add(next);
-            CountSharedReplicaSets(next, partners);
-        }
-
-        foreach (var candidate in partners)
-        {
-            candidate.SharedReplicaSetCount = 0;
-        }
-
+        var chosen = ChooseWorkers(replicationFactor);
         var replicas = OrderReplicas(chosen);
         foreach (var candidate in chosen)
         {
@@ -92,9 +81,36 @@ public sealed class ReplicaPlacer
             pool.AddReplica(candidate);
         }
 
-        // Consecutive shards with equal explanations share one message instance, which saves memory.
         var reason = Explain(chosen, replicationFactor);
-        return new ReplicaSet(replicas, reason.Equals(previousReason) ? previousReason : reason);
+        if (reason.Equals(previousReason))
+        {
+            // Consecutive shards with equal explanations share one message instance, which saves memory.
+            return new ReplicaSet(replicas, previousReason);
+        }
+
+        return new ReplicaSet(replicas, reason);
+    }
+
+    private List<Candidate> ChooseWorkers(int replicationFactor)
+    {
+        var chosen = new List<Candidate>(replicationFactor);
+
+        // A partner is a candidate that already has a shard in common with a chosen worker.
+        var partners = new List<Candidate>();
+        while (chosen.Count < replicationFactor && ChooseNext(chosen) is { } next)
+        {
+            LoadExistingReplicaSets(next);
+            chosen.Add(next);
+            AddPartnersAndRaiseTheirCounts(next, partners);
+        }
+
+        // The counts apply only to this shard's workers, so reset them for the next shard.
+        foreach (var partner in partners)
+        {
+            partner.SharedReplicaSetCount = 0;
+        }
+
+        return chosen;
     }
 
     private Candidate? ChooseNext(List<Candidate> chosen)
@@ -102,23 +118,33 @@ public sealed class ReplicaPlacer
         Candidate? best = null;
         foreach (var candidate in pool.FindBestCandidates(chosen))
         {
-            if (best is null || GetRank(candidate).CompareTo(GetRank(best)) < 0)
+            if (best is null || WinsTie(candidate, against: best))
             {
                 best = candidate;
             }
         }
 
         return best;
-
-        // Prefer large zones. A zone gets at most one replica of each shard, so a large zone that is skipped now cannot
-        // make up for it with later shards.
-        static (int NegatedZoneSize, int SharedReplicaSets, ulong Id) GetRank(Candidate candidate) =>
-            (-candidate.Rack.Zone.CandidateCount, candidate.SharedReplicaSetCount, candidate.Id);
     }
 
-    // A partner is a candidate that has a shard in common with the chosen worker. The partners are collected so that
-    // the caller can reset their counts before the next shard.
-    private void CountSharedReplicaSets(Candidate chosen, List<Candidate> partners)
+    private static bool WinsTie(Candidate candidate, Candidate against)
+    {
+        // Prefer large zones. A zone gets at most one replica of each shard, so a large zone that is skipped now cannot
+        // make up for it with later shards.
+        if (candidate.Rack.Zone.CandidateCount != against.Rack.Zone.CandidateCount)
+        {
+            return candidate.Rack.Zone.CandidateCount > against.Rack.Zone.CandidateCount;
+        }
+
+        if (candidate.SharedReplicaSetCount != against.SharedReplicaSetCount)
+        {
+            return candidate.SharedReplicaSetCount < against.SharedReplicaSetCount;
+        }
+
+        return candidate.Id < against.Id;
+    }
+
+    private void AddPartnersAndRaiseTheirCounts(Candidate chosen, List<Candidate> partners)
     {
         foreach (var set in chosen.ReplicaSets)
         {
@@ -142,7 +168,8 @@ public sealed class ReplicaPlacer
 
         candidate.HasLoadedReplicaSets = true;
         var heldShards = candidate.Worker.Shards;
-        for (var i = Math.Max(heldShards.Count - Candidate.MaxReplicaSets, 0); i < heldShards.Count; i++)
+        var skippedOldestCount = Math.Max(heldShards.Count - Candidate.MaxReplicaSets, 0);
+        for (var i = skippedOldestCount; i < heldShards.Count; i++)
         {
             if (findShard(heldShards[i]) is { Retiring: false } shard)
             {
@@ -167,17 +194,19 @@ public sealed class ReplicaPlacer
 
     private CodedMessage Explain(List<Candidate> chosen, int replicationFactor)
     {
-        var zoneCount = chosen.Where(candidate => candidate.Worker.Location.Zone.Length > 0)
-            .Select(candidate => candidate.Rack.Zone).Distinct().Count();
-        var hasTooFewReplicas = chosen.Count < replicationFactor;
-        var hasNoNamedZone = zoneCount == 0;
-        var reason = (hasTooFewReplicas, hasNoNamedZone) switch
+        var inNamedZones = chosen.Where(candidate => candidate.Worker.Location.Zone.Length > 0);
+        var zoneCount = inNamedZones.Select(candidate => candidate.Rack.Zone).Distinct().Count();
+        var code = ChooseMessageCode(hasAllReplicas: chosen.Count >= replicationFactor, hasZones: zoneCount > 0);
+        return code.With(chosen.Count, replicationFactor, pool.Count, zoneCount);
+    }
+
+    private static MessageCode ChooseMessageCode(bool hasAllReplicas, bool hasZones)
+    {
+        if (hasAllReplicas)
         {
-            (false, true) => MessageCode.ReplicasPlaced,
-            (false, false) => MessageCode.ReplicasPlacedInZones,
-            (true, true) => MessageCode.FewerReplicasPlaced,
-            (true, false) => MessageCode.FewerReplicasPlacedInZones,
-        };
-        return reason.With(chosen.Count, replicationFactor, pool.Count, zoneCount);
+            return hasZones ? MessageCode.ReplicasPlacedInZones : MessageCode.ReplicasPlaced;
+        }
+
+        return hasZones ? MessageCode.FewerReplicasPlacedInZones : MessageCode.FewerReplicasPlaced;
     }
 }

@@ -16,29 +16,16 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// </param>
 internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBytes)
 {
-    private const int MaxReplicas = 16;
+    private const int MaxReportsPerShard = 16;
+    private const int FullDiskMilliPercent = 100_000;
 
     /// <summary>Calculates the size of one replica of a shard.</summary>
     public static ReplicaSize Of(IPlacementState state, Shard shard)
     {
-        // The lowest value so far; 0 until a worker with known disk usage is found.
-        var bytesPerReplica = 0L;
-        foreach (var id in shard.Replicas)
-        {
-            if (state.FindWorker(id) is { Shards.IsEmpty: false } worker)
-            {
-                var usedBytes = (long)((Int128)worker.Resources.DiskBytes * worker.Load.DiskMilliPercent / 100_000);
-                var usedBytesPerShard = usedBytes / worker.Shards.Count;
-                var isLowestSoFar = bytesPerReplica == 0 || usedBytesPerShard < bytesPerReplica;
-                if (usedBytesPerShard > 0 && isLowestSoFar)
-                {
-                    bytesPerReplica = usedBytesPerShard;
-                }
-            }
-        }
-
+        var usedBytes = FindLowestUsedBytesPerReplica(state, shard) ?? 0;
         var reportedBytes = GetReportedBytes(state, shard);
-        return new ReplicaSize(reportedBytes, Math.Clamp(bytesPerReplica, reportedBytes, LoadMap.MaxBytes));
+        var estimatedBytes = Math.Clamp(usedBytes, min: reportedBytes, max: LoadMap.MaxBytes);
+        return new ReplicaSize(reportedBytes, estimatedBytes);
     }
 
     /// <summary>
@@ -47,20 +34,56 @@ internal readonly record struct ReplicaSize(long ReportedBytes, long EstimatedBy
     /// </summary>
     public static long GetReportedBytes(IPlacementState state, Shard shard)
     {
-        Span<long> vectorCounts = stackalloc long[MaxReplicas];
+        Span<long> vectorCounts = stackalloc long[MaxReportsPerShard];
         var reportCount = 0;
         foreach (var id in shard.Replicas)
         {
-            if (state.FindWorker(id) is { } worker && worker.CountVectors(shard.Id) is { } count && !worker.Shards.IsEmpty && reportCount < MaxReplicas)
+            if (state.FindWorker(id) is not { Shards.IsEmpty: false } worker)
             {
-                vectorCounts[reportCount++] = count;
+                continue;
+            }
+
+            if (worker.CountVectors(shard.Id) is { } count && reportCount < MaxReportsPerShard)
+            {
+                vectorCounts[reportCount] = count;
+                reportCount++;
             }
         }
 
-        vectorCounts[..reportCount].Sort();
-        return reportCount == 0 ? 0 : LoadMap.GetBytes(shard, vectorCounts[(reportCount - 1) / 2]);
+        if (reportCount == 0)
+        {
+            return 0;
+        }
+
+        var medianCount = LoadMap.SortAndGetMedian(vectorCounts[..reportCount]);
+        return LoadMap.GetBytes(shard, medianCount);
     }
 
     /// <summary>Returns the sum of this size and another size.</summary>
-    public ReplicaSize Add(ReplicaSize other) => new(ReportedBytes + other.ReportedBytes, EstimatedBytes + other.EstimatedBytes);
+    public ReplicaSize Add(ReplicaSize other) =>
+        new(ReportedBytes + other.ReportedBytes, EstimatedBytes + other.EstimatedBytes);
+
+    private static long? FindLowestUsedBytesPerReplica(IPlacementState state, Shard shard)
+    {
+        long? lowest = null;
+        foreach (var id in shard.Replicas)
+        {
+            if (state.FindWorker(id) is not { Shards.IsEmpty: false } worker)
+            {
+                continue;
+            }
+
+            Int128 diskBytes = worker.Resources.DiskBytes;
+            var usedBytes = (long)(diskBytes * worker.Load.DiskMilliPercent / FullDiskMilliPercent);
+            var bytesPerReplica = usedBytes / worker.Shards.Count;
+            var isUsageKnown = bytesPerReplica > 0;
+            var isLowestSoFar = lowest is null || bytesPerReplica < lowest.Value;
+            if (isUsageKnown && isLowestSoFar)
+            {
+                lowest = bytesPerReplica;
+            }
+        }
+
+        return lowest;
+    }
 }

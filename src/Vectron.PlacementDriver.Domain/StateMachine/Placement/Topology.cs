@@ -23,10 +23,11 @@ internal sealed class Topology
             workerCountsByRack[worker.Location] = workerCountsByRack.GetValueOrDefault(worker.Location) + 1;
         }
 
-        (Workers, RackCount) = (workers, workerCountsByRack.Count);
+        Workers = workers;
+        RackCount = workerCountsByRack.Count;
         index = new WorkerIndex([.. workers]);
-        var zones = workerCountsByRack.GroupBy(
-            rack => LocationComparer.GetZoneKey(rack.Key, featureLevel), rack => (rack.Key, rack.Value));
+        var racks = workerCountsByRack.Select(entry => (Location: entry.Key, WorkerCount: entry.Value));
+        var zones = racks.GroupBy(rack => LocationComparer.GetZoneKey(rack.Location, featureLevel));
         racksByZone = [.. zones.Select(zone => zone.ToArray())];
     }
 
@@ -38,7 +39,7 @@ internal sealed class Topology
 
     public int RackCount { get; }
 
-    public bool Contains(ulong workerId) => index.IndexOf(workerId) >= 0;
+    public bool Contains(ulong workerId) => index.Contains(workerId);
 
     /// <summary>
     /// Counts a shard's replicas in the location's zone, and in its rack. Replicas on the excluded workers are ignored.
@@ -46,11 +47,18 @@ internal sealed class Topology
     /// location: see <see cref="WorkerChange.GetSettledLocation"/>.
     /// </summary>
     public static (int InZone, int InRack) CountNeighbours(
-        IPlacementState state, Shard shard, WorkerLocation location, ulong excludedId, ulong secondExcludedId = 0, bool usesSettledLocations = false)
+        IPlacementState state,
+        Shard shard,
+        WorkerLocation location,
+        ulong excludedId,
+        ulong secondExcludedId = 0,
+        bool usesSettledLocations = false)
     {
         var level = state.FeatureLevel;
-        var (zone, rack) = (LocationComparer.GetZoneKey(location, level), LocationComparer.GetRackKey(location, level));
-        var (inZone, inRack) = (0, 0);
+        var zone = LocationComparer.GetZoneKey(location, level);
+        var rack = LocationComparer.GetRackKey(location, level);
+        var inZone = 0;
+        var inRack = 0;
         foreach (var id in shard.Replicas)
         {
             var isExcluded = id == excludedId || id == secondExcludedId;
@@ -63,7 +71,10 @@ internal sealed class Topology
             if (LocationComparer.GetZoneKey(other, level) == zone)
             {
                 inZone++;
-                inRack += LocationComparer.GetRackKey(other, level) == rack ? 1 : 0;
+                if (LocationComparer.GetRackKey(other, level) == rack)
+                {
+                    inRack++;
+                }
             }
         }
 
@@ -77,16 +88,21 @@ internal sealed class Topology
     public static (int InZone, int InRack) CountMaxColocated(IPlacementState state, Shard shard)
     {
         // Each count includes the replica itself, in addition to its neighbours.
-        var (maxInZone, maxInRack) = (1, 1);
+        var maxInZone = 1;
+        var maxInRack = 1;
 
         // The last replica is skipped: if it shares a zone or rack, it is counted as an earlier replica's neighbour.
         for (var i = 0; i < shard.Replicas.Length - 1; i++)
         {
             if (state.FindWorker(shard.Replicas[i]) is { } worker)
             {
-                var (inZone, inRack) = CountNeighbours(state, shard, worker.Location, worker.Id);
+                var (inZone, inRack) = CountNeighbours(state, shard, worker.Location, excludedId: worker.Id);
                 maxInZone = Math.Max(maxInZone, inZone + 1);
-                maxInRack = worker.Location.Rack.Length == 0 ? maxInRack : Math.Max(maxInRack, inRack + 1);
+                var reportsRack = worker.Location.Rack.Length > 0;
+                if (reportsRack)
+                {
+                    maxInRack = Math.Max(maxInRack, inRack + 1);
+                }
             }
         }
 
@@ -94,8 +110,11 @@ internal sealed class Topology
     }
 
     /// <summary>Whether a shard keeps its majority after the failure of any single zone.</summary>
-    public static bool SurvivesAnyZoneFailure(IPlacementState state, Shard shard) =>
-        shard.Replicas.Length - CountMaxColocated(state, shard).InZone > shard.Replicas.Length / 2;
+    public static bool SurvivesAnyZoneFailure(IPlacementState state, Shard shard)
+    {
+        var survivorCount = shard.Replicas.Length - CountMaxColocated(state, shard).InZone;
+        return survivorCount > shard.Replicas.Length / 2;
+    }
 
     /// <summary>
     /// Whether any of these workers could take a new replica of the shard without reaching the neighbour limit.
@@ -108,20 +127,25 @@ internal sealed class Topology
     /// The number of neighbours must be below this limit; null for no limit. The number in the zone is compared first.
     /// If it equals the zone limit, the number in the rack must be below the rack limit.
     /// </param>
-    public bool HasLocationBelowNeighbourLimit(IPlacementState state, Shard shard, ulong sourceId, (int InZone, int InRack)? limit)
+    public bool HasLocationBelowNeighbourLimit(
+        IPlacementState state, Shard shard, ulong sourceId, (int InZone, int InRack)? limit)
     {
         foreach (var racks in racksByZone)
         {
             foreach (var (location, workerCount) in racks)
             {
-                // Skip the whole zone if even a rack with 0 neighbours would reach the limit.
-                if (limit is { } maxNeighbours && (CountNeighbours(state, shard, location, sourceId).InZone, 0).CompareTo(maxNeighbours) >= 0)
+                if (limit is not null && IsWholeZoneAtLimit(state, shard, location, sourceId, limit.Value))
                 {
                     break;
                 }
 
-                // The rack must also have a worker that holds no replica of the shard yet.
-                if (IsBelowNeighbourLimit(state, shard, location, sourceId, limit) && workerCount > CountReplicasInRack(shard, location))
+                if (!IsBelowNeighbourLimit(state, shard, location, sourceId, limit))
+                {
+                    continue;
+                }
+
+                var hasWorkerWithoutReplica = workerCount > CountReplicasInRack(shard, location);
+                if (hasWorkerWithoutReplica)
                 {
                     return true;
                 }
@@ -135,7 +159,8 @@ internal sealed class Topology
     /// Whether a replica at this location would have fewer neighbours than the limit. A worker that reports no zone or
     /// rack could be anywhere, so moving a replica to it never counts as spreading the replicas further.
     /// </summary>
-    public static bool IsBelowNeighbourLimit(IPlacementState state, Shard shard, WorkerLocation location, ulong sourceId, (int InZone, int InRack)? limit)
+    public static bool IsBelowNeighbourLimit(
+        IPlacementState state, Shard shard, WorkerLocation location, ulong sourceId, (int InZone, int InRack)? limit)
     {
         if (limit is not { } maxNeighbours)
         {
@@ -145,8 +170,8 @@ internal sealed class Topology
         var (inZone, inRack) = CountNeighbours(state, shard, location, sourceId);
 
         // A replica must not move from a named zone to an unnamed zone.
-        var areZonesComparable = location.Zone.Length > 0 || state.FindWorker(sourceId)?.Location.Zone is null or "";
-        if (!areZonesComparable)
+        var isZoneUnnamed = location.Zone.Length == 0;
+        if (isZoneUnnamed && IsInNamedZone(state, sourceId))
         {
             return false;
         }
@@ -156,15 +181,35 @@ internal sealed class Topology
             return inZone < maxNeighbours.InZone;
         }
 
-        return inRack < maxNeighbours.InRack && location.Rack.Length > 0;
+        var isRackNamed = location.Rack.Length > 0;
+        return isRackNamed && inRack < maxNeighbours.InRack;
     }
+
+    private static bool IsWholeZoneAtLimit(
+        IPlacementState state, Shard shard, WorkerLocation location, ulong sourceId, (int InZone, int InRack) limit)
+    {
+        var inZone = CountNeighbours(state, shard, location, excludedId: sourceId).InZone;
+        if (inZone != limit.InZone)
+        {
+            return inZone > limit.InZone;
+        }
+
+        // The racks decide, and not even a rack without neighbours is below a limit of 0.
+        return limit.InRack <= 0;
+    }
+
+    private static bool IsInNamedZone(IPlacementState state, ulong workerId) =>
+        state.FindWorker(workerId) is { Location.Zone.Length: > 0 };
 
     private int CountReplicasInRack(Shard shard, WorkerLocation rack)
     {
         var count = 0;
         foreach (var id in shard.Replicas)
         {
-            count += index.Find(id) is { } worker && byRack.Compare(worker.Location, rack) == 0 ? 1 : 0;
+            if (index.Find(id) is { } worker && byRack.Compare(worker.Location, rack) == 0)
+            {
+                count++;
+            }
         }
 
         return count;

@@ -18,45 +18,77 @@ internal static class WorkerCapacity
     /// <param name="allWorkers">All workers of the cluster.</param>
     /// <param name="featureLevel">The cluster's feature level.</param>
     /// <returns>A function that returns the capacity of a worker, at least 1.</returns>
-    public static Func<Worker, ulong> ChooseCapacityFunction(ImmutableArray<Worker> eligibleWorkers, IEnumerable<Worker> allWorkers, int featureLevel) =>
+    public static Func<Worker, ulong> ChooseCapacityFunction(
+        ImmutableArray<Worker> eligibleWorkers, IEnumerable<Worker> allWorkers, int featureLevel) =>
         featureLevel >= FeatureLevels.CollectionSpread
             ? CreateEstimatingMeasure(allWorkers)
             : ChooseCommonMeasure(eligibleWorkers, featureLevel);
 
     /// <summary>The rounded sizes of a worker; 0 for a size that is missing or implausible.</summary>
-    public static (ulong Memory, ulong Disk) Measure(WorkerResources resources) => (
-        resources.MemoryBytes >= MinPlausibleMemoryBytes ? RoundToSignificantBits((ulong)resources.MemoryBytes) : 0,
-        resources.DiskBytes > 0 ? RoundToSignificantBits((ulong)resources.DiskBytes) : 0);
+    public static (ulong Memory, ulong Disk) Measure(WorkerResources resources)
+    {
+        var isMemoryPlausible = resources.MemoryBytes >= MinPlausibleMemoryBytes;
+        var memory = isMemoryPlausible ? RoundToSignificantBits((ulong)resources.MemoryBytes) : 0;
+        var disk = resources.DiskBytes > 0 ? RoundToSignificantBits((ulong)resources.DiskBytes) : 0;
+        return (memory, disk);
+    }
 
-    // A worker's capacity is its memory size. If a worker reports only its disk size, its memory is estimated from the
-    // ratio of memory to disk of a typical (median) worker. A worker that reports neither size gets the typical
-    // capacity. The medians include workers that are not eligible now, so that maintenance changes no capacity.
+    // A worker's capacity is its memory size. An unknown memory size is estimated from a typical (median) worker.
     private static Func<Worker, ulong> CreateEstimatingMeasure(IEnumerable<Worker> workers)
     {
-        (ulong Memory, ulong Disk)[] sizes = [.. workers.Where(worker => worker is { IsRetired: false, IsSearchOnly: false }).Select(worker => Measure(worker.Resources))];
+        // Workers that are not eligible now count too, so that maintenance changes no capacity.
+        var possibleHosts = workers.Where(worker => worker is { IsRetired: false, IsSearchOnly: false });
+        var sizes = possibleHosts.Select(worker => Measure(worker.Resources)).ToArray();
         if (Array.TrueForAll(sizes, size => size.Memory > 0))
         {
             return worker => Math.Max(Measure(worker.Resources).Memory, 1);
         }
 
         var typicalMemory = FindMedian(sizes.Select(size => size.Memory));
-        var disksOfWorkersWithMemory = sizes.Where(size => size.Memory > 0).Select(size => size.Disk);
-        var typicalDisk = FindMedian(disksOfWorkersWithMemory) ?? FindMedian(sizes.Select(size => size.Disk)) ?? 1;
+        var typicalDisk = GetTypicalDisk(sizes);
 
         // If no worker reports its memory, capacity is the disk size. If none reports either size, it is 1.
         var typicalCapacity = typicalMemory ?? typicalDisk;
-        return worker => Measure(worker.Resources) switch
-        {
-            ( > 0 and var memory, _) => memory,
-            (_, > 0 and var disk) =>
-                (ulong)UInt128.Clamp((UInt128)disk * typicalCapacity / typicalDisk, 1, long.MaxValue),
-            _ => typicalCapacity,
-        };
+        return worker => EstimateCapacity(worker, typicalCapacity, typicalDisk);
     }
 
     // Returns the lower median of the known sizes (those above 0); null if no size is known.
-    private static ulong? FindMedian(IEnumerable<ulong> sizes) =>
-        sizes.Where(size => size > 0).Order().ToArray() is [_, ..] sorted ? sorted[(sorted.Length - 1) / 2] : null;
+    private static ulong? FindMedian(IEnumerable<ulong> sizes)
+    {
+        var knownSizes = sizes.Where(size => size > 0).Order().ToArray();
+        return knownSizes.Length == 0 ? null : knownSizes[(knownSizes.Length - 1) / 2];
+    }
+
+    private static ulong GetTypicalDisk((ulong Memory, ulong Disk)[] sizes)
+    {
+        // Prefer the workers that report their memory, because the typical memory size comes from them too.
+        var disksOfWorkersWithMemory = sizes.Where(size => size.Memory > 0).Select(size => size.Disk);
+        if (FindMedian(disksOfWorkersWithMemory) is { } median)
+        {
+            return median;
+        }
+
+        var allDisks = sizes.Select(size => size.Disk);
+        return FindMedian(allDisks) ?? 1;
+    }
+
+    private static ulong EstimateCapacity(Worker worker, ulong typicalCapacity, ulong typicalDisk)
+    {
+        var (memory, disk) = Measure(worker.Resources);
+        if (memory > 0)
+        {
+            return memory;
+        }
+
+        if (disk > 0)
+        {
+            // Assume that the worker has the typical ratio of capacity to disk size.
+            var estimate = (UInt128)disk * typicalCapacity / typicalDisk;
+            return (ulong)UInt128.Clamp(estimate, min: 1, max: long.MaxValue);
+        }
+
+        return typicalCapacity;
+    }
 
     // Uses the memory size if all workers report it, or else the disk size if all workers report that. Otherwise all
     // workers get the same capacity.
@@ -79,8 +111,12 @@ internal static class WorkerCapacity
     // Identical machines report slightly different values. Keeping only the leading bits makes them equal.
     private static ulong RoundToSignificantBits(ulong bytes)
     {
-        var droppedBits = Math.Max(BitOperations.Log2(bytes) + 1 - SignificantBits, 0);
-        var half = droppedBits == 0 ? 0 : 1UL << (droppedBits - 1);
-        return (bytes + half) >> droppedBits << droppedBits;
+        var bitCount = BitOperations.Log2(bytes) + 1;
+        var droppedBits = Math.Max(bitCount - SignificantBits, 0);
+
+        // Adding half a step rounds to the nearest value instead of down.
+        var step = 1UL << droppedBits;
+        var leadingBits = (bytes + (step / 2)) >> droppedBits;
+        return leadingBits << droppedBits;
     }
 }

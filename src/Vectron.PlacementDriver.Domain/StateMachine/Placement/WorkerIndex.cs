@@ -11,7 +11,15 @@ internal readonly struct WorkerIndex(Worker[] workers)
     // Reading the ids from the workers would cost a cache miss for each step of a search.
     private readonly ulong[] ids = Array.ConvertAll(workers, worker => worker.Id);
 
-    public Worker? Find(ulong id) => IndexOf(id) is >= 0 and var position ? workers[position] : null;
+    public Worker? Find(ulong id) => TryGetPosition(id, out var position) ? workers[position] : null;
+
+    public bool Contains(ulong id) => IndexOf(id) >= 0;
+
+    public bool TryGetPosition(ulong id, out int position)
+    {
+        position = IndexOf(id);
+        return position >= 0;
+    }
 
     /// <summary>The position of a worker; -1 when it is missing.</summary>
     public int IndexOf(ulong id)
@@ -27,6 +35,7 @@ internal readonly struct WorkerIndex(Worker[] workers)
             return (int)expectedPosition;
         }
 
-        return Math.Max(-1, ids.AsSpan().BinarySearch(id));
+        var position = ids.AsSpan().BinarySearch(id);
+        return position >= 0 ? position : -1;
     }
 }
