@@ -14,8 +14,7 @@ internal static class AppliedIndexTrailer
     public static void Set(ServerCallContext call, PlacementSnapshot snapshot)
     {
         var trailers = call.ResponseTrailers;
-        var position = FindPosition(trailers);
-        if (position >= 0)
+        if (FindPosition(trailers) is { } position)
         {
             trailers.RemoveAt(position);
         }
@@ -26,21 +25,23 @@ internal static class AppliedIndexTrailer
     /// <summary>Sets the trailer unless it is already set.</summary>
     public static void SetIfMissing(ServerCallContext call, PlacementSnapshot snapshot)
     {
-        if (FindPosition(call.ResponseTrailers) < 0)
+        if (FindPosition(call.ResponseTrailers) is null)
         {
             Set(call, snapshot);
         }
     }
 
-    private static int FindPosition(Metadata trailers)
+    private static int? FindPosition(Metadata trailers)
     {
-        var position = trailers.Count - 1;
-        while (position >= 0 && trailers[position].Key != RpcMetadata.AppliedIndex)
+        for (var position = trailers.Count - 1; position >= 0; position--)
         {
-            position--;
+            if (trailers[position].Key == RpcMetadata.AppliedIndex)
+            {
+                return position;
+            }
         }
 
-        return position;
+        return null;
     }
 
     private static Metadata.Entry GetOrCreateTrailer(long index)

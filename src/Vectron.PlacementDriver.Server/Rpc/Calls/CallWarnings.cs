@@ -20,6 +20,9 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
 
     private static readonly TimeSpan MaxForecastTime = TimeSpan.FromSeconds(5);
 
+    private const string TooBusyWarning = "The driver was too busy to check the effects of this change. "
+        + "'vectron-pd plan' and 'vectron-pd doctor' show them.";
+
     private readonly Lock sync = new();
     private long? lastCreationSampleTimestamp;
 
@@ -35,16 +38,17 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
     {
         var now = time.GetUtcNow();
         var remainingTime = call.Deadline - now.UtcDateTime;
-        var timeLimit = TimeSpan.FromTicks(Math.Clamp(remainingTime.Ticks / 2, 1, MaxForecastTime.Ticks));
+        var halfRemainingTicks = remainingTime.Ticks / 2;
+        var timeLimit = TimeSpan.FromTicks(Math.Clamp(halfRemainingTicks, min: 1, max: MaxForecastTime.Ticks));
         using var timeout = new CancellationTokenSource(timeLimit, time);
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, call.CancellationToken);
         try
         {
-            return await forecasts.ShareAsync(state, command, FindWarnings, cancellation.Token);
+            return await forecasts.ShareAsync(state, question: command, FindWarnings, cancellation.Token);
         }
         catch (OperationCanceledException) when (!call.CancellationToken.IsCancellationRequested)
         {
-            return ["The driver was too busy to check the effects of this change. 'vectron-pd plan' and 'vectron-pd doctor' show them."];
+            return [TooBusyWarning];
         }
 
         ImmutableArray<string> FindWarnings(CancellationToken token)
@@ -61,24 +65,20 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
     /// <param name="call">The call.</param>
     public void Record(Command command, ImmutableArray<string> forecast, PlacementSnapshot after, ServerCallContext call)
     {
-        // A lost disk and a creation need no forecast, so they are checked here. A creation with options comes from an
-        // operator and is always checked. Other creations are sampled, except in dry runs.
-        var isCheckedNow = command switch
+        var warnings = forecast;
+        if (ShouldCheckWithoutForecast(command, call))
         {
-            DeclareDiskLost or CreateCollection { Options: not null } => true,
-            CreateCollection => DryRunContext.Of(call) is not null || ShouldSampleCreation(),
-            _ => false,
-        };
+            // Checks without a forecast never read the earlier state, so the later state fills both parameters.
+            warnings = ChangeWarnings.Of(command, before: after, after: after);
+        }
 
-        // The checks of these two commands never read the earlier state, so the later state fills both parameters.
-        var warnings = isCheckedNow ? ChangeWarnings.Of(command, before: after, after: after) : forecast;
         if (warnings.IsEmpty)
         {
             return;
         }
 
         call.UserState[typeof(CallWarnings)] = warnings;
-        if (DryRunContext.Of(call) is null)
+        if (!DryRunContext.IsDryRun(call))
         {
             foreach (var warning in warnings)
             {
@@ -87,17 +87,18 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
         }
     }
 
-    private static string Describe(Command command) => command switch
+    private bool ShouldCheckWithoutForecast(Command command, ServerCallContext call) => command switch
     {
-        DrainWorker drain => $"Draining worker {drain.WorkerId}",
-        DeclareDiskLost loss => $"Retiring worker {loss.WorkerId}",
-        UndrainWorker undrain => $"Undraining worker {undrain.WorkerId}",
-        SetCollectionPlacement rules => $"Changing the rules of collection '{rules.Name}'",
-        CreateCollection creation => $"Creating collection '{creation.Name}'",
-        _ => command.GetType().Name,
+        DeclareDiskLost => true,
+
+        // A creation with options comes from an operator, not from a gateway.
+        CreateCollection { Options: not null } => true,
+        CreateCollection when DryRunContext.IsDryRun(call) => true,
+        CreateCollection => TryTakeCreationSample(),
+        _ => false,
     };
 
-    private bool ShouldSampleCreation()
+    private bool TryTakeCreationSample()
     {
         lock (sync)
         {
@@ -110,6 +111,16 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
             return true;
         }
     }
+
+    private static string Describe(Command command) => command switch
+    {
+        DrainWorker drain => $"Draining worker {drain.WorkerId}",
+        DeclareDiskLost loss => $"Retiring worker {loss.WorkerId}",
+        UndrainWorker undrain => $"Undraining worker {undrain.WorkerId}",
+        SetCollectionPlacement rules => $"Changing the rules of collection '{rules.Name}'",
+        CreateCollection creation => $"Creating collection '{creation.Name}'",
+        _ => command.GetType().Name,
+    };
 
     private static partial class Log
     {

@@ -20,13 +20,16 @@ internal sealed class DryRunContext(bool includePlan)
     /// <summary>The response, with the results collected so far.</summary>
     public DryRunResponse Response => response;
 
-    /// <summary>Marks a call as a dry run.</summary>
+    /// <summary>Whether the call's gRPC method is <c>DryRun</c>.</summary>
+    public static bool IsDryRun(ServerCallContext call) => call.Method == DryRunMethod;
+
+    /// <summary>Creates the context of a dry run, and stores it with the call.</summary>
     /// <exception cref="InvalidOperationException">
     /// The call's gRPC method is not <c>DryRun</c>, so <see cref="Of"/> would not find the context later.
     /// </exception>
     public static DryRunContext Begin(ServerCallContext call, bool includePlan)
     {
-        if (call.Method != DryRunMethod)
+        if (!IsDryRun(call))
         {
             throw new InvalidOperationException($"{call.Method} is not a dry run");
         }
@@ -37,21 +40,26 @@ internal sealed class DryRunContext(bool includePlan)
     }
 
     /// <summary>Returns the call's dry-run context; null if the call is not a dry run.</summary>
-    public static DryRunContext? Of(ServerCallContext call) => call.Method == DryRunMethod ? (DryRunContext)call.UserState[typeof(DryRunContext)] : null;
+    public static DryRunContext? Of(ServerCallContext call) =>
+        IsDryRun(call) ? (DryRunContext)call.UserState[typeof(DryRunContext)] : null;
 
     /// <summary>Applies a command to a copy of a state.</summary>
     public static (CommandOutcome Outcome, PlacementStateMachine Copy) ApplyToCopy(Command command, PlacementSnapshot state, long nowUnixMs)
     {
         var copy = new PlacementStateMachine();
         copy.Restore(state);
+        if (command.CheckFeatureLevel(state) is { } refusal)
+        {
+            return (refusal, copy);
+        }
 
-        // CheckFeatureLevel returns a refusal, or null if the cluster's feature level allows the command.
-        var outcome = command.CheckFeatureLevel(state)
-            ?? copy.Apply(new CommandBatch(nowUnixMs, [new Proposal(Guid.Empty, command)]), state.AppliedIndex + 1).Single();
+        var batch = new CommandBatch(nowUnixMs, [new Proposal(Guid.Empty, command)]);
+        var nextIndex = state.AppliedIndex + 1;
+        var outcome = copy.Apply(batch, nextIndex).Single();
         return (outcome, copy);
     }
 
-    /// <summary>Runs a command on a copy of the state.</summary>
+    /// <summary>Runs a command on a copy of the state, and adds its effects to the response.</summary>
     /// <param name="command">The command.</param>
     /// <param name="before">The state, which is not changed.</param>
     /// <param name="nowUnixMs">The current wall-clock time, in Unix milliseconds.</param>
@@ -80,8 +88,9 @@ internal sealed class DryRunContext(bool includePlan)
 
     private void RecordChanges(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes)
     {
-        response.Sentences.AddRange(after.History.Entries
-            .Where(entry => entry.Revision > before.Revision).Select(entry => entry.Text.ToForecast()).Take(MaxHistoryEntries));
+        var newEntries = after.History.Entries.Where(entry => entry.Revision > before.Revision);
+        var sentences = newEntries.Select(entry => entry.Text.ToForecast());
+        response.Sentences.AddRange(sentences.Take(MaxHistoryEntries));
         response.Workers += changes.Workers.Length;
         response.Collections += changes.Collections.Length;
         response.Shards += changes.Shards.Length;

@@ -12,6 +12,8 @@ internal sealed class ForecastRunner : IDisposable
     private const int MaxSharedAnswers = 16;
 
     private readonly SemaphoreSlim turn = new(1);
+
+    // The shared answers, and the state that they are all about. Only the holder of the turn uses these two fields.
     private readonly Dictionary<object, object> answersByQuestion = [];
     private (long Revision, long ClockUnixMs) answeredState;
 
@@ -36,14 +38,22 @@ internal sealed class ForecastRunner : IDisposable
     /// <param name="question">Identifies the question by its type and value.</param>
     /// <param name="compute">Computes the answer, which nobody may change afterwards.</param>
     /// <param name="cancellationToken">Ends the wait and the computation.</param>
-    public Task<T> ShareAsync<T>(PlacementSnapshot state, object question, Func<CancellationToken, T> compute, CancellationToken cancellationToken)
-        where T : notnull => RunAsync(
-        token =>
+    public Task<T> ShareAsync<T>(
+        PlacementSnapshot state,
+        object question,
+        Func<CancellationToken, T> compute,
+        CancellationToken cancellationToken)
+        where T : notnull
+    {
+        return RunAsync(GetOrComputeAnswer, cancellationToken);
+
+        T GetOrComputeAnswer(CancellationToken token)
         {
-            if (answeredState != (state.Revision, state.ClockUnixMs) || answersByQuestion.Count > MaxSharedAnswers)
+            var askedState = (state.Revision, state.ClockUnixMs);
+            if (askedState != answeredState || answersByQuestion.Count > MaxSharedAnswers)
             {
                 answersByQuestion.Clear();
-                answeredState = (state.Revision, state.ClockUnixMs);
+                answeredState = askedState;
             }
 
             if (!answersByQuestion.TryGetValue(question, out var answer))
@@ -53,8 +63,8 @@ internal sealed class ForecastRunner : IDisposable
             }
 
             return (T)answer;
-        },
-        cancellationToken);
+        }
+    }
 
     /// <inheritdoc/>
     public void Dispose() => turn.Dispose();

@@ -22,18 +22,24 @@ internal static class GrpcTimeout
     public static TimeSpan? Parse(StringValues header)
     {
         var text = header.Count == 1 ? header[0] : null;
-        if (text is null || text.Length is < 2 or > MaxDigits + 1)
+        if (string.IsNullOrEmpty(text))
         {
             return null;
         }
 
-        var digits = text.AsSpan(0, text.Length - 1);
+        var digits = text.AsSpan(..^1);
+        var unit = text[^1];
+        if (digits.IsEmpty || digits.Length > MaxDigits)
+        {
+            return null;
+        }
+
         if (!int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var amount))
         {
             return null;
         }
 
-        return text[^1] switch
+        return unit switch
         {
             'H' => TimeSpan.FromTicks(amount * TimeSpan.TicksPerHour),
             'M' => TimeSpan.FromTicks(amount * TimeSpan.TicksPerMinute),

@@ -26,16 +26,25 @@ internal sealed class InterceptingBinder(IServiceProvider services, AuditInterce
     /// <inheritdoc/>
     public override void AddMethod<TRequest, TResponse>(Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler)
     {
-        // A call passes the audit log, the RpcInterceptor and, if TLS is on, the check of the worker's identity.
-        var checkedHandler = workerIdentity?.Intercept(handler!) ?? handler!;
-        var call = audit.Intercept(method, rpc.Intercept(method, checkedHandler));
+        // Each interceptor wraps the handler built so far, so the last interceptor runs first.
+        var call = handler!;
+        if (workerIdentity is not null)
+        {
+            // This interceptor exists only if TLS is on.
+            call = workerIdentity.Intercept(call);
+        }
+
+        call = rpc.Intercept(method, call);
+        call = audit.Intercept(method, call);
         methods!.AddUnaryMethod(method, Metadata, (_, request, context) => call(request, context));
     }
 
     /// <inheritdoc/>
     public override void AddMethod<TRequest, TResponse>(Method<TRequest, TResponse> method, ServerStreamingServerMethod<TRequest, TResponse>? handler)
     {
-        var call = audit.Intercept(method, rpc.Intercept(method, handler!));
-        methods!.AddServerStreamingMethod(method, Metadata, (_, request, responses, context) => call(request, responses, context));
+        var call = rpc.Intercept(method, handler!);
+        call = audit.Intercept(method, call);
+        methods!.AddServerStreamingMethod(
+            method, Metadata, (_, request, responses, context) => call(request, responses, context));
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
@@ -36,13 +37,22 @@ internal sealed class ReplicationCalls(
     }
 
     /// <summary>Answers a request for a collection's routes, or refuses it if the collection does not exist.</summary>
-    public Task<TResponse> ReadRoutesAsync<TResponse>(ServerCallContext call, string name, Func<PlacementSnapshot, Collection, TResponse> answer)
-        where TResponse : class, new() => ReadRoutesAsync(
-            call,
-            snapshot => snapshot.FindCollection(name) is { } collection
-                ? answer(snapshot, collection)
-                : RpcStatus.Refuse<TResponse>(call, StatusCode.NotFound, CollectionRule.CreateNotFoundMessage(name)),
-            name);
+    public Task<TResponse> ReadRoutesAsync<TResponse>(
+        ServerCallContext call, string name, Func<PlacementSnapshot, Collection, TResponse> answer)
+        where TResponse : class, new()
+    {
+        return ReadRoutesAsync(call, AnswerOrRefuse, collection: name);
+
+        TResponse AnswerOrRefuse(PlacementSnapshot snapshot)
+        {
+            if (snapshot.FindCollection(name) is { } collection)
+            {
+                return answer(snapshot, collection);
+            }
+
+            return RpcStatus.Refuse<TResponse>(call, StatusCode.NotFound, CollectionRule.CreateNotFoundMessage(name));
+        }
+    }
 
     /// <summary>Answers one of the reads that gateways route by. These may be <see cref="StaleReads">stale</see>.</summary>
     /// <param name="call">The call.</param>
@@ -51,27 +61,34 @@ internal sealed class ReplicationCalls(
     public async Task<TResponse> ReadRoutesAsync<TResponse>(ServerCallContext call, Func<PlacementSnapshot, TResponse> answer, string? collection = null)
         where TResponse : class
     {
-        // Only a call that asks for no particular consistency may get a stale answer. TryConfirmAsync first tries a
-        // linearizable read that does not wait for an election. Without a leader, answer from this node's own state.
-        // If that fails too, the normal read below waits for a leader.
         PlacementSnapshot? snapshot = null;
-        if (staleReads.IsEnabled && !RpcMetadata.HasConsistency(call))
+        var mayBeStale = staleReads.IsEnabled && !RpcMetadata.HasConsistency(call);
+        if (mayBeStale)
         {
+            // This linearizable read does not wait for an election. It returns null if no leader confirms the state.
             snapshot = await staleReads.TryConfirmAsync(GetDeadlineToken(call));
-            if (snapshot is null && staleReads.TryAnswer(call, answer) is { } staleResponse)
+            if (snapshot is null)
             {
-                return staleResponse;
+                var staleResponse = staleReads.TryAnswer(call, answer);
+                if (staleResponse is not null)
+                {
+                    return staleResponse;
+                }
             }
         }
 
         if (RpcMetadata.IsLocalReadRequested(call))
         {
-            snapshot = ReadLocalState();
+            var localState = ReadLocalState();
+            AppliedIndexTrailer.Set(call, localState);
+            return answer(localState);
         }
-        else
+
+        // The normal linearizable read waits for a leader.
+        snapshot ??= await replication.ReadAsync(call.Deadline, GetDeadlineToken(call));
+        if (collection is not null)
         {
-            snapshot ??= await replication.ReadAsync(call.Deadline, GetDeadlineToken(call));
-            snapshot = collection is null ? snapshot : await firstRoutes.WaitAsync(snapshot, collection, call);
+            snapshot = await firstRoutes.WaitAsync(snapshot, collection, call);
         }
 
         AppliedIndexTrailer.Set(call, snapshot);
@@ -87,12 +104,13 @@ internal sealed class ReplicationCalls(
         if (DryRunContext.Of(call) is { } dryRun)
         {
             var state = await ReadAsync(call);
-            return await dryRun.RunAsync(command, state, time.GetUtcNow().ToUnixTimeMilliseconds(), forecasts, call.CancellationToken);
+            var nowUnixMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+            return await dryRun.RunAsync(command, state, nowUnixMs, forecasts, call.CancellationToken);
         }
 
         // Writes ignore the consistency header, but an invalid value is still an error.
         _ = RpcMetadata.IsLocalReadRequested(call);
-        var key = GetIdempotencyKey(request, call);
+        var key = CreateIdempotencyKey(request, call);
         var committed = await replication.ProposeAsync(command, key, call.Deadline, GetDeadlineToken(call));
         AppliedIndexTrailer.Set(call, committed.Snapshot);
         return committed;
@@ -103,14 +121,21 @@ internal sealed class ReplicationCalls(
     /// </summary>
     public async ValueTask<CommittedCommand> ExecuteCommandAsync(Command command, IMessage request, ServerCallContext call)
     {
-        var forecast = CallWarnings.NeedsForecast(command) ? await warnings.ForecastAsync(command, await ReadAsync(call), call) : [];
+        ImmutableArray<string> forecastWarnings = [];
+        if (CallWarnings.NeedsForecast(command))
+        {
+            var state = await ReadAsync(call);
+            forecastWarnings = await warnings.ForecastAsync(command, state, call);
+        }
+
         var committed = await ProposeAsync(command, request, call);
         if (!committed.Outcome.IsAccepted)
         {
-            throw RpcStatus.Rejected(ReplicaAdvice.FitRefusal(command, committed.Outcome, committed.Snapshot));
+            var refusalWithAdvice = ReplicaAdvice.FitRefusal(command, committed.Outcome, committed.Snapshot);
+            throw RpcStatus.Rejected(refusalWithAdvice);
         }
 
-        warnings.Record(command, forecast, committed.Snapshot, call);
+        warnings.Record(command, forecastWarnings, committed.Snapshot, call);
         return committed;
     }
 
@@ -120,7 +145,7 @@ internal sealed class ReplicationCalls(
     /// </summary>
     public async Task CreateCollectionAsync(CreateCollection command, IMessage request, ServerCallContext call)
     {
-        var mayPause = DryRunContext.Of(call) is null && !IsRetryOfCommittedCall(call);
+        var mayPause = !DryRunContext.IsDryRun(call) && !IsRetryOfCommittedCall(call);
         await ExecuteCommandAsync(command, request, call);
         if (mayPause)
         {
@@ -132,42 +157,21 @@ internal sealed class ReplicationCalls(
     public Task<T> ForecastAsync<T>(PlacementSnapshot state, object question, ServerCallContext call, Func<CancellationToken, T> compute)
         where T : notnull => forecasts.ShareAsync(state, question, compute, call.CancellationToken);
 
-    private bool IsRetryOfCommittedCall(ServerCallContext call) =>
-        replication.Current.Idempotency.ByKey.ContainsKey(RpcMetadata.GetIdempotencyKey(call) ?? "");
-
-    // A stopped node must not serve reads: it has left the cluster, or its state cannot be trusted.
-    private PlacementSnapshot ReadLocalState() => replication.Status is { Role: RaftRole.Stopped } stopped
-        ? throw new ReplicationException(ReplicationFailure.Unavailable, stopped.WaitingFor)
-        : replication.Current;
-
-    private static IdempotencyKey? GetIdempotencyKey(IMessage request, ServerCallContext call)
-    {
-        if (RpcMetadata.GetIdempotencyKey(call) is not { } value)
-        {
-            return null;
-        }
-
-        var key = new IdempotencyKey(value, ComputeRequestDigest(call.Method, request));
-        return key.Validate() is { } error ? throw RpcStatus.InvalidArgument(error) : key;
-    }
-
     /// <summary>
     /// Returns a token that is cancelled at the call's deadline, or after about <see cref="DefaultDeadline"/> if the
     /// call has no deadline. Without a deadline, a client disconnect does not cancel the token, because watching for
     /// the disconnect would cost more than serving the call.
     /// </summary>
-    /// <exception cref="RpcException">
-    /// The deadline had already passed when the call arrived. The gRPC library would treat such a call as having no
-    /// deadline.
-    /// </exception>
+    /// <exception cref="RpcException">The deadline had already passed when the call arrived.</exception>
     public CancellationToken GetDeadlineToken(ServerCallContext call)
     {
-        // gRPC reports a missing deadline as DateTime.MaxValue.
-        if (call.Deadline != DateTime.MaxValue)
+        var hasDeadline = call.Deadline != DateTime.MaxValue;
+        if (hasDeadline)
         {
             return call.CancellationToken;
         }
 
+        // The gRPC library also reports no deadline for a call that arrived with no time left.
         var timeout = GrpcTimeout.Parse(call.GetHttpContext().Request.Headers[GrpcTimeout.Header]);
         if (timeout == TimeSpan.Zero)
         {
@@ -177,9 +181,39 @@ internal sealed class ReplicationCalls(
         return sharedDeadline.Token;
     }
 
-    /// <summary>Runs an operation with the token from <see cref="GetDeadlineToken"/>.</summary>
-    public ValueTask<T> WithDeadlineAsync<T>(ServerCallContext call, Func<CancellationToken, ValueTask<T>> operation) =>
-        operation(GetDeadlineToken(call));
+    private PlacementSnapshot ReadLocalState()
+    {
+        // A stopped node must not serve reads: it has left the cluster, or its state cannot be trusted.
+        var status = replication.Status;
+        if (status.Role == RaftRole.Stopped)
+        {
+            throw new ReplicationException(ReplicationFailure.Unavailable, status.WaitingFor);
+        }
+
+        return replication.Current;
+    }
+
+    private bool IsRetryOfCommittedCall(ServerCallContext call)
+    {
+        var key = RpcMetadata.GetIdempotencyKey(call);
+        return key is not null && replication.Current.Idempotency.ByKey.ContainsKey(key);
+    }
+
+    private static IdempotencyKey? CreateIdempotencyKey(IMessage request, ServerCallContext call)
+    {
+        if (RpcMetadata.GetIdempotencyKey(call) is not { } value)
+        {
+            return null;
+        }
+
+        var key = new IdempotencyKey(value, ComputeRequestDigest(call.Method, request));
+        if (key.Validate() is { } error)
+        {
+            throw RpcStatus.InvalidArgument(error);
+        }
+
+        return key;
+    }
 
     private static string ComputeRequestDigest(string method, IMessage request)
     {

@@ -45,6 +45,9 @@ internal sealed class RequestValidator
     /// <summary>Parses a worker id: a positive decimal number without a sign or leading zeros.</summary>
     public ulong ParseWorkerId(string text) => ParseId("worker_id", text);
 
+    /// <summary>Parses a worker id that a request may leave out. Returns null if the text is empty.</summary>
+    public ulong? ParseOptionalWorkerId(string text) => text.Length == 0 ? null : ParseWorkerId(text);
+
     /// <summary>Parses an id: a positive decimal number without a sign or leading zeros.</summary>
     public ulong ParseId(string field, string text)
     {
@@ -55,7 +58,13 @@ internal sealed class RequestValidator
     /// <summary>Rejects a wildcard address. The address format is validated later, by the command.</summary>
     public string RequireNonWildcard(string field, string address)
     {
-        if (HostPort.TryParse(address, out var parsed) && parsed is { Host.Length: > 0, IsWildcard: true })
+        if (!HostPort.TryParse(address, out var parsed))
+        {
+            return address;
+        }
+
+        var hasHost = parsed.Host.Length > 0;
+        if (hasHost && parsed.IsWildcard)
         {
             AddError($"{field} {QuotedText.Of(address)} is a wildcard, which clients cannot connect to");
         }
@@ -79,8 +88,11 @@ internal sealed class RequestValidator
     /// because it rounds up or adds up the usage of all its cores. Such values are capped, so that the heartbeat is not
     /// rejected.
     /// </summary>
-    public int ToMilliPercent(string field, float percent) => (int)Math.Min(
-        ToThousandths(field, percent, RequestBounds.MaxPercent), RequestBounds.HundredPercentInMilliPercent);
+    public int ToMilliPercent(string field, float percent)
+    {
+        var milliPercent = ToThousandths(field, percent, RequestBounds.MaxPercent);
+        return (int)Math.Min(milliPercent, RequestBounds.HundredPercentInMilliPercent);
+    }
 
     /// <summary>Converts a rate to thousandths.</summary>
     public long ToMilliRate(string field, float rate) => ToThousandths(field, rate, RequestBounds.MaxRate);
@@ -99,9 +111,11 @@ internal sealed class RequestValidator
 
     private long ToThousandths(string field, float value, double max)
     {
-        // NaN fails both comparisons. Values that round to zero count as zero, even negative ones.
         var thousandths = Math.Round(value * 1000.0, MidpointRounding.AwayFromZero);
-        if (thousandths >= 0 && value <= max)
+
+        // The sign is checked after rounding, so a tiny negative value counts as zero. NaN fails this check.
+        var isNonNegative = thousandths >= 0;
+        if (isNonNegative && value <= max)
         {
             return (long)thousandths;
         }

@@ -39,7 +39,12 @@ internal sealed partial class RpcInterceptor(
             var isAdmitted = gate.TryEnter();
             try
             {
-                return isAdmitted ? await next(request, context) : throw CallGate.CreateStoppingException();
+                if (!isAdmitted)
+                {
+                    throw CallGate.CreateStoppingException();
+                }
+
+                return await next(request, context);
             }
 #pragma warning disable CA1031 // This interceptor is the only place that converts exceptions to gRPC statuses.
             catch (Exception exception)
@@ -105,17 +110,12 @@ internal sealed partial class RpcInterceptor(
 
     private void CompleteCall(string method, ServerCallContext context, TimeSpan elapsed)
     {
-        var (httpContext, status) = (context.GetHttpContext(), context.Status.StatusCode);
+        var httpContext = context.GetHttpContext();
+        var status = context.Status.StatusCode;
         AppliedIndexTrailer.SetIfMissing(context, replication.Current);
         context.ResponseTrailers.Add(RoleTrailers[(int)replication.Role]);
-        if (elapsed >= FirstRoutes.PollInterval)
-        {
-            // The wait for the first routes of a new collection is not the node's latency. A call that took less than
-            // one poll interval has not waited, so it skips this lookup.
-            elapsed -= FirstRoutes.GetWaitedTime(context);
-        }
-
-        metrics.RecordCall(method, status, elapsed);
+        var latency = GetLatency(context, elapsed);
+        metrics.RecordCall(method, status, latency);
         if (status != StatusCode.Cancelled)
         {
             // Each answered call lets the connection send more HTTP/2 frames before it counts as a flood.
@@ -130,10 +130,17 @@ internal sealed partial class RpcInterceptor(
             httpContext.Response.Body = Stream.Null;
             LogRefusal(method, context);
         }
-        else if (elapsed > SlowCallThreshold)
+        else if (latency > SlowCallThreshold)
         {
-            Log.SlowCall(logger, method, context.Peer, (long)elapsed.TotalMilliseconds);
+            Log.SlowCall(logger, method, context.Peer, (long)latency.TotalMilliseconds);
         }
+    }
+
+    // The wait for the first routes of a new collection does not count as the node's latency.
+    private static TimeSpan GetLatency(ServerCallContext context, TimeSpan elapsed)
+    {
+        var mayHaveWaited = elapsed >= FirstRoutes.PollInterval;
+        return mayHaveWaited ? elapsed - FirstRoutes.GetWaitedTime(context) : elapsed;
     }
 
     private bool HasDeadlinePassed(ServerCallContext context) =>
@@ -141,6 +148,7 @@ internal sealed partial class RpcInterceptor(
 
     private void LogRefusal(string method, ServerCallContext context)
     {
+        // SetStatus has already logged an internal error.
         if (logger.IsEnabled(LogLevel.Debug) && context.Status.StatusCode != StatusCode.Internal)
         {
             Log.FailedCall(logger, method, context.Peer, context.Status.StatusCode, context.Status.Detail);

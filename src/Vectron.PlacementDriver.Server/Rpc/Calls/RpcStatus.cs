@@ -14,6 +14,10 @@ internal static class RpcStatus
     /// <summary>The request names something that does not exist.</summary>
     public static RpcException NotFound(string message) => new(new Status(StatusCode.NotFound, message));
 
+    /// <summary>The cluster's current state does not allow the request.</summary>
+    public static RpcException FailedPrecondition(string message) =>
+        new(new Status(StatusCode.FailedPrecondition, message));
+
     /// <summary>The call cannot be served now; trying again, here or on another node, is safe.</summary>
     public static RpcException Unavailable(string message) => new(new Status(StatusCode.Unavailable, message));
 
@@ -33,8 +37,9 @@ internal static class RpcStatus
         new(new Status(StatusCode.DeadlineExceeded, "the deadline had passed before the call arrived; nothing was done"));
 
     /// <summary>The state machine rejected the command.</summary>
-    public static RpcException Rejected(CommandOutcome outcome) => new(new Status(
-        outcome.Reason switch
+    public static RpcException Rejected(CommandOutcome outcome)
+    {
+        var code = outcome.Reason switch
         {
             RejectionReason.InvalidArgument => StatusCode.InvalidArgument,
             RejectionReason.NotFound => StatusCode.NotFound,
@@ -43,32 +48,56 @@ internal static class RpcStatus
             RejectionReason.LimitReached => StatusCode.ResourceExhausted,
             RejectionReason.Outdated => StatusCode.Aborted,
             _ => throw new InvalidOperationException($"the outcome has an unknown rejection reason: {outcome}"),
-        },
-        outcome.Message));
+        };
+        return new RpcException(new Status(code, outcome.Message));
+    }
 
     /// <summary>Maps an exception from a handler to a status for the caller.</summary>
     /// <param name="exception">The exception.</param>
     /// <param name="call">The call.</param>
     /// <param name="hasDeadlinePassed">Whether the caller's deadline has passed.</param>
-    public static RpcException From(Exception exception, ServerCallContext call, bool hasDeadlinePassed) => exception switch
-    {
-        RpcException rpcException => rpcException,
-        ReplicationException { Kind: ReplicationFailure.Overloaded } => new(new Status(StatusCode.ResourceExhausted, exception.Message)),
-        ReplicationException { Kind: ReplicationFailure.OutcomeUnknown } => new(
-            new Status(StatusCode.Unavailable, exception.Message),
-            new Metadata { { RpcMetadata.Outcome, RpcMetadata.UnknownOutcome } }),
-        ReplicationException => Unavailable(exception.Message),
-        OperationCanceledException when call.CancellationToken.IsCancellationRequested && !hasDeadlinePassed =>
-            new(new Status(StatusCode.Cancelled, "the caller cancelled; a write may still have happened")),
-        OperationCanceledException => new(new Status(
-            StatusCode.DeadlineExceeded,
-            call.Deadline == DateTime.MaxValue
-                ? string.Create(CultureInfo.InvariantCulture, $"no answer within {ReplicationCalls.DefaultDeadline.TotalSeconds} s, the limit for calls without a deadline; a write may still have happened")
-                : "the deadline passed; a write may still have happened")),
+    public static RpcException From(Exception exception, ServerCallContext call, bool hasDeadlinePassed) =>
+        exception switch
+        {
+            RpcException rpcException => rpcException,
+            ReplicationException failure => FromReplicationFailure(failure),
+            OperationCanceledException => FromCancellation(call, hasDeadlinePassed),
 
-        // The outcome is unknown: the exception may have occurred after the write, while the response was being built.
-        _ => new(
-            new Status(StatusCode.Internal, "unexpected error, see the log of this node; a write may still have happened"),
-            new Metadata { { RpcMetadata.Outcome, RpcMetadata.UnknownOutcome } }),
+            // The exception may have occurred after the write, while the response was being built.
+            _ => WithUnknownOutcome(
+                StatusCode.Internal, "unexpected error, see the log of this node; a write may still have happened"),
+        };
+
+    private static RpcException FromReplicationFailure(ReplicationException failure) => failure.Kind switch
+    {
+        ReplicationFailure.Overloaded => new(new Status(StatusCode.ResourceExhausted, failure.Message)),
+        ReplicationFailure.OutcomeUnknown => WithUnknownOutcome(StatusCode.Unavailable, failure.Message),
+        _ => Unavailable(failure.Message),
     };
+
+    private static RpcException FromCancellation(ServerCallContext call, bool hasDeadlinePassed)
+    {
+        var hasCallerCancelled = call.CancellationToken.IsCancellationRequested && !hasDeadlinePassed;
+        if (hasCallerCancelled)
+        {
+            return new(new Status(StatusCode.Cancelled, "the caller cancelled; a write may still have happened"));
+        }
+
+        var hasDeadline = call.Deadline != DateTime.MaxValue;
+        if (hasDeadline)
+        {
+            return new(new Status(StatusCode.DeadlineExceeded, "the deadline passed; a write may still have happened"));
+        }
+
+        var seconds = ReplicationCalls.DefaultDeadline.TotalSeconds.ToString(CultureInfo.InvariantCulture);
+        return new(new Status(
+            StatusCode.DeadlineExceeded,
+            $"no answer within {seconds} s, the limit for calls without a deadline; a write may still have happened"));
+    }
+
+    private static RpcException WithUnknownOutcome(StatusCode code, string message)
+    {
+        var trailers = new Metadata { { RpcMetadata.Outcome, RpcMetadata.UnknownOutcome } };
+        return new RpcException(new Status(code, message), trailers);
+    }
 }

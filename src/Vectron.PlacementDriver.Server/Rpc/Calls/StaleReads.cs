@@ -22,14 +22,21 @@ internal sealed class StaleReads : BackgroundService
     private readonly IReplicationHost replication;
     private readonly TimeProvider time;
     private readonly TimeSpan maxAge;
+
+    // When the last successful read of TryConfirmAsync began.
     private long confirmedTimestamp = Never;
     private long answerCount;
 
     public StaleReads(IReplicationHost replication, PlacementDriverOptions options, IMeterFactory meters, TimeProvider time)
     {
-        (this.replication, this.time, maxAge) = (replication, time, options.StaleRoutes);
+        this.replication = replication;
+        this.time = time;
+        maxAge = options.StaleRoutes;
         meters.Create(ServerMetrics.MeterName).CreateObservableCounter(
-            "vectron.pd.rpc.stale_answers", () => Volatile.Read(ref answerCount), "{call}", "Calls answered with stale routes for lack of a leader.");
+            "vectron.pd.rpc.stale_answers",
+            () => Volatile.Read(ref answerCount),
+            unit: "{call}",
+            description: "Calls answered with stale routes for lack of a leader.");
     }
 
     /// <summary>Whether stale answers are turned on.</summary>
@@ -71,8 +78,8 @@ internal sealed class StaleReads : BackgroundService
     /// <param name="call">The call.</param>
     /// <param name="answer">Builds the response, or <see cref="RpcStatus.Refuse">refuses</see> the call.</param>
     /// <returns>
-    /// Null if the state is too old or cannot be trusted. Also null if the answer is an error, because a newer state may
-    /// have what this one lacks.
+    /// Null if the state is too old or cannot be trusted. Also null if the answer is a refusal, because the missing
+    /// collection or replica may exist in a newer state.
     /// </returns>
     public TResponse? TryAnswer<TResponse>(ServerCallContext call, Func<PlacementSnapshot, TResponse> answer)
         where TResponse : class
@@ -93,7 +100,8 @@ internal sealed class StaleReads : BackgroundService
         }
 
         AppliedIndexTrailer.Set(call, snapshot);
-        call.ResponseTrailers.Add(RpcMetadata.Stale, ((long)age.TotalMilliseconds).ToString(CultureInfo.InvariantCulture));
+        var ageMs = (long)age.TotalMilliseconds;
+        call.ResponseTrailers.Add(RpcMetadata.Stale, ageMs.ToString(CultureInfo.InvariantCulture));
         Interlocked.Increment(ref answerCount);
         return response;
     }

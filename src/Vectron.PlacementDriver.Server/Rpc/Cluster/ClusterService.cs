@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.Replication;
 using Vectron.PlacementDriver.Server.Health;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Vectron.PlacementDriver.Server.Security;
+using SettingChange = Vectron.PlacementDriver.Domain.Settings.SettingChange;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
@@ -19,8 +20,7 @@ internal sealed class ClusterService(IReplicationHost replication, ReplicationCa
     {
         // Start querying the members now, because reading the state below may have to wait for a leader. Operators need
         // the members' reports most when there is no leader.
-        var membersTask = calls.WithDeadlineAsync(
-            context, cancellationToken => new ValueTask<ImmutableArray<MemberReport>>(replication.DescribeMembersAsync(cancellationToken)));
+        var membersTask = replication.DescribeMembersAsync(calls.GetDeadlineToken(context));
         var snapshot = await calls.ReadAsync(context);
         return ClusterDescription.Of(health.GetOrCreate(snapshot), replication.Status, await membersTask);
     }
@@ -54,33 +54,49 @@ internal sealed class ClusterService(IReplicationHost replication, ReplicationCa
                 throw RpcStatus.Rejected(refusal);
             }
 
-            return SettingDescription.Of(snapshot.Revision, changes);
+            return SettingDescription.CreateUpdateResponse(snapshot.Revision, changes);
         }
 
         var committed = await calls.ExecuteCommandAsync(command, request, context);
 
         // For this command, Outcome.Id is the revision of the change, or 0 if no setting changed.
-        return committed.Outcome.Id == 0
-            ? new UpdateSettingsResponse { Revision = committed.Snapshot.Revision }
-            : SettingDescription.Of((long)committed.Outcome.Id, committed.Snapshot.SettingsHistory);
-    }
-
-    // A silent worker first becomes unhealthy, then down, then forgotten, so each timeout must be at least as long as
-    // the one before it in this sequence. A changed timeout is compared only with the one before it. So an operator can
-    // raise the first timeout alone; ClusterSettings then treats the other two as at least that long.
-    private static void ValidateTimeoutOrder(ClusterSettings settings, ImmutableArray<Domain.Settings.SettingChange> changes)
-    {
-        string[] timeoutNames = ["unhealthy_after_ms", "down_after_ms", "forgotten_after_ms"];
-        foreach (var (shorter, longer) in timeoutNames.Zip(timeoutNames.Skip(1)))
+        var revision = (long)committed.Outcome.Id;
+        if (revision == 0)
         {
-            if (changes.Any(change => change.Name == longer) && GetNewValue(longer) < GetNewValue(shorter))
-            {
-                throw RpcStatus.InvalidArgument($"{longer} {GetNewValue(longer)} must be at least {shorter}, which is {GetNewValue(shorter)}");
-            }
+            return new UpdateSettingsResponse { Revision = committed.Snapshot.Revision };
         }
 
-        long GetNewValue(string name) =>
-            changes.FirstOrDefault(change => change.Name == name)?.To ?? SettingCatalog.Find(name)!.Read(settings);
+        // No changes are listed if the history no longer has the revision.
+        var committedChanges = committed.Snapshot.SettingsHistory
+            .Where(entry => entry.Revision == revision)
+            .SelectMany(entry => entry.Changes);
+        return SettingDescription.CreateUpdateResponse(revision, committedChanges);
+    }
+
+    // A silent worker first becomes unhealthy, then down, then forgotten.
+    private static void ValidateTimeoutOrder(ClusterSettings settings, ImmutableArray<SettingChange> changes)
+    {
+        ValidateTimeoutPair(settings, changes, shorter: "unhealthy_after_ms", longer: "down_after_ms");
+        ValidateTimeoutPair(settings, changes, shorter: "down_after_ms", longer: "forgotten_after_ms");
+    }
+
+    private static void ValidateTimeoutPair(
+        ClusterSettings settings, ImmutableArray<SettingChange> changes, string shorter, string longer)
+    {
+        var longerChange = changes.FirstOrDefault(change => change.Name == longer);
+        if (longerChange is null)
+        {
+            // The shorter timeout may be raised alone. ClusterSettings then extends the longer timeout to match.
+            return;
+        }
+
+        var shorterChange = changes.FirstOrDefault(change => change.Name == shorter);
+        var shorterMs = shorterChange?.To ?? SettingCatalog.Find(shorter)!.Read(settings);
+        var longerMs = longerChange.To;
+        if (longerMs < shorterMs)
+        {
+            throw RpcStatus.InvalidArgument($"{longer} {longerMs} must be at least {shorter}, which is {shorterMs}");
+        }
     }
 
     /// <inheritdoc/>

@@ -30,15 +30,8 @@ internal static class SettingDescription
         return message;
     }
 
-    /// <summary>
-    /// Builds a response that lists the setting changes made at the given revision. The list is empty if the history no
-    /// longer has that revision.
-    /// </summary>
-    public static UpdateSettingsResponse Of(long revision, IEnumerable<SettingsRevision> history) =>
-        Of(revision, history.Where(entry => entry.Revision == revision).SelectMany(entry => entry.Changes));
-
     /// <summary>Builds the response for a list of changes.</summary>
-    public static UpdateSettingsResponse Of(long revision, IEnumerable<SettingChange> changes)
+    public static UpdateSettingsResponse CreateUpdateResponse(long revision, IEnumerable<SettingChange> changes)
     {
         var response = new UpdateSettingsResponse { Revision = revision };
         response.Changes.AddRange(changes.Select(Of));

@@ -32,11 +32,10 @@ internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost rep
             return state;
         }
 
-        var members = await calls.WithDeadlineAsync(
-            context, token => new ValueTask<ImmutableArray<MemberReport>>(replication.DescribeMembersAsync(token)));
+        var members = await replication.DescribeMembersAsync(calls.GetDeadlineToken(context));
 
-        // A member that did not answer has level 0, which prevents a raise. An empty list also gives 0.
-        var commonLevel = members.Select(member => member.MaxFeatureLevel).DefaultIfEmpty().Min();
+        // A member that did not answer has level 0, which prevents a raise.
+        var commonLevel = members.IsEmpty ? 0 : members.Min(member => member.MaxFeatureLevel);
         var raised = state with { FeatureLevel = Math.Max(state.FeatureLevel, commonLevel) };
         EnsureLevelSuffices(raised, backupLevel, members);
         if (!isDryRun && commonLevel > state.FeatureLevel)
@@ -54,17 +53,18 @@ internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost rep
     {
         if (backupLevel > state.FeatureLevel)
         {
-            throw Refuse(string.Create(
+            throw RpcStatus.FailedPrecondition(string.Create(
                 CultureInfo.InvariantCulture,
                 $"the backup was made at feature level {backupLevel}, and this cluster is at level "
                 + $"{state.FeatureLevel}. {DescribeNodesBelow(backupLevel, members)}. "
                 + $"Run a version that supports it on every node, without -max-feature-level, and restore again"));
         }
 
-        // The state machine would also refuse, but without this advice: its message at feature level 1 must not change.
+        // The state machine refuses this case too, but cannot give the advice below, because its messages at feature
+        // level 1 must not change.
         if (RestoreRule.IsBlockedByRerankers(state))
         {
-            throw Refuse(string.Create(
+            throw RpcStatus.FailedPrecondition(string.Create(
                 CultureInfo.InvariantCulture,
                 $"the cluster is not new, because a reranker has registered: stop the rerankers, and start the nodes "
                 + $"with empty data directories. At feature level {FeatureLevels.EarlyRerankers}, rerankers may keep "
@@ -79,7 +79,4 @@ internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost rep
             CultureInfo.InvariantCulture,
             $"These nodes do not support level {level} or do not answer: node {string.Join(", node ", nodeIds)}");
     }
-
-    private static RpcException Refuse(string reason) =>
-        RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, reason));
 }
