@@ -39,10 +39,10 @@ internal static class ClusterDescription
         };
         response.Nodes.AddRange(DescribeNodes(snapshot, members).OrderBy(node => node.NodeId));
 
-        // If this node answered the survey (Problem is empty), use its current reason for not serving. Its report may
-        // date from before an election.
-        if (response.Nodes.FirstOrDefault(node => node.NodeId == localNode.NodeId) is { Problem: "" } self)
+        var self = response.Nodes.FirstOrDefault(node => node.NodeId == localNode.NodeId);
+        if (self is not null && HasReported(self))
         {
+            // This node's report may date from before an election, so use its current reason for not serving.
             self.WaitingFor = localNode.WaitingFor;
         }
 
@@ -50,6 +50,8 @@ internal static class ClusterDescription
         ClusterVerdict.Complete(response, state.AddressFindings, isServing: localNode.WaitingFor.Length == 0);
         return response;
     }
+
+    private static bool HasReported(NodeStatus node) => node.Problem.Length == 0;
 
     private static ClusterCounts GetCounts(EvaluatedState state) => new()
     {
@@ -64,21 +66,30 @@ internal static class ClusterDescription
         DoubtfulShards = state.Report.SuspectShardCount,
     };
 
-    // Describes the Raft members, followed by the nodes that the state lists although they are not members.
-    private static IEnumerable<NodeStatus> DescribeNodes(PlacementSnapshot snapshot, ImmutableArray<MemberReport> members) =>
-        members.Select(member => DescribeNode(member, snapshot)).Concat(snapshot.Peers.Values
-            .Where(peer => members.All(member => member.NodeId != peer.NodeId))
-            .Select(peer => new NodeStatus
+    private static List<NodeStatus> DescribeNodes(PlacementSnapshot snapshot, ImmutableArray<MemberReport> members)
+    {
+        var nodes = members.Select(member => DescribeMember(member, snapshot)).ToList();
+        foreach (var peer in snapshot.Peers.Values)
+        {
+            var isMember = members.Any(member => member.NodeId == peer.NodeId);
+            if (!isMember)
             {
-                NodeId = peer.NodeId,
-                GrpcAddress = peer.GrpcAddress,
-                RaftAddress = peer.RaftAddress,
-                Incarnation = peer.Incarnation,
-                Version = peer.Version,
-                Problem = "is not a member",
-            }));
+                nodes.Add(new NodeStatus
+                {
+                    NodeId = peer.NodeId,
+                    GrpcAddress = peer.GrpcAddress,
+                    RaftAddress = peer.RaftAddress,
+                    Incarnation = peer.Incarnation,
+                    Version = peer.Version,
+                    Problem = "is not a member",
+                });
+            }
+        }
 
-    private static NodeStatus DescribeNode(MemberReport member, PlacementSnapshot snapshot)
+        return nodes;
+    }
+
+    private static NodeStatus DescribeMember(MemberReport member, PlacementSnapshot snapshot)
     {
         var node = new NodeStatus
         {

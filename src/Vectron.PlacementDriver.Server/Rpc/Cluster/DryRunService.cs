@@ -1,6 +1,7 @@
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
+using Change = Vectron.PlacementDriver.Protocol.Admin.V1.DryRunRequest.ChangeOneofCase;
 using CollectionService = Vectron.PlacementDriver.Server.Rpc.Collections.CollectionService;
 using WorkerService = Vectron.PlacementDriver.Server.Rpc.Workers.WorkerService;
 
@@ -22,7 +23,8 @@ internal sealed class DryRunService(
     public override async Task<DryRunResponse> DryRun(DryRunRequest request, ServerCallContext context)
     {
         var dryRun = DryRunContext.Begin(context, includePlan: !request.SkipPlan);
-        dryRun.Response.Revision = (await calls.ReadAsync(context)).Revision;
+        var snapshot = await calls.ReadAsync(context);
+        dryRun.Response.Revision = snapshot.Revision;
         await SimulateAsync(request, context);
         dryRun.Response.Warnings.AddRange(CallWarnings.Of(context));
         return dryRun.Response;
@@ -30,35 +32,53 @@ internal sealed class DryRunService(
 
     private Task SimulateAsync(DryRunRequest request, ServerCallContext context) => request.ChangeCase switch
     {
-        DryRunRequest.ChangeOneofCase.CreateCollection => placement.CreateCollection(request.CreateCollection, context),
-        DryRunRequest.ChangeOneofCase.DeleteCollection => placement.DeleteCollection(request.DeleteCollection, context),
-        DryRunRequest.ChangeOneofCase.DrainWorker => placement.DrainWorker(request.DrainWorker, context),
-        DryRunRequest.ChangeOneofCase.RemoveWorker => placement.RemoveWorker(request.RemoveWorker, context),
-        DryRunRequest.ChangeOneofCase.Rebalance => AddNoteAsync(placement.Rebalance(request.Rebalance, context), response => response.Message, context),
-        DryRunRequest.ChangeOneofCase.UndrainWorker => workers.UndrainWorker(request.UndrainWorker, context),
-        DryRunRequest.ChangeOneofCase.SetMaintenance => workers.SetMaintenance(request.SetMaintenance, context),
-        DryRunRequest.ChangeOneofCase.DeclareDiskLost => workers.DeclareDiskLost(request.DeclareDiskLost, context),
-        DryRunRequest.ChangeOneofCase.ConfirmCopies => workers.ConfirmCopies(request.ConfirmCopies, context),
-        DryRunRequest.ChangeOneofCase.SetPlacement => collections.SetPlacement(request.SetPlacement, context),
-        DryRunRequest.ChangeOneofCase.CreateCustomCollection => collections.CreateCustomCollection(request.CreateCustomCollection, context),
-        DryRunRequest.ChangeOneofCase.SetDeleteProtection => collections.SetDeleteProtection(request.SetDeleteProtection, context),
-        DryRunRequest.ChangeOneofCase.MoveReplica => AddNoteAsync(operations.MoveReplica(request.MoveReplica, context), response => response.Warning, context),
-        DryRunRequest.ChangeOneofCase.CancelMove => AddNoteAsync(operations.CancelMove(request.CancelMove, context), response => response.Warning, context),
-        DryRunRequest.ChangeOneofCase.ApplyPlan => operations.ApplyPlan(request.ApplyPlan, context),
-        DryRunRequest.ChangeOneofCase.PauseScheduling => operations.PauseScheduling(request.PauseScheduling, context),
-        DryRunRequest.ChangeOneofCase.ResumeScheduling => operations.ResumeScheduling(request.ResumeScheduling, context),
-        DryRunRequest.ChangeOneofCase.DeclareRestore => operations.DeclareRestore(request.DeclareRestore, context),
-        DryRunRequest.ChangeOneofCase.LeaveFreeze => operations.LeaveFreeze(request.LeaveFreeze, context),
-        DryRunRequest.ChangeOneofCase.ReadmitMember => members.ReadmitMember(request.ReadmitMember, context),
-        DryRunRequest.ChangeOneofCase.AddMember => members.AddMember(request.AddMember, context),
-        DryRunRequest.ChangeOneofCase.RemoveMember => members.RemoveMember(request.RemoveMember, context),
-        DryRunRequest.ChangeOneofCase.TransferLeadership => members.TransferLeadership(request.TransferLeadership, context),
+        Change.CreateCollection => placement.CreateCollection(request.CreateCollection, context),
+        Change.DeleteCollection => placement.DeleteCollection(request.DeleteCollection, context),
+        Change.DrainWorker => placement.DrainWorker(request.DrainWorker, context),
+        Change.RemoveWorker => placement.RemoveWorker(request.RemoveWorker, context),
+        Change.Rebalance => SimulateRebalanceAsync(request.Rebalance, context),
+        Change.UndrainWorker => workers.UndrainWorker(request.UndrainWorker, context),
+        Change.SetMaintenance => workers.SetMaintenance(request.SetMaintenance, context),
+        Change.DeclareDiskLost => workers.DeclareDiskLost(request.DeclareDiskLost, context),
+        Change.ConfirmCopies => workers.ConfirmCopies(request.ConfirmCopies, context),
+        Change.SetPlacement => collections.SetPlacement(request.SetPlacement, context),
+        Change.CreateCustomCollection => collections.CreateCustomCollection(request.CreateCustomCollection, context),
+        Change.SetDeleteProtection => collections.SetDeleteProtection(request.SetDeleteProtection, context),
+        Change.MoveReplica => SimulateMoveReplicaAsync(request.MoveReplica, context),
+        Change.CancelMove => SimulateCancelMoveAsync(request.CancelMove, context),
+        Change.ApplyPlan => operations.ApplyPlan(request.ApplyPlan, context),
+        Change.PauseScheduling => operations.PauseScheduling(request.PauseScheduling, context),
+        Change.ResumeScheduling => operations.ResumeScheduling(request.ResumeScheduling, context),
+        Change.DeclareRestore => operations.DeclareRestore(request.DeclareRestore, context),
+        Change.LeaveFreeze => operations.LeaveFreeze(request.LeaveFreeze, context),
+        Change.ReadmitMember => members.ReadmitMember(request.ReadmitMember, context),
+        Change.AddMember => members.AddMember(request.AddMember, context),
+        Change.RemoveMember => members.RemoveMember(request.RemoveMember, context),
+        Change.TransferLeadership => members.TransferLeadership(request.TransferLeadership, context),
         _ => throw RpcStatus.InvalidArgument("change is required"),
     };
 
-    private static async Task AddNoteAsync<T>(Task<T> call, Func<T, string> getNote, ServerCallContext context)
+    private async Task SimulateRebalanceAsync(Protocol.V1.RebalanceRequest request, ServerCallContext context)
     {
-        if (getNote(await call) is { Length: > 0 } note)
+        var response = await placement.Rebalance(request, context);
+        AddNote(response.Message, context);
+    }
+
+    private async Task SimulateMoveReplicaAsync(MoveReplicaRequest request, ServerCallContext context)
+    {
+        var response = await operations.MoveReplica(request, context);
+        AddNote(response.Warning, context);
+    }
+
+    private async Task SimulateCancelMoveAsync(CancelMoveRequest request, ServerCallContext context)
+    {
+        var response = await operations.CancelMove(request, context);
+        AddNote(response.Warning, context);
+    }
+
+    private static void AddNote(string note, ServerCallContext context)
+    {
+        if (note.Length > 0)
         {
             DryRunContext.Of(context)!.Response.Notes.Add(note);
         }

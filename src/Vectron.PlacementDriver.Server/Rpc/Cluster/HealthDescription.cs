@@ -13,23 +13,33 @@ internal static class HealthDescription
     /// Describes the health of the cluster. The report has a limited number of findings, so the message stays far below
     /// gRPC's 4 MiB limit.
     /// </summary>
-    public static ClusterHealth Of(HealthReport report) => new()
+    public static ClusterHealth Of(HealthReport report)
     {
-        Degraded = report.IsDegraded,
-        Workers = { Enum.GetValues<WorkerHealth>().Select(health => new HealthCount { Status = HealthNames.Of(health), Count = report.CountOf(health) }) },
-        Shards = { Enum.GetValues<ShardHealth>().Select(health => new HealthCount { Status = HealthNames.Of(health), Count = report.CountOf(health) }) },
-        Findings = { report.Findings.Select(Of) },
-    };
+        var message = new ClusterHealth { Degraded = report.IsDegraded };
+        foreach (var health in Enum.GetValues<WorkerHealth>())
+        {
+            message.Workers.Add(new HealthCount { Status = HealthNames.Of(health), Count = report.CountOf(health) });
+        }
+
+        foreach (var health in Enum.GetValues<ShardHealth>())
+        {
+            message.Shards.Add(new HealthCount { Status = HealthNames.Of(health), Count = report.CountOf(health) });
+        }
+
+        message.Findings.AddRange(report.Findings.Select(DescribeFinding));
+        return message;
+    }
 
     /// <summary>Describes the health of one shard.</summary>
     public static ShardHealthView Of(EvaluatedState state, Shard shard)
     {
         var tally = ShardTally.Of(state.Snapshot, shard);
+        var servesRequests = !shard.Retiring && !shard.IsForming;
         return new ShardHealthView
         {
             Status = GetStatusName(tally),
             CountedReplicas = tally.UsableCount,
-            UnderReplicated = shard is { Retiring: false, IsForming: false } && tally.Health != ShardHealth.Full,
+            UnderReplicated = servesRequests && tally.Health != ShardHealth.Full,
             HasLeader = tally.HasLeader,
             Problems = { state.Report.DescribeShardProblems(shard.Id) },
             CleanScrubUnixMs = shard.Scrub?.CleanUnixMs ?? 0,
@@ -48,7 +58,7 @@ internal static class HealthDescription
         _ => HealthNames.Of(tally.Health),
     };
 
-    private static HealthFinding Of(Finding finding) => new()
+    private static HealthFinding DescribeFinding(Finding finding) => new()
     {
         Check = finding.CheckName,
         Severity = HealthNames.Of(finding.Severity),

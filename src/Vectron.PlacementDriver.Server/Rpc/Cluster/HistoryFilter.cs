@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>Selects the history entries that an operator asked for.</summary>
 internal sealed record HistoryFilter(
-    ulong WorkerId, ulong ShardId, string Collection, HistorySubject? Subject, long AfterRevision, int Limit)
+    ulong? WorkerId, ulong ShardId, string Collection, HistorySubject? Subject, long AfterRevision, int Limit)
 {
     // Equals the highest value of the setting history_kept, so that one request can return the whole history.
     private const int MaxEntries = 100_000;
@@ -17,7 +17,7 @@ internal sealed record HistoryFilter(
     public static HistoryFilter Of(GetHistoryRequest request)
     {
         var validator = new RequestValidator();
-        var workerId = request.WorkerId.Length == 0 ? 0 : validator.ParseWorkerId(request.WorkerId);
+        var workerId = validator.ParseOptionalWorkerId(request.WorkerId);
         validator.RequireNonNegative("after_revision", request.AfterRevision);
         validator.EnsureValid();
         if (request.Limit is < 0 or > MaxEntries)
@@ -25,13 +25,9 @@ internal sealed record HistoryFilter(
             throw RpcStatus.InvalidArgument($"limit {request.Limit} must be from 0 to {MaxEntries}");
         }
 
-        return new HistoryFilter(
-            workerId,
-            request.ShardId,
-            request.Collection,
-            ParseSubject(request.Subject),
-            request.AfterRevision,
-            request.Limit == 0 ? DefaultEntries : request.Limit);
+        var subject = ParseSubject(request.Subject);
+        var limit = request.Limit == 0 ? DefaultEntries : request.Limit;
+        return new HistoryFilter(workerId, request.ShardId, request.Collection, subject, request.AfterRevision, limit);
     }
 
     /// <summary>Returns the most recent matching entries, in chronological order.</summary>
@@ -39,26 +35,35 @@ internal sealed record HistoryFilter(
     {
         var matching = history.Entries.Where(Matches).ToList();
         var response = new GetHistoryResponse { More = matching.Count > Limit };
-        response.Entries.AddRange(matching.Skip(Math.Max(0, matching.Count - Limit)).Select(entry => new Protocol.Admin.V1.HistoryEntry
-        {
-            Revision = entry.Revision,
-            UnixMs = entry.UnixMs,
-            Subject = GetSubjectName(entry.Subject),
-            WorkerId = entry.WorkerId,
-            ShardId = entry.ShardId,
-            Collection = entry.Collection,
-            Text = entry.Text,
-        }));
+        response.Entries.AddRange(matching.TakeLast(Limit).Select(Describe));
         return response;
     }
 
     // A criterion that is 0, empty or null matches every entry.
-    private bool Matches(HistoryEntry entry) =>
-        entry.Revision > AfterRevision
-        && (WorkerId == 0 || entry.WorkerId == WorkerId)
-        && (ShardId == 0 || entry.ShardId == ShardId)
-        && (Collection.Length == 0 || entry.Collection == Collection)
-        && (Subject is null || entry.Subject == Subject);
+    private bool Matches(HistoryEntry entry)
+    {
+        if (entry.Revision <= AfterRevision)
+        {
+            return false;
+        }
+
+        var matchesWorker = WorkerId is null || entry.WorkerId == WorkerId;
+        var matchesShard = ShardId == 0 || entry.ShardId == ShardId;
+        var matchesCollection = Collection.Length == 0 || entry.Collection == Collection;
+        var matchesSubject = Subject is null || entry.Subject == Subject;
+        return matchesWorker && matchesShard && matchesCollection && matchesSubject;
+    }
+
+    private static Protocol.Admin.V1.HistoryEntry Describe(HistoryEntry entry) => new()
+    {
+        Revision = entry.Revision,
+        UnixMs = entry.UnixMs,
+        Subject = GetSubjectName(entry.Subject),
+        WorkerId = entry.WorkerId,
+        ShardId = entry.ShardId,
+        Collection = entry.Collection,
+        Text = entry.Text,
+    };
 
     private static HistorySubject? ParseSubject(string name)
     {
@@ -75,8 +80,8 @@ internal sealed record HistoryFilter(
             }
         }
 
-        throw RpcStatus.InvalidArgument(
-            $"subject '{name}' must be one of {string.Join(", ", Enum.GetValues<HistorySubject>().Select(GetSubjectName))}");
+        var validNames = string.Join(", ", Enum.GetValues<HistorySubject>().Select(GetSubjectName));
+        throw RpcStatus.InvalidArgument($"subject '{name}' must be one of {validNames}");
     }
 
     private static string GetSubjectName(HistorySubject subject) => subject switch

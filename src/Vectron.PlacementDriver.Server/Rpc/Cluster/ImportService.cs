@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
 using Model = Vectron.PlacementDriver.Domain.Takeover;
+using Wire = Vectron.PlacementDriver.Protocol.Admin.V1;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
@@ -18,7 +19,8 @@ internal sealed class ImportService(ReplicationCalls calls, UnusedCluster unused
         var command = ToCommand(request);
 
         // An import arrives in parts. Before the first part, the new cluster's feature level is raised.
-        var snapshot = request.Part == 0
+        var isFirstPart = request.Part == 0;
+        var snapshot = isFirstPart
             ? await unusedCluster.PrepareAsync(backupLevel: 0, request.DryRun, context)
             : await calls.ReadAsync(context);
         if (!request.DryRun)
@@ -27,9 +29,12 @@ internal sealed class ImportService(ReplicationCalls calls, UnusedCluster unused
             return new ImportClusterResponse { Revision = committed.Snapshot.Revision };
         }
 
-        return command.FindObstacle(snapshot) is { } rejectionReason
-            ? throw RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, rejectionReason))
-            : new ImportClusterResponse { Revision = snapshot.Revision };
+        if (command.FindObstacle(snapshot) is { } obstacle)
+        {
+            throw RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle));
+        }
+
+        return new ImportClusterResponse { Revision = snapshot.Revision };
     }
 
     private static ImportCluster ToCommand(ImportClusterRequest request)
@@ -40,23 +45,31 @@ internal sealed class ImportService(ReplicationCalls calls, UnusedCluster unused
             request.Source,
             request.Part,
             request.Parts,
-            [.. request.Workers.Select(worker => new Model.ImportedWorker(
-                worker.WorkerId,
-                validator.RequireNonWildcard("worker grpc_address", worker.GrpcAddress),
-                validator.RequireNonWildcard("worker raft_address", worker.RaftAddress),
-                worker.SearchOnly,
-                worker.Healthy))],
-            [.. request.Rerankers.Select(reranker => new Model.ImportedReranker(
-                reranker.RerankerId, validator.RequireNonWildcard("reranker grpc_address", reranker.GrpcAddress)))],
-            [.. request.Collections.Select(collection => new Model.ImportedCollection(
-                collection.Name,
-                collection.Dimension,
-                validator.ParseDistance(collection.Distance),
-                collection.ReplicationFactor,
-                [.. collection.Shards.Select(ToShard)]))]));
+            [.. request.Workers.Select(worker => ToWorker(worker, validator))],
+            [.. request.Rerankers.Select(reranker => ToReranker(reranker, validator))],
+            [.. request.Collections.Select(collection => ToCollection(collection, validator))]));
     }
 
-    private static Model.ImportedShard ToShard(Protocol.Admin.V1.ImportedShard shard) => new(
+    private static Model.ImportedWorker ToWorker(Wire.ImportedWorker worker, RequestValidator validator) => new(
+        worker.WorkerId,
+        validator.RequireNonWildcard("worker grpc_address", worker.GrpcAddress),
+        validator.RequireNonWildcard("worker raft_address", worker.RaftAddress),
+        worker.SearchOnly,
+        worker.Healthy);
+
+    private static Model.ImportedReranker ToReranker(Wire.ImportedReranker reranker, RequestValidator validator) => new(
+        reranker.RerankerId,
+        validator.RequireNonWildcard("reranker grpc_address", reranker.GrpcAddress));
+
+    private static Model.ImportedCollection ToCollection(
+        Wire.ImportedCollection collection, RequestValidator validator) => new(
+            collection.Name,
+            collection.Dimension,
+            validator.ParseDistance(collection.Distance),
+            collection.ReplicationFactor,
+            [.. collection.Shards.Select(ToShard)]);
+
+    private static Model.ImportedShard ToShard(Wire.ImportedShard shard) => new(
         shard.ShardId,
         new KeyRange(shard.KeyRangeStart, shard.KeyRangeEnd),
         shard.Epoch,

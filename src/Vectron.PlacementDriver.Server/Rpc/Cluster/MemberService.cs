@@ -14,31 +14,47 @@ internal sealed class MemberService(IReplicationHost replication, ReplicationCal
     /// <inheritdoc/>
     public override async Task<ReadmitMemberResponse> ReadmitMember(ReadmitMemberRequest request, ServerCallContext context)
     {
-        if (request.NodeId == 0 || !Guid.TryParseExact(request.Incarnation, "N", out _))
+        var isValidIncarnation = Guid.TryParseExact(request.Incarnation, "N", out _);
+        if (request.NodeId == 0 || !isValidIncarnation)
         {
             throw RpcStatus.InvalidArgument("node_id must be at least 1, and incarnation must be 32 hexadecimal digits");
         }
 
-        await ChangeAsync(new() { Kind = MemberChangeKind.Readmit, NodeId = request.NodeId, Incarnation = request.Incarnation }, context);
+        var change = new ChangeMembersRequest
+        {
+            Kind = MemberChangeKind.Readmit,
+            NodeId = request.NodeId,
+            Incarnation = request.Incarnation,
+        };
+        await ChangeAsync(change, context);
         return new ReadmitMemberResponse();
     }
 
     /// <inheritdoc/>
     public override async Task<AddMemberResponse> AddMember(AddMemberRequest request, ServerCallContext context)
     {
-        if (request.NodeId == 0 || !HostPort.TryParse(request.RaftAddress, out var address) || address.IsWildcard)
+        var address = ParseNonWildcardAddress(request.RaftAddress);
+        if (request.NodeId == 0 || address is null)
         {
-            throw RpcStatus.InvalidArgument($"node_id must be at least 1, and raft_address must be {HostPort.FormatDescription}, not a wildcard");
+            throw RpcStatus.InvalidArgument(
+                $"node_id must be at least 1, and raft_address must be {HostPort.FormatDescription}, not a wildcard");
         }
 
-        var result = await ChangeAsync(new() { Kind = MemberChangeKind.Add, NodeId = request.NodeId, RaftAddress = address.ToString() }, context);
+        var change = new ChangeMembersRequest
+        {
+            Kind = MemberChangeKind.Add,
+            NodeId = request.NodeId,
+            RaftAddress = address.ToString(),
+        };
+        var result = await ChangeAsync(change, context);
         return new AddMemberResponse { Message = result.Message };
     }
 
     /// <inheritdoc/>
     public override async Task<RemoveMemberResponse> RemoveMember(RemoveMemberRequest request, ServerCallContext context)
     {
-        var result = await ChangeAsync(new() { Kind = MemberChangeKind.Remove, NodeId = request.NodeId }, context);
+        var change = new ChangeMembersRequest { Kind = MemberChangeKind.Remove, NodeId = request.NodeId };
+        var result = await ChangeAsync(change, context);
         return new RemoveMemberResponse { Message = result.Message };
     }
 
@@ -46,8 +62,19 @@ internal sealed class MemberService(IReplicationHost replication, ReplicationCal
     public override async Task<TransferLeadershipResponse> TransferLeadership(
         TransferLeadershipRequest request, ServerCallContext context)
     {
-        var result = await ChangeAsync(new() { Kind = MemberChangeKind.TransferLeadership, NodeId = request.NodeId }, context);
+        var change = new ChangeMembersRequest { Kind = MemberChangeKind.TransferLeadership, NodeId = request.NodeId };
+        var result = await ChangeAsync(change, context);
         return new TransferLeadershipResponse { LeaderNodeId = result.LeaderNodeId };
+    }
+
+    private static HostPort? ParseNonWildcardAddress(string text)
+    {
+        if (!HostPort.TryParse(text, out var address))
+        {
+            return null;
+        }
+
+        return address.IsWildcard ? null : address;
     }
 
     private async Task<MemberChangeResult> ChangeAsync(ChangeMembersRequest change, ServerCallContext context)
@@ -65,14 +92,20 @@ internal sealed class MemberService(IReplicationHost replication, ReplicationCal
             // Avoid UNAVAILABLE, because clients would retry until their deadline. The operator should decide whether
             // to try again.
             MemberChangeOutcome.Refused or MemberChangeOutcome.Unreachable =>
-                throw new RpcException(new Status(StatusCode.FailedPrecondition, result.Message)),
+                throw RpcStatus.FailedPrecondition(result.Message),
             _ => throw RpcStatus.Unavailable(result.Message),
         };
     }
 
-    private RpcException CreateRedirectError(ulong leaderId) => replication.Current.Peers.TryGetValue(leaderId, out var peer)
-        ? new RpcException(
-            new Status(StatusCode.FailedPrecondition, $"node {leaderId} is the leader: ask it at {peer.GrpcAddress}"),
-            new Metadata { { RpcMetadata.Leader, peer.GrpcAddress } })
-        : RpcStatus.Unavailable("no leader is known at the moment: try again");
+    private RpcException CreateRedirectError(ulong leaderId)
+    {
+        if (!replication.Current.Peers.TryGetValue(leaderId, out var leader))
+        {
+            return RpcStatus.Unavailable("no leader is known at the moment: try again");
+        }
+
+        var message = $"node {leaderId} is the leader: ask it at {leader.GrpcAddress}";
+        var trailers = new Metadata { { RpcMetadata.Leader, leader.GrpcAddress } };
+        return new RpcException(new Status(StatusCode.FailedPrecondition, message), trailers);
+    }
 }

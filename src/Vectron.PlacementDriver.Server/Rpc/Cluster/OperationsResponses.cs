@@ -27,7 +27,7 @@ internal static class OperationsResponses
         response.Decisions.AddRange(explanation.Decisions.Select(decision => new Decision
         {
             Decider = decision.Decider,
-            Verdict = decision.Verdict switch { Verdict.Yes => "yes", Verdict.Throttle => "throttle", _ => "no" },
+            Verdict = GetVerdictName(decision.Verdict),
             Sentence = decision.Reason,
         }));
         return response;
@@ -85,8 +85,8 @@ internal static class OperationsResponses
         response.Sentences.AddRange(forecast.Sentences);
         response.WorkerIds.AddRange(forecast.WorkerIds.Select(id => id.ToString(CultureInfo.InvariantCulture)));
 
-        // LosingQuorum must not be empty when the workers cannot stop, because released clients then read its first
-        // entry. So if no shard loses its quorum, the field lists the shards that lose their last copy.
+        // If the workers cannot stop, older clients read the first entry of LosingQuorum, so the field needs an entry.
+        // If no shard loses its quorum, the field therefore lists the shards that lose their last copy.
         var endangeredShards = forecast.ShardsLosingQuorum.IsEmpty
             ? forecast.ShardsLosingLastCopy
             : forecast.ShardsLosingQuorum;
@@ -109,17 +109,18 @@ internal static class OperationsResponses
             Partial = progress.IsPartial,
         };
         response.Sentences.AddRange(progress.Describe(snapshot));
-        response.Moves.AddRange(progress.MovingShards.Take(MaxListedItems).Select(shard => DescribeMove(snapshot, shard)));
+        var listedShards = progress.MovingShards.Take(MaxListedItems);
+        response.Moves.AddRange(listedShards.Select(shard => DescribeMove(snapshot, shard)));
         return response;
     }
 
     public static GetSchedulingResponse DescribeScheduling(PlacementSnapshot snapshot, HealthReport health)
     {
-        var response = new GetSchedulingResponse
-        {
-            // Describes the replicas that might lack vectors.
-            DoubtfulCopies = string.Join("; ", health.Findings.Where(finding => finding.CheckName == "copies").Select(finding => finding.Problem)),
-        };
+        // The check "copies" finds the replicas that might lack vectors.
+        var copyProblems = health.Findings
+            .Where(finding => finding.CheckName == "copies")
+            .Select(finding => finding.Problem);
+        var response = new GetSchedulingResponse { DoubtfulCopies = string.Join("; ", copyProblems) };
         response.WorkersWithTooLongLists.AddRange(AssignmentListSize.FindUndeliverable(snapshot));
         response.Pauses.AddRange(snapshot.Pauses.Select(pause => new SchedulingPause
         {
@@ -129,26 +130,18 @@ internal static class OperationsResponses
         }));
         if (snapshot.Freeze is { } freeze)
         {
-            response.Freeze = new Protocol.Admin.V1.ClusterFreeze
-            {
-                SinceUnixMs = freeze.SinceUnixMs,
-                Reason = LostState.DescribeFreeze(snapshot),
-
-                // The highest ids and epoch that appeared in heartbeats but are unknown to this state; 0 for none.
-                SeenWorkerId = freeze.SeenWorkerId,
-                SeenShardId = freeze.SeenShardId,
-                SeenShardEpoch = freeze.SeenShardEpoch,
-            };
-            var review = FreezeReview.Of(snapshot, freeze);
-            response.Freeze.DivergingShardIds.AddRange(review.ShardsWithDifferentMembers.Take(MaxListedItems));
-
-            // Shards whose leaders have not reported their members since the freeze.
-            response.Freeze.UnheardShards = review.UnreportedShards.Length;
-            response.Freeze.Obstacles.AddRange(review.Obstacles.Select(obstacle => obstacle.ToString()));
+            response.Freeze = DescribeFreeze(snapshot, freeze);
         }
 
         return response;
     }
+
+    private static string GetVerdictName(Verdict verdict) => verdict switch
+    {
+        Verdict.Yes => "yes",
+        Verdict.Throttle => "throttle",
+        _ => "no",
+    };
 
     private static MoveOnItsWay DescribeMove(PlacementSnapshot snapshot, Shard shard)
     {
@@ -166,6 +159,27 @@ internal static class OperationsResponses
             Attempts = move.Attempts,
             WaitsFor = MoveProgress.DescribeWait(snapshot, shard),
             Reason = move.Reason,
+        };
+    }
+
+    private static Protocol.Admin.V1.ClusterFreeze DescribeFreeze(
+        PlacementSnapshot snapshot, Domain.Freezing.ClusterFreeze freeze)
+    {
+        var review = FreezeReview.Of(snapshot, freeze);
+        return new Protocol.Admin.V1.ClusterFreeze
+        {
+            SinceUnixMs = freeze.SinceUnixMs,
+            Reason = LostState.DescribeFreeze(snapshot),
+            DivergingShardIds = { review.ShardsWithDifferentMembers.Take(MaxListedItems) },
+            Obstacles = { review.Obstacles.Select(obstacle => obstacle.ToString()) },
+
+            // The highest ids and epoch that appeared in heartbeats but are unknown to this state; 0 for none.
+            SeenWorkerId = freeze.SeenWorkerId,
+            SeenShardId = freeze.SeenShardId,
+            SeenShardEpoch = freeze.SeenShardEpoch,
+
+            // Shards whose leaders have not reported their members since the freeze.
+            UnheardShards = review.UnreportedShards.Length,
         };
     }
 }

@@ -23,14 +23,19 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     public override async Task<ExplainShardResponse> ExplainShard(ExplainShardRequest request, ServerCallContext context)
     {
         var validator = new RequestValidator();
-        var workerId = request.WorkerId.Length == 0 ? 0 : validator.ParseWorkerId(request.WorkerId);
+        var workerId = validator.ParseOptionalWorkerId(request.WorkerId);
         validator.RequireNonNegative("revision", request.Revision);
         validator.EnsureValid();
         var current = await calls.ReadAsync(context);
-        var snapshot = request.Revision == 0 ? current : GetArchivedState(current, request.Revision);
+        var asksForCurrentState = request.Revision == 0;
+        var snapshot = asksForCurrentState ? current : GetArchivedState(current, request.Revision);
         var shard = GetShard(snapshot, request.ShardId);
-        var worker = workerId == 0 ? null : GetWorker(snapshot, workerId);
-        return await calls.ForecastAsync(snapshot, request, context, token => OperationsResponses.Of(ShardExplainer.Explain(snapshot, shard, worker, token)));
+        var worker = workerId is null ? null : GetWorker(snapshot, workerId.Value);
+        return await calls.ForecastAsync(snapshot, question: request, context, token =>
+        {
+            var explanation = ShardExplainer.Explain(snapshot, shard, worker, token);
+            return OperationsResponses.Of(explanation);
+        });
     }
 
     /// <inheritdoc/>
@@ -42,19 +47,33 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         validator.EnsureValid();
         var snapshot = await calls.ReadAsync(context);
         EnsureWorkersExist(snapshot, drainingIds.Union(downIds));
-        return await calls.ForecastAsync(snapshot, request, context, token =>
+        return await calls.ForecastAsync(snapshot, question: request, context, token =>
         {
-            var hypotheticalState = drainingIds.IsEmpty && downIds.IsEmpty ? null : MovePlan.CreateHypotheticalState(snapshot, drainingIds, downIds);
-            var isFullPlan = request.Whole || hypotheticalState is not null;
-            var plan = isFullPlan ? MovePlan.CreateForAllMoves(hypotheticalState ?? snapshot, token) : MovePlan.CreateForNextMoves(snapshot, token);
-            return OperationsResponses.Of(plan, snapshot, hypotheticalState, canApply: !isFullPlan);
+            var isHypothetical = drainingIds.Count > 0 || downIds.Count > 0;
+            if (isHypothetical)
+            {
+                var hypotheticalState = MovePlan.CreateHypotheticalState(snapshot, drainingIds, downIds);
+                var hypotheticalPlan = MovePlan.CreateForAllMoves(hypotheticalState, token);
+                return OperationsResponses.Of(hypotheticalPlan, snapshot, hypotheticalState, canApply: false);
+            }
+
+            if (request.Whole)
+            {
+                var wholePlan = MovePlan.CreateForAllMoves(snapshot, token);
+                return OperationsResponses.Of(wholePlan, snapshot, hypotheticalState: null, canApply: false);
+            }
+
+            var nextMoves = MovePlan.CreateForNextMoves(snapshot, token);
+            return OperationsResponses.Of(nextMoves, snapshot, hypotheticalState: null, canApply: true);
         });
     }
 
     /// <inheritdoc/>
     public override async Task<ApplyPlanResponse> ApplyPlan(ApplyPlanRequest request, ServerCallContext context)
     {
-        if (request.Hash.Length != SHA256.HashSizeInBytes * 2 || !request.Hash.All(char.IsAsciiHexDigitLower))
+        const int HashDigits = SHA256.HashSizeInBytes * 2;
+        var isValidHash = request.Hash.Length == HashDigits && request.Hash.All(char.IsAsciiHexDigitLower);
+        if (!isValidHash)
         {
             throw RpcStatus.InvalidArgument("hash must be the 64 lower-case hexadecimal digits that a plan shows");
         }
@@ -62,7 +81,8 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         var snapshot = await calls.ReadAsync(context);
 
         // The plan does not depend on the request, so all ApplyPlan calls share it under one key, typeof(MovePlan).
-        var plan = await calls.ForecastAsync(snapshot, typeof(MovePlan), context, token => MovePlan.CreateForNextMoves(snapshot, token));
+        var plan = await calls.ForecastAsync(
+            snapshot, question: typeof(MovePlan), context, token => MovePlan.CreateForNextMoves(snapshot, token));
         if (plan.Hash != request.Hash)
         {
             throw RpcStatus.Rejected(CommandOutcome.Rejected(
@@ -87,21 +107,36 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     public override async Task<MoveReplicaResponse> MoveReplica(MoveReplicaRequest request, ServerCallContext context)
     {
         var validator = new RequestValidator();
-        var command = validator.EnsureValid(new MoveReplica(request.ShardId, validator.ParseWorkerId(request.SourceWorkerId), validator.ParseWorkerId(request.TargetWorkerId)));
-        var state = (await calls.ExecuteCommandAsync(command, request, context)).Snapshot;
-        var warning = state.FindShard(request.ShardId) is { } shard ? SpareWorkerWarnings.DescribeShard(state, shard) : null;
-        return new MoveReplicaResponse { Warning = warning is null ? "" : char.ToUpperInvariant(warning[0]) + warning[1..] };
+        var sourceId = validator.ParseWorkerId(request.SourceWorkerId);
+        var targetId = validator.ParseWorkerId(request.TargetWorkerId);
+        var command = validator.EnsureValid(new MoveReplica(request.ShardId, sourceId, targetId));
+        var committed = await calls.ExecuteCommandAsync(command, request, context);
+        var shard = committed.Snapshot.FindShard(request.ShardId);
+        var warning = shard is null ? null : SpareWorkerWarnings.DescribeShard(committed.Snapshot, shard);
+        if (warning is null)
+        {
+            return new MoveReplicaResponse();
+        }
+
+        var capitalizedWarning = char.ToUpperInvariant(warning[0]) + warning[1..];
+        return new MoveReplicaResponse { Warning = capitalizedWarning };
     }
 
     /// <inheritdoc/>
     public override async Task<CancelMoveResponse> CancelMove(CancelMoveRequest request, ServerCallContext context)
     {
+        var committed = await calls.ExecuteCommandAsync(new CancelMove(request.ShardId), request, context);
+
         // For this command, Outcome.Id is the move's target if that worker has already joined the shard, or else 0.
-        var joinedWorkerId = (await calls.ExecuteCommandAsync(new CancelMove(request.ShardId), request, context)).Outcome.Id;
-        return new CancelMoveResponse
+        var joinedWorkerId = committed.Outcome.Id;
+        if (joinedWorkerId == 0)
         {
-            Warning = joinedWorkerId == 0 ? "" : $"Worker {joinedWorkerId} has already joined shard {request.ShardId}. Once removed, it can never hold that shard again",
-        };
+            return new CancelMoveResponse();
+        }
+
+        var warning = $"Worker {joinedWorkerId} has already joined shard {request.ShardId}. "
+            + "Once removed, it can never hold that shard again";
+        return new CancelMoveResponse { Warning = warning };
     }
 
     /// <inheritdoc/>
@@ -112,29 +147,33 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         validator.EnsureValid();
         var snapshot = await calls.ReadAsync(context);
         EnsureWorkersExist(snapshot, requestedIds);
-        var workerIdsInZone = request.Zone.Length == 0
-            ? []
-            : snapshot.Workers.Values.Where(worker => worker.Location.Zone == request.Zone).Select(worker => worker.Id).ToImmutableSortedSet();
-        if (request.Zone.Length > 0 && workerIdsInZone.IsEmpty)
+        var allWorkerIds = requestedIds;
+        if (request.Zone.Length > 0)
         {
-            throw RpcStatus.NotFound($"no worker is in zone '{request.Zone}'");
+            allWorkerIds = requestedIds.Union(GetWorkerIdsInZone(snapshot, request.Zone));
         }
 
-        var allWorkerIds = requestedIds.Union(workerIdsInZone);
         if (allWorkerIds.IsEmpty)
         {
             throw RpcStatus.InvalidArgument("worker_ids or zone is required");
         }
 
-        return await calls.ForecastAsync(snapshot, request, context, token =>
-            OperationsResponses.Of(StopForecaster.Forecast(snapshot, allWorkerIds, token), snapshot.Revision));
+        return await calls.ForecastAsync(snapshot, question: request, context, token =>
+        {
+            var forecast = StopForecaster.Forecast(snapshot, allWorkerIds, token);
+            return OperationsResponses.Of(forecast, snapshot.Revision);
+        });
     }
 
     /// <inheritdoc/>
     public override async Task<GetProgressResponse> GetProgress(GetProgressRequest request, ServerCallContext context)
     {
         var snapshot = await calls.ReadAsync(context);
-        return await calls.ForecastAsync(snapshot, request, context, token => OperationsResponses.Of(MoveProgress.Of(snapshot, token), snapshot));
+        return await calls.ForecastAsync(snapshot, question: request, context, token =>
+        {
+            var progress = MoveProgress.Of(snapshot, token);
+            return OperationsResponses.Of(progress, snapshot);
+        });
     }
 
     /// <inheritdoc/>
@@ -149,7 +188,8 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     public override async Task<PauseSchedulingResponse> PauseScheduling(
         PauseSchedulingRequest request, ServerCallContext context)
     {
-        var command = new RequestValidator().EnsureValid(new PauseScheduling(ParseSchedulingKind(request.Kind), request.Reason));
+        var kind = ParseSchedulingKind(request.Kind);
+        var command = new RequestValidator().EnsureValid(new PauseScheduling(kind, request.Reason));
         await calls.ExecuteCommandAsync(command, request, context);
         return new PauseSchedulingResponse();
     }
@@ -158,7 +198,8 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     public override async Task<ResumeSchedulingResponse> ResumeScheduling(
         ResumeSchedulingRequest request, ServerCallContext context)
     {
-        var command = new RequestValidator().EnsureValid(new ResumeScheduling(ParseSchedulingKind(request.Kind)));
+        var kind = ParseSchedulingKind(request.Kind);
+        var command = new RequestValidator().EnsureValid(new ResumeScheduling(kind));
         await calls.ExecuteCommandAsync(command, request, context);
         return new ResumeSchedulingResponse();
     }
@@ -218,6 +259,20 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         1 => "is different and has 1 move; plan again and review the new plan",
         _ => $"is different and has {moveCount} moves; plan again and review the new plan",
     };
+
+    private static ImmutableSortedSet<ulong> GetWorkerIdsInZone(PlacementSnapshot snapshot, string zone)
+    {
+        var workerIds = snapshot.Workers.Values
+            .Where(worker => worker.Location.Zone == zone)
+            .Select(worker => worker.Id)
+            .ToImmutableSortedSet();
+        if (workerIds.IsEmpty)
+        {
+            throw RpcStatus.NotFound($"no worker is in zone '{zone}'");
+        }
+
+        return workerIds;
+    }
 
     private static SchedulingKind ParseSchedulingKind(string name) => SchedulingKindName.Find(name)
         ?? throw RpcStatus.InvalidArgument($"kind '{name}' must be one of {string.Join(", ", SchedulingKindName.All)}");
