@@ -15,7 +15,8 @@ internal static class CollectionRequests
     public static CreateCollection ToCommand(CreateCollectionRequest request)
     {
         var validator = new RequestValidator();
-        return validator.EnsureValid(new CreateCollection(request.Name, request.Dimension, validator.ParseDistance(request.Distance)));
+        var distance = validator.ParseDistance(request.Distance);
+        return validator.EnsureValid(new CreateCollection(request.Name, request.Dimension, distance));
     }
 
     /// <summary>Converts and validates a request to delete a collection.</summary>
@@ -33,10 +34,11 @@ internal static class CollectionRequests
     /// </summary>
     public static async Task CreateAsync(ReplicationCalls calls, CreateCollection command, IMessage request, ServerCallContext context)
     {
-        // Do not reject the name of an existing collection here, so that the client still gets ALREADY_EXISTS.
         if (VisibleText.ContainsSeparatorOrBidiControl(command.Name))
         {
             var snapshot = await calls.ReadAsync(context);
+
+            // The name of an existing collection passes, so that the client gets ALREADY_EXISTS from the command.
             if (!snapshot.Collections.ContainsKey(command.Name))
             {
                 var name = VisibleText.Of(QuotedText.Of(command.Name));

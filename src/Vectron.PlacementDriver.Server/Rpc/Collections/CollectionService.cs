@@ -1,4 +1,5 @@
 using Grpc.Core;
+using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
@@ -23,23 +24,17 @@ internal sealed class CollectionService(ReplicationCalls calls) : Protocol.Admin
     public override async Task<SetPlacementResponse> SetPlacement(SetPlacementRequest request, ServerCallContext context)
     {
         var rules = request.Rules ?? throw RpcStatus.InvalidArgument("rules are required");
-        var command = new RequestValidator().EnsureValid(new SetCollectionPlacement(
-            request.Collection,
-            rules.ReplicationFactor,
-            ToPlacement(rules),
-            request.Force)
+        var placement = ToPlacement(rules);
+        var command = new SetCollectionPlacement(request.Collection, rules.ReplicationFactor, placement, request.Force)
         {
             // Null instead of false keeps the field out of the log entry.
             AcceptsLoss = request.AcceptLoss ? true : null,
-        });
+        };
+        new RequestValidator().EnsureValid(command);
         var snapshot = await calls.ReadAsync(context);
-        var shortage = request.RequireEnoughWorkers && snapshot.Collections.ContainsKey(command.Name)
-            ? ChangeWarnings.DescribeWorkerShortage(snapshot, command.Placement, command.ReplicationFactor)
-            : null;
-        if (shortage is not null)
+        if (request.RequireEnoughWorkers && snapshot.Collections.ContainsKey(command.Name))
         {
-            throw new RpcException(new Status(
-                StatusCode.FailedPrecondition, $"{shortage.TrimEnd('.')}. Nothing was changed: correct the rules, or add --force"));
+            EnsureEnoughWorkers(snapshot, command);
         }
 
         var committed = await calls.ExecuteCommandAsync(command, request, context);
@@ -49,11 +44,13 @@ internal sealed class CollectionService(ReplicationCalls calls) : Protocol.Admin
     /// <inheritdoc/>
     public override async Task<CreateCustomCollectionResponse> CreateCustomCollection(CreateCustomCollectionRequest request, ServerCallContext context)
     {
-        var (validator, rules) = (new RequestValidator(), request.Rules ?? new PlacementRules());
-        var command = validator.EnsureValid(new CreateCollection(request.Name, request.Dimension, validator.ParseDistance(request.Distance))
-        {
-            Options = new CollectionOptions(request.Shards, rules.ReplicationFactor, ToPlacement(rules), request.DeleteProtected, request.Force),
-        });
+        var validator = new RequestValidator();
+        var distance = validator.ParseDistance(request.Distance);
+        var rules = request.Rules ?? new PlacementRules();
+        var options = new CollectionOptions(
+            request.Shards, rules.ReplicationFactor, ToPlacement(rules), request.DeleteProtected, request.Force);
+        var command = new CreateCollection(request.Name, request.Dimension, distance) { Options = options };
+        validator.EnsureValid(command);
         await CollectionRequests.CreateAsync(calls, command, request, context);
         return new CreateCustomCollectionResponse { Warnings = { CallWarnings.Of(context) } };
     }
@@ -61,9 +58,20 @@ internal sealed class CollectionService(ReplicationCalls calls) : Protocol.Admin
     /// <inheritdoc/>
     public override async Task<SetDeleteProtectionResponse> SetDeleteProtection(SetDeleteProtectionRequest request, ServerCallContext context)
     {
-        var command = new RequestValidator().EnsureValid(new SetDeleteProtection(request.Collection, request.DeleteProtected));
+        var command = new SetDeleteProtection(request.Collection, request.DeleteProtected);
+        new RequestValidator().EnsureValid(command);
         await calls.ExecuteCommandAsync(command, request, context);
         return new SetDeleteProtectionResponse();
+    }
+
+    private static void EnsureEnoughWorkers(PlacementSnapshot snapshot, SetCollectionPlacement command)
+    {
+        var shortage = ChangeWarnings.DescribeWorkerShortage(snapshot, command.Placement, command.ReplicationFactor);
+        if (shortage is not null)
+        {
+            throw RpcStatus.FailedPrecondition(
+                $"{shortage.TrimEnd('.')}. Nothing was changed: correct the rules, or add --force");
+        }
     }
 
     private static CollectionPlacement ToPlacement(PlacementRules rules) =>

@@ -20,8 +20,12 @@ internal sealed class CollectionStatusCache
     private const int OverheadBytesPerShard = 80;
 
     private readonly ConcurrentDictionary<string, Entry> entries = new(StringComparer.Ordinal);
-    private readonly Lock sync = new();
     private readonly long maxBytes;
+
+    // Guards all changes of entries, latestState and Bytes. Lookups in entries take no lock.
+    private readonly Lock sync = new();
+
+    // The last state that Invalidate has processed.
     private PlacementSnapshot latestState = PlacementSnapshot.Empty;
 
     /// <summary>Subscribes to this node's state changes.</summary>
@@ -49,20 +53,25 @@ internal sealed class CollectionStatusCache
 
         var response = CollectionDescription.Of(snapshot, collection);
 
-        // Do not cache a response that names a leader that has left its shard. A change of a worker invalidates only
-        // the shards that the worker hosts, so the cache would miss changes of that leader.
+        // When a worker changes, only the responses for the shards that it hosts are invalidated. The cache would
+        // therefore miss the changes of a leader that has left its shard, so such a response is not cached.
         if (collection.Routes.ShardIds.Any(id => HasLeaderLeft(snapshot.Shards[id])))
         {
             return response;
         }
 
         var serialized = response.Preserialize();
-        var bytes = serialized.CalculateSize() + OverheadBytesPerResponse + (OverheadBytesPerShard * response.Shards.Count);
+        var overheadBytes = OverheadBytesPerResponse + (OverheadBytesPerShard * response.Shards.Count);
+        var bytes = serialized.CalculateSize() + overheadBytes;
         Store(snapshot, collection.Name, new Entry(serialized, snapshot.AppliedIndex, bytes));
         return serialized;
     }
 
-    private static bool HasLeaderLeft(Shard shard) => shard.LeaderId != 0 && !shard.Replicas.Contains(shard.LeaderId);
+    private static bool HasLeaderLeft(Shard shard)
+    {
+        var hasLeader = shard.LeaderId != 0;
+        return hasLeader && !shard.Replicas.Contains(shard.LeaderId);
+    }
 
     private void Store(PlacementSnapshot snapshot, string name, Entry entry)
     {
@@ -70,7 +79,12 @@ internal sealed class CollectionStatusCache
         {
             // Cache only responses that were built from the latest state. The log entry that invalidates an older
             // response may already have been processed.
-            if (!ReferenceEquals(snapshot, latestState) || entry.Bytes > maxBytes)
+            if (!ReferenceEquals(snapshot, latestState))
+            {
+                return;
+            }
+
+            if (entry.Bytes > maxBytes)
             {
                 return;
             }
@@ -114,29 +128,46 @@ internal sealed class CollectionStatusCache
     {
         foreach (var (before, after) in changes.Collections)
         {
-            Remove((before ?? after)!.Name);
+            var collection = before ?? after;
+            Remove(collection!.Name);
         }
 
-        // A collection is not ready while workers run shards of a deleted collection with the same name. So its
-        // response can change when such a shard leaves the state, or stops being a worker's LastShard (the deleted
-        // shard that keeps an assignment list from being empty).
-        foreach (var (before, _) in changes.Shards.Where(change => change.After is null))
+        RemoveCollectionsOfDroppedShards(changes);
+        foreach (var shardId in RouteChanges.FindAffectedShardIds(state, changes))
         {
-            Remove(before!.Collection);
+            if (state.FindShard(shardId) is { } shard)
+            {
+                Remove(shard.Collection);
+            }
+        }
+    }
+
+    // A collection is not ready while workers run shards of a deleted collection with the same name. So its response
+    // can change when such a shard is dropped.
+    private void RemoveCollectionsOfDroppedShards(StateChanges changes)
+    {
+        foreach (var (before, after) in changes.Shards)
+        {
+            var hasLeftState = after is null;
+            if (hasLeftState)
+            {
+                Remove(before!.Collection);
+            }
         }
 
         foreach (var (before, after) in changes.Workers)
         {
-            var lastShard = before?.LastShard;
-            if (lastShard is not null && !ReferenceEquals(lastShard, after?.LastShard))
+            // LastShard is a deleted shard that stays in a worker's assignment list to keep the list from being empty.
+            if (before?.LastShard is not { } lastShard)
+            {
+                continue;
+            }
+
+            var isStillLastShard = ReferenceEquals(lastShard, after?.LastShard);
+            if (!isStillLastShard)
             {
                 Remove(lastShard.Collection);
             }
-        }
-
-        foreach (var shard in RouteChanges.FindAffectedShardIds(state, changes).Select(state.FindShard).OfType<Shard>())
-        {
-            Remove(shard.Collection);
         }
     }
 

@@ -40,28 +40,42 @@ internal sealed class FirstRoutes
     private readonly AdmissionLimiters limiters;
     private readonly CallGate gate;
     private readonly TimeProvider time;
-    private readonly Dictionary<string, int> waitingByConnection = [];
-    private readonly Lock sync = new();
     private readonly int maxWaitingPerConnection;
+
+    // The numbers of waiting calls, by connection and in total. AddWaiter and RemoveWaiter change both under the lock.
+    private readonly Lock sync = new();
+    private readonly Dictionary<string, int> waitingByConnection = [];
     private int waitingCount;
 
     public FirstRoutes(
         NewCollections newCollections, IReplicationHost replication, AdmissionLimiters limiters, CallGate gate,
         PlacementDriverOptions options, IMeterFactory meters, TimeProvider time)
     {
+        this.newCollections = newCollections;
+        this.replication = replication;
+        this.limiters = limiters;
+        this.gate = gate;
+        this.time = time;
+
         // Waiting calls may use four fifths of a connection's streams. A gateway has only one connection, and needs the
         // remaining streams for its other lookups.
         maxWaitingPerConnection = Math.Max(options.MaxStreams * 4 / 5, 1);
-        (this.newCollections, this.replication, this.limiters, this.gate, this.time) = (newCollections, replication, limiters, gate, time);
         meters.Create(ServerMetrics.MeterName).CreateObservableGauge(
-            "vectron.pd.rpc.waiting_for_routes", () => WaitingCount, "{call}", "Calls that wait for the first routes of a new collection.");
+            "vectron.pd.rpc.waiting_for_routes",
+            () => WaitingCount,
+            unit: "{call}",
+            description: "Calls that wait for the first routes of a new collection.");
     }
 
     /// <summary>The number of calls that are waiting.</summary>
     public int WaitingCount => Volatile.Read(ref waitingCount);
 
     /// <summary>Returns how long a call has waited here. That time is not the node's latency.</summary>
-    public static TimeSpan GetWaitedTime(ServerCallContext call) => call.GetHttpContext().Features.Get<WaitedFeature>()?.Time ?? TimeSpan.Zero;
+    public static TimeSpan GetWaitedTime(ServerCallContext call)
+    {
+        var waited = call.GetHttpContext().Features.Get<WaitedFeature>();
+        return waited?.Time ?? TimeSpan.Zero;
+    }
 
     /// <summary>Returns the state from which to answer a request for a collection's routes.</summary>
     /// <param name="snapshot">The state that the call has read. Every later state is linearizable too.</param>
@@ -71,7 +85,7 @@ internal sealed class FirstRoutes
     public ValueTask<PlacementSnapshot> WaitAsync(PlacementSnapshot snapshot, string name, ServerCallContext call) =>
         newCollections.FindHold(snapshot, name) == RouteHold.None
             ? new(snapshot)
-            : WaitForRoutesAsync(snapshot, name, call);
+            : WaitForRoutesAsync(name, call);
 
     /// <summary>
     /// Delays the answer to a committed creation while workers still run a deleted collection of the same name. This
@@ -79,98 +93,122 @@ internal sealed class FirstRoutes
     /// </summary>
     public async Task PauseCreationAsync(string name, ServerCallContext call)
     {
-        if (IsHeld())
+        if (PollRoutes(name).Hold == RouteHold.DeletedShards)
         {
-            await TryWaitWhileAsync(IsHeld, CreationPause, call);
+            await PollWhileAsync(name, hold => hold == RouteHold.DeletedShards, CreationPause, call);
         }
-
-        bool IsHeld() => newCollections.FindHold(replication.Current, name) == RouteHold.DeletedShards;
     }
 
-    private async ValueTask<PlacementSnapshot> WaitForRoutesAsync(
-        PlacementSnapshot snapshot, string name, ServerCallContext call)
+    private async ValueTask<PlacementSnapshot> WaitForRoutesAsync(string name, ServerCallContext call)
     {
-        // Each poll (IsHeld) updates hold and snapshot. If a hold remains after the wait, the call's deadline is near.
-        var hold = RouteHold.None;
-        if (!await TryWaitWhileAsync(IsHeld, limit: TimeSpan.MaxValue, call))
+        var result = await PollWhileAsync(name, hold => hold != RouteHold.None, maxWait: TimeSpan.MaxValue, call);
+        if (result is not { } lastPoll)
         {
+            // The caller has cancelled, the node is stopping, or too many calls wait.
             call.CancellationToken.ThrowIfCancellationRequested();
-            throw gate.IsClosed
-                ? CallGate.CreateStoppingException()
-                : NotReady(", and too many calls are waiting for routes");
+            if (gate.IsClosed)
+            {
+                throw CallGate.CreateStoppingException();
+            }
+
+            throw CreateRetryError(name, "is not ready, and too many calls are waiting for routes");
         }
 
-        // Routes to shards that are still starting are returned with a trailer, although writes may fail. Routes are
-        // refused while deleted shards run, because searches would find the deleted vectors.
-        if (hold == RouteHold.Starting)
+        // If a hold remains, the wait has ended because the call's deadline is near.
+        if (lastPoll.Hold == RouteHold.DeletedShards)
         {
+            // Searches would find the deleted vectors.
+            throw CreateRetryError(name, "is not ready: workers still run a deleted collection of that name");
+        }
+
+        if (lastPoll.Hold == RouteHold.Starting)
+        {
+            // The routes are returned anyway. The trailer warns that writes may still fail.
             call.ResponseTrailers.Add(RpcMetadata.Starting, "true");
         }
 
-        return hold == RouteHold.DeletedShards
-            ? throw NotReady(": workers still run a deleted collection of that name")
-            : snapshot;
-
-        bool IsHeld()
-        {
-            snapshot = replication.Current;
-            hold = newCollections.FindHold(snapshot, name);
-            return hold != RouteHold.None;
-        }
-
-        RpcException NotReady(string reason) =>
-            RpcStatus.Unavailable($"collection {QuotedText.Of(name)} is not ready{reason}; try again in a few seconds");
+        return lastPoll.Snapshot;
     }
 
-    // Waits until the hold ends or the time is up, and returns true in both cases. Returns false if too many calls
-    // wait, the caller cancels, or the node stops. Load shedding does not count the call between Suspend and Enter.
-    private async Task<bool> TryWaitWhileAsync(Func<bool> isHeld, TimeSpan limit, ServerCallContext call)
+    private static RpcException CreateRetryError(string name, string problem) =>
+        RpcStatus.Unavailable($"collection {QuotedText.Of(name)} {problem}; try again in a few seconds");
+
+    /// <summary>Polls a collection's routes until there is no need to wait, or the time is up.</summary>
+    /// <returns>The last poll. Null if too many calls wait, the caller cancels, or the node stops.</returns>
+    private async Task<Poll?> PollWhileAsync(
+        string name, Func<RouteHold, bool> shouldWait, TimeSpan maxWait, ServerCallContext call)
     {
         var startTimestamp = time.GetTimestamp();
         var timeLeft = call.Deadline - time.GetUtcNow().UtcDateTime - DeadlineMargin;
-        limit = timeLeft < limit ? timeLeft : limit;
+        var timeLimit = timeLeft < maxWait ? timeLeft : maxWait;
+
+        // Load shedding does not count the call between Suspend and Enter.
         var limiter = limiters.FindRule(call.Method)?.Limiter;
         limiter?.Suspend();
-        using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(call.CancellationToken, gate.ClosingToken);
+        using var cancellation =
+            CancellationTokenSource.CreateLinkedTokenSource(call.CancellationToken, gate.ClosingToken);
         var connectionId = call.GetHttpContext().Connection.Id ?? "";
-        var mayWait = CountWaiting(connectionId, +1);
+        var waiters = AddWaiter(connectionId);
         try
         {
-            while (mayWait && isHeld() && time.GetElapsedTime(startTimestamp) < limit)
+            if (waiters.OnNode > MaxWaitingCalls || waiters.OnConnection > maxWaitingPerConnection)
             {
-                await Task.Delay(PollInterval, time, cancellation.Token);
+                return null;
             }
 
-            return mayWait;
+            var poll = PollRoutes(name);
+            while (shouldWait(poll.Hold) && time.GetElapsedTime(startTimestamp) < timeLimit)
+            {
+                await Task.Delay(PollInterval, time, cancellation.Token);
+                poll = PollRoutes(name);
+            }
+
+            return poll;
         }
         catch (OperationCanceledException)
         {
-            return false;
+            return null;
         }
         finally
         {
-            CountWaiting(connectionId, -1);
+            RemoveWaiter(connectionId);
             limiter?.Enter();
             call.GetHttpContext().Features.Set(new WaitedFeature(time.GetElapsedTime(startTimestamp)));
         }
     }
 
-    // Adjusts the numbers of waiting calls. Returns whether the node and the connection are within their limits.
-    private bool CountWaiting(string connectionId, int change)
+    private Poll PollRoutes(string name)
+    {
+        var snapshot = replication.Current;
+        return new Poll(snapshot, newCollections.FindHold(snapshot, name));
+    }
+
+    // Returns the numbers of waiting calls, including the new call.
+    private (int OnNode, int OnConnection) AddWaiter(string connectionId)
     {
         lock (sync)
         {
-            waitingCount += change;
-            var count = waitingByConnection.GetValueOrDefault(connectionId) + change;
-            waitingByConnection[connectionId] = count;
-            if (count == 0)
+            waitingCount++;
+            var waitingOnConnection = waitingByConnection.GetValueOrDefault(connectionId) + 1;
+            waitingByConnection[connectionId] = waitingOnConnection;
+            return (waitingCount, waitingOnConnection);
+        }
+    }
+
+    private void RemoveWaiter(string connectionId)
+    {
+        lock (sync)
+        {
+            waitingCount--;
+            waitingByConnection[connectionId]--;
+            if (waitingByConnection[connectionId] == 0)
             {
                 waitingByConnection.Remove(connectionId);
             }
-
-            return waitingCount <= MaxWaitingCalls && count <= maxWaitingPerConnection;
         }
     }
+
+    private readonly record struct Poll(PlacementSnapshot Snapshot, RouteHold Hold);
 
     private sealed record WaitedFeature(TimeSpan Time);
 }

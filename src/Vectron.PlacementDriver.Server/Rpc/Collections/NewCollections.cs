@@ -27,29 +27,40 @@ internal sealed class NewCollections
     // The key is the collection's lowest shard id, because a later collection can reuse the name.
     private readonly ConcurrentDictionary<ulong, Progress> progressByShardId = [];
     private readonly TimeProvider time;
-    private readonly long startTimestamp;
+    private readonly long originTimestamp;
+
+    // How long after a collection's creation its routes may wait for the new shards to start.
     private readonly long startLimitMs;
+
+    // How long after a collection's creation its routes may wait for deleted shards to stop. No hold lasts longer.
     private readonly long deletionLimitMs;
+
+    // The cluster clock minus ElapsedMs. OnStateChanged sets it for each new state, and calls read it.
     private long clockOffsetMs;
+
+    // From this time on, no collection is new. OnStateChanged postpones it when collections change, and calls read it.
     private long allHoldsEndUnixMs;
+
+    // When OnStateChanged next removes the expired entries of progressByShardId.
     private long nextPruningUnixMs;
 
     /// <summary>Subscribes to this node's state changes, unless the wait is turned off.</summary>
     public NewCollections(IReplicationHost replication, PlacementDriverOptions options, TimeProvider time)
     {
-        (this.time, startTimestamp) = (time, time.GetTimestamp());
+        this.time = time;
+        originTimestamp = time.GetTimestamp();
         startLimitMs = (long)options.FirstRoutesWait.TotalMilliseconds;
         deletionLimitMs = startLimitMs + HeartbeatIntervalMs;
         if (startLimitMs > 0)
         {
-            replication.Observe(Record);
+            replication.Observe(OnStateChanged);
         }
     }
 
     // Continues the cluster clock with this node's monotonic clock, so the nodes' wall clocks need not agree.
     private long NowUnixMs => Volatile.Read(ref clockOffsetMs) + ElapsedMs;
 
-    private long ElapsedMs => (long)time.GetElapsedTime(startTimestamp).TotalMilliseconds;
+    private long ElapsedMs => (long)time.GetElapsedTime(originTimestamp).TotalMilliseconds;
 
     /// <summary>Finds why a collection's routes must wait now. Costs one comparison while no collection is new.</summary>
     public RouteHold FindHold(PlacementSnapshot snapshot, string name)
@@ -59,30 +70,19 @@ internal sealed class NewCollections
             return RouteHold.None;
         }
 
-        var progress = FindProgress(snapshot.FindCollection(name));
+        var progress = GetOrAddProgress(snapshot.FindCollection(name));
         if (progress is null || progress.IsDone)
         {
             return RouteHold.None;
         }
 
-        return FindHold(snapshot, snapshot.Collections[name], progress);
-    }
-
-    private RouteHold FindHold(PlacementSnapshot snapshot, Collection collection, Progress progress)
-    {
+        var collection = snapshot.Collections[name];
         lock (progress)
         {
             // Many calls may wait for one collection, so each state is examined once.
             if (snapshot.Revision > progress.Revision)
             {
-                progress.Revision = snapshot.Revision;
-                progress.AwaitsDeletion = CollectionStart.AwaitsDeletion(snapshot, collection);
-
-                // CollectionStart estimates when the last worker got the new shards. The estimate can be too late, so
-                // keep the earliest estimate.
-                progress.LastAnswerUnixMs = CollectionStart.FindLastAnswerUnixMs(snapshot, collection) is { } answerUnixMs
-                    ? Math.Min(answerUnixMs, progress.LastAnswerUnixMs ?? answerUnixMs)
-                    : null;
+                UpdateProgress(progress, snapshot, collection);
             }
 
             var hold = DecideHold(collection, progress);
@@ -91,23 +91,8 @@ internal sealed class NewCollections
         }
     }
 
-    // The wait for deleted shards needs no time limit here, because FindProgress returns null after deletionLimitMs.
-    private RouteHold DecideHold(Collection collection, Progress progress)
-    {
-        var now = NowUnixMs;
-        var mayStillBeStopping = now < progress.LastDropUnixMs + StopMs;
-        if (progress.AwaitsDeletion || mayStillBeStopping)
-        {
-            return RouteHold.DeletedShards;
-        }
-
-        var isOutOfTime = now >= collection.CreatedUnixMs + startLimitMs;
-        var hadTimeToElect = progress.LastAnswerUnixMs is { } answerUnixMs && now >= answerUnixMs + ElectionMs;
-        return isOutOfTime || hadTimeToElect ? RouteHold.None : RouteHold.Starting;
-    }
-
-    // Returns the progress of a new collection, creating it on first use. Null if the collection is missing or old.
-    private Progress? FindProgress(Collection? collection)
+    // Returns null if the collection is missing, or too old for any hold.
+    private Progress? GetOrAddProgress(Collection? collection)
     {
         if (collection is null)
         {
@@ -124,8 +109,41 @@ internal sealed class NewCollections
             collection.Routes.LowestShardId, static (_, end) => new Progress(end), endUnixMs);
     }
 
-    // Called for each new state. The changes are null if the whole state was replaced.
-    private void Record(PlacementSnapshot state, StateChanges? changes)
+    private static void UpdateProgress(Progress progress, PlacementSnapshot snapshot, Collection collection)
+    {
+        progress.Revision = snapshot.Revision;
+        progress.AwaitsDeletion = CollectionStart.AwaitsDeletion(snapshot, collection);
+
+        // Workers get the new shards in the answers to their heartbeats. Estimate when the last worker got them.
+        if (CollectionStart.FindLastAnswerUnixMs(snapshot, collection) is not { } estimateUnixMs)
+        {
+            // Some worker does not have the new shards yet.
+            progress.LastAnswerUnixMs = null;
+            return;
+        }
+
+        // An estimate can be too late, so keep the earliest.
+        var previousEstimateUnixMs = progress.LastAnswerUnixMs ?? long.MaxValue;
+        progress.LastAnswerUnixMs = Math.Min(estimateUnixMs, previousEstimateUnixMs);
+    }
+
+    private RouteHold DecideHold(Collection collection, Progress progress)
+    {
+        var now = NowUnixMs;
+        var mayStillBeStopping = now < progress.LastDropUnixMs + StopMs;
+        if (progress.AwaitsDeletion || mayStillBeStopping)
+        {
+            // GetOrAddProgress has already checked the time limit of this hold.
+            return RouteHold.DeletedShards;
+        }
+
+        var isOutOfTime = now >= collection.CreatedUnixMs + startLimitMs;
+        var hadTimeToElect = progress.LastAnswerUnixMs is { } answerUnixMs && now >= answerUnixMs + ElectionMs;
+        return isOutOfTime || hadTimeToElect ? RouteHold.None : RouteHold.Starting;
+    }
+
+    // The changes are null if the whole state was replaced.
+    private void OnStateChanged(PlacementSnapshot state, StateChanges? changes)
     {
         // Always overwrite the offset, even with a lower value. After a wall clock was set back, the cluster clock runs
         // slower than this node's monotonic clock.
@@ -136,7 +154,8 @@ internal sealed class NewCollections
             Volatile.Write(ref allHoldsEndUnixMs, state.ClockUnixMs + deletionLimitMs);
         }
 
-        if (changes is not null && state.ClockUnixMs < allHoldsEndUnixMs)
+        var mayHaveHolds = state.ClockUnixMs < allHoldsEndUnixMs;
+        if (mayHaveHolds && changes is not null)
         {
             RecordDrops(state, changes);
         }
@@ -156,7 +175,7 @@ internal sealed class NewCollections
     {
         foreach (var name in CollectionStart.FindNamesWithDroppedShards(state, changes))
         {
-            if (FindProgress(state.FindCollection(name)) is { } progress)
+            if (GetOrAddProgress(state.FindCollection(name)) is { } progress)
             {
                 progress.LastDropUnixMs = state.ClockUnixMs;
             }
@@ -178,8 +197,10 @@ internal sealed class NewCollections
         // When a shard of a deleted collection with the same name last left a worker's assignment list.
         public long LastDropUnixMs { get; set; }
 
+        // Whether workers still have shards of a deleted collection with the same name.
         public bool AwaitsDeletion { get; set; }
 
+        // Whether the hold has ended.
         public bool IsDone { get; set; }
     }
 }
