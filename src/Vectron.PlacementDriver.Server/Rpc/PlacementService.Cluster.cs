@@ -2,6 +2,7 @@ using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Answers;
 using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Scheduling;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
@@ -22,9 +23,13 @@ internal sealed partial class PlacementService
             return new GetLeaderResponse { LeaderAddress = peer.GrpcAddress };
         }
 
-        throw RpcStatus.Unavailable(leaderId == 0
-            ? "no leader is known at the moment"
-            : $"node {leaderId} is the leader, but has not published its address yet");
+        var isLeaderKnown = leaderId != 0;
+        if (isLeaderKnown)
+        {
+            throw RpcStatus.Unavailable($"node {leaderId} is the leader, but has not published its address yet");
+        }
+
+        throw RpcStatus.Unavailable("no leader is known at the moment");
     }
 
     /// <inheritdoc/>
@@ -38,25 +43,33 @@ internal sealed partial class PlacementService
 
         if (!snapshot.MaySchedule(SchedulingKind.Rebalance))
         {
-            throw RpcStatus.Rejected(CommandOutcome.Rejected(
-                RejectionReason.FailedPrecondition, "rebalancing is paused: resume it first"));
+            throw RpcStatus.FailedPrecondition("rebalancing is paused: resume it first");
         }
 
-        var (command, message) = await calls.ForecastAsync(snapshot, request, context, token =>
-        {
-            var planned = MovePlanner.CreateRebalanceCommand(snapshot, token);
-            var explanation = planned is { Moves.IsEmpty: false }
-                ? SpareWorkerWarnings.DescribeAfterMoves(snapshot, planned.Moves) ?? ""
-                : BalanceExplainer.Explain(snapshot);
-            return (planned, explanation);
-        });
+        var (command, message) = await calls.ForecastAsync(
+            snapshot, question: request, context, token => PlanRebalance(snapshot, token));
         if (command is not null)
         {
+            // Even a command without moves has an effect: it ends the wait that keeps new workers as spare workers.
             _ = await calls.ProposeAsync(command, request, context);
         }
 
         // Rebalancing counts as started even if the state machine refuses some moves, because those moves were valid
         // when they were planned.
-        return new RebalanceResponse { Started = command is { Moves.IsEmpty: false }, Message = message };
+        var hasMoves = command is { Moves.IsEmpty: false };
+        return new RebalanceResponse { Started = hasMoves, Message = message };
+    }
+
+    private static (StartMoves? Command, string Message) PlanRebalance(
+        PlacementSnapshot snapshot, CancellationToken cancellationToken)
+    {
+        var command = MovePlanner.CreateRebalanceCommand(snapshot, cancellationToken);
+        if (command is null || command.Moves.IsEmpty)
+        {
+            return (command, BalanceExplainer.Explain(snapshot));
+        }
+
+        var warning = SpareWorkerWarnings.DescribeAfterMoves(snapshot, command.Moves) ?? "";
+        return (command, warning);
     }
 }

@@ -10,13 +10,16 @@ internal sealed partial class PlacementService
     public override async Task<CreateCollectionResponse> CreateCollection(
         CreateCollectionRequest request, ServerCallContext context)
     {
-        await CollectionRequests.CreateAsync(calls, CollectionRequests.ToCommand(request), request, context);
+        var command = CollectionRequests.ToCommand(request);
+        await CollectionRequests.CreateAsync(calls, command, request, context);
         return new CreateCollectionResponse { Success = true };
     }
 
     /// <inheritdoc/>
-    public override Task<ListCollectionsResponse> ListCollections(ListCollectionsRequest request, ServerCallContext context) =>
-        calls.ReadRoutesAsync(context, snapshot => new ListCollectionsResponse { Collections = { snapshot.Collections.Keys } });
+    public override Task<ListCollectionsResponse> ListCollections(
+        ListCollectionsRequest request, ServerCallContext context) =>
+        calls.ReadRoutesAsync(
+            context, snapshot => new ListCollectionsResponse { Collections = { snapshot.Collections.Keys } });
 
     /// <inheritdoc/>
     public override async Task<DeleteCollectionResponse> DeleteCollection(
@@ -28,6 +31,10 @@ internal sealed partial class PlacementService
     }
 
     /// <inheritdoc/>
-    public override Task<GetCollectionStatusResponse> GetCollectionStatus(GetCollectionStatusRequest request, ServerCallContext context) =>
-        calls.ReadRoutesAsync(context, CollectionRequests.RequireValidName(request.Name), statusCache.GetStatus);
+    public override Task<GetCollectionStatusResponse> GetCollectionStatus(
+        GetCollectionStatusRequest request, ServerCallContext context)
+    {
+        var name = CollectionRequests.RequireValidName(request.Name);
+        return calls.ReadRoutesAsync(context, name, statusCache.GetStatus);
+    }
 }

@@ -40,9 +40,10 @@ internal sealed partial class PlacementService
         var snapshot = await calls.ReadAsync(context);
         if (rerankerPicker.PickNext(snapshot) is not { } reranker)
         {
-            throw RpcStatus.Unavailable(snapshot.Rerankers.IsEmpty
+            var reason = snapshot.Rerankers.IsEmpty
                 ? "no reranker has registered"
-                : $"no reranker is healthy ({snapshot.Rerankers.Count} registered)");
+                : $"no reranker is healthy ({snapshot.Rerankers.Count} registered)";
+            throw RpcStatus.Unavailable(reason);
         }
 
         return new GetRerankerResponse

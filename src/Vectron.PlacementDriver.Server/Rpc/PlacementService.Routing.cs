@@ -10,22 +10,38 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 internal sealed partial class PlacementService
 {
     /// <inheritdoc/>
-    public override Task<GetWorkerResponse> GetWorker(GetWorkerRequest request, ServerCallContext context) =>
-        calls.ReadRoutesAsync(context, CollectionRequests.RequireValidName(request.Collection), (snapshot, collection) =>
+    public override Task<GetWorkerResponse> GetWorker(GetWorkerRequest request, ServerCallContext context)
+    {
+        var name = CollectionRequests.RequireValidName(request.Collection);
+        return calls.ReadRoutesAsync(context, name, (snapshot, collection) =>
         {
             var (shard, worker) = ShardRouter.Find(snapshot, collection, request.VectorId);
-            return worker is null
-                ? RpcStatus.Refuse<GetWorkerResponse>(context, StatusCode.Unavailable, $"shard {shard.Id} of collection {QuotedText.Of(collection.Name)} has no healthy replica")
-                : RouteDescription.Of(shard, worker, time.GetUtcNow());
+            if (worker is null)
+            {
+                var reason = $"shard {shard.Id} of collection {QuotedText.Of(collection.Name)} has no healthy replica";
+                return RpcStatus.Refuse<GetWorkerResponse>(context, StatusCode.Unavailable, reason);
+            }
+
+            return RouteDescription.Of(shard, worker, time.GetUtcNow());
         });
+    }
 
     /// <inheritdoc/>
-    public override Task<ListWorkersForCollectionResponse> ListWorkersForCollection(ListWorkersForCollectionRequest request, ServerCallContext context) =>
-        calls.ReadRoutesAsync(context, CollectionRequests.RequireValidName(request.Collection), (snapshot, collection) =>
+    public override Task<ListWorkersForCollectionResponse> ListWorkersForCollection(
+        ListWorkersForCollectionRequest request, ServerCallContext context)
+    {
+        var name = CollectionRequests.RequireValidName(request.Collection);
+        return calls.ReadRoutesAsync(context, name, (snapshot, collection) =>
         {
             var workers = ShardRouter.FindWorkers(snapshot, collection);
-            return workers.IsEmpty
-                ? RpcStatus.Refuse<ListWorkersForCollectionResponse>(context, StatusCode.Unavailable, $"collection {QuotedText.Of(collection.Name)} has no healthy replica")
-                : new ListWorkersForCollectionResponse { GrpcAddresses = { workers.Select(worker => worker.GrpcAddress) } };
+            if (workers.IsEmpty)
+            {
+                var reason = $"collection {QuotedText.Of(collection.Name)} has no healthy replica";
+                return RpcStatus.Refuse<ListWorkersForCollectionResponse>(context, StatusCode.Unavailable, reason);
+            }
+
+            var addresses = workers.Select(worker => worker.GrpcAddress);
+            return new ListWorkersForCollectionResponse { GrpcAddresses = { addresses } };
         });
+    }
 }

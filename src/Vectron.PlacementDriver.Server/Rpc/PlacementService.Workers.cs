@@ -45,35 +45,50 @@ internal sealed partial class PlacementService
         }
 
         // A heartbeat that needed no log entry is not in the state yet, so its time comes with the outcome.
-        context.GetHttpContext().Features.Get<HeartbeatConnection>()?.RecordAnswer(worker.Id, outcome.HeartbeatUnixMs ?? worker.LastHeartbeatUnixMs);
-
-        // A worker that reports ids or epochs newer than the driver's is not refused, because the driver's own state
-        // may be outdated. The same holds in a frozen cluster. The worker then gets an empty assignment list below.
-        if (worker.ShowsLaterState == true && snapshot.Freeze is null)
-        {
-            Log.LaterState(logger, worker.Id, worker.RaftAddress);
-        }
-        else if (worker.StrangeShardId != 0 && snapshot.Freeze is null)
-        {
-            // Refuse a worker that runs a shard that was never assigned to it.
-            Log.StrangeShard(logger, worker.Id, worker.RaftAddress, worker.StrangeShardId);
-            return RefuseHeartbeat(
-                $"worker '{worker.Id}' runs shard {worker.StrangeShardId}, which was never assigned to it: its data directory belongs to another worker or cluster",
-                snapshot);
-        }
-
-        return new HeartbeatResponse
-        {
-            Ok = true,
-            Message = assignmentCache.GetAssignmentsJson(snapshot, worker),
-            AssignmentsEpoch = snapshot.AssignmentsEpoch,
-        };
+        var heartbeatUnixMs = outcome.HeartbeatUnixMs ?? worker.LastHeartbeatUnixMs;
+        var connection = context.GetHttpContext().Features.Get<HeartbeatConnection>();
+        connection?.RecordAnswer(worker.Id, heartbeatUnixMs);
+        return AnswerHeartbeat(worker, snapshot);
     }
+
+    private HeartbeatResponse AnswerHeartbeat(Worker worker, PlacementSnapshot snapshot)
+    {
+        if (snapshot.Freeze is not null)
+        {
+            // The state of a frozen cluster may be outdated, so a worker that contradicts the state is not refused.
+            return AcceptHeartbeat(worker, snapshot);
+        }
+
+        if (worker.ShowsLaterState == true)
+        {
+            // The worker reports ids or epochs newer than the driver's, and may be right. Its assignment list is empty.
+            Log.LaterState(logger, worker.Id, worker.RaftAddress);
+            return AcceptHeartbeat(worker, snapshot);
+        }
+
+        var runsStrangeShard = worker.StrangeShardId != 0;
+        if (runsStrangeShard)
+        {
+            Log.StrangeShard(logger, worker.Id, worker.RaftAddress, worker.StrangeShardId);
+            var reason = $"worker '{worker.Id}' runs shard {worker.StrangeShardId}, which was never assigned to it: "
+                + "its data directory belongs to another worker or cluster";
+            return RefuseHeartbeat(reason, snapshot);
+        }
+
+        return AcceptHeartbeat(worker, snapshot);
+    }
+
+    private HeartbeatResponse AcceptHeartbeat(Worker worker, PlacementSnapshot snapshot) => new()
+    {
+        Ok = true,
+        Message = assignmentCache.GetAssignmentsJson(snapshot, worker),
+        AssignmentsEpoch = snapshot.AssignmentsEpoch,
+    };
 
     // The Message field normally holds the assignment list, but here it holds the reason for the refusal. This is safe:
     // when Ok is false, a worker does nothing with the field except log it.
     private static HeartbeatResponse RefuseHeartbeat(string reason, PlacementSnapshot snapshot) =>
-        new() { Message = reason, AssignmentsEpoch = snapshot.AssignmentsEpoch };
+        new() { Ok = false, Message = reason, AssignmentsEpoch = snapshot.AssignmentsEpoch };
 
     /// <inheritdoc/>
     public override async Task<ListWorkersResponse> ListWorkers(ListWorkersRequest request, ServerCallContext context)

@@ -15,20 +15,28 @@ internal sealed class RerankerRoundRobin
     {
         lock (sync)
         {
-            Reranker? picked = null;
-            foreach (var reranker in snapshot.Rerankers.Values.Where(candidate => candidate.Healthy))
-            {
-                // The first healthy reranker is the fallback if no id is higher than the last picked id.
-                picked ??= reranker;
-                if (reranker.Id > lastPickedId)
-                {
-                    picked = reranker;
-                    break;
-                }
-            }
+            var picked = FindNextHealthy(snapshot, afterId: lastPickedId);
 
+            // Ids begin at 1, so after 0 the next round starts with the first reranker.
             lastPickedId = picked?.Id ?? 0;
             return picked;
         }
+    }
+
+    private static Reranker? FindNextHealthy(PlacementSnapshot snapshot, ulong afterId)
+    {
+        Reranker? firstHealthy = null;
+        foreach (var reranker in snapshot.Rerankers.Values.Where(candidate => candidate.Healthy))
+        {
+            if (reranker.Id > afterId)
+            {
+                return reranker;
+            }
+
+            firstHealthy ??= reranker;
+        }
+
+        // No healthy reranker has a higher id, so wrap around.
+        return firstHealthy;
     }
 }

@@ -37,8 +37,9 @@ internal sealed class AssignmentCache
 
     private void Store(ulong workerId, Entry entry)
     {
-        var addedCharacters = entry.Json.Length - (entries.TryGetValue(workerId, out var old) ? old.Json.Length : 0);
-        if (Interlocked.Add(ref cachedCharacters, addedCharacters) > MaxCharacters)
+        var replacedCharacters = entries.TryGetValue(workerId, out var replaced) ? replaced.Json.Length : 0;
+        var totalCharacters = Interlocked.Add(ref cachedCharacters, entry.Json.Length - replacedCharacters);
+        if (totalCharacters > MaxCharacters)
         {
             entries.Clear();
             Interlocked.Exchange(ref cachedCharacters, entry.Json.Length);

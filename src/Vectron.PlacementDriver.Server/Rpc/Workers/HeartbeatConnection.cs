@@ -16,9 +16,15 @@ internal sealed class HeartbeatConnection
     private static readonly string HeartbeatPath = $"/{Contract.PlacementService.Descriptor.FullName}/Heartbeat";
 
     private readonly Lock sync = new();
+
+    // The sender and time of the last accepted heartbeat, in the form in which a lost worker is reported.
     private SilentWorker lastHeartbeat;
     private long heartbeatCount;
+
+    // Set for good once the end of the connection can say nothing about a worker.
     private bool isDisregarded;
+
+    // NoteHeartbeatAsync clears this flag without the lock when a heartbeat arrives, and RecordAnswer sets it.
     private volatile bool isLastHeartbeatAnswered;
 
     /// <summary>
@@ -26,7 +32,8 @@ internal sealed class HeartbeatConnection
     /// </summary>
     public static Task NoteHeartbeatAsync(HttpContext context, RequestDelegate next)
     {
-        if (context.Request.Path.Value == HeartbeatPath && context.Features.Get<HeartbeatConnection>() is { } connection)
+        var isHeartbeat = context.Request.Path.Value == HeartbeatPath;
+        if (isHeartbeat && context.Features.Get<HeartbeatConnection>() is { } connection)
         {
             connection.isLastHeartbeatAnswered = false;
         }
@@ -41,9 +48,15 @@ internal sealed class HeartbeatConnection
     {
         lock (sync)
         {
-            // A connection that several workers share belongs to a proxy.
-            isDisregarded |= heartbeatCount > 0 && workerId != lastHeartbeat.WorkerId;
-            lastHeartbeat = new SilentWorker(workerId, Math.Max(unixMs, lastHeartbeat.LastHeartbeatUnixMs));
+            var hasSenderChanged = heartbeatCount > 0 && workerId != lastHeartbeat.WorkerId;
+            if (hasSenderChanged)
+            {
+                // A connection that several workers share belongs to a proxy.
+                isDisregarded = true;
+            }
+
+            var latestUnixMs = Math.Max(unixMs, lastHeartbeat.LastHeartbeatUnixMs);
+            lastHeartbeat = new SilentWorker(workerId, latestUnixMs);
             heartbeatCount++;
             isLastHeartbeatAnswered = true;
         }

@@ -9,6 +9,8 @@ internal sealed class RaftAddressIndex
     private const int MaxStaleEntries = 10_000;
 
     private readonly Lock sync = new();
+
+    // Maps an address in any casing to the casing in the state. Unused addresses stay until the next rebuild.
     private readonly Dictionary<string, string> storedAddresses = new(StringComparer.OrdinalIgnoreCase);
 
     public RaftAddressIndex(IReplicationHost replication) => replication.Observe(Update);
@@ -30,7 +32,8 @@ internal sealed class RaftAddressIndex
                 return null;
             }
 
-            return state.WorkerIdsByRaftAddress.ContainsKey(storedAddress) ? storedAddress : null;
+            var isInUse = state.WorkerIdsByRaftAddress.ContainsKey(storedAddress);
+            return isInUse ? storedAddress : null;
         }
     }
 
@@ -39,24 +42,40 @@ internal sealed class RaftAddressIndex
     {
         lock (sync)
         {
-            // Rebuild the index occasionally to drop unused addresses. Between rebuilds, lookups ignore them.
-            if (changes is null || storedAddresses.Count > (2 * state.WorkerIdsByRaftAddress.Count) + MaxStaleEntries)
+            var maxEntries = (2 * state.WorkerIdsByRaftAddress.Count) + MaxStaleEntries;
+            if (changes is null || storedAddresses.Count > maxEntries)
             {
-                storedAddresses.Clear();
-                foreach (var address in state.WorkerIdsByRaftAddress.Keys)
-                {
-                    storedAddresses[address] = address;
-                }
+                Rebuild(state);
+            }
+            else
+            {
+                AddNewAddresses(changes);
+            }
+        }
+    }
 
-                return;
+    private void Rebuild(PlacementSnapshot state)
+    {
+        storedAddresses.Clear();
+        foreach (var address in state.WorkerIdsByRaftAddress.Keys)
+        {
+            storedAddresses[address] = address;
+        }
+    }
+
+    private void AddNewAddresses(StateChanges changes)
+    {
+        foreach (var (before, after) in changes.Workers)
+        {
+            if (after is null)
+            {
+                continue;
             }
 
-            foreach (var (before, after) in changes.Workers)
+            var isNewAddress = before is null || before.RaftAddress != after.RaftAddress;
+            if (isNewAddress)
             {
-                if (after is not null && after.RaftAddress != before?.RaftAddress)
-                {
-                    storedAddresses[after.RaftAddress] = after.RaftAddress;
-                }
+                storedAddresses[after.RaftAddress] = after.RaftAddress;
             }
         }
     }

@@ -8,27 +8,37 @@ namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 internal static class ScrubRequests
 {
     /// <summary>Converts a request. The command is not validated yet.</summary>
-    public static RecordScrub ToCommand(Wire.RecordScrubRequest request, int featureLevel) => new(
-    [
-        .. request.Shards.Select(shard => new ScrubbedShard(
-            shard.ShardId,
-            shard.Epoch,
-            [.. shard.CheckedWorkerIds],
-            [.. shard.PoorIndexWorkerIds],
-            shard.Result is { } result ? ConvertForLevel(result, featureLevel) : null)),
-    ]);
+    public static RecordScrub ToCommand(Wire.RecordScrubRequest request, int featureLevel) =>
+        new([.. request.Shards.Select(shard => ToShard(shard, featureLevel))]);
 
-    private static ScrubResult ConvertForLevel(Wire.ScrubResult result, int featureLevel)
+    private static ScrubbedShard ToShard(Wire.ScrubbedShard shard, int featureLevel)
     {
-        var isRecordedAsEmpty = result.Empty && featureLevel >= FeatureLevels.EmptiedShards;
-        return isRecordedAsEmpty ? Convert(result) with { IsEmpty = true } : Convert(result);
+        var result = shard.Result is null ? null : ToResult(shard.Result, featureLevel);
+        return new ScrubbedShard(
+            shard.ShardId, shard.Epoch, [.. shard.CheckedWorkerIds], [.. shard.PoorIndexWorkerIds], result);
     }
 
-    private static ScrubResult Convert(Wire.ScrubResult result) => new(
-        result.Start?.Revision ?? 0,
-        result.Start?.AppliedIndex ?? 0,
-        [.. result.Findings.Select(finding => new CopyFinding(finding.WorkerId, (CopyVerdict)finding.Verdict, finding.HeldPercent, KeepIfStorable(finding.VectorId)))],
-        [.. result.Differences.Select(difference => new CopyDifference(difference.WorkerId, difference.HolderId, KeepIfStorable(difference.VectorId)))]);
+    private static ScrubResult ToResult(Wire.ScrubResult message, int featureLevel)
+    {
+        var start = message.Start ?? new Wire.ScrubStart();
+        var result = new ScrubResult(
+            start.Revision,
+            start.AppliedIndex,
+            [.. message.Findings.Select(ToFinding)],
+            [.. message.Differences.Select(ToDifference)]);
+        var isRecordedAsEmpty = message.Empty && featureLevel >= FeatureLevels.EmptiedShards;
+        return isRecordedAsEmpty ? result with { IsEmpty = true } : result;
+    }
 
-    private static string? KeepIfStorable(string vectorId) => vectorId.Length is > 0 and <= MissingVector.MaxIdLength ? vectorId : null;
+    private static CopyFinding ToFinding(Wire.CopyFinding finding) =>
+        new(finding.WorkerId, (CopyVerdict)finding.Verdict, finding.HeldPercent, KeepIfStorable(finding.VectorId));
+
+    private static CopyDifference ToDifference(Wire.CopyDifference difference) =>
+        new(difference.WorkerId, difference.HolderId, KeepIfStorable(difference.VectorId));
+
+    private static string? KeepIfStorable(string vectorId)
+    {
+        var isStorable = vectorId.Length is > 0 and <= MissingVector.MaxIdLength;
+        return isStorable ? vectorId : null;
+    }
 }

@@ -22,7 +22,7 @@ internal sealed partial class WorkerAddressChecker(RaftAddressIndex addressIndex
     private readonly ILogger logger = loggerFactory.CreateLogger("Vectron.PlacementDriver.Server.Rpc.WorkerAddresses");
 
     private readonly Lock sync = new();
-    private readonly Dictionary<string, (string OldGrpcAddress, long Timestamp)> addressChanges = new(StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<string, AddressChange> lastChangeByRaftAddress = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Checks a registration, and changes the letter case of its Raft address to match the stored address.</summary>
     /// <param name="state">The newest state on this node.</param>
@@ -36,8 +36,7 @@ internal sealed partial class WorkerAddressChecker(RaftAddressIndex addressIndex
         }
 
         var worker = state.FindWorker(state.WorkerIdsByRaftAddress[storedAddress]);
-        if (worker is not null
-            && !worker.GrpcAddress.Equals(registration.GrpcAddress, StringComparison.OrdinalIgnoreCase))
+        if (worker is not null && !IsSameAddress(worker.GrpcAddress, registration.GrpcAddress))
         {
             RecordAddressChange(worker, registration.GrpcAddress);
         }
@@ -47,32 +46,53 @@ internal sealed partial class WorkerAddressChecker(RaftAddressIndex addressIndex
 
     private void RecordAddressChange(Worker worker, string newGrpcAddress)
     {
+        bool isFlapping;
         lock (sync)
         {
-            var isFlapping = addressChanges.TryGetValue(worker.RaftAddress, out var lastChange)
-                && lastChange.OldGrpcAddress.Equals(newGrpcAddress, StringComparison.OrdinalIgnoreCase)
-                && time.GetElapsedTime(lastChange.Timestamp) < FlappingWindow;
-            if (addressChanges.Count >= MaxTrackedChanges)
+            isFlapping = UndoesRecentChange(worker, newGrpcAddress);
+            if (lastChangeByRaftAddress.Count >= MaxTrackedChanges)
             {
-                addressChanges.Clear();
+                lastChangeByRaftAddress.Clear();
             }
 
-            addressChanges[worker.RaftAddress] = (worker.GrpcAddress, time.GetTimestamp());
-            if (!isFlapping)
-            {
-                return;
-            }
+            lastChangeByRaftAddress[worker.RaftAddress] =
+                new AddressChange(OldGrpcAddress: worker.GrpcAddress, time.GetTimestamp());
         }
 
+        if (isFlapping)
+        {
+            WarnOfSharedRaftAddress(worker, newGrpcAddress);
+        }
+    }
+
+    private bool UndoesRecentChange(Worker worker, string newGrpcAddress)
+    {
+        if (!lastChangeByRaftAddress.TryGetValue(worker.RaftAddress, out var lastChange))
+        {
+            return false;
+        }
+
+        var changesBack = IsSameAddress(lastChange.OldGrpcAddress, newGrpcAddress);
+        return changesBack && time.GetElapsedTime(lastChange.Timestamp) < FlappingWindow;
+    }
+
+    private void WarnOfSharedRaftAddress(Worker worker, string newGrpcAddress)
+    {
         string[] addresses = [worker.GrpcAddress, newGrpcAddress];
         var bothAddresses = string.Join(" and ", addresses.Order(StringComparer.OrdinalIgnoreCase));
-
-        // Add returns true only for a new notice, so a repeated conflict is not logged again.
-        if (notices.Add($"two workers, {bothAddresses}, register with the same raft address {worker.RaftAddress} and are both treated as worker {worker.Id}: give each its own address"))
+        var isNewNotice = notices.Add(
+            $"two workers, {bothAddresses}, register with the same raft address {worker.RaftAddress} "
+            + $"and are both treated as worker {worker.Id}: give each its own address");
+        if (isNewNotice)
         {
             Log.SameAddress(logger, worker.RaftAddress, bothAddresses, worker.Id);
         }
     }
+
+    private static bool IsSameAddress(string first, string second) =>
+        first.Equals(second, StringComparison.OrdinalIgnoreCase);
+
+    private readonly record struct AddressChange(string OldGrpcAddress, long Timestamp);
 
     private static partial class Log
     {

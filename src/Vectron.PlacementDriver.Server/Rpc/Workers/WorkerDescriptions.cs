@@ -24,11 +24,9 @@ internal static class WorkerDescriptions
         var pageSize = limit == 0 ? MaxPerPage : limit;
         var response = new DescribeWorkersResponse();
         var descriptions = listAbsent
-            ? snapshot.AbsentWorkers.Values.Where(absentWorker => absentWorker.Worker.Id > afterWorkerId).Select(absentWorker => Describe(snapshot, absentWorker))
-            : snapshot.Workers.Values.Where(worker => worker.Id > afterWorkerId).Select(worker => Describe(snapshot, worker));
-
-        // One extra worker is read to learn whether another page follows.
-        foreach (var worker in descriptions.Take(pageSize + 1))
+            ? DescribeAbsentWorkers(snapshot, afterWorkerId)
+            : DescribeCurrentWorkers(snapshot, afterWorkerId);
+        foreach (var worker in descriptions)
         {
             if (response.Workers.Count == pageSize)
             {
@@ -42,7 +40,17 @@ internal static class WorkerDescriptions
         return response;
     }
 
-    private static WorkerDescription Describe(PlacementSnapshot snapshot, AbsentWorker absent)
+    private static IEnumerable<WorkerDescription> DescribeAbsentWorkers(PlacementSnapshot snapshot, ulong afterId) =>
+        snapshot.AbsentWorkers.Values
+            .Where(absent => absent.Worker.Id > afterId)
+            .Select(absent => DescribeAbsent(snapshot, absent));
+
+    private static IEnumerable<WorkerDescription> DescribeCurrentWorkers(PlacementSnapshot snapshot, ulong afterId) =>
+        snapshot.Workers.Values
+            .Where(worker => worker.Id > afterId)
+            .Select(worker => Describe(snapshot, worker));
+
+    private static WorkerDescription DescribeAbsent(PlacementSnapshot snapshot, AbsentWorker absent)
     {
         var description = Describe(snapshot, absent.Worker);
         description.State = absent switch

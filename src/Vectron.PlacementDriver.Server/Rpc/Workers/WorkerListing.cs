@@ -57,15 +57,18 @@ internal static class WorkerListing
         };
         if (worker.IsDown)
         {
-            info.Metadata.Add("down", worker.IsRetired ? "disk lost" : "silent");
+            var cause = worker.IsRetired ? "disk lost" : "silent";
+            info.Metadata.Add("down", cause);
         }
 
         if (worker.IsInMaintenance)
         {
-            info.Metadata.Add("maintenance_until_unix_ms", worker.MaintenanceUntilUnixMs.ToString(CultureInfo.InvariantCulture));
+            var untilUnixMs = worker.MaintenanceUntilUnixMs.ToString(CultureInfo.InvariantCulture);
+            info.Metadata.Add("maintenance_until_unix_ms", untilUnixMs);
         }
 
-        info.Metadata.Add(RoleKey, worker.IsSearchOnly ? WorkerCapability.SearchOnly : WorkerCapability.Write);
+        var role = worker.IsSearchOnly ? WorkerCapability.SearchOnly : WorkerCapability.Write;
+        info.Metadata.Add(RoleKey, role);
         info.Collections.AddRange(WorkerCollections.GetNames(snapshot, worker));
         return info;
     }

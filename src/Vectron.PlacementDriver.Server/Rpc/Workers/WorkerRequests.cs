@@ -34,27 +34,38 @@ internal static class WorkerRequests
     public static RecordHeartbeat ToCommand(HeartbeatRequest request)
     {
         var validator = new RequestValidator();
-        return validator.EnsureValid(new RecordHeartbeat(
-            validator.ParseWorkerId(request.WorkerId),
-            new WorkerLoad(
-                validator.RequireNonNegative("vector_count", request.VectorCount),
-                validator.RequireNonNegative("memory_bytes", request.MemoryBytes),
-                validator.ToMilliPercent("cpu_usage_percent", request.CpuUsagePercent),
-                validator.ToMilliPercent("memory_usage_percent", request.MemoryUsagePercent),
-                validator.ToMilliPercent("disk_usage_percent", request.DiskUsagePercent),
-                validator.ToMilliRate("queries_per_second", request.QueriesPerSecond),
-                validator.RequireNonNegative("active_shards", request.ActiveShards)),
-            // The driver counts these ids to check that all assigned shards are running. A duplicate id would raise
-            // the count and could hide a stopped shard.
-            [.. request.RunningShards.Distinct()],
-            Map(request.ShardLeaderInfo, info => new ShardLeaderReport(info.ShardId, info.LeaderId)),
-            Map(request.ShardMembership, info => new ShardMembershipReport(info.ShardId, info.ConfigChangeId, [.. info.NodeIds])),
-            Map(request.ShardProgress, info => new ShardProgressReport(info.ShardId, info.AppliedIndex, info.ShardEpoch)))
+        var workerId = validator.ParseWorkerId(request.WorkerId);
+        var load = ToWorkerLoad(request, validator);
+
+        // The driver counts these ids to check that all assigned shards are running. A duplicate id would raise the
+        // count and could hide a stopped shard.
+        ImmutableArray<ulong> runningShards = [.. request.RunningShards.Distinct()];
+        var leaders = Map(request.ShardLeaderInfo, info => new ShardLeaderReport(info.ShardId, info.LeaderId));
+        var memberships = Map(
+            request.ShardMembership,
+            info => new ShardMembershipReport(info.ShardId, info.ConfigChangeId, [.. info.NodeIds]));
+        var progress = Map(
+            request.ShardProgress,
+            info => new ShardProgressReport(info.ShardId, info.AppliedIndex, info.ShardEpoch));
+        var origins = Map(
+            request.ShardOrigins,
+            info => new OriginReport(info.ShardId, info.OriginId, info.Following, info.SealedEpoch));
+        var command = new RecordHeartbeat(workerId, load, runningShards, leaders, memberships, progress)
         {
-            ShardLoads = request.ShardMetrics.Count == 0 ? [] : [.. request.ShardMetrics.Where(IsValid).Select(ToLoad)],
-            Origins = Map(request.ShardOrigins, info => new OriginReport(info.ShardId, info.OriginId, info.Following, info.SealedEpoch)),
-        });
+            ShardLoads = ToShardLoads(request.ShardMetrics),
+            Origins = origins,
+        };
+        return validator.EnsureValid(command);
     }
+
+    private static WorkerLoad ToWorkerLoad(HeartbeatRequest request, RequestValidator validator) => new(
+        validator.RequireNonNegative("vector_count", request.VectorCount),
+        validator.RequireNonNegative("memory_bytes", request.MemoryBytes),
+        validator.ToMilliPercent("cpu_usage_percent", request.CpuUsagePercent),
+        validator.ToMilliPercent("memory_usage_percent", request.MemoryUsagePercent),
+        validator.ToMilliPercent("disk_usage_percent", request.DiskUsagePercent),
+        validator.ToMilliRate("queries_per_second", request.QueriesPerSecond),
+        validator.RequireNonNegative("active_shards", request.ActiveShards));
 
     // Unlike LINQ, this allocates only the result.
     private static ImmutableArray<TResult> Map<T, TResult>(RepeatedField<T> items, Func<T, TResult> map)
@@ -73,11 +84,25 @@ internal static class WorkerRequests
         return mapped.MoveToImmutable();
     }
 
+    private static ImmutableArray<ShardLoad> ToShardLoads(RepeatedField<ShardMetrics> metrics)
+    {
+        if (metrics.Count == 0)
+        {
+            return [];
+        }
+
+        return [.. metrics.Where(IsValid).Select(ToCappedLoad)];
+    }
+
     private static bool IsValid(ShardMetrics metrics) =>
         metrics.VectorCount >= 0 && metrics.QueriesPerSecond >= 0 && float.IsFinite(metrics.QueriesPerSecond);
 
-    private static ShardLoad ToLoad(ShardMetrics metrics) => new(
-        metrics.ShardId,
-        Math.Min(metrics.VectorCount, ShardLoad.MaxVectors),
-        (long)Math.Min(Math.Round(metrics.QueriesPerSecond * 1000.0), ShardLoad.MaxMilliQueriesPerSecond));
+    private static ShardLoad ToCappedLoad(ShardMetrics metrics)
+    {
+        var milliQueriesPerSecond = Math.Round(metrics.QueriesPerSecond * 1000.0);
+        return new ShardLoad(
+            metrics.ShardId,
+            Math.Min(metrics.VectorCount, ShardLoad.MaxVectors),
+            (long)Math.Min(milliQueriesPerSecond, ShardLoad.MaxMilliQueriesPerSecond));
+    }
 }

@@ -1,5 +1,5 @@
+using System.Collections.Immutable;
 using Grpc.Core;
-using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Replication;
@@ -23,7 +23,8 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
     public override async Task<SetMaintenanceResponse> SetMaintenance(SetMaintenanceRequest request, ServerCallContext context)
     {
         var validator = new RequestValidator();
-        var command = validator.EnsureValid(new SetWorkerMaintenance(validator.ParseWorkerId(request.WorkerId), request.UntilUnixMs));
+        var workerId = validator.ParseWorkerId(request.WorkerId);
+        var command = validator.EnsureValid(new SetWorkerMaintenance(workerId, request.UntilUnixMs));
         await calls.ExecuteCommandAsync(command, request, context);
         return new SetMaintenanceResponse();
     }
@@ -42,15 +43,10 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
     public override async Task<DescribeWorkersResponse> DescribeWorkers(
         DescribeWorkersRequest request, ServerCallContext context)
     {
-        var afterWorkerId = 0UL;
-        var error = request.AfterWorkerId.Length > 0
-            ? WorkerRule.ValidateId(request.AfterWorkerId, out afterWorkerId, "after_worker_id")
-            : null;
-        if (error is not null)
-        {
-            throw RpcStatus.InvalidArgument(error);
-        }
-
+        var validator = new RequestValidator();
+        var isFirstPage = request.AfterWorkerId.Length == 0;
+        var afterWorkerId = isFirstPage ? 0 : validator.ParseId("after_worker_id", request.AfterWorkerId);
+        validator.EnsureValid();
         if (request.Limit is < 0 or > WorkerDescriptions.MaxPerPage)
         {
             throw RpcStatus.InvalidArgument($"limit {request.Limit} must be from 0 to {WorkerDescriptions.MaxPerPage}");
@@ -61,15 +57,20 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
     }
 
     /// <inheritdoc/>
-    public override async Task<DescribeCopiesResponse> DescribeCopies(DescribeCopiesRequest request, ServerCallContext context) =>
-        CopyDescriptions.BuildPage(await calls.ReadAsync(context), request, replication.NowUnixMs);
+    public override async Task<DescribeCopiesResponse> DescribeCopies(
+        DescribeCopiesRequest request, ServerCallContext context)
+    {
+        var snapshot = await calls.ReadAsync(context);
+        return CopyDescriptions.BuildPage(snapshot, request, replication.NowUnixMs);
+    }
 
     /// <inheritdoc/>
     public override async Task<MarkCopiesResponse> MarkCopies(MarkCopiesRequest request, ServerCallContext context)
     {
         var validator = new RequestValidator();
-        var command = validator.EnsureValid(new Domain.Copies.MarkCopies(
-            validator.ParseWorkerId(request.WorkerId), [.. request.ShardIds], request.VectorIds.Count == 0 ? null : [.. request.VectorIds]));
+        var workerId = validator.ParseWorkerId(request.WorkerId);
+        ImmutableArray<string>? vectorIds = request.VectorIds.Count == 0 ? null : [.. request.VectorIds];
+        var command = validator.EnsureValid(new Domain.Copies.MarkCopies(workerId, [.. request.ShardIds], vectorIds));
         var committed = await calls.ExecuteCommandAsync(command, request, context);
 
         // For this command, Outcome.Id is the number of copies that were marked.
@@ -80,28 +81,30 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
     public override async Task<RecordScrubResponse> RecordScrub(RecordScrubRequest request, ServerCallContext context)
     {
         var snapshot = await calls.ReadAsync(context);
-        var command = new RequestValidator().EnsureValid(ScrubRequests.ToCommand(request, snapshot.FeatureLevel));
+        var sent = new RequestValidator().EnsureValid(ScrubRequests.ToCommand(request, snapshot.FeatureLevel));
 
         // If an operator confirmed a worker's copies after the scrub began, the scrub's results for that worker are
         // outdated. They are dropped here, because the state machine drops them only from feature level 6 on.
-        var current = command.WithoutOutdatedReadings(snapshot.History);
-        await calls.ExecuteCommandAsync(current, request, context);
+        var kept = sent.WithoutOutdatedReadings(snapshot.History);
+        await calls.ExecuteCommandAsync(kept, request, context);
 
-        // The response names the workers whose results were dropped.
-        var droppedWorkerIds = command.Shards
-            .Zip(current.Shards, (sent, kept) => sent.CheckedWorkerIds.Except(kept.CheckedWorkerIds))
-            .SelectMany(workerIds => workerIds);
-        return new RecordScrubResponse { ConfirmedWorkerIds = { droppedWorkerIds.Distinct() } };
+        // The workers whose results were dropped are the workers that an operator confirmed.
+        var confirmedWorkerIds = new List<ulong>();
+        foreach (var (sentShard, keptShard) in sent.Shards.Zip(kept.Shards))
+        {
+            confirmedWorkerIds.AddRange(sentShard.CheckedWorkerIds.Except(keptShard.CheckedWorkerIds));
+        }
+
+        return new RecordScrubResponse { ConfirmedWorkerIds = { confirmedWorkerIds.Distinct() } };
     }
 
     /// <inheritdoc/>
     public override async Task<ConfirmCopiesResponse> ConfirmCopies(ConfirmCopiesRequest request, ServerCallContext context)
     {
         var validator = new RequestValidator();
-        var command = validator.EnsureValid(new Domain.Copies.ConfirmCopies(
-            validator.ParseWorkerId(request.WorkerId),
-            request.Revision,
-            [.. request.Shards.Select(shard => new Domain.Copies.CheckedShard(shard.ShardId, shard.Epoch))]));
+        var workerId = validator.ParseWorkerId(request.WorkerId);
+        var shards = request.Shards.Select(shard => new Domain.Copies.CheckedShard(shard.ShardId, shard.Epoch));
+        var command = validator.EnsureValid(new Domain.Copies.ConfirmCopies(workerId, request.Revision, [.. shards]));
         var committed = await calls.ExecuteCommandAsync(command, request, context);
 
         // For this command, Outcome.Id is the number of copies that were confirmed.
