@@ -16,7 +16,9 @@ internal sealed class AssignmentListSizeDecider : IDecider
         request.Context.HasRoomInAssignmentList(request.Worker, request.Shard!) ? Verdict.Yes : Verdict.No;
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementRequest request) =>
-        (Evaluate(request) == Verdict.Yes ? MessageCode.DeciderListHasRoom : MessageCode.DeciderListFull)
-            .With(request.Worker.Id, request.Worker.Shards.Count);
+    public CodedMessage Explain(in PlacementRequest request)
+    {
+        var code = Evaluate(request) == Verdict.Yes ? MessageCode.DeciderListHasRoom : MessageCode.DeciderListFull;
+        return code.With(request.Worker.Id, request.Worker.Shards.Count);
+    }
 }

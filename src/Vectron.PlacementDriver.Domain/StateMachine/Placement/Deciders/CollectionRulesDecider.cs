@@ -12,13 +12,17 @@ internal sealed class CollectionRulesDecider : IDecider
     public CodedMessage ShortReason { get; } = MessageCode.WorkersAgainstRules.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementRequest request) =>
-        request.Context.GetMatchingWorkers(request.Shard!).Rules.Allows(request.Worker) ? Verdict.Yes : Verdict.No;
+    public Verdict Evaluate(in PlacementRequest request)
+    {
+        var rules = request.Context.GetMatchingWorkers(request.Shard!).Rules;
+        return rules.Allows(request.Worker) ? Verdict.Yes : Verdict.No;
+    }
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementRequest request)
     {
-        var (worker, shard) = (request.Worker, request.Shard!);
+        var worker = request.Worker;
+        var shard = request.Shard!;
         var rules = request.Context.GetMatchingWorkers(shard).Rules;
         return rules.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is { } unmetRequirement
             ? MessageCode.DeciderLacks.With(worker.Id, unmetRequirement, shard.Collection)

@@ -44,19 +44,31 @@ public static class DeciderChain
     public static Verdict Evaluate(in PlacementRequest request)
     {
         var verdict = EvaluateWorker(request);
-        return verdict == Verdict.Yes && request.Shard is not null ? EvaluateShard(request) : verdict;
+        if (verdict != Verdict.Yes || request.Shard is null)
+        {
+            return verdict;
+        }
+
+        return EvaluateShard(request);
     }
 
     /// <summary>The first decider that objects; null when none does.</summary>
-    public static IDecider? FindObjectingDecider(in PlacementRequest request) =>
-        FindObjectingDecider(WorkerDeciders, request)
-        ?? (request.Shard is null ? null : FindObjectingDecider(ShardDeciders, request));
+    public static IDecider? FindObjectingDecider(in PlacementRequest request)
+    {
+        if (FindObjectingDecider(WorkerDeciders, request) is { } decider)
+        {
+            return decider;
+        }
+
+        return request.Shard is null ? null : FindObjectingDecider(ShardDeciders, request);
+    }
 
     /// <summary>Returns the verdict of every decider, with its reason.</summary>
     public static ImmutableArray<Decision> Explain(in PlacementRequest request)
     {
+        var deciders = request.Shard is null ? WorkerDeciders : WorkerDeciders.AddRange(ShardDeciders);
         var decisions = ImmutableArray.CreateBuilder<Decision>();
-        foreach (var decider in request.Shard is null ? WorkerDeciders : WorkerDeciders.AddRange(ShardDeciders))
+        foreach (var decider in deciders)
         {
             decisions.Add(new Decision(decider.Name, decider.Evaluate(request), decider.Explain(request)));
         }
@@ -64,8 +76,11 @@ public static class DeciderChain
         return decisions.ToImmutable();
     }
 
-    private static Verdict Evaluate(ImmutableArray<IDecider> deciders, in PlacementRequest request) =>
-        FindObjectingDecider(deciders, request)?.Evaluate(request) ?? Verdict.Yes;
+    private static Verdict Evaluate(ImmutableArray<IDecider> deciders, in PlacementRequest request)
+    {
+        var objectingDecider = FindObjectingDecider(deciders, request);
+        return objectingDecider is null ? Verdict.Yes : objectingDecider.Evaluate(request);
+    }
 
     private static IDecider? FindObjectingDecider(ImmutableArray<IDecider> deciders, in PlacementRequest request)
     {

@@ -1,5 +1,6 @@
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -10,14 +11,15 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 /// <para>Balancing must not refill a worker whose replicas were moved away to free space. So balancing stops adding
 /// replicas at a lower disk usage than other moves do. If the disk was full before, balancing also stops when one more
 /// replica of average size would fill the disk again.</para>
-/// <para>Apart from these balancing rules, the decision uses the two sizes in <see cref="ReplicaSize"/>: a lower bound
-/// and an estimate. A move is rejected only if even the lower bound does not fit. If the lower bound fits but the
-/// estimate does not, the move waits until earlier moves to the same worker have finished. The disk usage then shows
-/// how much space they really took.</para>
+/// <para>Apart from these balancing rules, the decision uses the two sizes in <see cref="ReplicaSize"/>: the reported
+/// size, which is a lower bound, and an estimate. A move is rejected only if even the lower bound does not fit. If the
+/// lower bound fits but the estimate does not, the move waits until earlier moves to the same worker have finished. The
+/// disk usage then shows how much space they really took.</para>
 /// </remarks>
 internal sealed class DiskSpaceDecider : IDecider
 {
     private const int BalancingMarginMilliPercent = 5_000;
+    private const int WholeDiskMilliPercent = 100_000;
 
     /// <inheritdoc/>
     public string Name => "disk-space";
@@ -44,7 +46,8 @@ internal sealed class DiskSpaceDecider : IDecider
     /// <summary>Whether a worker's disk is too full for any further balancing move.</summary>
     public static bool IsTooFullToBalance(PlacementContext context, Worker worker)
     {
-        var (state, usedMilliPercent) = (context.State, (long)worker.Load.DiskMilliPercent);
+        var state = context.State;
+        long usedMilliPercent = worker.Load.DiskMilliPercent;
         if (state.FeatureLevel < FeatureLevels.PlacementFixes)
         {
             return false;
@@ -67,34 +70,59 @@ internal sealed class DiskSpaceDecider : IDecider
             return true;
         }
 
-        // The disk is too full if one more replica of average size would take it to the high-water mark.
-        return !worker.Shards.IsEmpty
-            && usedMilliPercent + (usedMilliPercent / worker.Shards.Count) >= state.Settings.DiskHighWaterMilliPercent;
+        if (worker.Shards.IsEmpty)
+        {
+            return false;
+        }
+
+        var averageReplicaMilliPercent = usedMilliPercent / worker.Shards.Count;
+        return usedMilliPercent + averageReplicaMilliPercent >= state.Settings.DiskHighWaterMilliPercent;
     }
 
     /// <inheritdoc/>
-    /// <remarks>A request without a <c>Kind</c> is for a new shard, and is always accepted.</remarks>
     public Verdict Evaluate(in PlacementRequest request)
     {
-        var (context, worker) = (request.Context, request.Worker);
-        if (context.State.FeatureLevel < FeatureLevels.PlacementFixes || request.Kind is not { } kind)
+        var context = request.Context;
+        if (context.State.FeatureLevel < FeatureLevels.PlacementFixes)
         {
             return Verdict.Yes;
         }
 
-        if (kind == MoveKind.Rebalance && IsTooFullToBalance(context, worker))
+        if (request.Kind is not { } kind)
+        {
+            // The request is for a new shard, not for a move.
+            return Verdict.Yes;
+        }
+
+        if (kind == MoveKind.Rebalance && IsTooFullToBalance(context, request.Worker))
         {
             return Verdict.No;
         }
 
-        var limit = GetLimitMilliPercent(context.State, kind);
-        var reportedBytes = worker.Resources.DiskBytes > 0 ? ReplicaSize.GetReportedBytes(context.State, request.Shard!) : 0;
-        var incoming = context.InFlight.GetIncomingSize(worker.Id);
+        return EvaluateReplicaSize(context, request.Worker, request.Shard!, kind);
+    }
 
-        // If move limits apply, the move can wait for the replicas that are on their way to the worker, so their size
-        // is checked further below. Without limits no move waits, so their size counts towards the lower bound.
-        var lowerBoundBytes = reportedBytes + (context.EnforcesMoveLimits ? 0 : incoming.ReportedBytes);
-        if (GetUsageAfterAdding(worker, lowerBoundBytes) >= limit)
+    /// <inheritdoc/>
+    public CodedMessage Explain(in PlacementRequest request) => Evaluate(request) switch
+    {
+        Verdict.Yes => MessageCode.DeciderHasSpace.With(request.Worker.Id, request.Shard!.Id),
+        // Moves in progress may use up the space.
+        Verdict.Throttle => MessageCode.DeciderSpacePromised.With(request.Worker.Id),
+        _ => ExplainRejection(request),
+    };
+
+    private static Verdict EvaluateReplicaSize(PlacementContext context, Worker worker, Shard shard, MoveKind kind)
+    {
+        var limit = GetLimitMilliPercent(context.State, kind);
+        var lowerBoundBytes = IsDiskSizeKnown(worker) ? ReplicaSize.GetReportedBytes(context.State, shard) : 0;
+        var incoming = context.InFlight.GetIncomingSize(worker.Id);
+        if (!context.EnforcesMoveLimits)
+        {
+            // Without move limits no move waits, so the replicas on their way to the worker must fit as well.
+            lowerBoundBytes += incoming.ReportedBytes;
+        }
+
+        if (GetMilliPercentAfterAdding(worker, lowerBoundBytes) >= limit)
         {
             return Verdict.No;
         }
@@ -105,26 +133,40 @@ internal sealed class DiskSpaceDecider : IDecider
             return Verdict.Yes;
         }
 
-        var estimatedBytes = incoming.Add(ReplicaSize.Of(context.State, request.Shard!)).EstimatedBytes;
-        return GetUsageAfterAdding(worker, estimatedBytes) >= limit ? Verdict.Throttle : Verdict.Yes;
+        var totalSize = incoming.Add(ReplicaSize.Of(context.State, shard));
+        var estimateFits = GetMilliPercentAfterAdding(worker, totalSize.EstimatedBytes) < limit;
+        return estimateFits ? Verdict.Yes : Verdict.Throttle;
     }
 
-    /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementRequest request) => Evaluate(request) switch
+    private static CodedMessage ExplainRejection(in PlacementRequest request)
     {
-        Verdict.Yes => MessageCode.DeciderHasSpace.With(request.Worker.Id, request.Shard!.Id),
-        Verdict.Throttle => MessageCode.DeciderSpacePromised.With(request.Worker.Id), // Moves in progress may use up the space.
-        _ => MessageCode.DeciderNoSpace.With(
-            request.Worker.Id, request.Worker.Load.DiskMilliPercent / 1000, request.Shard!.Id, GetLimitMilliPercent(request.Context.State, request.Kind!.Value) / 1000),
-    };
+        var usedPercent = request.Worker.Load.DiskMilliPercent / 1000;
+        var limitPercent = GetLimitMilliPercent(request.Context.State, request.Kind!.Value) / 1000;
+        return MessageCode.DeciderNoSpace.With(request.Worker.Id, usedPercent, request.Shard!.Id, limitPercent);
+    }
 
     private static int GetLimitMilliPercent(IPlacementState state, MoveKind kind)
     {
         var highWaterMark = state.Settings.DiskHighWaterMilliPercent;
-        return kind == MoveKind.Rebalance ? Math.Max(highWaterMark - BalancingMarginMilliPercent, highWaterMark / 2) : highWaterMark;
+        if (kind != MoveKind.Rebalance)
+        {
+            return highWaterMark;
+        }
+
+        // The margin takes at most half of a very low high-water mark.
+        return Math.Max(highWaterMark - BalancingMarginMilliPercent, highWaterMark / 2);
     }
 
-    // Returns the disk usage in thousandths of a percent. If the disk's size is unknown, the bytes are ignored.
-    private static Int128 GetUsageAfterAdding(Worker worker, long bytes) =>
-        worker.Load.DiskMilliPercent + (bytes == 0 || worker.Resources.DiskBytes <= 0 ? 0 : (Int128)bytes * 100_000 / worker.Resources.DiskBytes);
+    private static Int128 GetMilliPercentAfterAdding(Worker worker, long bytes)
+    {
+        if (bytes == 0 || !IsDiskSizeKnown(worker))
+        {
+            return worker.Load.DiskMilliPercent;
+        }
+
+        var addedMilliPercent = (Int128)bytes * WholeDiskMilliPercent / worker.Resources.DiskBytes;
+        return worker.Load.DiskMilliPercent + addedMilliPercent;
+    }
+
+    private static bool IsDiskSizeKnown(Worker worker) => worker.Resources.DiskBytes > 0;
 }

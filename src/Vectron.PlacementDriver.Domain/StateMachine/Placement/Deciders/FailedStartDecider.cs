@@ -33,12 +33,11 @@ internal sealed class FailedStartDecider : IDecider
             return Verdict.No;
         }
 
-        // A former host that never became a member was the target of a failed or cancelled move of this shard.
         foreach (var formerHost in request.Shard!.FormerHosts)
         {
-            if (!formerHost.WasMember
-                && formerHost.WorkerId == request.Worker.Id
-                && nowUnixMs - formerHost.UnixMs < MoveLimits.FailureCooldownMs)
+            // A former host that never became a member was the target of a move that failed or was cancelled.
+            var wasTargetOfAbortedMove = formerHost.WorkerId == request.Worker.Id && !formerHost.WasMember;
+            if (wasTargetOfAbortedMove && nowUnixMs - formerHost.UnixMs < MoveLimits.FailureCooldownMs)
             {
                 return Verdict.No;
             }
@@ -64,8 +63,9 @@ internal sealed class FailedStartDecider : IDecider
             return MessageCode.DeciderMoveEndedLately.With(workerId, request.Shard!.Id, cooldownMinutes);
         }
 
+        var balancingCooldownMinutes = MoveLimits.BalancingCooldownMs / 60_000;
         return MessageCode.DeciderStartFailed.With(
-            workerId, request.Shard!.Id, cooldownMinutes, MoveLimits.BalancingCooldownMs / 60_000);
+            workerId, request.Shard!.Id, cooldownMinutes, balancingCooldownMinutes);
     }
 
     // StartFailedUnixMs is reset to 0 when a move to the worker completes.

@@ -6,6 +6,10 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 /// <summary>
 /// Rejects former members of the shard's Raft group, and workers that have the same address as a current member.
 /// </summary>
+/// <remarks>
+/// Below <see cref="FeatureLevels.FormerMembersById"/>, members are identified by address as well as by id: a worker
+/// at the address of a former member counts as that member.
+/// </remarks>
 internal sealed class FormerMemberDecider : IDecider
 {
     /// <inheritdoc/>
@@ -27,7 +31,7 @@ internal sealed class FormerMemberDecider : IDecider
         }
 
         // At feature levels that also identify members by address, both causes of rejection share one message.
-        var countsAsFormerMember = WasMember(request) || !IdentifiesMembersByIdOnly(request);
+        var countsAsFormerMember = WasMember(request) || IdentifiesMembersByAddress(request);
         var code = countsAsFormerMember ? MessageCode.DeciderFormerMember : MessageCode.DeciderAddressInUse;
         return code.With(request.Worker.Id, request.Worker.RaftAddress, request.Shard!.Id);
     }
@@ -35,7 +39,7 @@ internal sealed class FormerMemberDecider : IDecider
     private static bool WasMember(in PlacementRequest request)
     {
         var worker = request.Worker;
-        var matchesByIdOnly = IdentifiesMembersByIdOnly(request);
+        var comparesAddresses = IdentifiesMembersByAddress(request);
         foreach (var formerHost in request.Shard!.FormerHosts)
         {
             if (!formerHost.WasMember)
@@ -43,7 +47,7 @@ internal sealed class FormerMemberDecider : IDecider
                 continue;
             }
 
-            var matchesByAddress = !matchesByIdOnly && formerHost.RaftAddress == worker.RaftAddress;
+            var matchesByAddress = comparesAddresses && formerHost.RaftAddress == worker.RaftAddress;
             if (formerHost.WorkerId == worker.Id || matchesByAddress)
             {
                 return true;
@@ -53,24 +57,30 @@ internal sealed class FormerMemberDecider : IDecider
         return false;
     }
 
-    // A worker may have taken over the address of a member whose disk was lost. That member must leave the group
-    // first. The exception is a move that replaces that very member, provided that members are identified by id only.
+    // A worker may have taken over the address of a retired member. That member must leave the group first.
     private static bool IsAddressInUse(in PlacementRequest request)
     {
         foreach (var hostId in request.Shard!.Hosts)
         {
-            if (hostId == request.Worker.Id || request.Context.State.FindWorker(hostId) is not { } host)
+            if (hostId == request.Worker.Id)
             {
                 continue;
             }
 
-            if (host.RaftAddress != request.Worker.RaftAddress)
+            var host = request.Context.State.FindWorker(hostId);
+            if (host is null || host.RaftAddress != request.Worker.RaftAddress)
             {
                 continue;
             }
 
-            var isBeingReplaced = IdentifiesMembersByIdOnly(request) && hostId == request.SourceId && host.IsRetired;
-            if (!isBeingReplaced)
+            if (IdentifiesMembersByAddress(request))
+            {
+                return true;
+            }
+
+            // Only the move that replaces the retired member may reuse the address.
+            var replacesRetiredHost = hostId == request.SourceId && host.IsRetired;
+            if (!replacesRetiredHost)
             {
                 return true;
             }
@@ -79,6 +89,6 @@ internal sealed class FormerMemberDecider : IDecider
         return false;
     }
 
-    private static bool IdentifiesMembersByIdOnly(in PlacementRequest request) =>
-        request.Context.State.FeatureLevel >= FeatureLevels.FormerMembersById;
+    private static bool IdentifiesMembersByAddress(in PlacementRequest request) =>
+        request.Context.State.FeatureLevel < FeatureLevels.FormerMembersById;
 }

@@ -28,13 +28,26 @@ internal sealed class FrequentRestartDecider : IDecider
     }
 
     /// <inheritdoc/>
-    /// <remarks>A request without a <c>Kind</c> is for a new shard, and is always accepted.</remarks>
-    public Verdict Evaluate(in PlacementRequest request) =>
-        request.Kind is not null && request.Worker.IsUnstableAt(request.Context.State.ClockUnixMs) ? Verdict.No : Verdict.Yes;
+    public Verdict Evaluate(in PlacementRequest request)
+    {
+        var isForNewShard = request.Kind is null;
+        if (isForNewShard)
+        {
+            return Verdict.Yes;
+        }
+
+        return request.Worker.IsUnstableAt(request.Context.State.ClockUnixMs) ? Verdict.No : Verdict.Yes;
+    }
 
     /// <inheritdoc/>
-    /// <remarks><see cref="Worker.LastReturn"/> is the worker's restart history.</remarks>
-    public CodedMessage Explain(in PlacementRequest request) => Evaluate(request) == Verdict.No && request.Worker.LastReturn is { } lastReturn
-        ? MessageCode.DeciderUnsteady.With(request.Worker.Id, lastReturn.Restarts, (lastReturn.UnsteadyUntilUnixMs - request.Context.State.ClockUnixMs) / 1000)
-        : MessageCode.DeciderSteady.With(request.Worker.Id);
+    public CodedMessage Explain(in PlacementRequest request)
+    {
+        if (Evaluate(request) == Verdict.No && request.Worker.LastReturn is { } restartHistory)
+        {
+            var secondsUntilSteady = (restartHistory.UnsteadyUntilUnixMs - request.Context.State.ClockUnixMs) / 1000;
+            return MessageCode.DeciderUnsteady.With(request.Worker.Id, restartHistory.Restarts, secondsUntilSteady);
+        }
+
+        return MessageCode.DeciderSteady.With(request.Worker.Id);
+    }
 }

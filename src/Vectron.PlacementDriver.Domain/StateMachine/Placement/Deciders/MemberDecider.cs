@@ -12,10 +12,16 @@ internal sealed class MemberDecider : IDecider
     public CodedMessage ShortReason { get; } = MessageCode.WorkersHavingShard.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementRequest request) =>
-        request.Shard!.IsHost(request.Worker.Id) || request.Shard.Move?.TargetId == request.Worker.Id
-            ? Verdict.No
-            : Verdict.Yes;
+    public Verdict Evaluate(in PlacementRequest request)
+    {
+        if (request.Shard!.IsHost(request.Worker.Id))
+        {
+            return Verdict.No;
+        }
+
+        var isTargetOfMove = request.Shard.Move?.TargetId == request.Worker.Id;
+        return isTargetOfMove ? Verdict.No : Verdict.Yes;
+    }
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementRequest request) =>

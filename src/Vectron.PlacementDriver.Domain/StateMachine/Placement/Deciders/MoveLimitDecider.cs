@@ -16,11 +16,26 @@ internal sealed class MoveLimitDecider : IDecider
         FindReachedLimit(request) is null ? Verdict.Yes : Verdict.Throttle;
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementRequest request) =>
-        FindReachedLimit(request) ?? MessageCode.DeciderMovesInFlight.With(
-            request.Context.InFlight.Total, request.Context.InFlight.CountForWorker(request.Worker.Id), request.Worker.Id);
+    public CodedMessage Explain(in PlacementRequest request)
+    {
+        if (FindReachedLimit(request) is { } reachedLimit)
+        {
+            return reachedLimit;
+        }
 
-    private static CodedMessage? FindReachedLimit(in PlacementRequest request) => request.Context.EnforcesMoveLimits
-        ? request.Context.InFlight.FindReachedLimit(request.Kind, request.Shard!.LeaderId, request.SourceId, request.Worker)
-        : null;
+        var moves = request.Context.InFlight;
+        var workerId = request.Worker.Id;
+        return MessageCode.DeciderMovesInFlight.With(moves.Total, moves.CountForWorker(workerId), workerId);
+    }
+
+    private static CodedMessage? FindReachedLimit(in PlacementRequest request)
+    {
+        if (!request.Context.EnforcesMoveLimits)
+        {
+            return null;
+        }
+
+        var moves = request.Context.InFlight;
+        return moves.FindReachedLimit(request.Kind, request.Shard!.LeaderId, request.SourceId, request.Worker);
+    }
 }

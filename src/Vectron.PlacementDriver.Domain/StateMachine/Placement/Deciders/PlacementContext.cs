@@ -17,6 +17,7 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 public sealed class PlacementContext(
     IPlacementState state, bool enforcesMoveLimits = true, bool reservesRepairSlots = false)
 {
+    // These fields are caches. Each is filled on first use.
     private readonly SortedDictionary<ulong, long> listBytesByWorkerId = [];
     private readonly List<MatchingWorkers> workersByRules = [];
     private (string Collection, MatchingWorkers? Workers) lastLookup;
@@ -42,8 +43,7 @@ public sealed class PlacementContext(
         {
             if (eligibleWorkers.IsDefault)
             {
-                eligibleWorkers = [.. State.AllWorkers.Where(worker =>
-                    !ExcludedWorkerIds.Contains(worker.Id) && DeciderChain.EvaluateWorker(new PlacementRequest(this, worker)) == Verdict.Yes)];
+                eligibleWorkers = [.. State.AllWorkers.Where(IsEligible)];
             }
 
             return eligibleWorkers;
@@ -51,15 +51,19 @@ public sealed class PlacementContext(
     }
 
     /// <summary>The capacity of a worker relative to the others, at least 1.</summary>
-    internal ulong GetCapacity(Worker worker) =>
-        (getCapacity ??= WorkerCapacity.ChooseCapacityFunction(Eligible, State.AllWorkers, State.FeatureLevel))(worker);
+    internal ulong GetCapacity(Worker worker)
+    {
+        getCapacity ??= WorkerCapacity.ChooseCapacityFunction(Eligible, State.AllWorkers, State.FeatureLevel);
+        return getCapacity(worker);
+    }
 
     /// <summary>The workers that satisfy the rules of a shard's collection.</summary>
     internal MatchingWorkers GetMatchingWorkers(Shard shard)
     {
         if (lastLookup.Workers is null || lastLookup.Collection != shard.Collection)
         {
-            lastLookup = (shard.Collection, GetMatchingWorkers(State.FindCollection(shard.Collection)?.Placement ?? CollectionPlacement.Anywhere));
+            var rules = State.FindCollection(shard.Collection)?.Placement ?? CollectionPlacement.Anywhere;
+            lastLookup = (shard.Collection, GetMatchingWorkers(rules));
         }
 
         return lastLookup.Workers;
@@ -76,8 +80,9 @@ public sealed class PlacementContext(
             }
         }
 
-        workersByRules.Add(new MatchingWorkers(this, rules));
-        return workersByRules[^1];
+        var workers = new MatchingWorkers(this, rules);
+        workersByRules.Add(workers);
+        return workers;
     }
 
     /// <summary>
@@ -87,17 +92,28 @@ public sealed class PlacementContext(
     /// </summary>
     internal bool HasRoomInAssignmentList(Worker worker, Shard shard, int addedShardCount = 1)
     {
-        var additionalShards = InFlight.CountArrivingReplicas(worker.Id) + addedShardCount;
-        if (State.FeatureLevel < FeatureLevels.AssignmentListSizeLimit || worker.Shards.Count + additionalShards <= AssignmentListSize.ShardsThatAlwaysFit)
+        if (State.FeatureLevel < FeatureLevels.AssignmentListSizeLimit)
         {
             return true;
         }
 
-        if (!listBytesByWorkerId.TryGetValue(worker.Id, out var bytes))
+        var incomingShardCount = InFlight.CountArrivingReplicas(worker.Id) + addedShardCount;
+        if (worker.Shards.Count + incomingShardCount <= AssignmentListSize.ShardsThatAlwaysFit)
         {
-            listBytesByWorkerId.Add(worker.Id, bytes = AssignmentListSize.Estimate(State, worker));
+            return true;
         }
 
-        return bytes + (additionalShards * AssignmentListSize.Estimate(State, shard)) <= AssignmentListSize.MaxBytes;
+        if (!listBytesByWorkerId.TryGetValue(worker.Id, out var listBytes))
+        {
+            listBytes = AssignmentListSize.Estimate(State, worker);
+            listBytesByWorkerId.Add(worker.Id, listBytes);
+        }
+
+        var incomingBytes = incomingShardCount * AssignmentListSize.Estimate(State, shard);
+        return listBytes + incomingBytes <= AssignmentListSize.MaxBytes;
     }
+
+    private bool IsEligible(Worker worker) =>
+        !ExcludedWorkerIds.Contains(worker.Id)
+        && DeciderChain.EvaluateWorker(new PlacementRequest(this, worker)) == Verdict.Yes;
 }

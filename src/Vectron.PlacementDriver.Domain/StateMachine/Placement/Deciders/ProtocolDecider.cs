@@ -10,6 +10,8 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 /// </summary>
 internal sealed class ProtocolDecider : IDecider
 {
+    private const ulong NoWorker = 0;
+
     /// <inheritdoc/>
     public string Name => "protocol";
 
@@ -17,19 +19,28 @@ internal sealed class ProtocolDecider : IDecider
     public CodedMessage ShortReason { get; } = MessageCode.WorkersBasic.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementRequest request) => FindBasicWorkerId(request) == 0 ? Verdict.Yes : Verdict.No;
+    public Verdict Evaluate(in PlacementRequest request) =>
+        FindBlockingWorkerId(request) == NoWorker ? Verdict.Yes : Verdict.No;
 
     /// <inheritdoc/>
-    /// <remarks>Names the basic worker, or else says that the workers can report membership changes.</remarks>
-    public CodedMessage Explain(in PlacementRequest request) => FindBasicWorkerId(request) is var id and not 0
-        ? MessageCode.BasicWorkerInShard.With(id, request.Shard!.Id)
-        : MessageCode.DeciderReportsMembers.With(request.Shard!.Id);
-
-    // Returns the basic worker that prevents the move; 0 for none. A request without a Kind is for a new shard.
-    private static ulong FindBasicWorkerId(in PlacementRequest request) => request switch
+    public CodedMessage Explain(in PlacementRequest request)
     {
-        { Kind: null } => 0,
-        { Worker.IsBasic: true } => request.Worker.Id,
-        _ => BasicWorkers.FindBasicHost(request.Context.State, request.Shard!),
-    };
+        var blockingWorkerId = FindBlockingWorkerId(request);
+        return blockingWorkerId == NoWorker
+            ? MessageCode.DeciderReportsMembers.With(request.Shard!.Id)
+            : MessageCode.BasicWorkerInShard.With(blockingWorkerId, request.Shard!.Id);
+    }
+
+    private static ulong FindBlockingWorkerId(in PlacementRequest request)
+    {
+        var isForNewShard = request.Kind is null;
+        if (isForNewShard)
+        {
+            return NoWorker;
+        }
+
+        return request.Worker.IsBasic
+            ? request.Worker.Id
+            : BasicWorkers.FindBasicHost(request.Context.State, request.Shard!);
+    }
 }

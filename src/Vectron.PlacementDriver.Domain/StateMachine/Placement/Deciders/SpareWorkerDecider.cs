@@ -22,10 +22,13 @@ internal sealed class SpareWorkerDecider : IDecider
     /// <summary>Counts the spare workers of a shard.</summary>
     public static int CountSpareWorkers(PlacementContext context, Shard shard)
     {
-        // Below the feature level LastSpareWorker, the count ignores the collection's placement rules.
-        var rules = context.State.FeatureLevel >= FeatureLevels.LastSpareWorker && context.State.FindCollection(shard.Collection) is { } collection
-            ? collection.Placement
-            : CollectionPlacement.Anywhere;
+        var rules = CollectionPlacement.Anywhere;
+        var usesCollectionRules = context.State.FeatureLevel >= FeatureLevels.LastSpareWorker;
+        if (usesCollectionRules && context.State.FindCollection(shard.Collection) is { } collection)
+        {
+            rules = collection.Placement;
+        }
+
         return context.GetMatchingWorkers(rules).CountSpareWorkers(shard);
     }
 

@@ -24,13 +24,20 @@ internal sealed class SpreadDecider : IDecider
             return Verdict.Yes;
         }
 
-        var source = request.Context.State.FindWorker(request.SourceId);
+        if (request.Context.State.FindWorker(request.SourceId) is not { } source)
+        {
+            return Verdict.Yes;
+        }
 
-        // A worker's neighbours are the shard's other replicas in its zone or rack. The target must have no more
-        // neighbours than the source. The counts in the zone decide, and the counts in the rack break a tie.
-        return source is null || CountNeighbours(request, request.Worker).CompareTo(CountNeighbours(request, source)) <= 0
-            ? Verdict.Yes
-            : Verdict.No;
+        // A worker's neighbours are the shard's other replicas in its zone or rack.
+        var targetNeighbours = CountNeighbours(request, request.Worker);
+        var sourceNeighbours = CountNeighbours(request, source);
+        if (targetNeighbours.InZone != sourceNeighbours.InZone)
+        {
+            return targetNeighbours.InZone < sourceNeighbours.InZone ? Verdict.Yes : Verdict.No;
+        }
+
+        return targetNeighbours.InRack <= sourceNeighbours.InRack ? Verdict.Yes : Verdict.No;
     }
 
     /// <inheritdoc/>
@@ -41,7 +48,9 @@ internal sealed class SpreadDecider : IDecider
         return code.With(request.Worker.Id, replicasInZone, replicasInRack);
     }
 
-    /// <summary>Counts the other replicas of the shard in the zone and in the rack of a worker.</summary>
+    /// <summary>
+    /// Counts the shard's replicas in a worker's zone and rack, except those on that worker and on the move's source.
+    /// </summary>
     public static (int InZone, int InRack) CountNeighbours(in PlacementRequest request, Worker worker) =>
         Topology.CountNeighbours(request.Context.State, request.Shard!, worker.Location, request.SourceId, worker.Id);
 }

@@ -5,19 +5,24 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>A decider that checks one condition of the worker, whatever the shard.</summary>
 internal sealed class WorkerDecider(
-    string name, MessageCode shortReason, Func<Worker, IPlacementState, bool> accepts, Func<Worker, IPlacementState, CodedMessage> explain) : IDecider
+    string name,
+    MessageCode shortReason,
+    Func<Worker, IPlacementState, bool> accepts,
+    Func<Worker, IPlacementState, CodedMessage> explain) : IDecider
 {
     /// <summary>Rejects workers that have registered but not yet sent a heartbeat.</summary>
     public static WorkerDecider Joined { get; } = new("joined", MessageCode.WorkersJoining,
         accepts: (worker, _) => worker.State != WorkerState.Joining,
-        explain: (worker, _) => (worker.State == WorkerState.Joining ? MessageCode.DeciderNotHeardYet : MessageCode.DeciderJoined).With(worker.Id));
+        explain: (worker, _) => worker.State == WorkerState.Joining
+            ? MessageCode.DeciderNotHeardYet.With(worker.Id)
+            : MessageCode.DeciderJoined.With(worker.Id));
 
     /// <summary>Rejects silent workers.</summary>
     public static WorkerDecider Alive { get; } = new("alive", MessageCode.WorkersUnhealthy,
         accepts: (worker, _) => worker.Healthy,
         explain: (worker, state) => worker.Healthy
             ? MessageCode.DeciderAlive.With(worker.Id)
-            : MessageCode.DeciderSilent.With(worker.Id, (state.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000));
+            : MessageCode.DeciderSilent.With(worker.Id, GetSilentSeconds(worker, state)));
 
     /// <summary>Rejects workers that send heartbeats but do not serve the replicas they have.</summary>
     public static WorkerDecider Serving { get; } = new("serving", MessageCode.WorkersHanging,
@@ -39,7 +44,9 @@ internal sealed class WorkerDecider(
     /// <summary>Rejects search-only workers, which never hold replicas.</summary>
     public static WorkerDecider Role { get; } = new("role", MessageCode.WorkersSearchOnly,
         accepts: (worker, _) => !worker.IsSearchOnly,
-        explain: (worker, _) => (worker.IsSearchOnly ? MessageCode.DeciderSearchOnly : MessageCode.DeciderHoldsReplicas).With(worker.Id));
+        explain: (worker, _) => worker.IsSearchOnly
+            ? MessageCode.DeciderSearchOnly.With(worker.Id)
+            : MessageCode.DeciderHoldsReplicas.With(worker.Id));
 
     /// <summary>Rejects workers whose disk holds data from another cluster, or data that is newer than this cluster's state.</summary>
     public static WorkerDecider History { get; } = new("history", MessageCode.WorkersOfAnotherHistory,
@@ -55,7 +62,11 @@ internal sealed class WorkerDecider(
     public static WorkerDecider Disk { get; } = new("disk", MessageCode.WorkersWithFullDisk,
         accepts: (worker, state) => worker.Load.DiskMilliPercent < state.Settings.DiskHighWaterMilliPercent,
         explain: (worker, state) =>
-            MessageCode.DeciderDisk.With(worker.Id, worker.Load.DiskMilliPercent / 1000, state.Settings.DiskHighWaterMilliPercent / 1000));
+        {
+            var usedPercent = worker.Load.DiskMilliPercent / 1000;
+            var limitPercent = state.Settings.DiskHighWaterMilliPercent / 1000;
+            return MessageCode.DeciderDisk.With(worker.Id, usedPercent, limitPercent);
+        });
 
     /// <inheritdoc/>
     public string Name => name;
@@ -64,8 +75,12 @@ internal sealed class WorkerDecider(
     public CodedMessage ShortReason { get; } = shortReason.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementRequest request) => accepts(request.Worker, request.Context.State) ? Verdict.Yes : Verdict.No;
+    public Verdict Evaluate(in PlacementRequest request) =>
+        accepts(request.Worker, request.Context.State) ? Verdict.Yes : Verdict.No;
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementRequest request) => explain(request.Worker, request.Context.State);
+
+    private static long GetSilentSeconds(Worker worker, IPlacementState state) =>
+        (state.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000;
 }
