@@ -15,7 +15,13 @@ public sealed record MarkRerankersSilent(ImmutableArray<SilentReranker> Reranker
     {
         foreach (var (rerankerId, lastHeartbeatUnixMs) in Rerankers)
         {
-            if (draft.FindReranker(rerankerId) is not { } reranker || reranker.LastHeartbeatUnixMs != lastHeartbeatUnixMs)
+            if (draft.FindReranker(rerankerId) is not { } reranker)
+            {
+                continue;
+            }
+
+            var hasNewerHeartbeat = reranker.LastHeartbeatUnixMs != lastHeartbeatUnixMs;
+            if (hasNewerHeartbeat)
             {
                 continue;
             }

@@ -25,20 +25,18 @@ public sealed record RegisterReranker(
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        var existing = draft.FindReranker(GrpcAddress);
-        if (existing is null && IsRestoringOrImporting(draft) && draft.Freeze is { } freeze)
+        var reranker = draft.FindReranker(GrpcAddress);
+        if (reranker is null)
         {
-            return freeze.Reject(MessageCode.NoIdForReranker.With(GrpcAddress));
+            if (FindRejectionOfNewReranker(draft) is { } rejection)
+            {
+                return rejection;
+            }
+
+            reranker = new Reranker { Id = draft.AllocateRerankerId(), GrpcAddress = GrpcAddress };
         }
 
-        if (existing is null && draft.RerankerCount >= draft.Settings.MaxWorkers)
-        {
-            return CommandOutcome.Rejected(
-                RejectionReason.LimitReached,
-                MessageCode.TooManyRerankers.With(draft.RerankerCount, draft.Settings.MaxWorkers));
-        }
-
-        var reranker = (existing ?? new Reranker { Id = draft.AllocateRerankerId(), GrpcAddress = GrpcAddress }) with
+        reranker = reranker with
         {
             Capabilities = [.. Capabilities.Distinct().Order(StringComparer.Ordinal)],
             Resources = Resources,
@@ -51,7 +49,28 @@ public sealed record RegisterReranker(
         return CommandOutcome.Accepted(reranker.Id);
     }
 
-    // No id is assigned during a restore or import, because a reranker with the same id may still arrive in its data.
-    private static bool IsRestoringOrImporting(PlacementDraft draft) => draft.IncomingBackup is not null
-        || (draft.FeatureLevel >= FeatureLevels.EarlyRerankers && draft.Freeze?.Import is not null);
+    private CommandOutcome? FindRejectionOfNewReranker(PlacementDraft draft)
+    {
+        // A restore or import freezes the cluster. No id is assigned meanwhile, because the incoming data may use it.
+        if (IsRestoringOrImporting(draft) && draft.Freeze is { } freeze)
+        {
+            return freeze.Reject(MessageCode.NoIdForReranker.With(GrpcAddress));
+        }
+
+        if (draft.RerankerCount >= draft.Settings.MaxWorkers)
+        {
+            return CommandOutcome.Rejected(
+                RejectionReason.LimitReached,
+                MessageCode.TooManyRerankers.With(draft.RerankerCount, draft.Settings.MaxWorkers));
+        }
+
+        return null;
+    }
+
+    private static bool IsRestoringOrImporting(PlacementDraft draft)
+    {
+        var isRestoring = draft.IncomingBackup is not null;
+        var isImporting = draft.FeatureLevel >= FeatureLevels.EarlyRerankers && draft.Freeze?.Import is not null;
+        return isRestoring || isImporting;
+    }
 }

@@ -33,9 +33,10 @@ public sealed record AbandonRestore(ulong RestoreId, int Parts, string Reason) :
         }
 
         draft.AbandonRestore();
-        draft.AddHistoryEntry(
-            HistorySubject.Cluster,
-            Reason.Length == 0 ? MessageCode.RestoreGivenUp.With() : MessageCode.RestoreGivenUpBecause.With(Reason));
+        var message = Reason.Length == 0
+            ? MessageCode.RestoreGivenUp.With()
+            : MessageCode.RestoreGivenUpBecause.With(Reason);
+        draft.AddHistoryEntry(HistorySubject.Cluster, message);
         return CommandOutcome.Accepted();
     }
 }

@@ -1,6 +1,5 @@
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Settings;
-using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Restoring;
 
@@ -29,10 +28,12 @@ internal static class BackupCheck
             return MessageCode.BackupCounterIsZero.With();
         }
 
-        return FindIdOutOfRange(MessageCode.BackupWorkerIdTooHigh, state.Workers.Keys.Concat(state.AbsentWorkers.Keys), state.NextWorkerId)
+        var workerIds = state.Workers.Keys.Concat(state.AbsentWorkers.Keys);
+        return FindIdOutOfRange(MessageCode.BackupWorkerIdTooHigh, workerIds, state.NextWorkerId)
             ?? FindIdOutOfRange(MessageCode.BackupShardIdTooHigh, state.Shards.Keys, state.NextShardId)
             ?? FindIdOutOfRange(MessageCode.BackupRerankerIdTooHigh, state.Rerankers.Keys, state.NextRerankerId)
-            ?? FindDanglingReference(state);
+            ?? ValidateReferencesFromWorkers(state)
+            ?? ValidateReferencesFromShards(state);
     }
 
     private static CodedMessage? FindIdOutOfRange(MessageCode code, IEnumerable<ulong> ids, ulong nextId)
@@ -48,13 +49,14 @@ internal static class BackupCheck
         return null;
     }
 
-    private static CodedMessage? FindDanglingReference(PlacementSnapshot state)
+    private static CodedMessage? ValidateReferencesFromWorkers(PlacementSnapshot state)
     {
         foreach (var worker in state.Workers.Values)
         {
             foreach (var id in worker.Shards)
             {
-                if (state.FindShard(id) is not { } shard || !shard.IsHost(worker.Id))
+                var shard = state.FindShard(id);
+                if (shard is null || !shard.IsHost(worker.Id))
                 {
                     // The worker lists the shard, but the shard does not list the worker.
                     return MessageCode.BackupShardUnaware.With(worker.Id, id);
@@ -62,22 +64,26 @@ internal static class BackupCheck
             }
         }
 
-        return state.Shards.Values.Select(shard => FindDanglingReference(state, shard)).FirstOrDefault(error => error is not null);
+        return null;
     }
 
-    private static CodedMessage? FindDanglingReference(PlacementSnapshot state, Shard shard)
+    private static CodedMessage? ValidateReferencesFromShards(PlacementSnapshot state)
     {
-        if (!shard.Retiring && !state.Collections.ContainsKey(shard.Collection))
+        foreach (var shard in state.Shards.Values)
         {
-            return MessageCode.BackupShardWithoutCollection.With(shard.Id);
-        }
-
-        foreach (var hostId in shard.Hosts)
-        {
-            if (state.FindWorker(hostId) is not { } worker || !worker.Shards.Contains(shard.Id))
+            if (!shard.Retiring && !state.Collections.ContainsKey(shard.Collection))
             {
-                // The shard lists the worker, but the worker does not list the shard.
-                return MessageCode.BackupWorkerUnaware.With(shard.Id, hostId);
+                return MessageCode.BackupShardWithoutCollection.With(shard.Id);
+            }
+
+            foreach (var hostId in shard.Hosts)
+            {
+                var worker = state.FindWorker(hostId);
+                if (worker is null || !worker.Shards.Contains(shard.Id))
+                {
+                    // The shard lists the worker, but the worker does not list the shard.
+                    return MessageCode.BackupWorkerUnaware.With(shard.Id, hostId);
+                }
             }
         }
 

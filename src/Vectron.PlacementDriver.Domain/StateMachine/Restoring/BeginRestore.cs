@@ -27,12 +27,14 @@ public sealed record BeginRestore(string Reason) : Command
         var id = draft.BeginRestore(Reason);
         if (draft.Freeze is null)
         {
-            draft.SetFreeze(new ClusterFreeze { SinceUnixMs = draft.ClockUnixMs, Reason = draft.ToStoredForm(MessageCode.BackupBeingRestored.With()) });
+            var freezeReason = draft.ToStoredForm(MessageCode.BackupBeingRestored.With());
+            draft.SetFreeze(new ClusterFreeze { SinceUnixMs = draft.ClockUnixMs, Reason = freezeReason });
         }
 
-        draft.AddHistoryEntry(
-            HistorySubject.Cluster,
-            Reason.Length == 0 ? MessageCode.BackupBeingRestored.With() : MessageCode.BackupBeingRestoredBecause.With(Reason));
+        var message = Reason.Length == 0
+            ? MessageCode.BackupBeingRestored.With()
+            : MessageCode.BackupBeingRestoredBecause.With(Reason);
+        draft.AddHistoryEntry(HistorySubject.Cluster, message);
         return CommandOutcome.Accepted(id);
     }
 }

@@ -30,18 +30,37 @@ internal static class EpochBump
             ?? FindOverflow(MessageCode.NextRerankerIdName.With(), backup.NextRerankerId, MaxCounterValue)
             ?? FindOverflow(MessageCode.AssignmentsEpochName.With(), backup.AssignmentsEpoch, MaxCounterValue)
             ?? FindOverflow(MessageCode.RevisionName.With(), (ulong)Math.Max(0, backup.Revision), MaxCounterValue)
-            ?? backup.Shards.Values
-                .Select(shard => FindOverflow(MessageCode.EpochOfShardName.With(shard.Id), shard.Epoch, MaxCounterValue))
-                .FirstOrDefault(error => error is not null);
-        return overflow is null ? (Raise(backup, revision), null) : (null, overflow);
+            ?? FindShardEpochOverflow(backup);
+        if (overflow is not null)
+        {
+            return (State: null, overflow);
+        }
+
+        return (RaiseCounters(backup, revision), Overflow: null);
     }
 
     /// <summary>Returns an error message if a counter is too high to be raised; otherwise null.</summary>
-    public static CodedMessage? FindOverflow(CodedMessage counterName, ulong value, ulong maxValue) => value <= maxValue - Increment
-        ? null
-        : MessageCode.CounterUsedUp.With(counterName, value, Increment, maxValue);
+    public static CodedMessage? FindOverflow(CodedMessage counterName, ulong value, ulong maxValue)
+    {
+        var canBeRaised = value <= maxValue - Increment;
+        return canBeRaised ? null : MessageCode.CounterUsedUp.With(counterName, value, Increment, maxValue);
+    }
 
-    private static PlacementSnapshot Raise(PlacementSnapshot backup, long revision) => backup with
+    private static CodedMessage? FindShardEpochOverflow(PlacementSnapshot backup)
+    {
+        foreach (var shard in backup.Shards.Values)
+        {
+            var counterName = MessageCode.EpochOfShardName.With(shard.Id);
+            if (FindOverflow(counterName, shard.Epoch, MaxCounterValue) is { } overflow)
+            {
+                return overflow;
+            }
+        }
+
+        return null;
+    }
+
+    private static PlacementSnapshot RaiseCounters(PlacementSnapshot backup, long revision) => backup with
     {
         Revision = Math.Max(revision, backup.Revision) + (long)Increment,
         NextWorkerId = backup.NextWorkerId + Increment,
@@ -49,23 +68,27 @@ internal static class EpochBump
         NextRerankerId = backup.NextRerankerId + Increment,
         AssignmentsEpoch = backup.AssignmentsEpoch + Increment,
         SkippedShardIds = IdRange.Add(backup.SkippedShardIds, backup.NextShardId, backup.NextShardId + Increment),
-        Shards = backup.Shards.SetItems(backup.Shards.Select(Raise)),
+        Shards = backup.Shards.SetItems(backup.Shards.Select(RaiseShardEpoch)),
         IncomingBackup = null,
     };
 
     // Raises a shard's epoch, and clears what may have become untrue since the backup. Workers may have restarted in
     // the meantime. A restart empties the copies on search-only workers, and makes earlier scrub results outdated.
-    private static KeyValuePair<ulong, Shard> Raise(KeyValuePair<ulong, Shard> entry) => new(
-        entry.Key,
-        entry.Value with
+    private static KeyValuePair<ulong, Shard> RaiseShardEpoch(KeyValuePair<ulong, Shard> entry)
+    {
+        var (id, shard) = entry;
+
+        // Revision 0 means that no scrub has compared the copies.
+        var scrubWithoutComparison = shard.Scrub is { } scrub ? scrub with { ComparedRevision = 0 } : null;
+        return KeyValuePair.Create(id, shard with
         {
-            Epoch = entry.Value.Epoch + Increment,
+            Epoch = shard.Epoch + Increment,
             Published = null,
             Reported = null,
             ReportedEpochs = null,
             SearchCopies = null,
             Surplus = null,
-            // Revision 0 means that no scrub has compared the copies.
-            Scrub = entry.Value.Scrub is { } scrub ? scrub with { ComparedRevision = 0 } : null,
+            Scrub = scrubWithoutComparison,
         });
+    }
 }

@@ -38,25 +38,39 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
         }
 
         var (backup, readError) = IncomingBackupReader.Read(draft.IncomingBackup!, Sha256, draft.FeatureLevel);
-        var error = backup is null ? readError : BackupCheck.Validate(backup);
-        if (backup is null || error is not null)
+        if (backup is null)
         {
-            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.BackupCannotBeRestored.With(error!));
+            return RejectBackup(readError!);
+        }
+
+        if (BackupCheck.Validate(backup) is { } inconsistency)
+        {
+            return RejectBackup(inconsistency);
         }
 
         var (raisedState, overflow) = EpochBump.Apply(backup, draft.CurrentRevision);
         if (raisedState is null)
         {
-            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.BackupCannotBeRestored.With(overflow!));
+            return RejectBackup(overflow!);
         }
 
         Install(draft, raisedState, backup);
         return CommandOutcome.Accepted(backup.Identity?.Number ?? 0);
     }
 
-    private CodedMessage? FindObstacle(PlacementDraft draft) => draft.IncomingBackup!.Parts.Length != Parts
-        ? MessageCode.RestorePartsMissing.With(draft.IncomingBackup.Parts.Length, Parts)
-        : RestoreRule.FindObstacle(draft);
+    private CodedMessage? FindObstacle(PlacementDraft draft)
+    {
+        var receivedParts = draft.IncomingBackup!.Parts.Length;
+        if (receivedParts != Parts)
+        {
+            return MessageCode.RestorePartsMissing.With(receivedParts, Parts);
+        }
+
+        return RestoreRule.FindObstacle(draft);
+    }
+
+    private static CommandOutcome RejectBackup(CodedMessage problem) =>
+        CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.BackupCannotBeRestored.With(problem));
 
     private static void Install(PlacementDraft draft, PlacementSnapshot raisedState, PlacementSnapshot backup)
     {
@@ -66,31 +80,17 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
         var rerankersWithTakenIds =
             backup.Rerankers.Values.Where(each => RestoreRule.IsRerankerIdTaken(draft, each.Id)).ToList();
         draft.ReplaceWith(raisedState);
+
+        // This cluster has given these ids to other rerankers. The dropped rerankers will register again.
         rerankersWithTakenIds.ForEach(draft.RemoveReranker);
+
+        // A backup from an earlier feature level describes its copies in an older form.
         if (backup.FeatureLevel < FeatureLevels.CopyReasons && draft.FeatureLevel >= FeatureLevels.CopyReasons)
         {
             Level4Upgrade.ConvertToReasons(draft);
         }
 
-        // The Seen* values are the highest ids and epoch that workers have reported, but that the state did not know.
-        // The backup has such values too if it was taken during a freeze.
-        var freeze = new ClusterFreeze
-        {
-            SinceUnixMs = draft.ClockUnixMs,
-            Reason = draft.ToStoredForm(DeclareRestore.CreateFreezeReason(reason)),
-            SeenWorkerId = Math.Max(previousFreeze?.SeenWorkerId ?? 0, backup.Freeze?.SeenWorkerId ?? 0),
-            SeenShardId = Math.Max(previousFreeze?.SeenShardId ?? 0, backup.Freeze?.SeenShardId ?? 0),
-            SeenShardEpoch = Math.Max(previousFreeze?.SeenShardEpoch ?? 0, backup.Freeze?.SeenShardEpoch ?? 0),
-            EpochsRaisedBy = draft.FeatureLevel >= FeatureLevels.RestoredRoutes
-                ? EpochBump.Increment + (backup.Freeze?.EpochsRaisedBy ?? 0)
-                : null,
-        };
-        draft.SetFreeze(freeze with
-        {
-            // Reset an id to 0 (none) if the backup knows the id: it was unknown only to the empty cluster.
-            SeenWorkerId = freeze.SeenWorkerId >= backup.NextWorkerId ? freeze.SeenWorkerId : 0,
-            SeenShardId = freeze.SeenShardId >= backup.NextShardId ? freeze.SeenShardId : 0,
-        });
+        draft.SetFreeze(CreateFreeze(draft, backup, previousFreeze, reason));
         draft.AddHistoryEntry(
             HistorySubject.Cluster,
             MessageCode.ClusterRestored.With(
@@ -101,5 +101,39 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
                 raisedState.Collections.Count,
                 raisedState.Shards.Count,
                 EpochBump.Increment));
+    }
+
+    private static ClusterFreeze CreateFreeze(
+        PlacementDraft draft, PlacementSnapshot backup, ClusterFreeze? previousFreeze, string reason)
+    {
+        // A freeze records the highest unknown ids and epoch that workers have reported, or 0 for none.
+        // The backup has such values too if it was taken during a freeze.
+        var seenWorkerId = Math.Max(previousFreeze?.SeenWorkerId ?? 0, backup.Freeze?.SeenWorkerId ?? 0);
+        var seenShardId = Math.Max(previousFreeze?.SeenShardId ?? 0, backup.Freeze?.SeenShardId ?? 0);
+        var seenShardEpoch = Math.Max(previousFreeze?.SeenShardEpoch ?? 0, backup.Freeze?.SeenShardEpoch ?? 0);
+        return new ClusterFreeze
+        {
+            SinceUnixMs = draft.ClockUnixMs,
+            Reason = draft.ToStoredForm(DeclareRestore.CreateFreezeReason(reason)),
+            SeenWorkerId = KeepIfStillUnknown(seenWorkerId, backup.NextWorkerId),
+            SeenShardId = KeepIfStillUnknown(seenShardId, backup.NextShardId),
+            SeenShardEpoch = seenShardEpoch,
+            EpochsRaisedBy = GetTotalEpochIncrease(draft, backup),
+        };
+    }
+
+    // An id that the backup has already issued was unknown only to the empty cluster.
+    private static ulong KeepIfStillUnknown(ulong seenId, ulong nextIdInBackup) =>
+        seenId >= nextIdInBackup ? seenId : 0;
+
+    private static ulong? GetTotalEpochIncrease(PlacementDraft draft, PlacementSnapshot backup)
+    {
+        if (draft.FeatureLevel < FeatureLevels.RestoredRoutes)
+        {
+            return null;
+        }
+
+        var increaseByEarlierRestores = backup.Freeze?.EpochsRaisedBy ?? 0;
+        return EpochBump.Increment + increaseByEarlierRestores;
     }
 }

@@ -38,7 +38,7 @@ public static class RestoreRule
     /// shard. The id counters reveal past workers and shards even after their removal.
     /// </remarks>
     public static CodedMessage? FindObstacle(PlacementSnapshot state) =>
-        FindObstacle(state.Identity, state.FeatureLevel, (state.NextWorkerId, state.NextShardId, state.NextRerankerId));
+        FindObstacle(state.Identity, state.FeatureLevel, NextIds.Of(state));
 
     /// <summary>Whether a cluster has never had a worker or shard. Rerankers do not count.</summary>
     public static bool IsUnused(PlacementSnapshot state) => state is { NextWorkerId: 1, NextShardId: 1 };
@@ -54,13 +54,13 @@ public static class RestoreRule
     /// </summary>
     internal static CodedMessage? FindObstacle(PlacementDraft draft) => draft.Freeze?.Import is not null
         ? draft.Freeze.Reason
-        : FindObstacle(draft.Identity, draft.FeatureLevel, GetNextIds(draft));
+        : FindObstacle(draft.Identity, draft.FeatureLevel, NextIds.Of(draft));
 
     /// <summary>
     /// Whether a cluster can accept a restore or an import, because it has never had a worker or shard. Below
     /// <see cref="FeatureLevels.EarlyRerankers"/>, it must never have had a reranker either.
     /// </summary>
-    internal static bool IsNewCluster(PlacementDraft draft) => IsNewCluster(draft.FeatureLevel, GetNextIds(draft));
+    internal static bool IsNewCluster(PlacementDraft draft) => IsNewCluster(draft.FeatureLevel, NextIds.Of(draft));
 
     /// <summary>Whether a restore or import must drop a reranker, because this cluster has given out its id.</summary>
     /// <remarks>
@@ -84,8 +84,7 @@ public static class RestoreRule
         return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, message);
     }
 
-    private static CodedMessage? FindObstacle(
-        ClusterIdentity? identity, int featureLevel, (ulong Worker, ulong Shard, ulong Reranker) nextIds)
+    private static CodedMessage? FindObstacle(ClusterIdentity? identity, int featureLevel, NextIds nextIds)
     {
         if (identity is null)
         {
@@ -98,12 +97,24 @@ public static class RestoreRule
             : MessageCode.ClusterNotNew.With(identity.Number, nextIds.Worker, nextIds.Shard, nextIds.Reranker);
     }
 
-    private static bool IsNewCluster(int featureLevel, (ulong Worker, ulong Shard, ulong Reranker) nextIds) =>
-        nextIds.Worker == 1 && nextIds.Shard == 1 && !HasBlockingRerankers(featureLevel, nextIds.Reranker);
+    private static bool IsNewCluster(int featureLevel, NextIds nextIds)
+    {
+        var isUnused = nextIds is { Worker: 1, Shard: 1 };
+        return isUnused && !HasBlockingRerankers(featureLevel, nextIds.Reranker);
+    }
 
-    private static bool HasBlockingRerankers(int featureLevel, ulong nextRerankerId) =>
-        featureLevel < FeatureLevels.EarlyRerankers && nextRerankerId != 1;
+    private static bool HasBlockingRerankers(int featureLevel, ulong nextRerankerId)
+    {
+        var hasHadReranker = nextRerankerId != 1;
+        return featureLevel < FeatureLevels.EarlyRerankers && hasHadReranker;
+    }
 
-    private static (ulong Worker, ulong Shard, ulong Reranker) GetNextIds(PlacementDraft draft) =>
-        (draft.NextWorkerId, draft.NextShardId, draft.NextRerankerId);
+    private readonly record struct NextIds(ulong Worker, ulong Shard, ulong Reranker)
+    {
+        public static NextIds Of(PlacementSnapshot state) =>
+            new(state.NextWorkerId, state.NextShardId, state.NextRerankerId);
+
+        public static NextIds Of(PlacementDraft draft) =>
+            new(draft.NextWorkerId, draft.NextShardId, draft.NextRerankerId);
+    }
 }
