@@ -25,9 +25,13 @@ internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)
     /// <summary>Skips the given text if it comes next.</summary>
     public bool TrySkip(ReadOnlySpan<byte> text)
     {
-        var matches = remaining.StartsWith(text);
-        remaining = matches ? remaining[text.Length..] : remaining;
-        return matches;
+        if (!remaining.StartsWith(text))
+        {
+            return false;
+        }
+
+        remaining = remaining[text.Length..];
+        return true;
     }
 
     /// <summary>Skips the given text, and fails if something else comes next.</summary>
@@ -41,8 +45,14 @@ internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)
     {
         Expect(prefix);
 
+        if (!Utf8Parser.TryParse(remaining, out ulong number, out var length))
+        {
+            HasFailed = true;
+            return 0;
+        }
+
         // Utf8Parser accepts leading zeros, but JSON forbids them.
-        if (!Utf8Parser.TryParse(remaining, out ulong number, out var length) || (remaining[0] == '0' && length > 1))
+        if (remaining[0] == '0' && length > 1)
         {
             HasFailed = true;
             return 0;
@@ -72,9 +82,13 @@ internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)
     public bool ReadBoolean(ReadOnlySpan<byte> prefix)
     {
         Expect(prefix);
-        var value = TrySkip("true"u8);
-        HasFailed |= !value && !TrySkip("false"u8);
-        return value;
+        if (TrySkip("true"u8))
+        {
+            return true;
+        }
+
+        Expect("false"u8);
+        return false;
     }
 
     /// <summary>Reads a GUID with hyphens.</summary>
@@ -82,7 +96,8 @@ internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)
     {
         Expect(prefix);
         Expect("\""u8);
-        HasFailed |= !Utf8Parser.TryParse(remaining, out Guid value, out var length, 'D');
+        var isGuid = Utf8Parser.TryParse(remaining, out Guid value, out var length, standardFormat: 'D');
+        HasFailed |= !isGuid;
         remaining = remaining[length..];
         Expect("\""u8);
         return value;
@@ -95,7 +110,8 @@ internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)
     /// <summary>
     /// Reads an array of objects. <paramref name="readElement"/> must read all of an object except its closing brace.
     /// </summary>
-    public ImmutableArray<T> ReadObjects<T>(ReadOnlySpan<byte> prefix, ElementReader<T> readElement) => ReadArray(prefix, readElement, "}"u8);
+    public ImmutableArray<T> ReadObjects<T>(ReadOnlySpan<byte> prefix, ElementReader<T> readElement) =>
+        ReadArray(prefix, readElement, elementEnd: "}"u8);
 
     /// <summary>Reads a short array of ids.</summary>
     /// <param name="reusableIds">An existing array that is reused if it has the same ids.</param>
@@ -106,26 +122,37 @@ internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)
         var count = 0;
         while (!HasFailed && !TrySkip("]"u8))
         {
-            // Fail if there are too many ids, or if the comma between two ids is missing.
-            HasFailed |= count == MaxIds || (count > 0 && !TrySkip(","u8));
+            if (count == MaxIds)
+            {
+                HasFailed = true;
+                break;
+            }
+
+            if (count > 0)
+            {
+                Expect(","u8);
+            }
+
             if (!HasFailed)
             {
                 ids[count++] = ReadUInt64();
             }
         }
 
-        return reusableIds.AsSpan().SequenceEqual(ids[..count]) ? reusableIds : ImmutableArray.Create<ulong>(ids[..count]);
+        ReadOnlySpan<ulong> readIds = ids[..count];
+        return readIds.SequenceEqual(reusableIds.AsSpan()) ? reusableIds : ImmutableArray.Create(readIds);
     }
 
     /// <summary>Reads the next value with the serializer, and returns its JSON as well.</summary>
     public (ReadOnlyMemory<byte> Json, T? Value) ReadWithJson<T>(JsonTypeInfo<T> typeInfo)
     {
         var before = remaining;
-        var value = Read(typeInfo);
-        return (before[..(before.Length - remaining.Length)].ToArray(), value);
+        var value = Deserialize(typeInfo);
+        var consumedBytes = before.Length - remaining.Length;
+        return (before[..consumedBytes].ToArray(), value);
     }
 
-    private T? Read<T>(JsonTypeInfo<T> typeInfo)
+    private T? Deserialize<T>(JsonTypeInfo<T> typeInfo)
     {
         try
         {

@@ -17,6 +17,10 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 internal sealed class CodedMessageConverter(int readerFeatureLevel) : JsonConverter<CodedMessage>
 {
     private const string ListPropertyName = "list";
+    private const string MalformedMessageError =
+        "a message must be a string, or an array that starts with a known code";
+    private const string MalformedListError =
+        $"a list in a message must be a JSON object whose only property is an array named '{ListPropertyName}'";
 
     private static readonly ImmutableSortedDictionary<string, MessageCode> CodesByJsonName = Enum.GetValues<MessageCode>()
         .ToImmutableSortedDictionary(GetJsonName, code => code, StringComparer.Ordinal);
@@ -34,57 +38,50 @@ internal sealed class CodedMessageConverter(int readerFeatureLevel) : JsonConver
             return CodedMessage.FromText(reader.GetString()!);
         }
 
-        if (reader.TokenType != JsonTokenType.StartArray
-            || !reader.Read()
-            || reader.TokenType != JsonTokenType.String
-            || !CodesByJsonName.TryGetValue(reader.GetString()!, out var code))
-        {
-            throw new JsonException("a message must be a string, or an array that starts with a known code");
-        }
-
+        var code = ReadCode(ref reader);
         var arguments = ReadArguments(ref reader, options);
         var requiredCount = EnglishMessages.Table.CountArguments(code);
-        return arguments.Length >= requiredCount
-            ? new CodedMessage(code, arguments)
-            : throw new JsonException($"message '{GetJsonName(code)}' needs {Plural.Of(requiredCount, "argument")} but has only {arguments.Length}");
+        if (arguments.Length < requiredCount)
+        {
+            var required = Plural.Of(requiredCount, "argument");
+            throw new JsonException($"message '{GetJsonName(code)}' needs {required} but has only {arguments.Length}");
+        }
+
+        return new CodedMessage(code, arguments);
     }
 
     public override void Write(Utf8JsonWriter writer, CodedMessage value, JsonSerializerOptions options) =>
-        Write(writer, value.ToFeatureLevel(readerFeatureLevel));
-
-    private static void Write(Utf8JsonWriter writer, CodedMessage value)
-    {
-        if (value.Code is not { } code)
-        {
-            writer.WriteStringValue(value.Text);
-            return;
-        }
-
-        writer.WriteStartArray();
-        writer.WriteStringValue(GetJsonName(code));
-        foreach (var argument in value.Arguments)
-        {
-            Write(writer, argument);
-        }
-
-        writer.WriteEndArray();
-    }
+        WriteMessage(writer, value.ToFeatureLevel(readerFeatureLevel));
 
     private static string GetJsonName(MessageCode code) => JsonNamingPolicy.CamelCase.ConvertName(code.ToString());
+
+    private static MessageCode ReadCode(ref Utf8JsonReader reader)
+    {
+        if (reader.TokenType != JsonTokenType.StartArray)
+        {
+            throw new JsonException(MalformedMessageError);
+        }
+
+        ExpectNextToken(ref reader, JsonTokenType.String, MalformedMessageError);
+        return CodesByJsonName.TryGetValue(reader.GetString()!, out var code)
+            ? code
+            : throw new JsonException(MalformedMessageError);
+    }
 
     private ImmutableArray<MessageArgument> ReadArguments(ref Utf8JsonReader reader, JsonSerializerOptions options)
     {
         var arguments = ImmutableArray.CreateBuilder<MessageArgument>();
         while (reader.Read() && reader.TokenType != JsonTokenType.EndArray)
         {
-            arguments.Add(reader.TokenType switch
+            MessageArgument argument = reader.TokenType switch
             {
                 JsonTokenType.String => reader.GetString()!,
                 JsonTokenType.Number => reader.TryGetUInt64(out var number) ? number : reader.GetInt64(),
                 JsonTokenType.StartArray => Read(ref reader, typeof(CodedMessage), options),
                 JsonTokenType.StartObject => ReadList(ref reader, options),
                 _ => throw new JsonException("a message argument must be a number, a string, a message or a list"),
-            });
+            };
+            arguments.Add(argument);
         }
 
         return arguments.ToImmutable();
@@ -92,31 +89,57 @@ internal sealed class CodedMessageConverter(int readerFeatureLevel) : JsonConver
 
     private MessageArgument ReadList(ref Utf8JsonReader reader, JsonSerializerOptions options)
     {
-        // The next two tokens must be the property name and the start of the array.
-        if (!reader.Read() || !reader.ValueTextEquals(ListPropertyName) || !reader.Read() || reader.TokenType != JsonTokenType.StartArray)
+        var hasListProperty = reader.Read() && reader.ValueTextEquals(ListPropertyName);
+        if (!hasListProperty)
         {
-            throw new JsonException($"a list in a message must be a JSON object whose only property is an array named '{ListPropertyName}'");
+            throw new JsonException(MalformedListError);
         }
 
+        ExpectNextToken(ref reader, JsonTokenType.StartArray, MalformedListError);
         var list = ReadArguments(ref reader, options);
-        return reader.Read() && reader.TokenType == JsonTokenType.EndObject
-            ? list
-            : throw new JsonException($"a list in a message must be a JSON object whose only property is an array named '{ListPropertyName}'");
+        ExpectNextToken(ref reader, JsonTokenType.EndObject, MalformedListError);
+        return list;
     }
 
-    private static void Write(Utf8JsonWriter writer, MessageArgument argument)
+    private static void ExpectNextToken(ref Utf8JsonReader reader, JsonTokenType expected, string error)
+    {
+        if (!reader.Read() || reader.TokenType != expected)
+        {
+            throw new JsonException(error);
+        }
+    }
+
+    private static void WriteMessage(Utf8JsonWriter writer, CodedMessage message)
+    {
+        if (message.Code is not { } code)
+        {
+            writer.WriteStringValue(message.Text);
+            return;
+        }
+
+        writer.WriteStartArray();
+        writer.WriteStringValue(GetJsonName(code));
+        foreach (var argument in message.Arguments)
+        {
+            WriteArgument(writer, argument);
+        }
+
+        writer.WriteEndArray();
+    }
+
+    private static void WriteArgument(Utf8JsonWriter writer, MessageArgument argument)
     {
         switch (argument)
         {
             case { Message: { } message }:
-                Write(writer, message);
+                WriteMessage(writer, message);
                 break;
             case { List.IsDefault: false }:
                 writer.WriteStartObject();
                 writer.WriteStartArray(ListPropertyName);
                 foreach (var item in argument.List)
                 {
-                    Write(writer, item);
+                    WriteArgument(writer, item);
                 }
 
                 writer.WriteEndArray();

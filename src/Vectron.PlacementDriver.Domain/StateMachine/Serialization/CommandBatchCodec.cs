@@ -21,16 +21,15 @@ public static class CommandBatchCodec
     public static void Write(CommandBatch batch, int featureLevel, IBufferWriter<byte> output)
     {
         RequireNotEmpty(batch.Proposals);
-        Write(
-            new BatchDocument(GetFormatVersion(batch.Proposals, featureLevel), batch.UnixMs, batch.Proposals),
-            DomainJson.Default.BatchDocument,
-            output);
+        var version = GetFormatVersion(batch.Proposals, featureLevel);
+        Serialize(new BatchDocument(version, batch.UnixMs, batch.Proposals), DomainJson.Default.BatchDocument, output);
     }
 
     /// <summary>Reads a log entry.</summary>
     /// <exception cref="UnreadableStateException">The entry is corrupt or was written by a newer version.</exception>
     public static CommandBatch Read(in ReadOnlySequence<byte> utf8)
     {
+        // Most entries hold only heartbeats, which have a faster reader.
         if (utf8.IsSingleSegment && HeartbeatBatchReader.TryReadEntry(utf8.FirstSpan) is { } heartbeats)
         {
             return heartbeats;
@@ -46,8 +45,8 @@ public static class CommandBatchCodec
     public static void WriteProposals(ImmutableArray<Proposal> proposals, int featureLevel, IBufferWriter<byte> output)
     {
         RequireNotEmpty(proposals);
-        Write(
-            new ProposalsDocument(GetFormatVersion(proposals, featureLevel), proposals), DomainJson.Default.ProposalsDocument, output);
+        var version = GetFormatVersion(proposals, featureLevel);
+        Serialize(new ProposalsDocument(version, proposals), DomainJson.Default.ProposalsDocument, output);
     }
 
     /// <summary>Reads proposals that a follower forwarded.</summary>
@@ -66,7 +65,7 @@ public static class CommandBatchCodec
 
     /// <summary>Writes the outcomes that the leader returns to a follower.</summary>
     public static void WriteOutcomes(ImmutableArray<CommandOutcome> outcomes, int featureLevel, IBufferWriter<byte> output) =>
-        Write(new OutcomesDocument(featureLevel, outcomes), DomainJson.Default.OutcomesDocument, output);
+        Serialize(new OutcomesDocument(featureLevel, outcomes), DomainJson.Default.OutcomesDocument, output);
 
     /// <summary>Reads the outcomes that the leader returned.</summary>
     /// <exception cref="UnreadableStateException">The bytes are not valid outcomes.</exception>
@@ -85,15 +84,16 @@ public static class CommandBatchCodec
     // new level stops at that entry.
     private static int GetFormatVersion(ImmutableArray<Proposal> proposals, int featureLevel)
     {
+        var version = featureLevel;
         foreach (var proposal in proposals)
         {
-            featureLevel = Math.Max(featureLevel, proposal.Command.GetRequiredFeatureLevel());
+            version = Math.Max(version, proposal.Command.GetRequiredFeatureLevel());
         }
 
-        return featureLevel;
+        return version;
     }
 
-    private static void Write<T>(T document, JsonTypeInfo<T> type, IBufferWriter<byte> output)
+    private static void Serialize<T>(T document, JsonTypeInfo<T> type, IBufferWriter<byte> output)
     {
         using var writer = new Utf8JsonWriter(output);
         JsonSerializer.Serialize(writer, document, type);

@@ -38,11 +38,19 @@ internal static class HeartbeatBatchReader
     {
         var proposals = scanner.ReadObjects(",\"proposals\":"u8, ReadProposal);
         scanner.ExpectEnd("}"u8);
-        return scanner.HasFailed || proposals.IsEmpty || version is 0 or > FeatureLevels.Newest ? null : proposals;
+        if (scanner.HasFailed || proposals.IsEmpty)
+        {
+            return null;
+        }
+
+        var isSupportedVersion = version is >= FeatureLevels.First and <= FeatureLevels.Newest;
+        return isSupportedVersion ? proposals : null;
     }
 
     // The methods below rely on left-to-right evaluation. Keep their scanner calls in the order of the JSON properties.
-    private static Proposal ReadProposal(ref CanonicalJsonScanner scanner) => new(scanner.ReadGuid("{\"id\":"u8), ReadHeartbeat(ref scanner));
+    // ReadObjects consumes the closing brace of each array element.
+    private static Proposal ReadProposal(ref CanonicalJsonScanner scanner) =>
+        new(scanner.ReadGuid("{\"id\":"u8), ReadHeartbeat(ref scanner));
 
     private static RecordHeartbeat ReadHeartbeat(ref CanonicalJsonScanner scanner)
     {

@@ -15,33 +15,29 @@ internal abstract class IntegerRecordConverter<T>(params string[] memberNames) :
 
     public override T Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
+        if (reader.TokenType != JsonTokenType.StartObject)
+        {
+            throw CreateWrongMembersError();
+        }
+
         Span<ulong> numbers = stackalloc ulong[encodedNames.Length];
 
         // Bit i is set once member i has been read.
         var seenMemberMask = 0;
-        if (reader.TokenType == JsonTokenType.StartObject)
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
         {
-            while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
-            {
-                var memberIndex = FindMemberIndex(ref reader, seenMemberMask);
-                if (memberIndex < 0)
-                {
-                    // The member is unknown or repeated. The check after the loop reports the error.
-                    break;
-                }
-
-                _ = reader.Read();
-                numbers[memberIndex] = reader.TokenType == JsonTokenType.Number && reader.TryGetUInt64(out var number)
-                    ? number
-                    : throw new JsonException($"expected a whole number from 0 to {ulong.MaxValue}");
-                seenMemberMask |= 1 << memberIndex;
-            }
+            var memberIndex = GetIndexOfUnseenMember(ref reader, seenMemberMask);
+            numbers[memberIndex] = ReadNumber(ref reader);
+            seenMemberMask |= 1 << memberIndex;
         }
 
-        var hasAllMembers = seenMemberMask == (1 << encodedNames.Length) - 1;
-        return reader.TokenType == JsonTokenType.EndObject && hasAllMembers
-            ? Create(numbers)
-            : throw new JsonException($"expected an object with exactly these members: {string.Join(", ", memberNames)}");
+        var allMembersMask = (1 << encodedNames.Length) - 1;
+        if (reader.TokenType != JsonTokenType.EndObject || seenMemberMask != allMembersMask)
+        {
+            throw CreateWrongMembersError();
+        }
+
+        return Create(numbers);
     }
 
     public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options)
@@ -63,17 +59,33 @@ internal abstract class IntegerRecordConverter<T>(params string[] memberNames) :
     /// <summary>Copies the members of a value into <paramref name="numbers"/>.</summary>
     protected abstract void CopyMembers(T value, Span<ulong> numbers);
 
-    // Members mostly come in the order in which they are written, so the first unread member usually matches.
-    private int FindMemberIndex(ref Utf8JsonReader reader, int seenMemberMask)
+    // Members mostly come in the order in which they are written, so the first unseen member usually matches.
+    private int GetIndexOfUnseenMember(ref Utf8JsonReader reader, int seenMemberMask)
     {
         for (var i = 0; i < encodedNames.Length; i++)
         {
-            if ((seenMemberMask & (1 << i)) == 0 && reader.ValueTextEquals(encodedNames[i].EncodedUtf8Bytes))
+            var isUnseen = (seenMemberMask & (1 << i)) == 0;
+            if (isUnseen && reader.ValueTextEquals(encodedNames[i].EncodedUtf8Bytes))
             {
                 return i;
             }
         }
 
-        return -1;
+        // The member is unknown or repeated.
+        throw CreateWrongMembersError();
     }
+
+    private static ulong ReadNumber(ref Utf8JsonReader reader)
+    {
+        _ = reader.Read();
+        if (reader.TokenType == JsonTokenType.Number && reader.TryGetUInt64(out var number))
+        {
+            return number;
+        }
+
+        throw new JsonException($"expected a whole number from 0 to {ulong.MaxValue}");
+    }
+
+    private JsonException CreateWrongMembersError() =>
+        new($"expected an object with exactly these members: {string.Join(", ", memberNames)}");
 }

@@ -12,5 +12,9 @@ internal sealed class KeyRangeConverter() : IntegerRecordConverter<KeyRange>("st
     protected override KeyRange Create(ReadOnlySpan<ulong> numbers) => new(numbers[0], numbers[1]);
 
     /// <inheritdoc/>
-    protected override void CopyMembers(KeyRange value, Span<ulong> numbers) => (numbers[0], numbers[1]) = (value.Start, value.End);
+    protected override void CopyMembers(KeyRange value, Span<ulong> numbers)
+    {
+        numbers[0] = value.Start;
+        numbers[1] = value.End;
+    }
 }

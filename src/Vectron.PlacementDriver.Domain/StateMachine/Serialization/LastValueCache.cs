@@ -9,14 +9,16 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 internal sealed class LastValueCache<T>(JsonTypeInfo<T> typeInfo)
     where T : notnull
 {
-    private ReadOnlyMemory<byte> lastJson;
     private T? lastValue;
+
+    // The JSON from which Read parsed lastValue. Empty if there is no value yet, or if Deduplicate stored the value.
+    private ReadOnlyMemory<byte> lastJson;
 
     /// <summary>Reads the next value; null only on failure.</summary>
     public T? Read(ref CanonicalJsonScanner scanner)
     {
-        // If the input repeats the cached JSON, TrySkip consumes that JSON and the cached value is returned.
-        if (lastJson.IsEmpty || !scanner.TrySkip(lastJson.Span))
+        var skippedRepeatedValue = !lastJson.IsEmpty && scanner.TrySkip(lastJson.Span);
+        if (!skippedRepeatedValue)
         {
             (lastJson, lastValue) = scanner.ReadWithJson(typeInfo);
         }
@@ -32,8 +34,8 @@ internal sealed class LastValueCache<T>(JsonTypeInfo<T> typeInfo)
     {
         if (lastValue is null || !lastValue.Equals(value))
         {
-            // The new value's JSON is unknown. An empty lastJson makes the next Read parse its input.
-            (lastJson, lastValue) = (default, value);
+            lastValue = value;
+            lastJson = ReadOnlyMemory<byte>.Empty;
         }
 
         return lastValue;

@@ -9,5 +9,9 @@ internal sealed class LeaderReportConverter() : IntegerRecordConverter<ShardLead
     protected override ShardLeaderReport Create(ReadOnlySpan<ulong> numbers) => new(numbers[0], numbers[1]);
 
     /// <inheritdoc/>
-    protected override void CopyMembers(ShardLeaderReport value, Span<ulong> numbers) => (numbers[0], numbers[1]) = (value.ShardId, value.LeaderId);
+    protected override void CopyMembers(ShardLeaderReport value, Span<ulong> numbers)
+    {
+        numbers[0] = value.ShardId;
+        numbers[1] = value.LeaderId;
+    }
 }

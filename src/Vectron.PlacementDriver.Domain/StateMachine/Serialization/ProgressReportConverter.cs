@@ -9,6 +9,10 @@ internal sealed class ProgressReportConverter() : IntegerRecordConverter<ShardPr
     protected override ShardProgressReport Create(ReadOnlySpan<ulong> numbers) => new(numbers[0], numbers[1], numbers[2]);
 
     /// <inheritdoc/>
-    protected override void CopyMembers(ShardProgressReport value, Span<ulong> numbers) =>
-        (numbers[0], numbers[1], numbers[2]) = (value.ShardId, value.AppliedIndex, value.ShardEpoch);
+    protected override void CopyMembers(ShardProgressReport value, Span<ulong> numbers)
+    {
+        numbers[0] = value.ShardId;
+        numbers[1] = value.AppliedIndex;
+        numbers[2] = value.ShardEpoch;
+    }
 }

@@ -38,7 +38,7 @@ internal sealed class ShardLineReader
         var collectionName = collectionNameCache.Read(ref scanner);
         var dimension = scanner.ReadInt32(",\"dimension\":"u8);
         scanner.Expect(",\"distance\":"u8);
-        var metric = distanceCache.Read(ref scanner);
+        var distance = distanceCache.Read(ref scanner);
         var start = scanner.ReadUInt64(",\"range\":{\"start\":"u8);
         var end = scanner.ReadUInt64(",\"end\":"u8);
         var epoch = scanner.ReadUInt64("},\"epoch\":"u8);
@@ -46,26 +46,39 @@ internal sealed class ShardLineReader
         scanner.Expect(",\"replicas\":"u8);
         var replicas = scanner.ReadIds(reusableIds: []);
         scanner.Expect(",\"bootstrapMembers\":"u8);
-        var shard = new Shard
+        var bootstrapMembers = scanner.ReadIds(reusableIds: replicas);
+
+        // The remaining members are optional: the writer omits those that have their initial values.
+        var bootstrapped = scanner.TrySkip(",\"bootstrapped\":true"u8);
+        var leaderId = scanner.TrySkip(",\"leaderId\":"u8) ? scanner.ReadUInt64() : 0;
+        var leaderViews = scanner.TrySkip(",\"leaderViews\":"u8) ? scanner.ReadIds(reusableIds: []) : [];
+        var reason = scanner.TrySkip(",\"placementReason\":"u8) ? reasonCache.Read(ref scanner) : CodedMessage.Empty;
+        ulong? scrubbedEpoch = scanner.TrySkip(",\"scrubbedEpoch\":"u8) ? scanner.ReadUInt64() : null;
+        var scrub = scanner.TrySkip(",\"scrub\":"u8) ? ReadScrub(ref scanner, replicas) : null;
+        scanner.ExpectEnd("}}\n"u8);
+        if (scanner.HasFailed)
+        {
+            return null;
+        }
+
+        return new Shard
         {
             Id = id,
             Collection = collectionName!,
             Dimension = dimension,
-            Distance = metric,
+            Distance = distance,
             Range = new KeyRange(start, end),
             Epoch = epoch,
             ReplicationFactor = replicationFactor,
             Replicas = replicas,
-            BootstrapMembers = scanner.ReadIds(reusableIds: replicas),
-            Bootstrapped = scanner.TrySkip(",\"bootstrapped\":true"u8),
-            LeaderId = scanner.TrySkip(",\"leaderId\":"u8) ? scanner.ReadUInt64() : 0,
-            LeaderViews = scanner.TrySkip(",\"leaderViews\":"u8) ? scanner.ReadIds(reusableIds: []) : [],
-            PlacementReason = scanner.TrySkip(",\"placementReason\":"u8) ? reasonCache.Read(ref scanner)! : CodedMessage.Empty,
-            ScrubbedEpoch = scanner.TrySkip(",\"scrubbedEpoch\":"u8) ? scanner.ReadUInt64() : null,
-            Scrub = scanner.TrySkip(",\"scrub\":"u8) ? ReadScrub(ref scanner, replicas) : null,
+            BootstrapMembers = bootstrapMembers,
+            Bootstrapped = bootstrapped,
+            LeaderId = leaderId,
+            LeaderViews = leaderViews,
+            PlacementReason = reason!,
+            ScrubbedEpoch = scrubbedEpoch,
+            Scrub = scrub,
         };
-        scanner.ExpectEnd("}}\n"u8);
-        return scanner.HasFailed ? null : shard;
     }
 
     /// <summary>

@@ -60,7 +60,8 @@ internal sealed class SnapshotBuilder
         {
             // The "totals" line holds the cluster-wide values.
             case { Totals: { } globalValues } when globals is null:
-                (globals, incomingBackup) = (globalValues, globalValues.Incoming);
+                globals = globalValues;
+                incomingBackup = globalValues.Incoming;
                 break;
             case { SettingsRevision: { } revision }:
                 settingsHistory.Add(revision);
@@ -69,9 +70,7 @@ internal sealed class SnapshotBuilder
                 peers.Add(peer.NodeId, peer);
                 break;
             case { Worker: { } worker }:
-                workers.Add(worker.Id, worker);
-                AddAddress(worker);
-                searchOnlyWorkerIds = worker.IsSearchOnly && !worker.IsRetired ? searchOnlyWorkerIds.Add(worker.Id) : searchOnlyWorkerIds;
+                AddWorker(worker);
                 break;
             case { Absent: { } absentWorker }:
                 absentWorkers.Add(absentWorker.Worker.Id, absentWorker);
@@ -82,13 +81,13 @@ internal sealed class SnapshotBuilder
                 rerankerIdsByAddress.Add(reranker.GrpcAddress, reranker.Id);
                 break;
             case { Shard: { } shard }:
-                Add(shard);
+                AddShard(shard);
                 break;
             case { Reshape: { } reshape }:
                 reshapes.Add(reshape.Id, reshape);
                 break;
             case { Collection: { } collection }:
-                Add(collection);
+                AddCollection(collection);
                 break;
             case { Idempotency: { } record }:
                 idempotencyRecords.Add(record.Key, new IdempotencyRecord(record.RequestDigest, record.Outcome, record.UnixMs));
@@ -150,6 +149,16 @@ internal sealed class SnapshotBuilder
         };
     }
 
+    private void AddWorker(Worker worker)
+    {
+        workers.Add(worker.Id, worker);
+        AddAddress(worker);
+        if (worker.IsSearchOnly && !worker.IsRetired)
+        {
+            searchOnlyWorkerIds = searchOnlyWorkerIds.Add(worker.Id);
+        }
+    }
+
     private void AddAddress(Worker worker)
     {
         if (!worker.IsRetired)
@@ -158,7 +167,7 @@ internal sealed class SnapshotBuilder
         }
     }
 
-    private void Add(Shard shard)
+    private void AddShard(Shard shard)
     {
         shards.Add(shard.Id, shard);
         if (shard.IsMoving)
@@ -177,7 +186,7 @@ internal sealed class SnapshotBuilder
         }
     }
 
-    private void Add(SnapshotCollection collection) =>
+    private void AddCollection(SnapshotCollection collection) =>
         collections.Add(collection.Name, new Collection
         {
             Name = collection.Name,

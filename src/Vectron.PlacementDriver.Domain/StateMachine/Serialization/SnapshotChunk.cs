@@ -21,6 +21,8 @@ public sealed class SnapshotChunk
     private readonly List<SnapshotLine> lines = [];
     private readonly ShardLineReader shardReader = new();
     private readonly bool omitsInitialValues;
+
+    // How much of the snapshot comes before this chunk. Reset sets both.
     private long linesBefore;
     private long bytesBefore;
 
@@ -68,7 +70,8 @@ public sealed class SnapshotChunk
     /// <summary>Empties the chunk, so that its memory can be used again.</summary>
     internal void Reset(long precedingLines, long precedingBytes)
     {
-        (linesBefore, bytesBefore) = (precedingLines, precedingBytes);
+        linesBefore = precedingLines;
+        bytesBefore = precedingBytes;
         bytes.ResetWrittenCount();
         lineEndOffsets.Clear();
         lines.Clear();
@@ -86,24 +89,34 @@ public sealed class SnapshotChunk
     /// <summary>Converts an index in this chunk to a one-based line number in the snapshot.</summary>
     internal long GetLineNumber(int lineIndex) => linesBefore + lineIndex + 1;
 
-    internal UnreadableStateException CreateDamageError(int lineIndex, string problem, Exception? cause = null) =>
-        new($"snapshot: line {GetLineNumber(lineIndex)} (byte {bytesBefore + GetLineOffset(lineIndex)}) is damaged: {problem}", cause);
+    internal UnreadableStateException CreateDamageError(int lineIndex, string problem, Exception? cause = null)
+    {
+        var lineNumber = GetLineNumber(lineIndex);
+        var offsetInSnapshot = bytesBefore + GetLineOffset(lineIndex);
+        return new($"snapshot: line {lineNumber} (byte {offsetInSnapshot}) is damaged: {problem}", cause);
+    }
 
     private SnapshotLine ParseLine(int lineIndex)
     {
-        if (omitsInitialValues && shardReader.TryRead(GetLineBytes(lineIndex)) is { } shard)
+        var json = GetLineBytes(lineIndex);
+
+        // Most lines are shards. They have a faster reader, which expects initial values to be omitted.
+        if (omitsInitialValues && shardReader.TryRead(json) is { } shard)
         {
             return new SnapshotLine { Shard = shard };
         }
 
         try
         {
-            var parsed = JsonSerializer.Deserialize(GetLineBytes(lineIndex), LineTypeInfo) ?? throw CreateDamageError(lineIndex, "it is null");
+            var parsed = JsonSerializer.Deserialize(json, LineTypeInfo)
+                ?? throw CreateDamageError(lineIndex, "it is null");
             return parsed.Shard is null ? parsed : parsed with { Shard = shardReader.Deduplicate(parsed.Shard) };
         }
         catch (JsonException exception)
         {
-            throw CreateDamageError(lineIndex, $"at byte {exception.BytePositionInLine ?? 0} of the line, path '{exception.Path}': {exception.Message}", exception);
+            var offsetInLine = exception.BytePositionInLine ?? 0;
+            var problem = $"at byte {offsetInLine} of the line, path '{exception.Path}': {exception.Message}";
+            throw CreateDamageError(lineIndex, problem, exception);
         }
         catch (InvalidOperationException exception)
         {
@@ -126,7 +139,12 @@ public sealed class SnapshotChunk
     // generated code references each constructor and property.
     private static void KeepInitialValues(JsonTypeInfo type)
     {
-        if (type.ConstructorAttributeProvider is not ConstructorInfo constructor || constructor.GetParameters().Length > 0)
+        if (type.ConstructorAttributeProvider is not ConstructorInfo constructor)
+        {
+            return;
+        }
+
+        if (constructor.GetParameters().Length > 0)
         {
             return;
         }
@@ -134,9 +152,10 @@ public sealed class SnapshotChunk
         type.CreateObject = ConstructorInvoker.Create(constructor).Invoke;
         foreach (var property in type.Properties)
         {
-            if (property is { Set: not null, AttributeProvider: PropertyInfo { SetMethod: { } method } })
+            var setMethod = (property.AttributeProvider as PropertyInfo)?.SetMethod;
+            if (property.Set is not null && setMethod is not null)
             {
-                var setter = MethodInvoker.Create(method);
+                var setter = MethodInvoker.Create(setMethod);
                 property.Set = (target, value) => setter.Invoke(target, value);
             }
         }

@@ -19,7 +19,8 @@ public static class SnapshotCodec
     /// </param>
     public static void Write(PlacementSnapshot snapshot, Stream output, int maxFeatureLevel = FeatureLevels.Newest)
     {
-        using var writer = new SnapshotWriter(output, Math.Clamp(maxFeatureLevel, FeatureLevels.First, snapshot.FeatureLevel), includeMessages: true);
+        var level = Math.Clamp(maxFeatureLevel, FeatureLevels.First, snapshot.FeatureLevel);
+        using var writer = new SnapshotWriter(output, level, includeMessages: true);
         writer.Write(snapshot);
     }
 
@@ -39,7 +40,7 @@ public static class SnapshotCodec
     public static PlacementSnapshot Read(
         Stream input, long maxBytes = long.MaxValue, int maxFeatureLevel = FeatureLevels.Newest)
     {
-        using var reader = new SnapshotReader(input, maxBytes, maxFeatureLevel, chunks => chunks.Select(chunk => chunk.Parse()));
+        using var reader = new SnapshotReader(input, maxBytes, maxFeatureLevel, ParseSequentially);
         return reader.Read();
     }
 
@@ -60,6 +61,9 @@ public static class SnapshotCodec
     public static string ComputeHash(PlacementSnapshot snapshot) => ComputeHash(snapshot, includeMessages: true);
 
     internal static string ComputeHashWithoutMessages(PlacementSnapshot snapshot) => ComputeHash(snapshot, includeMessages: false);
+
+    private static IEnumerable<SnapshotChunk> ParseSequentially(IEnumerable<SnapshotChunk> chunks) =>
+        chunks.Select(chunk => chunk.Parse());
 
     private static string ComputeHash(PlacementSnapshot snapshot, bool includeMessages)
     {

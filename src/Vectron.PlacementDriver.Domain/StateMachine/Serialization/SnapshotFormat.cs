@@ -36,12 +36,22 @@ internal static class SnapshotFormat
     /// <param name="includeMessages">
     /// Whether to include human-readable text. <see cref="StateHash"/> uses the format without it.
     /// </param>
-    public static JsonTypeInfo<SnapshotLine> Of(int level, bool includeMessages) =>
-        (includeMessages ? FullFormats : ComparisonFormats)[level - FeatureLevels.First];
+    public static JsonTypeInfo<SnapshotLine> Of(int level, bool includeMessages)
+    {
+        var formats = includeMessages ? FullFormats : ComparisonFormats;
+        return formats[level - FeatureLevels.First];
+    }
 
-    private static ImmutableArray<JsonTypeInfo<SnapshotLine>> CreateAll(bool includeMessages) =>
-        [.. Enumerable.Range(FeatureLevels.First, count: FeatureLevels.Newest)
-            .Select(level => Create(level, includeMessages))];
+    private static ImmutableArray<JsonTypeInfo<SnapshotLine>> CreateAll(bool includeMessages)
+    {
+        var formats = ImmutableArray.CreateBuilder<JsonTypeInfo<SnapshotLine>>();
+        for (var level = FeatureLevels.First; level <= FeatureLevels.Newest; level++)
+        {
+            formats.Add(Create(level, includeMessages));
+        }
+
+        return formats.ToImmutable();
+    }
 
     private static JsonTypeInfo<SnapshotLine> Create(int level, bool includeMessages)
     {
@@ -54,12 +64,15 @@ internal static class SnapshotFormat
         }
 
         resolver = resolver.WithAddedModifier(type => OmitNewerMembers(type, level));
-        var options = new JsonSerializerOptions(DomainJson.Default.Options)
+        if (!includeMessages)
         {
-            TypeInfoResolver = includeMessages ? resolver : resolver.WithAddedModifier(OmitMessages),
-        };
+            resolver = resolver.WithAddedModifier(OmitMessages);
+        }
+
+        var options = new JsonSerializerOptions(DomainJson.Default.Options) { TypeInfoResolver = resolver };
         if (level < FeatureLevels.Newest)
         {
+            // This converter writes messages as plain text if their codes are newer than the level.
             options.Converters.Insert(0, new CodedMessageConverter(level));
         }
 
@@ -70,8 +83,9 @@ internal static class SnapshotFormat
     {
         foreach (var property in type.Properties)
         {
-            if (property.AttributeProvider?.GetCustomAttributes(typeof(SinceLevelAttribute), inherit: false) is [SinceLevelAttribute since]
-                && since.Level > level)
+            var attributes =
+                property.AttributeProvider?.GetCustomAttributes(typeof(SinceLevelAttribute), inherit: false);
+            if (attributes is [SinceLevelAttribute since] && since.Level > level)
             {
                 property.ShouldSerialize = static (_, _) => false;
             }
@@ -81,13 +95,18 @@ internal static class SnapshotFormat
     // Most properties of shards and workers keep their initial values. Omitting them makes a snapshot much smaller.
     private static void OmitInitialValues(JsonTypeInfo type)
     {
-        var template = FindTemplate(type.Type);
-        foreach (var property in type.Properties)
+        if (FindTemplate(type.Type) is not { } template)
         {
-            if (template is not null && !property.IsRequired && property.Get?.Invoke(template) is { } initialValue)
+            return;
+        }
+
+        var optionalProperties = type.Properties.Where(property => !property.IsRequired);
+        foreach (var property in optionalProperties)
+        {
+            var initialValue = property.Get?.Invoke(template);
+            if (initialValue is not null)
             {
-                // A collection is written unless it is empty. Any other value is written unless it is the initial one.
-                property.ShouldSerialize = (_, value) => value is ICollection collection ? collection.Count > 0 : !initialValue.Equals(value);
+                property.ShouldSerialize = (_, value) => DiffersFromInitialValue(value, initialValue);
             }
         }
     }
@@ -102,6 +121,10 @@ internal static class SnapshotFormat
 
         return type == typeof(Worker) ? DefaultWorker : null;
     }
+
+    // Every collection is initially empty.
+    private static bool DiffersFromInitialValue(object? value, object initialValue) =>
+        value is ICollection collection ? collection.Count > 0 : !initialValue.Equals(value);
 
     private static void OmitMessages(JsonTypeInfo type)
     {

@@ -33,7 +33,8 @@ internal sealed class SnapshotLineReader(Stream input, long maxBytes)
             var lineFeedIndex = unread[searchedBytes..].IndexOf((byte)'\n');
             if (lineFeedIndex >= 0)
             {
-                return ConsumeLine(searchedBytes + lineFeedIndex + 1);
+                var lineLength = searchedBytes + lineFeedIndex + 1;
+                return ConsumeLine(lineLength);
             }
 
             searchedBytes = unread.Length;
@@ -61,6 +62,7 @@ internal sealed class SnapshotLineReader(Stream input, long maxBytes)
     {
         if (start > 0)
         {
+            // Move the incomplete line to the front of the buffer.
             buffer.AsSpan(start, end - start).CopyTo(buffer);
             end -= start;
             start = 0;

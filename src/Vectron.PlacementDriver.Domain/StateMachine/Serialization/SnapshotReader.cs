@@ -15,47 +15,28 @@ internal sealed class SnapshotReader(
     private readonly SnapshotLineReader lineReader = new(input, maxBytes);
     private readonly IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly SnapshotBuilder builder = new();
+
+    // Read puts each finished chunk here, and ReadChunks, which runs lazily, fills it again.
     private readonly Stack<SnapshotChunk> reusableChunks = [];
+
+    // The feature level that the header states. ReadHeader sets it.
     private int version;
 
+    // Null until ProcessLine has reached the footer.
+    private PlacementSnapshot? completeState;
+
+    /// <summary>Reads the whole snapshot. Call this only once.</summary>
     public PlacementSnapshot Read()
     {
         ReadHeader();
-        PlacementSnapshot? state = null;
         foreach (var chunk in parseChunks(ReadChunks()))
         {
-            for (var i = 0; i < chunk.Lines.Count; i++)
-            {
-                if (state is not null)
-                {
-                    throw chunk.CreateDamageError(i, "it comes after the end line");
-                }
-
-                if (chunk.Lines[i].End is { } footer)
-                {
-                    // The footer's checksum covers all lines before the footer. Earlier chunks are already hashed.
-                    hash.AppendData(chunk.GetBytesOfFirstLines(i));
-                    ValidateFooter(chunk, i, footer);
-                    state = Build(chunk, i);
-                }
-                else
-                {
-                    Add(chunk, i);
-                }
-            }
-
-            if (chunk.Error is { } error)
-            {
-                throw error;
-            }
-
-            hash.AppendData(chunk.GetBytesOfFirstLines(chunk.Lines.Count));
-
-            // ReadChunks runs lazily during this loop, and refills the chunks that are returned here.
+            ProcessChunk(chunk);
             reusableChunks.Push(chunk);
         }
 
-        return state ?? throw new UnreadableStateException($"snapshot: cut short after line {lineReader.LineNumber}; the last line is missing");
+        return completeState ?? throw new UnreadableStateException(
+            $"snapshot: cut short after line {lineReader.LineNumber}; the last line is missing");
     }
 
     public void Dispose() => hash.Dispose();
@@ -77,26 +58,13 @@ internal sealed class SnapshotReader(
         version = header.Version;
     }
 
-    // A read error is reported only after the earlier lines are parsed, because they may be damaged too.
     private IEnumerable<SnapshotChunk> ReadChunks()
     {
         SnapshotChunk chunk;
         do
         {
-            chunk = reusableChunks.TryPop(out var reused) ? reused : new SnapshotChunk(omitsInitialValues: version >= FeatureLevels.CompactSnapshots);
-            chunk.Reset(lineReader.LineNumber, lineReader.BytesConsumed);
-            try
-            {
-                while (!chunk.IsFull && lineReader.ReadLine() is { IsEmpty: false } line)
-                {
-                    chunk.Add(line);
-                }
-            }
-            catch (UnreadableStateException exception)
-            {
-                chunk.Error = exception;
-            }
-
+            chunk = ReuseOrCreateChunk();
+            Fill(chunk);
             if (!chunk.IsEmpty)
             {
                 yield return chunk;
@@ -105,7 +73,70 @@ internal sealed class SnapshotReader(
         while (chunk.IsFull && chunk.Error is null);
     }
 
-    private void Add(SnapshotChunk chunk, int lineIndex)
+    private SnapshotChunk ReuseOrCreateChunk() => reusableChunks.TryPop(out var chunk)
+        ? chunk
+        : new SnapshotChunk(omitsInitialValues: version >= FeatureLevels.CompactSnapshots);
+
+    private void Fill(SnapshotChunk chunk)
+    {
+        chunk.Reset(lineReader.LineNumber, lineReader.BytesConsumed);
+        try
+        {
+            while (!chunk.IsFull)
+            {
+                var line = lineReader.ReadLine();
+                var isEndOfStream = line.IsEmpty;
+                if (isEndOfStream)
+                {
+                    return;
+                }
+
+                chunk.Add(line);
+            }
+        }
+        catch (UnreadableStateException exception)
+        {
+            // The error is thrown only after the earlier lines are parsed, because they may be damaged too.
+            chunk.Error = exception;
+        }
+    }
+
+    private void ProcessChunk(SnapshotChunk chunk)
+    {
+        for (var lineIndex = 0; lineIndex < chunk.Lines.Count; lineIndex++)
+        {
+            ProcessLine(chunk, lineIndex);
+        }
+
+        if (chunk.Error is { } error)
+        {
+            throw error;
+        }
+
+        hash.AppendData(chunk.GetBytesOfFirstLines(chunk.Lines.Count));
+    }
+
+    private void ProcessLine(SnapshotChunk chunk, int lineIndex)
+    {
+        if (completeState is not null)
+        {
+            throw chunk.CreateDamageError(lineIndex, "it comes after the end line");
+        }
+
+        if (chunk.Lines[lineIndex].End is { } footer)
+        {
+            // The footer's checksum covers all lines before the footer. Earlier chunks are already hashed.
+            hash.AppendData(chunk.GetBytesOfFirstLines(lineIndex));
+            ValidateFooter(chunk, lineIndex, footer);
+            completeState = BuildState(chunk, lineIndex);
+        }
+        else
+        {
+            AddToBuilder(chunk, lineIndex);
+        }
+    }
+
+    private void AddToBuilder(SnapshotChunk chunk, int lineIndex)
     {
         try
         {
@@ -117,14 +148,18 @@ internal sealed class SnapshotReader(
         }
     }
 
-    private PlacementSnapshot Build(SnapshotChunk chunk, int lineIndex)
+    private PlacementSnapshot BuildState(SnapshotChunk chunk, int lineIndex)
     {
         try
         {
             var snapshot = builder.Build();
-            return snapshot.FeatureLevel == version
-                ? snapshot
-                : throw chunk.CreateDamageError(lineIndex, $"the state is at feature level {snapshot.FeatureLevel}, but the header says {version}");
+            if (snapshot.FeatureLevel != version)
+            {
+                var problem = $"the state is at feature level {snapshot.FeatureLevel}, but the header says {version}";
+                throw chunk.CreateDamageError(lineIndex, problem);
+            }
+
+            return snapshot;
         }
         catch (ArgumentException exception)
         {
@@ -134,9 +169,12 @@ internal sealed class SnapshotReader(
 
     private void ValidateFooter(SnapshotChunk chunk, int lineIndex, SnapshotFooter footer)
     {
-        if (footer.Lines != chunk.GetLineNumber(lineIndex) - 1)
+        var earlierLines = chunk.GetLineNumber(lineIndex) - 1;
+        if (footer.Lines != earlierLines)
         {
-            throw chunk.CreateDamageError(lineIndex, $"it gives the number of earlier lines as {footer.Lines}, but the actual number is {chunk.GetLineNumber(lineIndex) - 1}");
+            throw chunk.CreateDamageError(
+                lineIndex,
+                $"it gives the number of earlier lines as {footer.Lines}, but the actual number is {earlierLines}");
         }
 
         if (footer.Sha256 != Convert.ToHexStringLower(hash.GetCurrentHash()))

@@ -45,29 +45,23 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
         WriteLines(snapshot.Workers.Values.Select(worker => new SnapshotLine { Worker = worker }));
         WriteLines(snapshot.AbsentWorkers.Values.Select(absent => new SnapshotLine { Absent = absent }));
         WriteLines(snapshot.Rerankers.Values.Select(reranker => new SnapshotLine { Reranker = reranker }));
-
-        // Older formats have no record per copy. They store lists of worker ids, such as the list of complete copies.
-        var needsLists = level < FeatureLevels.CopyReasons && snapshot.FeatureLevel >= FeatureLevels.CopyReasons;
-        WriteLines(snapshot.Shards.Values.Select(shard => new SnapshotLine { Shard = needsLists ? Level4Upgrade.ConvertToLists(shard) : shard }));
+        WriteShards(snapshot);
         WriteLines(snapshot.Reshapes.Values.Select(reshape => new SnapshotLine { Reshape = reshape }));
-        WriteLines(snapshot.Collections.Values.Select(collection => new SnapshotLine { Collection = ToSnapshotCollection(collection) }));
 
+        var collections = snapshot.Collections.Values.Select(ToSnapshotCollection);
+        WriteLines(collections.Select(collection => new SnapshotLine { Collection = collection }));
         WriteIdempotency(snapshot.Idempotency);
         if (includeMessages)
         {
             WriteLines(snapshot.History.Entries.Select(entry => new SnapshotLine { History = entry }));
         }
 
-        foreach (var part in snapshot.IncomingBackup?.Parts ?? [])
+        if (snapshot.IncomingBackup is { } backup)
         {
-            WriteLine(new SnapshotLine { RestorePart = new SnapshotRestorePart(part) });
+            WriteLines(backup.Parts.Select(part => new SnapshotLine { RestorePart = new SnapshotRestorePart(part) }));
         }
 
-        FlushBuffer();
-
-        // The flush above has added the remaining lines to the hash that the footer stores.
-        WriteLine(new SnapshotLine { End = new SnapshotFooter(lineCount, Convert.ToHexStringLower(hash.GetCurrentHash())) });
-        FlushBuffer();
+        WriteFooter();
     }
 
     public void Dispose()
@@ -109,6 +103,19 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
         Incoming = snapshot.IncomingBackup,
     };
 
+    private void WriteShards(PlacementSnapshot snapshot)
+    {
+        // Older formats have no record per copy. They store lists of worker ids, such as the list of complete copies.
+        var stateHasCopyRecords = snapshot.FeatureLevel >= FeatureLevels.CopyReasons;
+        var formatHasCopyRecords = level >= FeatureLevels.CopyReasons;
+        var needsLists = stateHasCopyRecords && !formatHasCopyRecords;
+        foreach (var shard in snapshot.Shards.Values)
+        {
+            var storedShard = needsLists ? Level4Upgrade.ConvertToLists(shard) : shard;
+            WriteLine(new SnapshotLine { Shard = storedShard });
+        }
+    }
+
     private void WriteIdempotency(IdempotencyLedger ledger)
     {
         foreach (var key in ledger.KeysOldestFirst)
@@ -119,6 +126,15 @@ internal sealed class SnapshotWriter(Stream output, int level, bool includeMessa
                 Idempotency = new SnapshotIdempotencyRecord(key, record.RequestDigest, record.Outcome, record.UnixMs),
             });
         }
+    }
+
+    private void WriteFooter()
+    {
+        // Flushing adds the buffered lines to the hash.
+        FlushBuffer();
+        var sha256 = Convert.ToHexStringLower(hash.GetCurrentHash());
+        WriteLine(new SnapshotLine { End = new SnapshotFooter(lineCount, sha256) });
+        FlushBuffer();
     }
 
     private void WriteLines(IEnumerable<SnapshotLine> snapshotLines)

@@ -20,11 +20,14 @@ public readonly record struct StateHash(int Version, string Hash)
     /// messages.
     /// </summary>
     /// <remarks>
-    /// Some decisions do read what is left out, so nodes with equal hashes can still decide differently later.
-    /// <c>ObsoleteMoves</c> and <c>ShardMove</c> read the message that says why a move began. <c>AbandonRestore</c>
-    /// reads the message that says why the cluster is frozen. <c>ConfirmCopies</c>, <c>RecordScrub</c> and
-    /// <c>Level3Copies</c> read the history. <c>DecidingCodeTests</c> keeps the codes of these messages from changing.
-    /// Also, <c>PauseScheduling</c> compares the operator's comment with the stored comment.
+    /// Nodes with equal hashes can still decide differently later, because some decisions read what is left out:
+    /// <list type="bullet">
+    /// <item><c>ObsoleteMoves</c> and <c>ShardMove</c> read the message that says why a move began.</item>
+    /// <item><c>AbandonRestore</c> reads the message that says why the cluster is frozen.</item>
+    /// <item><c>ConfirmCopies</c>, <c>RecordScrub</c> and <c>Level3Copies</c> read the history.</item>
+    /// <item><c>PauseScheduling</c> compares the operator's comment with the stored comment.</item>
+    /// </list>
+    /// <c>DecidingCodeTests</c> fails if a message code that a decision reads is changed.
     /// </remarks>
     public const int WithoutMessagesVersion = 2;
 

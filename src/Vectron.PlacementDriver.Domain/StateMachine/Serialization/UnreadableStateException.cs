@@ -15,11 +15,14 @@ public sealed class UnreadableStateException(string message, Exception? cause = 
     /// </summary>
     public static UnreadableStateException? FindFeatureLevelError(Exception? exception)
     {
-        while (exception is not (null or UnreadableStateException { IsFeatureLevelTooHigh: true }))
+        for (var current = exception; current is not null; current = current.InnerException)
         {
-            exception = exception.InnerException;
+            if (current is UnreadableStateException { IsFeatureLevelTooHigh: true } error)
+            {
+                return error;
+            }
         }
 
-        return (UnreadableStateException?)exception;
+        return null;
     }
 }

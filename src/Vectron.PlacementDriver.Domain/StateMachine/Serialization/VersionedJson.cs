@@ -22,13 +22,16 @@ internal static class VersionedJson
 
             // Pass the bytes directly. Given a Utf8JsonReader, Deserialize would make an extra pass over the whole
             // document to find its end.
-            return JsonSerializer.Deserialize(utf8.IsSingleSegment ? utf8.FirstSpan : utf8.ToArray(), typeInfo)
+            var bytes = utf8.IsSingleSegment ? utf8.FirstSpan : utf8.ToArray();
+            return JsonSerializer.Deserialize(bytes, typeInfo)
                 ?? throw new UnreadableStateException($"{documentName} is null");
         }
         catch (JsonException exception)
         {
+            var line = exception.LineNumber ?? 0;
+            var offset = exception.BytePositionInLine ?? 0;
             throw new UnreadableStateException(
-                $"{documentName} is damaged at line {exception.LineNumber ?? 0}, byte {exception.BytePositionInLine ?? 0}, "
+                $"{documentName} is damaged at line {line}, byte {offset}, "
                 + $"path '{exception.Path}': {exception.Message}",
                 exception);
         }
@@ -42,12 +45,7 @@ internal static class VersionedJson
 
     private static void ValidateVersion(in ReadOnlySequence<byte> utf8, string documentName, int maxVersion)
     {
-        var reader = new Utf8JsonReader(utf8);
-        var hasVersion = ReadToken(ref reader, JsonTokenType.StartObject)
-            && ReadToken(ref reader, JsonTokenType.PropertyName)
-            && reader.ValueTextEquals("version"u8)
-            && ReadToken(ref reader, JsonTokenType.Number);
-        if (!hasVersion || !reader.TryGetInt32(out var version) || version < 1)
+        if (ReadVersion(utf8) is not { } version)
         {
             throw new UnreadableStateException($"{documentName} does not begin with its version");
         }
@@ -63,6 +61,22 @@ internal static class VersionedJson
         }
     }
 
-    private static bool ReadToken(ref Utf8JsonReader reader, JsonTokenType expected) =>
+    // Returns null unless the document begins with {"version": and a positive integer.
+    private static int? ReadVersion(in ReadOnlySequence<byte> utf8)
+    {
+        var reader = new Utf8JsonReader(utf8);
+        var isAtVersionNumber = TryReadToken(ref reader, JsonTokenType.StartObject)
+            && TryReadToken(ref reader, JsonTokenType.PropertyName)
+            && reader.ValueTextEquals("version"u8)
+            && TryReadToken(ref reader, JsonTokenType.Number);
+        if (isAtVersionNumber && reader.TryGetInt32(out var version))
+        {
+            return version > 0 ? version : null;
+        }
+
+        return null;
+    }
+
+    private static bool TryReadToken(ref Utf8JsonReader reader, JsonTokenType expected) =>
         reader.Read() && reader.TokenType == expected;
 }
