@@ -22,13 +22,22 @@ internal static class NewcomerWait
             return 0;
         }
 
-        var endUnixMs = joinedUnixMs + (state.Settings.NewcomerWaitMs ?? DefaultMs);
+        var waitMs = state.Settings.NewcomerWaitMs ?? DefaultMs;
+        var endUnixMs = joinedUnixMs + waitMs;
         return endUnixMs > state.ClockUnixMs ? endUnixMs : 0;
     }
 
     /// <summary>Whether automatic balancing must wait before it moves a shard to a worker.</summary>
-    public static bool Holds(IPlacementState state, MatchingWorkers workers, Shard shard, Worker target) =>
-        GetEndUnixMs(state, target) != 0 && !workers.KeepsSpareWorker(shard);
+    public static bool Holds(IPlacementState state, MatchingWorkers workers, Shard shard, Worker target)
+    {
+        if (!IsNewcomer(state, target))
+        {
+            return false;
+        }
+
+        var wouldUseLastSpareWorker = !workers.KeepsSpareWorker(shard);
+        return wouldUseLastSpareWorker;
+    }
 
     /// <summary>Returns a state in which balancing waits for no newcomer.</summary>
     public static PlacementSnapshot Ignore(PlacementSnapshot snapshot) => snapshot with { Settings = snapshot.Settings with { NewcomerWaitMs = 0 } };
@@ -36,9 +45,12 @@ internal static class NewcomerWait
     /// <summary>Ends the wait for all current newcomers, so that balancing may use them at once.</summary>
     public static void End(PlacementDraft draft)
     {
-        foreach (var worker in draft.AllWorkers.Where(worker => GetEndUnixMs(draft, worker) != 0).ToArray())
+        var newcomers = draft.AllWorkers.Where(worker => IsNewcomer(draft, worker)).ToArray();
+        foreach (var newcomer in newcomers)
         {
-            draft.Put(worker with { JoinedUnixMs = null });
+            draft.Put(newcomer with { JoinedUnixMs = null });
         }
     }
+
+    private static bool IsNewcomer(IPlacementState state, Worker worker) => GetEndUnixMs(state, worker) != 0;
 }

@@ -13,20 +13,23 @@ public sealed record PauseScheduling(SchedulingKind Kind, string Reason) : Comma
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
+        var reason = CodedMessage.FromText(Reason);
         var existing = draft.Pauses.FirstOrDefault(pause => pause.Kind == Kind);
-        if (existing is not null && existing.Reason.Equals(CodedMessage.FromText(Reason)))
+        if (existing is not null && existing.Reason.Equals(reason))
         {
             return CommandOutcome.Accepted();
         }
 
-        var pause = new SchedulingPause(Kind, existing?.SinceUnixMs ?? draft.ClockUnixMs, CodedMessage.FromText(Reason));
+        var sinceUnixMs = existing?.SinceUnixMs ?? draft.ClockUnixMs;
+        var pause = new SchedulingPause(Kind, sinceUnixMs, reason);
         var otherPauses = draft.Pauses.Where(other => other.Kind != Kind);
         draft.SetPauses([.. otherPauses.Append(pause).OrderBy(entry => entry.Kind)]);
-        draft.AddHistoryEntry(
-            HistorySubject.Scheduling,
-            Reason.Length == 0
-                ? MessageCode.SchedulingPaused.With(SchedulingKindName.Of(Kind))
-                : MessageCode.SchedulingPausedBecause.With(SchedulingKindName.Of(Kind), Reason));
+
+        var kindName = SchedulingKindName.Of(Kind);
+        var message = Reason.Length == 0
+            ? MessageCode.SchedulingPaused.With(kindName)
+            : MessageCode.SchedulingPausedBecause.With(kindName, Reason);
+        draft.AddHistoryEntry(HistorySubject.Scheduling, message);
         return CommandOutcome.Accepted();
     }
 }

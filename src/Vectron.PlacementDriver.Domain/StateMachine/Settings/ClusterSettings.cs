@@ -181,7 +181,7 @@ public sealed record ClusterSettings
     internal bool TrustsReplicas => TrustReplicas == 1;
 
     /// <summary>Whether any split limit is set.</summary>
-    internal bool HasSplitLimit => (SplitVectors | SplitMebibytes | SplitQueriesPerSecond) != 0;
+    internal bool HasSplitLimit => SplitVectors != 0 || SplitMebibytes != 0 || SplitQueriesPerSecond != 0;
 
     /// <summary>How long a worker must be silent before it is suspect, in milliseconds.</summary>
     public long GetSuspectAfterMs() => SuspectAfterMs ?? DefaultSuspectAfterMs;

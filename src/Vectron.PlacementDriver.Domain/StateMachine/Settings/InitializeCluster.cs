@@ -10,10 +10,15 @@ namespace Vectron.PlacementDriver.Domain.Settings;
 public sealed record InitializeCluster(ClusterIdentity Identity, ClusterSettings Settings) : Command
 {
     /// <inheritdoc/>
-    public override string? Validate() =>
-        Identity.Number == 0
-            ? "cluster id 0 must be at least 1"
-            : TextRule.ValidateHex("cluster uid", Identity.Uid, digits: 32) ?? SettingsRule.Validate(Settings);
+    public override string? Validate()
+    {
+        if (Identity.Number == 0)
+        {
+            return "cluster id 0 must be at least 1";
+        }
+
+        return TextRule.ValidateHex("cluster uid", Identity.Uid, digits: 32) ?? SettingsRule.Validate(Settings);
+    }
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {

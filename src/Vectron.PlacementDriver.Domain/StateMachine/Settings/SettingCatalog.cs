@@ -113,30 +113,33 @@ public static class SettingCatalog
             "Time allowed for copying data before a split or merge is abandoned",
             settings => settings.ReshapePatienceMs,
             (settings, value) => settings with { ReshapePatienceMs = value }),
+
+        // The settings below were added at later feature levels. Each is stored as null while it is at its default.
         new("trust_replicas", SettingUnit.Count, 0, 1,
             "If 1, even new replicas are assumed to be complete; an incomplete replica then causes data loss",
             settings => settings.TrustReplicas ?? 0,
-            (settings, value) => settings with { TrustReplicas = value == 0 ? null : value })
+            (settings, value) => settings with { TrustReplicas = NullIfDefault(value, 0) })
         { SinceFeatureLevel = FeatureLevels.CompleteCopies },
         new("reserve_spare_worker", SettingUnit.Count, 0, 1,
             "If 1, balancing keeps one spare worker available for repairing each shard",
             settings => settings.ReserveSpareWorker ?? 0,
-            (settings, value) => settings with { ReserveSpareWorker = value == 0 ? null : value })
+            (settings, value) => settings with { ReserveSpareWorker = NullIfDefault(value, 0) })
         { SinceFeatureLevel = FeatureLevels.LastSpareWorker },
         new("newcomer_wait_ms", SettingUnit.Milliseconds, 0, 2_592_000_000,
             "How long automatic balancing waits before it uses a new worker that is a shard's last spare worker",
             settings => settings.NewcomerWaitMs ?? NewcomerWait.DefaultMs,
-            (settings, value) => settings with { NewcomerWaitMs = value == NewcomerWait.DefaultMs ? null : value })
+            (settings, value) => settings with { NewcomerWaitMs = NullIfDefault(value, NewcomerWait.DefaultMs) })
         { SinceFeatureLevel = FeatureLevels.PatientPlanning },
         new("suspect_after_ms", SettingUnit.Milliseconds, 1_000, 86_400_000,
             "Silence after which routes avoid a worker; by default 11 s or a third of unhealthy_after_ms, whichever is longer",
             settings => settings.GetSuspectAfterMs(),
-            (settings, value) => settings with { SuspectAfterMs = value == SettingDefinition.FollowDefault ? null : value })
+            (settings, value) =>
+                settings with { SuspectAfterMs = NullIfDefault(value, SettingDefinition.FollowDefault) })
         { SinceFeatureLevel = FeatureLevels.SuspectWorkers, DerivedDefault = settings => settings.DefaultSuspectAfterMs },
         new("route_grace_ms", SettingUnit.Milliseconds, 0, 600_000,
             "How long a replica is out of the routes before a move removes it; keep it above the gateways' cache time",
             settings => settings.RouteGraceMs ?? RouteGrace.DefaultMs,
-            (settings, value) => settings with { RouteGraceMs = value == RouteGrace.DefaultMs ? null : value })
+            (settings, value) => settings with { RouteGraceMs = NullIfDefault(value, RouteGrace.DefaultMs) })
         { SinceFeatureLevel = FeatureLevels.Participation },
     ];
 
@@ -145,4 +148,6 @@ public static class SettingCatalog
 
     /// <summary>Finds a setting by name; null when there is none.</summary>
     public static SettingDefinition? Find(string name) => ByName.GetValueOrDefault(name);
+
+    private static long? NullIfDefault(long value, long defaultValue) => value == defaultValue ? null : value;
 }

@@ -19,7 +19,10 @@ public sealed record SettingDefinition(
     Func<ClusterSettings, long> Read,
     Func<ClusterSettings, long, ClusterSettings> WithValue)
 {
-    /// <summary>The value that makes a setting with a <see cref="DerivedDefault"/> follow that default again.</summary>
+    /// <summary>
+    /// Some defaults are computed from other settings (<see cref="DerivedDefault"/>). This special value resets a
+    /// setting to its computed default.
+    /// </summary>
     internal const long FollowDefault = 0;
 
     /// <summary>Whether only odd values are allowed.</summary>
@@ -35,14 +38,21 @@ public sealed record SettingDefinition(
     internal Func<ClusterSettings, long>? DerivedDefault { get; init; }
 
     /// <summary>The value that the setting has if nobody has changed it.</summary>
-    public long GetDefault(ClusterSettings settings) => DerivedDefault?.Invoke(settings) ?? Read(ClusterSettings.Default);
+    public long GetDefault(ClusterSettings settings) =>
+        DerivedDefault?.Invoke(settings) ?? Read(ClusterSettings.Default);
 
-    /// <summary>
-    /// Whether setting this value would change the settings. Replacing a derived default with an equal explicit value
-    /// counts as a change, because the setting then stops following the default.
-    /// </summary>
-    internal bool IsChangedBy(ClusterSettings settings, long value) =>
-        DerivedDefault is null ? Read(settings) != value : WithValue(settings, value) != settings;
+    /// <summary>Whether setting this value would change the settings.</summary>
+    internal bool IsChangedBy(ClusterSettings settings, long value)
+    {
+        if (DerivedDefault is null)
+        {
+            return Read(settings) != value;
+        }
+
+        // An explicit value stops the setting from following its derived default. That is a change even if Read
+        // returns the same number as before, so the whole records are compared.
+        return WithValue(settings, value) != settings;
+    }
 
     /// <summary>Whether the setting is at its default.</summary>
     internal bool IsDefault(ClusterSettings settings)

@@ -9,7 +9,7 @@ public static class SettingsRule
     /// <summary>Validates all settings.</summary>
     /// <returns>A message that names each invalid setting, its value and its bounds; null when all are valid.</returns>
     public static string? Validate(ClusterSettings settings) => JoinErrors(
-        SettingCatalog.All.Select(setting => Validate(setting, setting.Read(settings))));
+        SettingCatalog.All.Select(setting => ValidateBounds(setting, setting.Read(settings))));
 
     /// <summary>Validates new values for some settings.</summary>
     /// <returns>A message that names each invalid value; null when all are valid.</returns>
@@ -21,26 +21,31 @@ public static class SettingsRule
         }
 
         var seenNames = new SortedSet<string>(StringComparer.Ordinal);
-        return JoinErrors(values.Select(ValidateNext));
-
-        string? ValidateNext(SettingValue value)
+        var errors = new List<string?>();
+        foreach (var (name, value) in values)
         {
-            var isFirstMention = seenNames.Add(value.Name);
-            if (!isFirstMention)
-            {
-                return $"setting {QuotedText.Of(value.Name)} is named twice";
-            }
-
-            return SettingCatalog.Find(value.Name) is { } setting
-                ? ValidateNewValue(setting, value.Value)
-                : $"setting {QuotedText.Of(value.Name)} does not exist";
+            var isFirstMention = seenNames.Add(name);
+            var error = isFirstMention
+                ? ValidateNewValue(name, value)
+                : $"setting {QuotedText.Of(name)} is named twice";
+            errors.Add(error);
         }
+
+        return JoinErrors(errors);
     }
 
-    private static string? ValidateNewValue(SettingDefinition setting, long value) =>
-        setting.DerivedDefault is not null && value == SettingDefinition.FollowDefault ? null : Validate(setting, value);
+    private static string? ValidateNewValue(string name, long value)
+    {
+        if (SettingCatalog.Find(name) is not { } setting)
+        {
+            return $"setting {QuotedText.Of(name)} does not exist";
+        }
 
-    private static string? Validate(SettingDefinition setting, long value)
+        var resetsToDefault = setting.DerivedDefault is not null && value == SettingDefinition.FollowDefault;
+        return resetsToDefault ? null : ValidateBounds(setting, value);
+    }
+
+    private static string? ValidateBounds(SettingDefinition setting, long value)
     {
         if (value < setting.Lowest || value > setting.Highest)
         {

@@ -21,20 +21,15 @@ public sealed record UpdateSettings(ImmutableArray<SettingValue> Values, string 
     public ImmutableArray<SettingChange> GetChanges(ClusterSettings settings)
     {
         var changes = ImmutableArray.CreateBuilder<SettingChange>();
-        var valuesInCatalogOrder = SettingCatalog.All.Join(
-            Values,
-            setting => setting.Name,
-            value => value.Name,
-            (setting, value) => (setting, value.Value),
-            StringComparer.Ordinal);
-        foreach (var (setting, value) in valuesInCatalogOrder)
+        foreach (var setting in SettingCatalog.All)
         {
-            if (setting.IsChangedBy(settings, value))
+            var requested = Values.FirstOrDefault(value => value.Name == setting.Name);
+            if (requested is not null && setting.IsChangedBy(settings, requested.Value))
             {
-                changes.Add(new SettingChange(setting.Name, setting.Read(settings), value));
+                changes.Add(new SettingChange(setting.Name, From: setting.Read(settings), To: requested.Value));
 
-                // The default of a later setting may depend on this one.
-                settings = setting.WithValue(settings, value);
+                // The default of a later setting may depend on this setting.
+                settings = setting.WithValue(settings, requested.Value);
             }
         }
 
@@ -45,9 +40,8 @@ public sealed record UpdateSettings(ImmutableArray<SettingValue> Values, string 
     public override string? Validate() => SettingsRule.Validate(Values) ?? TextRule.Validate("by", By);
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => Values.IsDefaultOrEmpty
-        ? FeatureLevels.First
-        : Values.Max(value => SettingCatalog.Find(value.Name)?.SinceFeatureLevel ?? FeatureLevels.First);
+    public override int GetRequiredFeatureLevel() =>
+        Values.IsDefaultOrEmpty ? FeatureLevels.First : Values.Max(GetFeatureLevelOfSetting);
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
@@ -57,8 +51,16 @@ public sealed record UpdateSettings(ImmutableArray<SettingValue> Values, string 
             return CommandOutcome.Accepted();
         }
 
-        var settings = changes.Aggregate(
-            draft.Settings, (settings, change) => SettingCatalog.Find(change.Name)!.WithValue(settings, change.To));
-        return CommandOutcome.Accepted((ulong)draft.ChangeSettings(settings, changes, By));
+        var settings = draft.Settings;
+        foreach (var change in changes)
+        {
+            settings = SettingCatalog.Find(change.Name)!.WithValue(settings, change.To);
+        }
+
+        var revision = draft.ChangeSettings(settings, changes, By);
+        return CommandOutcome.Accepted((ulong)revision);
     }
+
+    private static int GetFeatureLevelOfSetting(SettingValue value) =>
+        SettingCatalog.Find(value.Name)?.SinceFeatureLevel ?? FeatureLevels.First;
 }
