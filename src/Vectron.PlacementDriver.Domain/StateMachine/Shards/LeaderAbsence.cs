@@ -28,12 +28,11 @@ internal static class LeaderAbsence
         }
 
         var reporter = draft.GetReplica(shard, reporterId);
-        var updated = shard with { Outsiders = FindOutsiders(reporter) };
+        var updated = shard with { Outsiders = ComputeOutsiders(reporter) };
 
         // Leaderless is stored in the shard instead of being computed from the clock, because cached routes are rebuilt
         // only when the shard changes.
-        var namesNoLeader = reporter.LeaderView == 0;
-        var isLeaderless = namesNoLeader && (shard.Leaderless == true || IsOverdue(draft, updated));
+        var isLeaderless = IsLeaderless(draft, updated, reporter);
         updated = updated with { Leaderless = isLeaderless ? true : null };
         if (updated != shard)
         {
@@ -41,14 +40,14 @@ internal static class LeaderAbsence
         }
     }
 
-    // Updates the list of outsiders, which are the members whose last report named no leader. Drops those that have
-    // left the group or name a leader again, and adds the reporter if it has just become an outsider.
-    private static ImmutableArray<Outsider>? FindOutsiders(Replica reporter)
+    // Returns the members whose last report named no leader; null if there are none.
+    private static ImmutableArray<Outsider>? ComputeOutsiders(Replica reporter)
     {
-        var shard = reporter.Shard;
-        var outsiders = (shard.Outsiders ?? []).RemoveAll(outsider =>
-            shard.IndexOfMember(outsider.WorkerId) < 0 || reporter.State.GetReplica(shard, outsider.WorkerId).LeaderView != 0);
-        if (reporter is { LeaderView: 0, OutsideSinceUnixMs: null })
+        var outsiders = reporter.Shard.Outsiders ?? [];
+        outsiders = outsiders.RemoveAll(outsider => IsNoLongerOutsider(reporter.State, reporter.Shard, outsider));
+
+        var isNewOutsider = !NamesLeader(reporter) && reporter.OutsideSinceUnixMs is null;
+        if (isNewOutsider)
         {
             outsiders = outsiders.Add(new Outsider(reporter.WorkerId, reporter.State.ClockUnixMs));
         }
@@ -56,8 +55,44 @@ internal static class LeaderAbsence
         return outsiders.IsEmpty ? null : outsiders;
     }
 
-    // Whether no replica has named a leader for LeaderlessAfterMs. For a replica that is not an outsider, the time
-    // counts from its last heartbeat, because it may have named a leader until it crashed.
-    private static bool IsOverdue(PlacementDraft draft, Shard shard) => !draft.GetReplicas(shard).Any(replica =>
-        replica.TakesPart || draft.ClockUnixMs - (replica.OutsideSinceUnixMs ?? replica.Worker?.LastHeartbeatUnixMs) < LeaderlessAfterMs);
+    private static bool IsNoLongerOutsider(IPlacementState state, Shard shard, Outsider outsider)
+    {
+        var hasLeftGroup = shard.IndexOfMember(outsider.WorkerId) < 0;
+        return hasLeftGroup || NamesLeader(state.GetReplica(shard, outsider.WorkerId));
+    }
+
+    private static bool NamesLeader(Replica replica) => replica.LeaderView != 0;
+
+    private static bool IsLeaderless(PlacementDraft draft, Shard shard, Replica reporter)
+    {
+        if (NamesLeader(reporter))
+        {
+            return false;
+        }
+
+        // A shard stays leaderless until a report names a leader.
+        if (shard.Leaderless == true)
+        {
+            return true;
+        }
+
+        return !draft.GetReplicas(shard).Any(MayHaveSeenLeaderRecently);
+    }
+
+    private static bool MayHaveSeenLeaderRecently(Replica replica)
+    {
+        if (replica.TakesPart)
+        {
+            return true;
+        }
+
+        var nowUnixMs = replica.State.ClockUnixMs;
+        if (replica.OutsideSinceUnixMs is { } outsideSinceUnixMs)
+        {
+            return nowUnixMs - outsideSinceUnixMs < LeaderlessAfterMs;
+        }
+
+        // The replica is not an outsider, so it may have seen a leader until its worker's last heartbeat.
+        return replica.Worker is { } worker && nowUnixMs - worker.LastHeartbeatUnixMs < LeaderlessAfterMs;
+    }
 }

@@ -25,12 +25,15 @@ public sealed record PreferLeaders(ImmutableArray<LeaderPreference> Preferences)
 
         foreach (var preference in Preferences)
         {
-            if (draft.FindShard(preference.ShardId) is not { Retiring: false, Move: null } shard)
+            var shard = draft.FindShard(preference.ShardId);
+            if (shard is null || shard.Retiring || shard.IsMoving)
             {
                 continue;
             }
 
-            if (shard.Epoch != preference.Epoch || shard.PreferredLeaderId == preference.LeaderId)
+            var isOutdated = shard.Epoch != preference.Epoch;
+            var changesNothing = shard.PreferredLeaderId == preference.LeaderId;
+            if (isOutdated || changesNothing)
             {
                 continue;
             }
@@ -46,9 +49,15 @@ public sealed record PreferLeaders(ImmutableArray<LeaderPreference> Preferences)
         return CommandOutcome.Accepted();
     }
 
-    private static bool CanTransferTo(PlacementDraft draft, Shard shard, ulong leaderId) =>
-        leaderId != shard.LeaderId
-        && shard.Replicas.Contains(leaderId)
-        && draft.FindWorker(shard.LeaderId) is { } leader
-        && leader.Capabilities.Contains(WorkerCapability.LeaderTransfer);
+    private static bool CanTransferTo(PlacementDraft draft, Shard shard, ulong newLeaderId)
+    {
+        var isFollower = newLeaderId != shard.LeaderId && shard.Replicas.Contains(newLeaderId);
+        if (!isFollower)
+        {
+            return false;
+        }
+
+        var currentLeader = draft.FindWorker(shard.LeaderId);
+        return currentLeader is not null && currentLeader.Capabilities.Contains(WorkerCapability.LeaderTransfer);
+    }
 }

@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Routing;
 
 namespace Vectron.PlacementDriver.Domain.Shards;
@@ -38,10 +39,20 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
 
         foreach (var id in ShardIds)
         {
-            if (draft.FindShard(id) is { } shard
-                && ShardBootstrap.FindObstacle(draft, shard) is null
-                && draft.FindCollection(shard.Collection) is { } collection
-                && draft.NextShardId <= uint.MaxValue) // Shard ids must fit in 32 bits.
+            if (draft.FindShard(id) is not { } shard)
+            {
+                continue;
+            }
+
+            var isReplaceable = ShardBootstrap.FindObstacle(draft, shard) is null;
+            if (!isReplaceable)
+            {
+                continue;
+            }
+
+            // Shard ids must fit in 32 bits.
+            var hasFreeShardId = draft.NextShardId <= uint.MaxValue;
+            if (hasFreeShardId && draft.FindCollection(shard.Collection) is { } collection)
             {
                 Replace(draft, shard, collection, eligible);
             }
@@ -52,26 +63,8 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
 
     private static void Replace(PlacementDraft draft, Shard oldShard, Collection collection, EligibleWorkers eligible)
     {
-        var allowedWorkers = draft.FeatureLevel >= FeatureLevels.CollectionOptions
-            ? collection.Placement.Filter(eligible.Workers)
-            : eligible.Workers;
-        // If the collection's rules allow no eligible worker, all eligible workers are candidates.
-        var suitableWorkers = allowedWorkers.IsEmpty ? eligible.Workers : allowedWorkers;
-
-        // Avoid workers that failed to start the old shard. They hold few shards and would be chosen first, but might
-        // fail again.
-        var workersWithoutFailure = suitableWorkers.RemoveAll(worker => ShardBootstrap.HasMissedStartDeadline(draft, oldShard, worker));
-        var workers = workersWithoutFailure.Length >= oldShard.ReplicationFactor ? workersWithoutFailure : suitableWorkers;
-        workers = InitialWorkers.Choose(draft, workers, collection.Placement, oldShard.ReplicationFactor);
-        var placement = ReplicaPlacer.Place(
-            workers,
-            shardCount: 1,
-            oldShard.ReplicationFactor,
-            draft.FindShard,
-            MovesInFlight.Of(draft).GetProjectedReplicaCount,
-            draft.FeatureLevel,
-            draft.AllWorkers,
-            siblings: [.. collection.Routes.ShardIds.Where(id => id != oldShard.Id).Select(id => draft.FindShard(id)!)])[0];
+        var candidates = ChooseCandidates(draft, oldShard, collection, eligible);
+        var placement = PlaceReplicas(draft, oldShard, collection, candidates);
         var newShard = new Shard
         {
             Id = draft.AllocateShardId(),
@@ -87,18 +80,56 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
         };
         draft.Put(newShard);
         draft.MarkListsChanged(newShard, requiresAction: true);
-        draft.Put(collection with
-        {
-            Routes = RouteTable.Create(collection.Routes.ShardIds.Select(
-                id => id == oldShard.Id ? (newShard.Id, newShard.Range) : (id, draft.FindShard(id)!.Range))),
-        });
+        draft.Put(collection with { Routes = ReplaceRoute(draft, collection.Routes, oldShard.Id, newShard.Id) });
         ShardRetirement.Start(draft, oldShard);
-
-        // Record that the old shard was replaced because it never had a leader.
         draft.AddHistoryEntry(
             HistorySubject.Move,
             MessageCode.UnledShardReplaced.With(oldShard.Id, newShard.Id),
             shardId: oldShard.Id,
             collection: oldShard.Collection);
+    }
+
+    private static ImmutableArray<Worker> ChooseCandidates(
+        PlacementDraft draft, Shard oldShard, Collection collection, EligibleWorkers eligible)
+    {
+        var allowedWorkers = draft.FeatureLevel >= FeatureLevels.CollectionOptions
+            ? collection.Placement.Filter(eligible.Workers)
+            : eligible.Workers;
+
+        // If the collection's rules allow no eligible worker, all eligible workers are candidates.
+        var candidates = allowedWorkers.IsEmpty ? eligible.Workers : allowedWorkers;
+
+        // Avoid workers that failed to start the old shard. They hold few shards and would be chosen first, but might
+        // fail again.
+        var workersWithoutFailure =
+            candidates.RemoveAll(worker => ShardBootstrap.HasMissedStartDeadline(draft, oldShard, worker));
+        if (workersWithoutFailure.Length >= oldShard.ReplicationFactor)
+        {
+            candidates = workersWithoutFailure;
+        }
+
+        return InitialWorkers.Choose(draft, candidates, collection.Placement, oldShard.ReplicationFactor);
+    }
+
+    private static ReplicaSet PlaceReplicas(
+        PlacementDraft draft, Shard oldShard, Collection collection, ImmutableArray<Worker> candidates)
+    {
+        var siblings = collection.Routes.ShardIds.Where(id => id != oldShard.Id).Select(id => draft.FindShard(id)!);
+        var replicaSets = ReplicaPlacer.Place(
+            candidates,
+            shardCount: 1,
+            oldShard.ReplicationFactor,
+            draft.FindShard,
+            MovesInFlight.Of(draft).GetProjectedReplicaCount,
+            draft.FeatureLevel,
+            draft.AllWorkers,
+            [.. siblings]);
+        return replicaSets[0];
+    }
+
+    private static RouteTable ReplaceRoute(PlacementDraft draft, RouteTable routes, ulong oldShardId, ulong newShardId)
+    {
+        var shardIds = routes.ShardIds.Select(id => id == oldShardId ? newShardId : id);
+        return RouteTable.Create(shardIds.Select(id => (id, draft.FindShard(id)!.Range)));
     }
 }

@@ -236,7 +236,14 @@ public sealed record Shard
     /// of these events raises it by a large increment.
     /// </summary>
     [JsonIgnore]
-    public bool NeedsScrub => Epoch >= (ScrubbedEpoch ?? 0) + Restoring.EpochBump.Increment;
+    public bool NeedsScrub
+    {
+        get
+        {
+            var scrubbedEpoch = ScrubbedEpoch ?? 0;
+            return Epoch >= scrubbedEpoch + Restoring.EpochBump.Increment;
+        }
+    }
 
     /// <summary>A worker that must run the shard but is not among the replicas yet; 0 for none.</summary>
     [JsonIgnore]
@@ -248,7 +255,7 @@ public sealed record Shard
 
     /// <summary>How many workers may be members of the shard's group: the replicas plus any leaving member.</summary>
     [JsonIgnore]
-    public int MemberCount => Replicas.Length + (LeavingWorkerId == 0 ? 0 : 1);
+    public int MemberCount => LeavingWorkerId == 0 ? Replicas.Length : Replicas.Length + 1;
 
     /// <summary>Every worker that is assigned this shard: the replicas, plus any joining or leaving worker.</summary>
     [JsonIgnore]
@@ -268,20 +275,16 @@ public sealed record Shard
     public int IndexOfMember(ulong workerId)
     {
         var position = Replicas.AsSpan().IndexOf(workerId);
-        var isLeaving = position < 0 && workerId != 0 && workerId == LeavingWorkerId;
-        return isLeaving ? Replicas.Length : position;
+        if (position >= 0)
+        {
+            return position;
+        }
+
+        return IsLeaving(workerId) ? Replicas.Length : -1;
     }
 
     /// <summary>Whether a worker is assigned this shard.</summary>
-    public bool IsHost(ulong workerId)
-    {
-        if (Replicas.Contains(workerId))
-        {
-            return true;
-        }
-
-        return workerId != 0 && (workerId == LeavingWorkerId || workerId == JoiningWorkerId);
-    }
+    public bool IsHost(ulong workerId) => Replicas.Contains(workerId) || IsLeaving(workerId) || IsJoining(workerId);
 
     /// <summary>Whether a worker used to be assigned this shard.</summary>
     public bool IsFormerHost(ulong workerId)
@@ -298,9 +301,23 @@ public sealed record Shard
     }
 
     /// <summary>A replica's entry in <see cref="ReportedEpochs"/>; 0 for none.</summary>
-    internal ulong GetReportedEpoch(ulong workerId) =>
-        ReportedEpochs?.ElementAtOrDefault(Replicas.IndexOf(workerId)) ?? 0;
+    internal ulong GetReportedEpoch(ulong workerId)
+    {
+        if (ReportedEpochs is not { } epochs)
+        {
+            return 0;
+        }
+
+        var position = Replicas.IndexOf(workerId);
+        var hasEntry = position >= 0 && position < epochs.Length;
+        return hasEntry ? epochs[position] : 0;
+    }
 
     /// <summary>Whether a worker was removed from the shard's group. A removed member can never rejoin.</summary>
-    internal bool WasMember(ulong workerId) => FormerHosts.Any(formerHost => formerHost.WasMember && formerHost.WorkerId == workerId);
+    internal bool WasMember(ulong workerId) =>
+        FormerHosts.Any(formerHost => formerHost.WasMember && formerHost.WorkerId == workerId);
+
+    private bool IsLeaving(ulong workerId) => workerId != 0 && workerId == LeavingWorkerId;
+
+    private bool IsJoining(ulong workerId) => workerId != 0 && workerId == JoiningWorkerId;
 }

@@ -53,15 +53,7 @@ public static class ShardBootstrap
             return InvariantText.Of($"shard {shard.Id} belongs to a split or merge, and the old shards keep serving until this shard is ready");
         }
 
-        var aliveCount = 0;
-        foreach (var member in shard.BootstrapMembers)
-        {
-            if (state.FindWorker(member) is { IsDown: false } worker && !HasMissedStartDeadline(state, shard, worker))
-            {
-                aliveCount++;
-            }
-        }
-
+        var aliveCount = CountAliveInitialMembers(state, shard);
         var memberCount = shard.BootstrapMembers.Length;
         var majority = (memberCount / 2) + 1;
         if (aliveCount >= majority)
@@ -84,10 +76,22 @@ public static class ShardBootstrap
     /// Whether a worker has run out of time to start a shard. A replica that has never started counts as stopped since
     /// the first heartbeat that lacked it.
     /// </summary>
-    internal static bool HasMissedStartDeadline(IPlacementState state, Shard shard, Worker worker) =>
-        state.FeatureLevel >= FeatureLevels.InitialMemberStartDeadline
-        && state.GetReplica(shard, worker).StoppedSinceUnixMs is var stoppedSinceUnixMs and not 0
-        && worker.LastHeartbeatUnixMs - stoppedSinceUnixMs >= StartTimeoutFactor * state.Settings.DownAfterMs;
+    internal static bool HasMissedStartDeadline(IPlacementState state, Shard shard, Worker worker)
+    {
+        if (state.FeatureLevel < FeatureLevels.InitialMemberStartDeadline)
+        {
+            return false;
+        }
+
+        var replica = state.GetReplica(shard, worker);
+        if (!replica.IsStopped)
+        {
+            return false;
+        }
+
+        var stoppedForMs = worker.LastHeartbeatUnixMs - replica.StoppedSinceUnixMs;
+        return stoppedForMs >= StartTimeoutFactor * state.Settings.DownAfterMs;
+    }
 
     /// <summary>Records which shards a worker has started. Covers only shards that have never had a leader.</summary>
     internal static void ApplyHeartbeat(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
@@ -99,13 +103,39 @@ public static class ShardBootstrap
 
         foreach (var id in heartbeat.RunningShards)
         {
-            if (draft.NeverLedShards.Contains(id)
-                && draft.FindShard(id) is { } shard
-                && shard.BootstrapMembers.Contains(worker.Id)
-                && !shard.StartedBy.Contains(worker.Id))
+            if (draft.NeverLedShards.Contains(id) && draft.FindShard(id) is { } shard)
             {
-                draft.Put(shard with { StartedBy = shard.StartedBy.Add(worker.Id) });
+                RecordStart(draft, shard, worker.Id);
             }
+        }
+    }
+
+    private static int CountAliveInitialMembers(IPlacementState state, Shard shard)
+    {
+        var count = 0;
+        foreach (var memberId in shard.BootstrapMembers)
+        {
+            var worker = state.FindWorker(memberId);
+            if (worker is null || worker.IsDown)
+            {
+                continue;
+            }
+
+            if (!HasMissedStartDeadline(state, shard, worker))
+            {
+                count++;
+            }
+        }
+
+        return count;
+    }
+
+    private static void RecordStart(PlacementDraft draft, Shard shard, ulong workerId)
+    {
+        var isInitialMember = shard.BootstrapMembers.Contains(workerId);
+        if (isInitialMember && !shard.StartedBy.Contains(workerId))
+        {
+            draft.Put(shard with { StartedBy = shard.StartedBy.Add(workerId) });
         }
     }
 }

@@ -21,9 +21,13 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// </list>
 /// <para>A leader is kept until another one is accepted: missing reports do not mean that the shard lost its
 /// leader.</para>
+/// <para><see cref="Shard.LeaderViews"/> has one view for each replica, in the same order, followed by the view of a
+/// leaving member. The array is empty until the first report names a leader.</para>
 /// </remarks>
 internal static class ShardLeadership
 {
+    private const ulong NoLeader = 0;
+
     /// <summary>Records a replica's view of its shard.</summary>
     /// <param name="draft">The state, which is updated if the view changes the shard.</param>
     /// <param name="shard">The shard as it is in the draft.</param>
@@ -37,78 +41,68 @@ internal static class ShardLeadership
             return;
         }
 
-        var view = shard.IndexOfMember(reportedLeaderId) >= 0 ? reportedLeaderId : 0;
-        SetView(draft, shard, position, view);
+        var namesMember = shard.IndexOfMember(reportedLeaderId) >= 0;
+        var view = namesMember ? reportedLeaderId : NoLeader;
+        shard = StoreView(draft, shard, position, view);
+
+        // A view that names a new leader is evaluated even if it is unchanged: that leader may be acceptable by now.
+        var namesNewLeader = view != NoLeader && view != shard.LeaderId;
+        if (namesNewLeader && ShouldAccept(draft, shard, view))
+        {
+            AcceptLeader(draft, shard, view);
+        }
+
         var hasRecordOfMissingLeader = shard.Outsiders is not null || shard.Leaderless is not null;
-        if (view == 0 || hasRecordOfMissingLeader)
+        if (view == NoLeader || hasRecordOfMissingLeader)
         {
             LeaderAbsence.ApplyReport(draft, draft.FindShard(shard.Id)!, reporterId);
         }
     }
 
     /// <summary>Makes room for the view of a replica that is about to be added.</summary>
-    public static Shard AddView(Shard shard) => shard.LeaderViews.IsEmpty ? shard : shard with { LeaderViews = shard.LeaderViews.Add(0) };
+    public static Shard AddView(Shard shard) =>
+        shard.LeaderViews.IsEmpty ? shard : shard with { LeaderViews = shard.LeaderViews.Add(NoLeader) };
 
     /// <summary>Moves the view of a replica that is about to be removed to the end, where a leaving member's view is.</summary>
     public static Shard MoveViewToEnd(Shard shard, ulong workerId)
     {
-        var (views, position) = (shard.LeaderViews, shard.Replicas.IndexOf(workerId));
+        var views = shard.LeaderViews;
+        var position = shard.Replicas.IndexOf(workerId);
         return views.IsEmpty ? shard : shard with { LeaderViews = views.RemoveAt(position).Add(views[position]) };
     }
 
     /// <summary>Drops the view of the leaving member.</summary>
-    public static Shard RemoveLeavingView(Shard shard) =>
-        shard.LeaderViews.IsEmpty ? shard : shard with { LeaderViews = shard.LeaderViews.RemoveAt(shard.Replicas.Length) };
-
-    private static void SetView(PlacementDraft draft, Shard shard, int position, ulong view)
+    public static Shard RemoveLeavingView(Shard shard)
     {
         var views = shard.LeaderViews;
-        var previousView = views.IsEmpty ? 0 : views[position];
+        var leavingPosition = shard.Replicas.Length;
+        return views.IsEmpty ? shard : shard with { LeaderViews = views.RemoveAt(leavingPosition) };
+    }
 
-        // A view that names a new leader is evaluated even if it is unchanged: that leader may be acceptable by now.
-        var namesNewLeader = view != 0 && view != shard.LeaderId;
-        if (view == previousView && !namesNewLeader)
+    // Returns the shard as it now is in the draft.
+    private static Shard StoreView(PlacementDraft draft, Shard shard, int position, ulong view)
+    {
+        var views = shard.LeaderViews;
+        var previousView = views.IsEmpty ? NoLeader : views[position];
+        if (view == previousView)
         {
-            return;
+            return shard;
         }
 
-        if (view != previousView)
+        if (views.IsEmpty)
         {
-            if (views.IsEmpty)
-            {
-                // This is the shard's first view. Every member starts with 0, which means no leader.
-                views = [.. new ulong[shard.MemberCount]];
-            }
-
-            views = views.SetItem(position, view);
-            shard = shard with { LeaderViews = views };
-            draft.Put(shard);
+            views = [.. Enumerable.Repeat(NoLeader, shard.MemberCount)];
         }
 
-        if (namesNewLeader && ShouldAccept(draft, shard, view))
-        {
-            draft.Put(shard with
-            {
-                LeaderId = view,
-                Bootstrapped = true,
-                PreferredLeaderId = 0,
-                // SentVectors stays true only if the new leader can also send all vectors to the move's target.
-                // Skip this check when the target is itself the new leader, because it then already has all entries
-                // from the earlier leaders.
-                Move = shard.Move is { SentVectors: true } move && move.TargetId != view
-                    ? move with { SentVectors = CopyProof.CanSendAllVectors(draft, shard, view) }
-                    : shard.Move,
-            });
-
-            // The variable shard still holds the values from before the new leader was accepted.
-            var endsBootstrapOrTransfer = !shard.Bootstrapped || shard.PreferredLeaderId != 0;
-            draft.MarkListsChanged(shard, requiresAction: endsBootstrapOrTransfer);
-        }
+        var updated = shard with { LeaderViews = views.SetItem(position, view) };
+        draft.Put(updated);
+        return updated;
     }
 
     private static bool ShouldAccept(PlacementDraft draft, Shard shard, ulong candidateId)
     {
-        if (shard.LeaderId == 0 || HasMajority(shard.LeaderViews, candidateId))
+        var isFirstLeader = shard.LeaderId == NoLeader;
+        if (isFirstLeader || HasMajority(shard.LeaderViews, candidateId))
         {
             return true;
         }
@@ -121,7 +115,10 @@ internal static class ShardLeadership
         var votes = 0;
         foreach (var view in views)
         {
-            votes += view == candidateId ? 1 : 0;
+            if (view == candidateId)
+            {
+                votes++;
+            }
         }
 
         return votes > views.Length / 2;
@@ -129,4 +126,20 @@ internal static class ShardLeadership
 
     private static bool IsCurrentLeaderStillActive(PlacementDraft draft, Shard shard) =>
         draft.GetReplica(shard, shard.LeaderId) is { ClaimsToLead: true, Worker.Healthy: true };
+
+    private static void AcceptLeader(PlacementDraft draft, Shard shard, ulong leaderId)
+    {
+        // SentVectors means that every leader so far could send all vectors to the move's target, so the new leader is
+        // checked too. A target that becomes the leader needs no check: it has all entries from the earlier leaders.
+        var move = shard.Move;
+        if (move is { SentVectors: true } && move.TargetId != leaderId)
+        {
+            move = move with { SentVectors = CopyProof.CanSendAllVectors(draft, shard, leaderId) };
+        }
+
+        var endsBootstrap = !shard.Bootstrapped;
+        var endsTransfer = shard.PreferredLeaderId != NoLeader;
+        draft.Put(shard with { LeaderId = leaderId, Bootstrapped = true, PreferredLeaderId = NoLeader, Move = move });
+        draft.MarkListsChanged(shard, requiresAction: endsBootstrap || endsTransfer);
+    }
 }

@@ -34,29 +34,71 @@ internal static class ShardRetirement
         RemoveIfReleased(draft, retiring);
     }
 
-    /// <summary>
-    /// Whether a shard appears in the assignment list of one of its hosts. A retiring shard leaves the list once that
-    /// host has released it. But a sealed shard, which a split or merge has replaced, stays in all lists until it
-    /// leaves the state, because its group still serves reads.
-    /// </summary>
-    public static bool IsListed(IPlacementState state, Shard shard, ulong workerId) =>
-        !shard.Retiring || shard.Sealed || state.FeatureLevel < FeatureLevels.PromptDeletion || !shard.ReleasedBy.Contains(workerId);
+    /// <summary>Whether a shard appears in the assignment list of a worker, which must be one of its hosts.</summary>
+    public static bool IsListed(IPlacementState state, Shard shard, ulong workerId)
+    {
+        if (!shard.Retiring)
+        {
+            return true;
+        }
+
+        // A sealed shard was replaced by a split or merge. It stays listed because its group still serves reads.
+        if (shard.Sealed)
+        {
+            return true;
+        }
+
+        // At earlier levels, even a released shard stays listed until it leaves the state.
+        if (state.FeatureLevel < FeatureLevels.PromptDeletion)
+        {
+            return true;
+        }
+
+        return !shard.ReleasedBy.Contains(workerId);
+    }
 
     /// <summary>
     /// Whether a worker's assignment list includes any of its <see cref="Worker.Shards"/> other than the given shard.
-    /// The search starts at the newest shard. An id that has no shard in the state counts as listed.
     /// </summary>
-    public static bool HasListedShard(IPlacementState state, Worker worker, ulong exceptShardId = 0) =>
-        worker.Shards.Reverse().Any(id => id != exceptShardId && (state.FindShard(id) is not { } shard || IsListed(state, shard, worker.Id)));
+    public static bool HasListedShard(IPlacementState state, Worker worker, ulong exceptShardId = 0)
+    {
+        var idsNewestFirst = worker.Shards.Reverse();
+        foreach (var id in idsNewestFirst)
+        {
+            if (id == exceptShardId)
+            {
+                continue;
+            }
+
+            // An id that has no shard in the state counts as listed.
+            var shard = state.FindShard(id);
+            if (shard is null || IsListed(state, shard, worker.Id))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>Whether a shard belongs to a deleted collection whose name another collection has taken since.</summary>
-    /// <remarks>
-    /// The current collection's own shards can retire too, for example after a split. To rule them out, the shard must
-    /// predate that collection both by its time of retirement and by its id.
-    /// </remarks>
-    public static bool IsSuperseded(IPlacementState state, Shard shard) =>
-        shard.Retiring && state.FindCollection(shard.Collection) is { } collection
-        && shard.RetiringSinceUnixMs <= collection.CreatedUnixMs && shard.Id < collection.Routes.LowestShardId;
+    public static bool IsSuperseded(IPlacementState state, Shard shard)
+    {
+        if (!shard.Retiring)
+        {
+            return false;
+        }
+
+        if (state.FindCollection(shard.Collection) is not { } currentCollection)
+        {
+            return false;
+        }
+
+        // The current collection's own shards can retire too, for example after a split. To rule them out, the shard
+        // must predate that collection both by its time of retirement and by its id.
+        var retiredBeforeCreation = shard.RetiringSinceUnixMs <= currentCollection.CreatedUnixMs;
+        return retiredBeforeCreation && shard.Id < currentCollection.Routes.LowestShardId;
+    }
 
     /// <summary>
     /// Runs when the cluster reaches <see cref="FeatureLevels.PromptDeletion"/>. Takes the shards that workers have
@@ -64,13 +106,18 @@ internal static class ShardRetirement
     /// </summary>
     public static void HandleUpgrade(PlacementDraft draft)
     {
-        foreach (var worker in draft.AllWorkers.Where(worker => worker.IsSearchOnly || !worker.RetiringShards.IsEmpty).ToArray())
+        foreach (var worker in draft.AllWorkers.ToArray())
         {
-            draft.MarkListChanged(worker.Id);
-            // If the list would become empty, the retiring shard with the highest id stays in it.
-            if (draft.FindShard(worker.RetiringShards.Max) is { } shard)
+            // A search-only worker hosts no shards, but its list is made from all shards of the cluster.
+            var hasRetiringShards = !worker.RetiringShards.IsEmpty;
+            if (worker.IsSearchOnly || hasRetiringShards)
             {
-                RetainIfLastListed(draft, shard, worker.Id);
+                draft.MarkListChanged(worker.Id);
+            }
+
+            if (hasRetiringShards && draft.FindShard(worker.RetiringShards.Max) is { } newestRetiringShard)
+            {
+                KeepIfListWouldBeEmpty(draft, newestRetiringShard, worker.Id);
             }
         }
     }
@@ -88,26 +135,8 @@ internal static class ShardRetirement
             return;
         }
 
-        foreach (var progress in heartbeat.Progress)
-        {
-            if (draft.FindShard(progress.ShardId) is { Retiring: true } shard && progress.ShardEpoch >= shard.Epoch)
-            {
-                Release(draft, shard, worker.Id);
-            }
-        }
-
-        // A shard that the worker does not run is released after a timeout, which outlasts the gateways' route caches.
-        // A basic worker reports no epochs, so all its retiring shards are released in this way.
-        var runningShardIds = new SortedSet<ulong>(worker.IsBasic ? [] : heartbeat.RunningShards);
-        foreach (var id in worker.RetiringShards)
-        {
-            if (!runningShardIds.Contains(id) && draft.FindShard(id) is { } shard && HadTimeToStart(draft, worker, shard))
-            {
-                // A worker that does not run the shard leaves its folder on disk. A basic worker may still run it.
-                LeftFolders.Record(draft, shard, worker.IsBasic ? [] : [worker.Id]);
-                Release(draft, shard, worker.Id);
-            }
-        }
+        ReleaseShardsAtNewEpoch(draft, worker, heartbeat);
+        ReleaseTimedOutShards(draft, worker, heartbeat);
     }
 
     /// <summary>Stops waiting for a worker that is no longer healthy.</summary>
@@ -126,15 +155,68 @@ internal static class ShardRetirement
     // lists another shard, because the worker then drops the deleted shard.
     private static void ForgetLastShardIfReplaced(PlacementDraft draft, Worker worker)
     {
-        if (draft.FeatureLevel >= FeatureLevels.PromptDeletion && draft.Freeze is null && !worker.AreAssignmentsWithheld && HasListedShard(draft, worker))
+        if (draft.FeatureLevel < FeatureLevels.PromptDeletion)
+        {
+            return;
+        }
+
+        var getsEmptyList = draft.Freeze is not null || worker.AreAssignmentsWithheld;
+        if (getsEmptyList)
+        {
+            return;
+        }
+
+        if (HasListedShard(draft, worker))
         {
             draft.Put(worker with { LastShard = null });
         }
     }
 
-    private static bool HadTimeToStart(PlacementDraft draft, Worker worker, Shard shard) =>
-        draft.ClockUnixMs - Math.Max(worker.RegisteredUnixMs, shard.RetiringSinceUnixMs)
-        >= draft.Settings.UnhealthyAfterMs;
+    private static void ReleaseShardsAtNewEpoch(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
+    {
+        foreach (var progress in heartbeat.Progress)
+        {
+            var shard = draft.FindShard(progress.ShardId);
+            if (shard is { Retiring: true } && progress.ShardEpoch >= shard.Epoch)
+            {
+                Release(draft, shard, worker.Id);
+            }
+        }
+    }
+
+    private static void ReleaseTimedOutShards(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
+    {
+        // A running shard needs no timeout, because it will report the new epoch. But a basic worker reports no epochs.
+        SortedSet<ulong> shardsThatReportEpochs = worker.IsBasic ? [] : new(heartbeat.RunningShards);
+        foreach (var id in worker.RetiringShards)
+        {
+            if (shardsThatReportEpochs.Contains(id))
+            {
+                continue;
+            }
+
+            var shard = draft.FindShard(id);
+            if (shard is null || !HasReleaseTimedOut(draft, worker, shard))
+            {
+                continue;
+            }
+
+            // A worker that does not run the shard leaves its folder on disk. A basic worker may still run the shard.
+            if (!worker.IsBasic)
+            {
+                LeftFolders.Record(draft, shard, [worker.Id]);
+            }
+
+            Release(draft, shard, worker.Id);
+        }
+    }
+
+    // The timeout outlasts the gateways' route caches.
+    private static bool HasReleaseTimedOut(PlacementDraft draft, Worker worker, Shard shard)
+    {
+        var waitingSinceUnixMs = Math.Max(worker.RegisteredUnixMs, shard.RetiringSinceUnixMs);
+        return draft.ClockUnixMs - waitingSinceUnixMs >= draft.Settings.UnhealthyAfterMs;
+    }
 
     private static void Release(PlacementDraft draft, Shard shard, ulong workerId)
     {
@@ -147,7 +229,7 @@ internal static class ShardRetirement
         draft.Put(released);
         if (!IsListed(draft, released, workerId))
         {
-            RetainIfLastListed(draft, released, workerId);
+            KeepIfListWouldBeEmpty(draft, released, workerId);
             draft.MarkListChanged(workerId);
         }
 
@@ -156,17 +238,17 @@ internal static class ShardRetirement
 
     private static void RemoveIfReleased(PlacementDraft draft, Shard shard)
     {
-        foreach (var hostId in shard.Hosts)
+        if (IsWaitingForHealthyHost(draft, shard))
         {
-            if (!shard.ReleasedBy.Contains(hostId) && draft.FindWorker(hostId) is { Healthy: true })
-            {
-                return;
-            }
+            return;
         }
 
-        foreach (var hostId in shard.Hosts.Where(id => IsListed(draft, shard, id)))
+        foreach (var hostId in shard.Hosts)
         {
-            RetainIfLastListed(draft, shard, hostId);
+            if (IsListed(draft, shard, hostId))
+            {
+                KeepIfListWouldBeEmpty(draft, shard, hostId);
+            }
         }
 
         if (draft.ShardCount == 1 && draft.FeatureLevel >= FeatureLevels.NonEmptyAssignmentLists)
@@ -178,17 +260,39 @@ internal static class ShardRetirement
             }
         }
 
+        // The hosts that have not released the shard may leave its folder on their disks.
         LeftFolders.Record(draft, shard, shard.Hosts);
         draft.RemoveShard(shard);
         draft.MarkListsChanged(shard, requiresAction: true);
     }
 
-    // Keeps the shard as the worker's LastShard if the worker's assignment list would otherwise become empty.
-    private static void RetainIfLastListed(PlacementDraft draft, Shard shard, ulong workerId)
+    private static bool IsWaitingForHealthyHost(PlacementDraft draft, Shard shard)
     {
-        if (draft.FeatureLevel >= FeatureLevels.NonEmptyAssignmentLists
-            && draft.FindWorker(workerId) is { Shards.IsEmpty: false } worker
-            && !HasListedShard(draft, worker, exceptShardId: shard.Id))
+        foreach (var hostId in shard.Hosts)
+        {
+            if (!shard.ReleasedBy.Contains(hostId) && draft.FindWorker(hostId) is { Healthy: true })
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static void KeepIfListWouldBeEmpty(PlacementDraft draft, Shard shard, ulong workerId)
+    {
+        if (draft.FeatureLevel < FeatureLevels.NonEmptyAssignmentLists)
+        {
+            return;
+        }
+
+        var worker = draft.FindWorker(workerId);
+        if (worker is null || worker.Shards.IsEmpty)
+        {
+            return;
+        }
+
+        if (!HasListedShard(draft, worker, exceptShardId: shard.Id))
         {
             draft.Put(worker with { LastShard = shard });
         }
