@@ -62,38 +62,27 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             return CommandOutcome.Rejected(RejectionReason.Outdated, change);
         }
 
-        if (heldShards.FirstOrDefault(shard => draft.GetReplica(shard, worker).HasPoorIndex) is { } poorShard)
+        var poorShard = heldShards.FirstOrDefault(shard => draft.GetReplica(shard, worker).HasPoorIndex);
+        if (poorShard is not null)
         {
-            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.ConfirmedIndexPoor.With(WorkerId, poorShard.Id));
+            var message = MessageCode.ConfirmedIndexPoor.With(WorkerId, poorShard.Id);
+            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, message);
         }
 
         foreach (var shard in heldShards)
         {
             if (NeedsConfirmation(draft, shard, worker))
             {
-                var cleared = shard.WithoutMark(WorkerId);
-                draft.Put(worker.IsSearchOnly ? SearchCopies.WithCopy(draft, cleared, worker) : cleared.WithProof(draft, WorkerId));
+                draft.Put(WithConfirmedCopy(draft, shard, worker));
             }
         }
 
         draft.Put(ReplicaIndexes.ResetToCurrent(draft, worker));
-        draft.AddHistoryEntry(HistorySubject.Worker, MessageCode.CopiesConfirmed.With(WorkerId, heldShards.Length), WorkerId);
+        var confirmation = MessageCode.CopiesConfirmed.With(WorkerId, heldShards.Length);
+        draft.AddHistoryEntry(HistorySubject.Worker, confirmation, WorkerId);
         return CommandOutcome.Accepted((ulong)heldShards.Length);
     }
 
-    private static bool NeedsConfirmation(PlacementDraft draft, Shard shard, Worker worker)
-    {
-        var copy = draft.GetReplica(shard, worker);
-        if (copy.IsMarked)
-        {
-            return true;
-        }
-
-        return worker.IsSearchOnly ? !SearchCopies.CanBeComplete(draft, shard, worker) : copy.Reason != CopyReason.None;
-    }
-
-    // The history records every event in which the worker could have lost vectors: a restart, silence, a hang, or a
-    // mark from another scrub. A search-only worker also loses vectors when a replica restarts.
     private CodedMessage? FindWorkerChange(PlacementDraft draft, Worker worker, ImmutableArray<Shard> heldShards)
     {
         if (!worker.IsServing)
@@ -101,22 +90,52 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             return MessageCode.ConfirmedWorkerNotServing.With(WorkerId);
         }
 
-        var history = draft.History;
-        var dependsOnReplicas = worker.IsSearchOnly && draft.FeatureLevel >= FeatureLevels.SearchCopies;
-        bool IsReplica(ulong id) => heldShards.Any(shard => shard.Replicas.Contains(id));
-        bool AffectsCopies(ulong id) => id == WorkerId || (dependsOnReplicas && IsReplica(id));
-
-        var laterEntry = history.Entries
-            .Where(entry => entry.Revision > Revision && entry.Text.Code != MessageCode.IndexGoodAgain)
-            .FirstOrDefault(entry => AffectsCopies(entry.WorkerId));
-        if (laterEntry is not null)
+        // The history records every event in which the worker could have lost vectors: a restart, silence, a hang, or
+        // a mark from another scrub.
+        var entries = draft.History.Entries;
+        foreach (var entry in entries)
         {
-            return MessageCode.ConfirmedWorkerChanged.With(WorkerId, laterEntry.Text);
+            var isAfterScrubBegan = entry.Revision > Revision;
+            if (isAfterScrubBegan && MayAffectCopies(draft, entry, worker, heldShards))
+            {
+                return MessageCode.ConfirmedWorkerChanged.With(WorkerId, entry.Text);
+            }
         }
 
         // If the history does not reach back to the start of the scrub, a change cannot be ruled out.
-        var reachesBackToScrub = history.Entries.FirstOrDefault()?.Revision <= Revision;
+        var reachesBackToScrub = !entries.IsEmpty && entries[0].Revision <= Revision;
         return reachesBackToScrub ? null : MessageCode.ConfirmedWorkerUnknown.With(WorkerId);
+    }
+
+    private static bool MayAffectCopies(
+        PlacementDraft draft, HistoryEntry entry, Worker worker, ImmutableArray<Shard> heldShards)
+    {
+        if (entry.Text.Code == MessageCode.IndexGoodAgain)
+        {
+            return false;
+        }
+
+        if (entry.WorkerId == worker.Id)
+        {
+            return true;
+        }
+
+        // A search-only worker also loses vectors when a replica of one of its shards restarts.
+        var dependsOnReplicas = worker.IsSearchOnly && draft.FeatureLevel >= FeatureLevels.SearchCopies;
+        return dependsOnReplicas && IsReplicaOfAny(heldShards, entry.WorkerId);
+    }
+
+    private static bool IsReplicaOfAny(ImmutableArray<Shard> shards, ulong workerId)
+    {
+        foreach (var shard in shards)
+        {
+            if (shard.Replicas.Contains(workerId))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     private CodedMessage? FindShardChange(PlacementDraft draft, Worker worker, ImmutableArray<Shard> heldShards)
@@ -146,13 +165,37 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
                 return MessageCode.ConfirmedShardStopped.With(WorkerId, shard.Id);
             }
 
-            // A scrub cannot clear a reason that arose after it began. The record has the revision of the latest one.
-            if (shard.FindRecord(WorkerId)?.Revision > Revision)
+            // A scrub cannot clear a reason that arose after the scrub began.
+            if (shard.FindRecord(WorkerId) is { } record && record.Revision > Revision)
             {
                 return MessageCode.ConfirmedCopyOutdated.With(WorkerId, shard.Id);
             }
         }
 
         return null;
+    }
+
+    private static bool NeedsConfirmation(PlacementDraft draft, Shard shard, Worker worker)
+    {
+        var copy = draft.GetReplica(shard, worker);
+        if (copy.IsMarked)
+        {
+            return true;
+        }
+
+        if (worker.IsSearchOnly)
+        {
+            return !SearchCopies.CanBeComplete(draft, shard, worker);
+        }
+
+        return copy.Reason != CopyReason.None;
+    }
+
+    private static Shard WithConfirmedCopy(PlacementDraft draft, Shard shard, Worker worker)
+    {
+        var unmarked = shard.WithoutMark(worker.Id);
+        return worker.IsSearchOnly
+            ? SearchCopies.WithCopy(draft, unmarked, worker)
+            : unmarked.WithProof(draft, worker.Id);
     }
 }

@@ -23,9 +23,11 @@ internal static class CopyEvidence
     /// <summary>The maximum number of entries that a member can miss and still catch up from the log.</summary>
     public const ulong MaxMissedEntries = 50;
 
-    // Gateways get the first routes of a new collection once each member has had its assignment list for ElectionMs.
-    // They wait at most FirstRoutesWaitMs for that.
-    private const long ElectionMs = 1_000, FirstRoutesWaitMs = 7_000;
+    // Gateways get the first routes of a new collection once each member has had its assignment list for this long.
+    private const long ElectionMs = 1_000;
+
+    // The longest time that gateways wait for the first routes of a new collection.
+    private const long FirstRoutesWaitMs = 7_000;
 
     /// <summary>
     /// Records a reason against each copy of a restarted worker that is far behind. The worker's shards also need a new
@@ -38,12 +40,13 @@ internal static class CopyEvidence
             return;
         }
 
-        foreach (var replica in GetReplicas(draft, worker))
+        foreach (var replica in GetNonRetiringReplicas(draft, worker))
         {
             // A replica that has reported neither a write nor a leader counts as starting for the first time.
-            var reason = replica is { AppliedIndex: 0, LeaderView: 0 } ? CopyReason.Late : CopyReason.Gap;
-            var shard = WithLag(draft, replica, replica.AppliedIndex, reason);
-            Update(draft, replica.Shard, SurplusRule.RequireNewScrub(draft, shard));
+            var isFirstStart = replica is { AppliedIndex: 0, LeaderView: 0 };
+            var reason = isFirstStart ? CopyReason.Late : CopyReason.Gap;
+            var shard = WithReasonIfFarBehind(draft, replica, replica.AppliedIndex, reason);
+            PutIfChanged(draft, replica.Shard, SurplusRule.RequireNewScrub(draft, shard));
         }
     }
 
@@ -59,20 +62,20 @@ internal static class CopyEvidence
             return;
         }
 
-        foreach (var own in GetReplicas(draft, before))
+        foreach (var own in GetNonRetiringReplicas(draft, before))
         {
             var shard = own.Shard;
-            foreach (var other in draft.GetReplicas(own.Shard))
+            foreach (var memberId in own.Shard.Replicas)
             {
-                var isReturning = other is { TakesPart: false, Worker: { Healthy: true, IsSuspect: false } };
-                if (isReturning && other.WorkerId != before.Id)
+                var member = draft.GetReplica(shard, memberId);
+                var isReturning = member is { TakesPart: false, Worker: { Healthy: true, IsSuspect: false } };
+                if (isReturning && memberId != before.Id)
                 {
-                    var returning = draft.GetReplica(shard, other.WorkerId);
-                    shard = WithLag(draft, returning, other.AppliedIndex, CopyReason.Doubt);
+                    shard = WithReasonIfFarBehind(draft, member, member.AppliedIndex, CopyReason.Doubt);
                 }
             }
 
-            Update(draft, own.Shard, shard);
+            PutIfChanged(draft, own.Shard, shard);
         }
     }
 
@@ -90,7 +93,7 @@ internal static class CopyEvidence
 
         var worker = draft.FindWorker(before.Id)!;
         List<ulong>? outdatedShardIds = null;
-        foreach (var replica in GetReplicas(draft, worker))
+        foreach (var replica in GetNonRetiringReplicas(draft, worker))
         {
             // A move's target keeps its reason while it catches up, because it is expected to be behind.
             if (replica is { IsCatchingUp: true, Reason: not CopyReason.None })
@@ -98,34 +101,19 @@ internal static class CopyEvidence
                 continue;
             }
 
-            // A replica that was away is judged by its index from before this heartbeat. The new index would hide the
-            // lag if the replica has caught up through a snapshot.
             var earlier = draft.GetReplica(replica.Shard, before);
-            var wasAway = (!earlier.TakesPart || earlier.IsHung) && !HasStartedInTime(earlier);
-
-            // A stopped replica that has reported no write counts as never having run, so a lag makes it late.
-            var reason = replica is { IsStopped: true, AppliedIndex: 0 } ? CopyReason.Late : CopyReason.Doubt;
-            var shard = WithLag(draft, replica, wasAway ? earlier.AppliedIndex : replica.AppliedIndex, reason);
-
-            // The target of a move gets a doubt after any absence, because the source will be removed without a scrub.
-            // Elections compact the log too, so the target may have got a snapshot even if it missed few writes.
-            var isReturningTarget = wasAway && shard.Move?.TargetId == worker.Id;
-            if (isReturningTarget
-                && replica.Reason == CopyReason.None
-                && !CopyProof.ReceivesFullSnapshots(replica, CopyProof.IsProvenSender))
+            var shard = WithReasonFromHeartbeat(draft, replica, earlier);
+            var hasDistrustedCopy = shard.CopyRecords is not null;
+            if (hasDistrustedCopy && !replica.IsStopped)
             {
-                shard = shard.WithReason(draft, worker.Id, CopyReason.Doubt);
+                shard = CopyProof.ApplyReport(draft.GetReplica(shard, worker));
             }
 
-            var mayProve = shard.CopyRecords is not null && !replica.IsStopped;
-            Update(draft, replica.Shard, mayProve ? CopyProof.ApplyReport(draft.GetReplica(shard, worker)) : shard);
-
-            // After a start, a replica reports no index until the next write. Its stored index is therefore refreshed
-            // below, or the replica would seem far behind at every heartbeat.
-            var mayIndexBeOutdated = !earlier.TakesPart || replica.AppliedIndex == 0 || shard.NeedsScrub;
-            if (mayIndexBeOutdated && IsFarBehind(replica, replica.AppliedIndex))
+            PutIfChanged(draft, replica.Shard, shard);
+            if (NeedsIndexReset(replica, earlier))
             {
-                (outdatedShardIds ??= []).Add(shard.Id);
+                outdatedShardIds ??= [];
+                outdatedShardIds.Add(shard.Id);
             }
         }
 
@@ -139,46 +127,114 @@ internal static class CopyEvidence
     /// Whether another replica is more than <see cref="MaxMissedEntries"/> ahead of the given index. Always false for a
     /// basic worker, which reports no indexes.
     /// </summary>
-    public static bool IsFarBehind(in Replica replica, ulong index) =>
-        CopyProof.GetHighestAppliedIndex(replica.State, replica.Shard, exceptId: replica.WorkerId) > index + MaxMissedEntries && replica.Worker is { IsBasic: false };
-
-    // Returns the shard with a reason against the replica, if the index is so far behind that the replica may get an
-    // empty snapshot. The given reason is weakened to a doubt unless the lag counts as evidence.
-    private static Shard WithLag(PlacementDraft draft, in Replica replica, ulong index, CopyReason reason)
+    public static bool IsFarBehind(in Replica replica, ulong index)
     {
-        var shard = replica.Shard;
-        if (!IsFarBehind(replica, index) || CopyProof.ReceivesFullSnapshots(replica, CopyProof.IsProvenSender))
+        var othersIndex = CopyProof.GetHighestAppliedIndex(replica.State, replica.Shard, exceptId: replica.WorkerId);
+        return othersIndex > index + MaxMissedEntries && replica.Worker is { IsBasic: false };
+    }
+
+    // "earlier" is the same replica before the heartbeat.
+    private static Shard WithReasonFromHeartbeat(PlacementDraft draft, in Replica replica, in Replica earlier)
+    {
+        // A replica that was away is judged by its index from before this heartbeat. The new index would hide the lag
+        // if the replica has caught up through a snapshot.
+        var wasAway = WasAway(earlier);
+        var index = wasAway ? earlier.AppliedIndex : replica.AppliedIndex;
+
+        var hasNeverRun = replica is { IsStopped: true, AppliedIndex: 0 };
+        var reason = hasNeverRun ? CopyReason.Late : CopyReason.Doubt;
+        var shard = WithReasonIfFarBehind(draft, replica, index, reason);
+
+        // The target of a move gets a doubt after any absence, because the source will be removed without a scrub.
+        // Elections compact the log too, so the target may have got a snapshot even if it missed few writes.
+        var isReturningTarget = wasAway && shard.Move?.TargetId == replica.WorkerId;
+        if (isReturningTarget && replica.Reason == CopyReason.None && MayGetIncompleteSnapshot(replica))
         {
-            return shard;
+            return shard.WithReason(draft, replica.WorkerId, CopyReason.Doubt);
         }
 
-        // After a restore or import, which raises the epoch by EpochBump.Increment, an index of 0 means "unknown".
-        var isIndexKnown = index > 0 || shard.Epoch < EpochBump.Increment;
+        return shard;
+    }
 
-        // The check above required proven senders. If the senders have full snapshots and are merely in doubt, the lag
-        // is only a doubt too.
-        var isEvidence = reason > CopyReason.Doubt
-            && CopyProof.GetHighestAppliedIndex(draft, shard) >= CompactionStartIndex
-            && isIndexKnown
-            && !CopyProof.ReceivesFullSnapshots(replica, sender => sender.Reason <= CopyReason.Doubt);
+    // After a start, a replica reports no index until the next write. Without a reset of its stored index, the replica
+    // would seem far behind at every heartbeat.
+    private static bool NeedsIndexReset(in Replica replica, in Replica earlier)
+    {
+        var isIndexUnknown = replica.AppliedIndex == 0;
 
+        // A shard needs a scrub after a restore, an import or a freeze.
+        var mayIndexBeOutdated = !earlier.TakesPart || isIndexUnknown || replica.Shard.NeedsScrub;
+        return mayIndexBeOutdated && IsFarBehind(replica, replica.AppliedIndex);
+    }
+
+    private static Shard WithReasonIfFarBehind(
+        PlacementDraft draft, in Replica replica, ulong index, CopyReason suspectedReason)
+    {
+        var mayLackVectors = IsFarBehind(replica, index) && MayGetIncompleteSnapshot(replica);
+        if (!mayLackVectors)
+        {
+            return replica.Shard;
+        }
+
+        var reason = ChooseReason(replica, index, suspectedReason);
+        var shard = replica.Shard.WithReason(draft, replica.WorkerId, reason);
+        return SurplusRule.RequireNewScrub(draft, shard);
+    }
+
+    private static bool MayGetIncompleteSnapshot(in Replica replica) =>
+        !CopyProof.ReceivesFullSnapshots(replica, CopyProof.IsProvenSender);
+
+    private static CopyReason ChooseReason(in Replica replica, ulong index, CopyReason suspectedReason)
+    {
         // A late copy that falls behind after it has applied writes gets the stronger reason Gap. Equal vector counts
         // would clear Late, but counts cannot reveal the old values that this copy may now hold.
-        if (replica.Reason == CopyReason.Late && index > 0)
+        var hasAppliedWrites = index > 0;
+        if (replica.Reason == CopyReason.Late && hasAppliedWrites)
         {
-            reason = CopyReason.Gap;
-        }
-        else if (!isEvidence)
-        {
-            reason = CopyReason.Doubt;
+            return CopyReason.Gap;
         }
 
-        return SurplusRule.RequireNewScrub(draft, shard.WithReason(draft, replica.WorkerId, reason));
+        // A reason that is stronger than a doubt needs evidence.
+        if (suspectedReason > CopyReason.Doubt && IsLagEvidence(replica, index))
+        {
+            return suspectedReason;
+        }
+
+        return CopyReason.Doubt;
+    }
+
+    private static bool IsLagEvidence(in Replica replica, ulong index)
+    {
+        var isLogCompacted = CopyProof.GetHighestAppliedIndex(replica.State, replica.Shard) >= CompactionStartIndex;
+        if (!isLogCompacted)
+        {
+            return false;
+        }
+
+        var wasRestoredOrImported = replica.Shard.Epoch >= EpochBump.Increment;
+        var isIndexUnknown = wasRestoredOrImported && index == 0;
+        if (isIndexUnknown)
+        {
+            return false;
+        }
+
+        // A full snapshot from a sender that is merely in doubt passes on no more than that doubt.
+        return !CopyProof.ReceivesFullSnapshots(replica, sender => sender.Reason <= CopyReason.Doubt);
+    }
+
+    private static bool WasAway(in Replica earlier)
+    {
+        if (earlier is { TakesPart: true, IsHung: false })
+        {
+            return false;
+        }
+
+        return !HasStartedInTime(earlier);
     }
 
     // Whether an initial member got the new shard before gateways could write to it, and started it at once. Such a
     // member has missed nothing, so it does not count as having been away.
-    private static bool HasStartedInTime(Replica earlier)
+    private static bool HasStartedInTime(in Replica earlier)
     {
         var isFirstStart =
             earlier is { AppliedIndex: 0, LeaderView: 0, IsInitialMember: true, HasRunSinceCreation: true };
@@ -200,15 +256,26 @@ internal static class CopyEvidence
         }
 
         // The previous heartbeat lacked the shard. The start is still in time if that was the first such heartbeat, and
-        // no other replica was already far ahead by then.
+        // no replica was far ahead before the time for an election had passed.
         var hasJustGotShard = earlier.StoppedSinceUnixMs == heardUnixMs;
-        return hasJustGotShard && !earlier.State.GetReplicas(earlier.Shard).Any(WasAlreadyFarAhead);
-
-        bool WasAlreadyFarAhead(Replica other) =>
-            other.AppliedIndex > MaxMissedEntries && other.Worker!.LastHeartbeatUnixMs < heardUnixMs + ElectionMs;
+        return hasJustGotShard && !WasAnyReplicaFarAhead(earlier.State, earlier.Shard, heardUnixMs + ElectionMs);
     }
 
-    private static IEnumerable<Replica> GetReplicas(PlacementDraft draft, Worker worker)
+    private static bool WasAnyReplicaFarAhead(IPlacementState state, Shard shard, long beforeUnixMs)
+    {
+        foreach (var replica in state.GetReplicas(shard))
+        {
+            var isFarAhead = replica.AppliedIndex > MaxMissedEntries;
+            if (isFarAhead && replica.Worker!.LastHeartbeatUnixMs < beforeUnixMs)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static IEnumerable<Replica> GetNonRetiringReplicas(PlacementDraft draft, Worker worker)
     {
         foreach (var id in worker.Shards)
         {
@@ -219,7 +286,7 @@ internal static class CopyEvidence
         }
     }
 
-    private static void Update(PlacementDraft draft, Shard shard, Shard updated)
+    private static void PutIfChanged(PlacementDraft draft, Shard shard, Shard updated)
     {
         if (!ReferenceEquals(shard, updated))
         {

@@ -35,9 +35,12 @@ internal static class CopyProof
             return replica.Shard;
         }
 
-        return WasSentAllVectors(replica) || HasEqualVectorCount(replica)
-            ? replica.Shard.WithProof(replica.State, replica.WorkerId) with { CopyFailedUnixMs = null }
-            : replica.Shard;
+        if (WasSentAllVectors(replica) || HasEqualVectorCount(replica))
+        {
+            return replica.Shard.WithProof(replica.State, replica.WorkerId) with { CopyFailedUnixMs = null };
+        }
+
+        return replica.Shard;
     }
 
     /// <summary>
@@ -46,18 +49,22 @@ internal static class CopyProof
     /// </summary>
     public static Shard ApplyReport(in Replica reporter)
     {
-        var (state, shard) = (reporter.State, Evaluate(reporter));
-        if (CanWitnessWrites(reporter) && GetHighestAppliedIndex(state, shard) == 0)
+        var state = reporter.State;
+        var shard = Evaluate(reporter);
+        var isUnwritten = CanWitnessWrites(reporter) && GetHighestAppliedIndex(state, shard) == 0;
+        if (!isUnwritten)
         {
-            foreach (var replica in state.GetReplicas(shard))
+            return shard;
+        }
+
+        foreach (var replica in state.GetReplicas(shard))
+        {
+            // A replica that names a leader is in contact with its group.
+            var isInContact = replica is { IsLive: true, LeaderView: not 0 };
+            var isBeingAdded = replica.IsCatchingUp && shard.Move!.Phase == MovePhase.Adding;
+            if (isInContact && !isBeingAdded && IsProvable(replica))
             {
-                // A replica that names a leader is in contact with its group.
-                var isInContact = replica is { IsLive: true, LeaderView: not 0 };
-                var isBeingAdded = replica.IsCatchingUp && shard.Move!.Phase == MovePhase.Adding;
-                if (isInContact && !isBeingAdded && IsProvable(replica))
-                {
-                    shard = shard.WithProof(state, replica.WorkerId);
-                }
+                shard = shard.WithProof(state, replica.WorkerId);
             }
         }
 
@@ -79,30 +86,31 @@ internal static class CopyProof
     /// </summary>
     public static Shard ApplyScrub(IPlacementState state, Shard shard, long revision)
     {
-        // In a difference, the replica on WorkerId lacks a vector that the replica on HolderId has. This counts against
-        // the holder too, which may have missed a delete, unless the lacking replica is already distrusted for more
-        // than a doubt.
-        bool CountsAgainst(CopyDifference difference, ulong workerId)
+        var updated = shard;
+        foreach (var replica in state.GetReplicas(shard))
         {
-            var lackingId = difference.WorkerId;
-            if (workerId == lackingId)
+            if (IsProvenByScrub(replica, revision))
             {
-                return true;
+                updated = updated.WithProof(state, replica.WorkerId);
             }
-
-            return workerId == difference.HolderId && state.GetReplica(shard, lackingId).Reason <= CopyReason.Doubt;
         }
 
-        bool Differs(ulong id) => (shard.Scrub!.Differences ?? []).Any(difference => CountsAgainst(difference, id));
-        return state.GetReplicas(shard)
-            .Where(replica => CanScrubProve(replica) && !replica.IsCatchingUp && !replica.IsDiskLost)
-            .Where(replica => shard.FindRecord(replica.WorkerId)!.Value.Revision <= revision && !Differs(replica.WorkerId))
-            .Aggregate(shard, (proven, replica) => proven.WithProof(state, replica.WorkerId));
+        return updated;
     }
 
     /// <summary>Whether all replicas that have their disks announce full snapshots.</summary>
-    public static bool HaveAllFullSnapshots(IPlacementState state, Shard shard) =>
-        !state.GetReplicas(shard).Any(replica => replica.Worker is { IsRetired: false, HasFullSnapshots: false });
+    public static bool HaveAllFullSnapshots(IPlacementState state, Shard shard)
+    {
+        foreach (var replica in state.GetReplicas(shard))
+        {
+            if (replica is { IsDiskLost: false, Worker.HasFullSnapshots: false })
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     /// <summary>Whether a replica is known to hold all vectors, even if its move has not recorded that yet.</summary>
     public static bool IsProvenSender(Replica replica) => replica.Reason == CopyReason.None || WasSentAllVectors(replica);
@@ -150,7 +158,10 @@ internal static class CopyProof
         ulong highest = 0;
         foreach (var replica in state.GetReplicas(shard))
         {
-            highest = replica.WorkerId == exceptId ? highest : Math.Max(highest, replica.HighestAppliedIndex);
+            if (replica.WorkerId != exceptId)
+            {
+                highest = Math.Max(highest, replica.HighestAppliedIndex);
+            }
         }
 
         return highest;
@@ -160,8 +171,12 @@ internal static class CopyProof
     /// Whether nothing was ever written to a shard: no replica reports a write, and at least one replica would know of
     /// any write.
     /// </summary>
-    public static bool WasNeverWrittenTo(IPlacementState state, Shard shard) =>
-        !state.GetReplicas(shard).Any(replica => replica.HighestAppliedIndex != 0) && state.GetReplicas(shard).Any(replica => CanWitnessWrites(replica));
+    public static bool WasNeverWrittenTo(IPlacementState state, Shard shard)
+    {
+        var replicas = state.GetReplicas(shard);
+        var hasReportedWrite = replicas.Any(replica => replica.HighestAppliedIndex != 0);
+        return !hasReportedWrite && replicas.Any(replica => CanWitnessWrites(replica));
+    }
 
     /// <summary>Whether a proven replica reports its number of vectors, which allows a comparison with a new replica.</summary>
     public static bool HasReferenceVectorCount(IPlacementState state, Shard shard) =>
@@ -187,11 +202,14 @@ internal static class CopyProof
             return false;
         }
 
-        // A worker with the extended protocol reports its writes. A worker whose protocol is not known yet is assumed
-        // to report them, unless the shard also runs on a basic worker.
-        const ulong NoWorker = 0;
-        return worker.Protocol == WorkerProtocol.Extended
-            || BasicWorkers.FindBasicHost(replica.State, replica.Shard) == NoWorker;
+        if (worker.Protocol == WorkerProtocol.Extended)
+        {
+            return true;
+        }
+
+        // A worker whose protocol is not known yet is assumed to report writes, unless the shard has a basic host.
+        var hasBasicHost = BasicWorkers.FindBasicHost(replica.State, replica.Shard) != 0;
+        return !hasBasicHost;
     }
 
     /// <summary>
@@ -206,11 +224,13 @@ internal static class CopyProof
             return false;
         }
 
-        // An index of 0 is unknown.
-        return other.AppliedIndex == replica.AppliedIndex || other.AppliedIndex == 0 || replica.AppliedIndex == 0;
+        var isEitherIndexUnknown = other.AppliedIndex == 0 || replica.AppliedIndex == 0;
+        return isEitherIndexUnknown || other.AppliedIndex == replica.AppliedIndex;
     }
 
-    private static bool IsProvable(in Replica replica) => IsRequired(replica.State) && replica is { Reason: not CopyReason.None, IsMarked: false };
+    // Whether the copy has a reason that a proof would clear.
+    private static bool IsProvable(in Replica replica) =>
+        IsRequired(replica.State) && replica.Reason != CopyReason.None && !replica.IsMarked;
 
     // Full snapshots prove a move's target only while the shard still has a proven replica. The senders counted as
     // proven when they sent, but may have turned out to be incomplete since.
@@ -232,9 +252,59 @@ internal static class CopyProof
             return true;
         }
 
-        // Without such a match, the copy stays unproven if another copy may be better: a copy that is not late, or that
-        // does not report an equal count. If no copy may be better, this copy is proven.
-        bool MayBeBetter(Replica other) => other.Reason != CopyReason.Late || !HaveEqualCounts(replica, other);
-        return !replicas.Any(MayBeBetter);
+        // The copy is also proven if all copies are late and report equal counts, because then no better copy exists.
+        foreach (var other in replicas)
+        {
+            var isEqualLateCopy = other.Reason == CopyReason.Late && HaveEqualCounts(replica, other);
+            if (!isEqualLateCopy)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static bool IsProvenByScrub(in Replica replica, long scrubRevision)
+    {
+        var isCandidate = CanScrubProve(replica) && replica is { IsCatchingUp: false, IsDiskLost: false };
+        if (!isCandidate)
+        {
+            return false;
+        }
+
+        var reasonRevision = replica.Shard.FindRecord(replica.WorkerId)!.Value.Revision;
+        if (reasonRevision > scrubRevision)
+        {
+            return false;
+        }
+
+        foreach (var difference in replica.Shard.Scrub!.Differences ?? [])
+        {
+            if (CountsAgainst(difference, replica))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static bool CountsAgainst(CopyDifference difference, in Replica replica)
+    {
+        var lackingId = difference.WorkerId;
+        if (replica.WorkerId == lackingId)
+        {
+            return true;
+        }
+
+        if (replica.WorkerId != difference.HolderId)
+        {
+            return false;
+        }
+
+        // If the copy that lacks the vector is trusted, the holder may be the wrong one: it may have missed a delete.
+        var lackingCopy = replica.State.GetReplica(replica.Shard, lackingId);
+        return lackingCopy.Reason <= CopyReason.Doubt;
     }
 }

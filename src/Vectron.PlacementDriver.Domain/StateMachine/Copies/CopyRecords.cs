@@ -14,10 +14,17 @@ public static class CopyRecords
     private const int MostOfSamplePercent = 90;
 
     /// <summary>The workers whose copies a scrub has marked, ascending. Includes search-only workers.</summary>
-    public static ImmutableArray<ulong> GetMarkedWorkerIds(this Shard shard) =>
-        shard.CopyRecords is { } records
-            ? [.. records.Where(record => record.Reason >= CopyReason.Stale).Select(record => record.WorkerId)]
-            : shard.MarkedCopies ?? []; // Below feature level 5, marks are kept in this list.
+    public static ImmutableArray<ulong> GetMarkedWorkerIds(this Shard shard)
+    {
+        if (shard.CopyRecords is not { } records)
+        {
+            // Below feature level 5, marks are kept in this list.
+            return shard.MarkedCopies ?? [];
+        }
+
+        var marks = records.Where(record => record.Reason >= CopyReason.Stale);
+        return [.. marks.Select(mark => mark.WorkerId)];
+    }
 
     /// <summary>The worker of the first marked replica; 0 for none.</summary>
     internal static ulong FindMarkedReplica(this Shard shard)
@@ -59,10 +66,15 @@ public static class CopyRecords
     /// </summary>
     internal static Shard WithReason(this Shard shard, PlacementDraft draft, ulong workerId, CopyReason reason)
     {
-        var earlier = shard.FindRecord(workerId);
-        var record = earlier?.Reason >= reason ? earlier.Value : new CopyRecord(workerId, reason, Revision: 0);
         // Every scrub so far began at or before the current revision, so the next revision outdates them all.
-        var updated = shard.WithRecord(workerId, record with { Revision = draft.CurrentRevision + 1 });
+        var nextRevision = draft.CurrentRevision + 1;
+        var record = new CopyRecord(workerId, reason, nextRevision);
+        if (shard.FindRecord(workerId) is { } earlier && earlier.Reason >= reason)
+        {
+            record = earlier with { Revision = nextRevision };
+        }
+
+        var updated = shard.WithRecord(workerId, record);
 
         // The leader fills a move's target. If the leader's copy is distrusted, the target may not get all vectors.
         var isSender = shard.LeaderId == workerId && shard.Move?.TargetId != workerId;
@@ -75,7 +87,8 @@ public static class CopyRecords
     /// </summary>
     internal static Shard WithFinding(this Shard shard, PlacementDraft draft, CopyFinding finding)
     {
-        var (workerId, heldMost) = (finding.WorkerId, finding.HeldPercent >= MostOfSamplePercent);
+        var workerId = finding.WorkerId;
+        var heldMost = finding.HeldPercent >= MostOfSamplePercent;
         if (finding.Verdict == CopyVerdict.None)
         {
             return shard.FindRecord(workerId) is { Reason: >= CopyReason.Stale } mark
@@ -104,9 +117,15 @@ public static class CopyRecords
             .WithMissingVector(workerId, vectorId: null);
 
     /// <summary>Returns the shard with a replica recorded as proven.</summary>
-    internal static Shard WithProof(this Shard shard, IPlacementState state, ulong workerId) => state.FeatureLevel < FeatureLevels.CopyReasons
-        ? shard.WithListedProof(state, workerId)
-        : shard.WithRecord(workerId, null).WithoutNewcomer(workerId);
+    internal static Shard WithProof(this Shard shard, IPlacementState state, ulong workerId)
+    {
+        if (state.FeatureLevel < FeatureLevels.CopyReasons)
+        {
+            return shard.WithListedProof(state, workerId);
+        }
+
+        return shard.WithRecord(workerId, record: null).WithoutNewcomer(workerId);
+    }
 
     /// <summary>
     /// Returns the shard with <see cref="CopyReason.Late"/> recorded against a replica that is about to be added.
@@ -120,32 +139,58 @@ public static class CopyRecords
         var updated = draft.FeatureLevel < FeatureLevels.CopyReasons
             ? shard
             : shard.WithReason(draft, workerId, CopyReason.Late);
-        var isListed = isNewcomer && draft.FeatureLevel >= FeatureLevels.ProvenRemovals;
-        return updated with { Newcomers = isListed ? (shard.Newcomers ?? []).Add(workerId).Sort() : shard.Newcomers };
+        var newcomerIds = shard.Newcomers;
+        if (isNewcomer && draft.FeatureLevel >= FeatureLevels.ProvenRemovals)
+        {
+            newcomerIds = (newcomerIds ?? []).Add(workerId).Sort();
+        }
+
+        return updated with { Newcomers = newcomerIds };
     }
 
     /// <summary>Returns the shard with the index of the given worker's replica recorded as poor or good.</summary>
-    internal static Shard WithPoorIndex(this Shard shard, ulong workerId, bool isPoor) => shard with
+    internal static Shard WithPoorIndex(this Shard shard, ulong workerId, bool isPoor)
     {
-        PoorIndexes = SetMember(shard, shard.PoorIndexes ?? [], workerId, isPoor) is [_, ..] ids ? ids : null,
-    };
+        var poorIds = UpdateReplicaList(shard, shard.GetPoorIndexWorkerIds(), workerId, isListed: isPoor);
+        return shard with { PoorIndexes = NullIfEmpty(poorIds) };
+    }
 
     /// <summary>Returns the shard without any record of a replica that is being removed.</summary>
-    internal static Shard WithoutCopy(this Shard shard, ulong workerId) =>
-        shard.WithoutMark(workerId).WithoutListing(workerId).WithPoorIndex(workerId, isPoor: false).WithoutNewcomer(workerId) with
-        {
-            // Replicas still includes the leaving replica. Keep Surplus only if too many replicas remain without it.
-            Surplus = shard.Replicas.Length - 1 > shard.ReplicationFactor ? shard.Surplus : null,
-        };
+    internal static Shard WithoutCopy(this Shard shard, ulong workerId)
+    {
+        var cleared = shard.WithoutMark(workerId)
+            .WithoutListing(workerId)
+            .WithPoorIndex(workerId, isPoor: false)
+            .WithoutNewcomer(workerId);
+
+        // Replicas still includes the leaving replica.
+        var remainingCount = shard.Replicas.Length - 1;
+        var stillHasSurplus = remainingCount > shard.ReplicationFactor;
+        return stillHasSurplus ? cleared : cleared with { Surplus = null };
+    }
 
     /// <summary>Returns the shard with a replica no longer recorded as a newcomer.</summary>
-    internal static Shard WithoutNewcomer(this Shard shard, ulong workerId) =>
-        shard with { Newcomers = shard.Newcomers?.Remove(workerId) is { IsEmpty: false } otherIds ? otherIds : null };
+    internal static Shard WithoutNewcomer(this Shard shard, ulong workerId)
+    {
+        var otherIds = (shard.Newcomers ?? []).Remove(workerId);
+        return shard with { Newcomers = NullIfEmpty(otherIds) };
+    }
 
-    /// <summary>Adds a replica to a sorted list of replicas, or removes it.</summary>
-    internal static ImmutableArray<ulong> SetMember(Shard shard, ImmutableArray<ulong> ids, ulong workerId, bool isMember) =>
-        [.. shard.Replicas.Where(id => id == workerId ? isMember : ids.Contains(id)).Order()];
+    /// <summary>
+    /// Returns a list of worker ids with one worker added or removed. The result is sorted, and has only workers that
+    /// are among the shard's replicas.
+    /// </summary>
+    internal static ImmutableArray<ulong> UpdateReplicaList(
+        Shard shard, ImmutableArray<ulong> ids, ulong workerId, bool isListed)
+    {
+        bool BelongsInList(ulong id) => id == workerId ? isListed : ids.Contains(id);
+        return [.. shard.Replicas.Where(BelongsInList).Order()];
+    }
 
+    /// <summary>Converts a list to its stored form: a shard stores null in place of most empty lists.</summary>
+    internal static ImmutableArray<T>? NullIfEmpty<T>(ImmutableArray<T> items) => items.IsEmpty ? null : items;
+
+    // Replaces a worker's record. Null removes the record.
     private static Shard WithRecord(this Shard shard, ulong workerId, CopyRecord? record)
     {
         var others = (shard.CopyRecords ?? []).RemoveAll(other => other.WorkerId == workerId);
@@ -154,9 +199,10 @@ public static class CopyRecords
             return shard with { CopyRecords = [.. others.Append(added).OrderBy(each => each.WorkerId)] };
         }
 
-        return shard with { CopyRecords = others.IsEmpty ? null : others };
+        return shard with { CopyRecords = NullIfEmpty(others) };
     }
 
+    // Replaces the vector that a worker's copy is known to lack. Null removes the entry.
     private static Shard WithMissingVector(this Shard shard, ulong workerId, string? vectorId)
     {
         var others = (shard.MissingVectors ?? []).RemoveAll(vector => vector.WorkerId == workerId);
@@ -165,7 +211,7 @@ public static class CopyRecords
             return shard with { MissingVectors = others.Add(new(workerId, vectorId)) };
         }
 
-        return shard with { MissingVectors = others.IsEmpty ? null : others };
+        return shard with { MissingVectors = NullIfEmpty(others) };
     }
 
     // Records that the target of the shard's move is no longer certain to have been sent all vectors.

@@ -42,8 +42,11 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, 
     public override int EstimateBytes()
     {
         // Assume the worst case, in which JSON escapes every character.
-        const int BytesPerShardId = 21, BytesPerCharacter = 6;
-        return base.EstimateBytes() + (BytesPerShardId * ShardIds.Length) + (VectorIds?.Sum(id => BytesPerCharacter * (id.Length + 1)) ?? 0);
+        const int BytesPerShardId = 21, BytesPerCharacter = 6, SeparatorLength = 1;
+        var shardIdBytes = BytesPerShardId * ShardIds.Length;
+        var vectorIds = VectorIds ?? [];
+        var vectorIdBytes = vectorIds.Sum(id => BytesPerCharacter * (id.Length + SeparatorLength));
+        return base.EstimateBytes() + shardIdBytes + vectorIdBytes;
     }
 
     internal override CommandOutcome Apply(PlacementDraft draft)
@@ -54,7 +57,7 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, 
         }
 
         var markedShardIds = new List<ulong>();
-        foreach (var (i, id) in ShardIds.Index())
+        foreach (var (position, id) in ShardIds.Index())
         {
             if (draft.FindShard(id) is not { Retiring: false } shard)
             {
@@ -64,17 +67,26 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, 
             var holdsCopy = worker.IsSearchOnly || shard.Replicas.Contains(WorkerId);
             if (holdsCopy && !draft.GetReplica(shard, worker).IsMarked)
             {
-                var vectorId = VectorIds?[i] is { Length: > 0 and <= MissingVector.MaxIdLength } missingId ? missingId : null;
-                draft.Put(shard.WithFinding(draft, new CopyFinding(WorkerId, CopyVerdict.Lacking, HeldPercent: 0, vectorId)));
+                var vectorId = FindStorableVectorId(position);
+                var finding = new CopyFinding(WorkerId, CopyVerdict.Lacking, HeldPercent: 0, vectorId);
+                draft.Put(shard.WithFinding(draft, finding));
                 markedShardIds.Add(id);
             }
         }
 
         if (markedShardIds.Count > 0)
         {
-            draft.AddHistoryEntry(HistorySubject.Worker, MessageCode.CopiesMarked.With(WorkerId, markedShardIds.Count, markedShardIds[0]), WorkerId);
+            var message = MessageCode.CopiesMarked.With(WorkerId, markedShardIds.Count, markedShardIds[0]);
+            draft.AddHistoryEntry(HistorySubject.Worker, message, WorkerId);
         }
 
         return CommandOutcome.Accepted((ulong)markedShardIds.Count);
+    }
+
+    private string? FindStorableVectorId(int position)
+    {
+        var vectorId = VectorIds?[position];
+        var isStorable = vectorId is { Length: > 0 and <= MissingVector.MaxIdLength };
+        return isStorable ? vectorId : null;
     }
 }

@@ -50,9 +50,11 @@ public sealed record ScrubRecord
     public bool? WasEmpty { get; init; }
 
     /// <summary>Whether a comparison that began at or after a revision has read all these replicas.</summary>
-    public bool Covers(long sinceRevision, IEnumerable<ulong> workerIds) =>
-        // ComparedRevision must be at least 1, because 0 means that there is no comparison.
-        ComparedRevision >= Math.Max(1, sinceRevision) && workerIds.All(ComparedIds.Contains);
+    public bool Covers(long sinceRevision, IEnumerable<ulong> workerIds)
+    {
+        var hasComparison = ComparedRevision > 0;
+        return hasComparison && ComparedRevision >= sinceRevision && workerIds.All(ComparedIds.Contains);
+    }
 
     /// <summary>Whether one replica lacks something that another one holds.</summary>
     public bool Lacks(ulong workerId, ulong holderId) =>

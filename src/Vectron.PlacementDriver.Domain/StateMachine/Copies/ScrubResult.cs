@@ -51,13 +51,28 @@ public sealed record ScrubResult(long Revision, ulong AppliedIndex, ImmutableArr
         return null;
     }
 
+    /// <summary>Returns the result without the findings and differences that involve a worker.</summary>
+    internal ScrubResult Without(ulong workerId) => this with
+    {
+        Findings = Findings.RemoveAll(finding => finding.WorkerId == workerId),
+        Differences = Differences.RemoveAll(pair => pair.WorkerId == workerId || pair.HolderId == workerId),
+    };
+
     /// <summary>Estimates the result's size in a log entry. Assumes that JSON escapes every character.</summary>
     internal int EstimateBytes()
     {
-        const int BytesPerItem = 128, BytesPerCharacter = 6;
-        return (BytesPerItem * (1 + Findings.Length + Differences.Length)) + (BytesPerCharacter * GetVectorIds().Sum(id => id.Length));
+        const int FixedBytes = 128, BytesPerItem = 128, BytesPerCharacter = 6;
+        var itemBytes = BytesPerItem * (Findings.Length + Differences.Length);
+        var vectorIdBytes = BytesPerCharacter * GetVectorIds().Sum(id => id.Length);
+        return FixedBytes + itemBytes + vectorIdBytes;
     }
 
-    private IEnumerable<string> GetVectorIds() =>
-        Findings.Select(finding => finding.VectorId).Concat(Differences.Select(difference => difference.VectorId)).OfType<string>();
+    private IEnumerable<string> GetVectorIds()
+    {
+        var findingIds = Findings.Select(finding => finding.VectorId);
+        var differenceIds = Differences.Select(difference => difference.VectorId);
+
+        // OfType drops the nulls of the items that name no vector.
+        return findingIds.Concat(differenceIds).OfType<string>();
+    }
 }

@@ -39,10 +39,15 @@ public sealed record ScrubbedShard(
     {
         CheckedWorkerIds = CheckedWorkerIds.RemoveAll(id => id == workerId),
         PoorIndexWorkerIds = PoorIndexWorkerIds.RemoveAll(id => id == workerId),
-        Result = Result is null ? null : Result with
-        {
-            Findings = Result.Findings.RemoveAll(finding => finding.WorkerId == workerId),
-            Differences = Result.Differences.RemoveAll(pair => pair.WorkerId == workerId || pair.HolderId == workerId),
-        },
+        Result = Result?.Without(workerId),
     };
+
+    /// <summary>Estimates the record's size in a log entry.</summary>
+    internal int EstimateBytes()
+    {
+        const int FixedBytes = 128, BytesPerWorkerId = 21;
+        var workerIdBytes = BytesPerWorkerId * (CheckedWorkerIds.Length + PoorIndexWorkerIds.Length);
+        var resultBytes = Result?.EstimateBytes() ?? 0;
+        return FixedBytes + workerIdBytes + resultBytes;
+    }
 }

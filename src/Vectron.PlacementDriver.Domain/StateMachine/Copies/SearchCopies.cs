@@ -22,17 +22,24 @@ internal static class SearchCopies
     /// <summary>Whether a search-only worker can have received all writes to a shard.</summary>
     public static bool CanBeComplete(IPlacementState state, Shard shard, Worker worker)
     {
-        // A worker with the Backfill capability also fetches the vectors that were written before it connected.
-        if (state.FeatureLevel < FeatureLevels.SearchCopies || worker.Capabilities.Contains(WorkerCapability.Backfill))
+        if (state.FeatureLevel < FeatureLevels.SearchCopies)
         {
             return true;
         }
 
-        // A shard stores a list only once the default no longer holds, which is that a copy counts if its worker has
-        // run since the shard was created. So an empty list, unlike null, means that no copy counts.
-        return shard.SearchCopies is { } workerIds
-            ? workerIds.Contains(worker.Id)
-            : state.GetReplica(shard, worker).HasRunSinceCreation;
+        // A worker with the Backfill capability also fetches the vectors that were written before it connected.
+        if (worker.Capabilities.Contains(WorkerCapability.Backfill))
+        {
+            return true;
+        }
+
+        // If the shard lists its complete copies, only these count. The list may be empty.
+        if (shard.SearchCopies is { } completeWorkerIds)
+        {
+            return completeWorkerIds.Contains(worker.Id);
+        }
+
+        return state.GetReplica(shard, worker).HasRunSinceCreation;
     }
 
     /// <summary>
@@ -42,7 +49,13 @@ internal static class SearchCopies
     /// </summary>
     public static ulong FindCopySource(IPlacementState state, Shard shard)
     {
-        if (shard.LeaderId == 0 || state.FeatureLevel < FeatureLevels.CompleteCopies || CanBeSource(shard.LeaderId))
+        var hasLeader = shard.LeaderId != 0;
+        if (!hasLeader || state.FeatureLevel < FeatureLevels.CompleteCopies)
+        {
+            return shard.LeaderId;
+        }
+
+        if (CanBeSource(shard.LeaderId))
         {
             return shard.LeaderId;
         }
@@ -61,8 +74,15 @@ internal static class SearchCopies
     }
 
     /// <summary>Returns the shard with a search-only worker's copy counted as complete.</summary>
-    public static Shard WithCopy(PlacementDraft draft, Shard shard, Worker worker) =>
-        CanBeComplete(draft, shard, worker) ? shard : shard with { SearchCopies = GetWorkerIds(draft, shard).Add(worker.Id).Sort() };
+    public static Shard WithCopy(PlacementDraft draft, Shard shard, Worker worker)
+    {
+        if (CanBeComplete(draft, shard, worker))
+        {
+            return shard;
+        }
+
+        return shard with { SearchCopies = GetCompleteWorkerIds(draft, shard).Add(worker.Id).Sort() };
+    }
 
     /// <summary>
     /// Counts all search-only copies of a shard as complete if a replica's heartbeat shows that the shard was never
@@ -70,31 +90,22 @@ internal static class SearchCopies
     /// </summary>
     public static void ApplyHeartbeat(PlacementDraft draft, Worker sender)
     {
-        if (draft.FeatureLevel < FeatureLevels.SearchCopies || draft.SearchOnlyWorkerIds.IsEmpty || sender.IsBasic)
+        if (draft.FeatureLevel < FeatureLevels.SearchCopies || draft.SearchOnlyWorkerIds.IsEmpty)
+        {
+            return;
+        }
+
+        // A basic worker never reports writes.
+        if (sender.IsBasic)
         {
             return;
         }
 
         foreach (var shardId in sender.Shards)
         {
-            // The sender must have run the shard since its creation, because a restarted replica also reports no
-            // writes.
-            if (draft.FindShard(shardId) is not { Retiring: false } shard
-                || draft.GetReplica(shard, sender) is not { IsInitialMember: true, AppliedIndex: 0, HasRunSinceCreation: true }
-                || !CopyProof.WasNeverWrittenTo(draft, shard))
+            if (draft.FindShard(shardId) is { Retiring: false } shard && ShowsShardIsUnwritten(draft, sender, shard))
             {
-                continue;
-            }
-
-            var updated = shard;
-            foreach (var workerId in draft.SearchOnlyWorkerIds)
-            {
-                updated = WithCopy(draft, updated, draft.FindWorker(workerId)!);
-            }
-
-            if (!ReferenceEquals(updated, shard))
-            {
-                draft.Put(updated);
+                CountAllCopiesAsComplete(draft, shard);
             }
         }
     }
@@ -105,24 +116,26 @@ internal static class SearchCopies
     /// </summary>
     public static void HandleRestart(PlacementDraft draft, Worker before)
     {
-        // Do this even if no search-only worker is listed, because a removed one can return with its old id.
         if (draft.FeatureLevel < FeatureLevels.SearchCopies)
         {
             return;
         }
 
-        foreach (var shardId in before.IsSearchOnly ? draft.ShardIds : [.. before.Shards])
+        // This runs even if no search-only worker is listed, because a removed worker can return with its old id.
+        var shardIds = before.IsSearchOnly ? draft.ShardIds : [.. before.Shards];
+        foreach (var shardId in shardIds)
         {
             if (draft.FindShard(shardId) is not { } shard)
             {
                 continue;
             }
 
-            if (before.IsSearchOnly && shard.SearchCopies?.Contains(before.Id) == true)
+            var listedIds = shard.SearchCopies ?? [];
+            if (before.IsSearchOnly && listedIds.Contains(before.Id))
             {
-                draft.Put(shard with { SearchCopies = shard.SearchCopies.Value.Remove(before.Id) });
+                draft.Put(shard with { SearchCopies = listedIds.Remove(before.Id) });
             }
-            else if (shard.Replicas.Contains(before.Id) && !GetWorkerIds(draft, shard).IsEmpty)
+            else if (shard.Replicas.Contains(before.Id) && !GetCompleteWorkerIds(draft, shard).IsEmpty)
             {
                 draft.Put(shard with { SearchCopies = [] });
             }
@@ -135,7 +148,12 @@ internal static class SearchCopies
     /// </summary>
     public static void HandleUpgrade(PlacementDraft draft)
     {
-        foreach (var shardId in draft.SearchOnlyWorkerIds.IsEmpty ? [] : draft.ShardIds)
+        if (draft.SearchOnlyWorkerIds.IsEmpty)
+        {
+            return;
+        }
+
+        foreach (var shardId in draft.ShardIds)
         {
             var shard = draft.FindShard(shardId)!;
             if (draft.GetReplicas(shard).Any(replica => replica is { Worker: not null, HasRunSinceCreation: false }))
@@ -145,10 +163,38 @@ internal static class SearchCopies
         }
     }
 
-    // Returns the search-only workers whose copies count as complete. If the shard stores no such list, these are the
-    // workers that have run since the shard was created.
-    private static ImmutableArray<ulong> GetWorkerIds(PlacementDraft draft, Shard shard) =>
-        shard.SearchCopies ?? (draft.SearchOnlyWorkerIds.IsEmpty ? [] : FindWorkersSinceCreation(draft, shard));
+    private static bool ShowsShardIsUnwritten(PlacementDraft draft, Worker sender, Shard shard)
+    {
+        // The sender must have run the shard since its creation, because a restarted replica also reports no writes.
+        var replica = draft.GetReplica(shard, sender);
+        var hasSeenNoWrite = replica is { IsInitialMember: true, AppliedIndex: 0, HasRunSinceCreation: true };
+        return hasSeenNoWrite && CopyProof.WasNeverWrittenTo(draft, shard);
+    }
+
+    private static void CountAllCopiesAsComplete(PlacementDraft draft, Shard shard)
+    {
+        var updated = shard;
+        foreach (var workerId in draft.SearchOnlyWorkerIds)
+        {
+            updated = WithCopy(draft, updated, draft.FindWorker(workerId)!);
+        }
+
+        if (!ReferenceEquals(updated, shard))
+        {
+            draft.Put(updated);
+        }
+    }
+
+    // Returns the search-only workers whose copies count as complete.
+    private static ImmutableArray<ulong> GetCompleteWorkerIds(PlacementDraft draft, Shard shard)
+    {
+        if (shard.SearchCopies is { } listedIds)
+        {
+            return listedIds;
+        }
+
+        return draft.SearchOnlyWorkerIds.IsEmpty ? [] : FindWorkersSinceCreation(draft, shard);
+    }
 
     private static ImmutableArray<ulong> FindWorkersSinceCreation(PlacementDraft draft, Shard shard) =>
         [.. draft.SearchOnlyWorkerIds.Where(id => draft.GetReplica(shard, id).HasRunSinceCreation)];

@@ -18,21 +18,39 @@ internal static class SurplusRule
     private const long ScrubLifetimeMs = 20_000;
 
     /// <summary>Whether a shard has surplus replicas that may be removed only after a scrub.</summary>
-    public static bool NeedsScrub(IPlacementState state, Shard shard) =>
-        HasSurplus(shard)
-        && state.FeatureLevel >= FeatureLevels.CopyReasons
-        && shard.Surplus is not { AcceptsLoss: true }
-        && CopyProof.IsRequired(state)
-        && !CopyProof.HaveAllFullSnapshots(state, shard)
-        && !CopyProof.WasNeverWrittenTo(state, shard);
+    public static bool NeedsScrub(IPlacementState state, Shard shard)
+    {
+        if (!HasSurplus(shard) || state.FeatureLevel < FeatureLevels.CopyReasons)
+        {
+            return false;
+        }
+
+        var isWaived = shard.Surplus is { AcceptsLoss: true } || !CopyProof.IsRequired(state);
+        if (isWaived)
+        {
+            return false;
+        }
+
+        var areCopiesSafe = CopyProof.HaveAllFullSnapshots(state, shard) || CopyProof.WasNeverWrittenTo(state, shard);
+        return !areCopiesSafe;
+    }
 
     /// <summary>
     /// Whether a scrub has compared all replicas that have their disks, and began at or after
     /// <see cref="Surplus.Revision"/>.
     /// </summary>
-    public static bool WasCompared(IPlacementState state, Shard shard) =>
+    public static bool WasCompared(IPlacementState state, Shard shard)
+    {
+        if (shard.Scrub is not { } scrub)
+        {
+            return false;
+        }
+
         // Without a Surplus record, a comparison that began at any revision counts.
-        shard.Scrub?.Covers(shard.Surplus?.Revision ?? 0, shard.Replicas.Where(id => !state.GetReplica(shard, id).IsDiskLost)) == true;
+        var sinceRevision = shard.Surplus?.Revision ?? 0;
+        var workerIdsWithDisk = shard.Replicas.Where(id => !state.GetReplica(shard, id).IsDiskLost);
+        return scrub.Covers(sinceRevision, workerIdsWithDisk);
+    }
 
     /// <summary>
     /// Whether a scrub has compared the replicas and is still fresh. A scrub is fresh while so few writes have followed
@@ -47,13 +65,16 @@ internal static class SurplusRule
         }
 
         var scrub = shard.Scrub!;
-        if (CopyProof.GetHighestAppliedIndex(state, shard) <= scrub.AppliedIndex + CopyEvidence.MaxMissedEntries)
+        var lastFreshIndex = scrub.AppliedIndex + CopyEvidence.MaxMissedEntries;
+        if (CopyProof.GetHighestAppliedIndex(state, shard) <= lastFreshIndex)
         {
             return true;
         }
 
         // A removal also waits for the gateways' cached routes to expire, so that wait is added.
-        return state.ClockUnixMs - scrub.ComparedUnixMs <= ScrubLifetimeMs + RouteGrace.GetDurationMs(state);
+        var lifetimeMs = ScrubLifetimeMs + RouteGrace.GetDurationMs(state);
+        var ageMs = state.ClockUnixMs - scrub.ComparedUnixMs;
+        return ageMs <= lifetimeMs;
     }
 
     /// <summary>
@@ -62,14 +83,15 @@ internal static class SurplusRule
     /// </summary>
     public static CodedMessage? FindObstacle(in Replica leaving)
     {
-        var (state, shard, leavingId) = (leaving.State, leaving.Shard, leaving.WorkerId);
+        var state = leaving.State;
+        var shard = leaving.Shard;
         if (!NeedsScrub(state, shard))
         {
             return null;
         }
 
         // Report a possible loss even if the scrub is no longer fresh. That says more than a request for a new scrub.
-        if (WasCompared(state, shard) && FindLoss(state, shard, leavingId) is { } loss)
+        if (WasCompared(state, shard) && FindLoss(state, shard, leaving.WorkerId) is { } loss)
         {
             return loss;
         }
@@ -88,11 +110,25 @@ internal static class SurplusRule
             return false;
         }
 
-        return replica.HasEvidence || !replica.State.GetReplicas(replica.Shard).Any(other => other.HasEvidence);
+        if (replica.HasEvidence)
+        {
+            return true;
+        }
+
+        var mustAnotherLeaveFirst = replica.State.GetReplicas(replica.Shard).Any(other => other.HasEvidence);
+        return !mustAnotherLeaveFirst;
     }
 
     /// <summary>Counts the replicas in which scrubs found a vector or value that the given replica lacks.</summary>
-    public static int CountBetterCopies(Replica replica) => replica.Shard.Replicas.Count(id => replica.Shard.Scrub?.Lacks(replica.WorkerId, id) == true);
+    public static int CountBetterCopies(Replica replica)
+    {
+        if (replica.Shard.Scrub is not { } scrub)
+        {
+            return 0;
+        }
+
+        return replica.Shard.Replicas.Count(holderId => scrub.Lacks(replica.WorkerId, holderId));
+    }
 
     /// <summary>
     /// Returns the shard with its earlier scrubs no longer counting for removals. If <paramref name="acceptsLoss"/> is
@@ -103,7 +139,10 @@ internal static class SurplusRule
         if (draft.FeatureLevel >= FeatureLevels.CopyReasons && shard.Replicas.Length > shard.ReplicationFactor)
         {
             var acceptedLossBefore = shard.Surplus is { AcceptsLoss: true };
-            return shard with { Surplus = new(draft.CurrentRevision + 1, acceptsLoss ?? acceptedLossBefore) };
+            var isLossAccepted = acceptsLoss ?? acceptedLossBefore;
+
+            // Every scrub so far began before the next revision.
+            return shard with { Surplus = new Surplus(draft.CurrentRevision + 1, isLossAccepted) };
         }
 
         return shard.Surplus is null ? shard : shard with { Surplus = null };
@@ -111,16 +150,8 @@ internal static class SurplusRule
 
     private static CodedMessage? FindLoss(IPlacementState state, Shard shard, ulong leavingId)
     {
-        // Check the replicas that will remain after all surplus replicas have left, so that the removals do not stop
-        // halfway. Proven, live replicas are kept first, and among equals those that lack the least.
-        ulong[] remainingIds =
-        [
-            .. state.GetReplicas(shard)
-                .Where(other => other.WorkerId != leavingId && !other.IsDiskLost)
-                .OrderBy(other => (Rank: other is { IsProven: true, IsLive: true } ? 0 : 1, CountBetterCopies(other)))
-                .Take(shard.ReplicationFactor)
-                .Select(other => other.WorkerId),
-        ];
+        // Look ahead to when all surplus replicas have left, so that the removals do not stop halfway.
+        var remainingIds = ChooseRemainingReplicas(state, shard, leavingId);
         foreach (var holderId in shard.Replicas.Except(remainingIds))
         {
             foreach (var id in remainingIds)
@@ -135,6 +166,16 @@ internal static class SurplusRule
         return null;
     }
 
+    // Proven, live replicas are kept first, and among equals those that lack the least.
+    private static ulong[] ChooseRemainingReplicas(IPlacementState state, Shard shard, ulong leavingId)
+    {
+        var candidates = state.GetReplicas(shard).Where(other => other.WorkerId != leavingId && !other.IsDiskLost);
+        var bestFirst = candidates
+            .OrderByDescending(replica => replica is { IsProven: true, IsLive: true })
+            .ThenBy(CountBetterCopies);
+        return [.. bestFirst.Take(shard.ReplicationFactor).Select(replica => replica.WorkerId)];
+    }
+
     // A replica that the current move has added is not counted, because the move is about to remove a replica too.
     private static bool HasSurplus(Shard shard)
     {
@@ -143,7 +184,10 @@ internal static class SurplusRule
         {
             // In a rollback, the added replica has become the move's source.
             var addedId = move.IsRollBack ? move.SourceId : move.TargetId;
-            count -= shard.Replicas.Contains(addedId) ? 1 : 0;
+            if (shard.Replicas.Contains(addedId))
+            {
+                count--;
+            }
         }
 
         return count > shard.ReplicationFactor;

@@ -13,11 +13,22 @@ public static class WorkerCopies
     /// The shards that a worker has a copy of, in order of id. Excludes deleted shards and shards that are still
     /// forming.
     /// </summary>
-    public static IEnumerable<Shard> GetShards(IPlacementState state, Worker worker) =>
-        (worker.IsSearchOnly ? worker.Copies : worker.Shards)
-            .Select(state.FindShard)
-            .OfType<Shard>()
-            .Where(shard => shard is { Retiring: false, IsForming: false } && (worker.IsSearchOnly || shard.Replicas.Contains(worker.Id)));
+    public static IEnumerable<Shard> GetShards(IPlacementState state, Worker worker)
+    {
+        var shardIds = worker.IsSearchOnly ? worker.Copies : worker.Shards;
+        foreach (var id in shardIds)
+        {
+            if (state.FindShard(id) is not { Retiring: false, IsForming: false } shard)
+            {
+                continue;
+            }
+
+            if (worker.IsSearchOnly || shard.Replicas.Contains(worker.Id))
+            {
+                yield return shard;
+            }
+        }
+    }
 
     /// <summary>
     /// The shards of the given workers, in order of id. Returns all shards of the cluster if the workers hold many
@@ -26,19 +37,29 @@ public static class WorkerCopies
     internal static IEnumerable<Shard> GetShardsToScan(PlacementSnapshot snapshot, IReadOnlyCollection<Worker> workers)
     {
         var copyCount = workers.Sum(worker => (long)worker.Shards.Count + worker.Copies.Count);
-        if (copyCount > snapshot.Shards.Count / 4)
+        var isFullScanFaster = copyCount > snapshot.Shards.Count / 4;
+        if (isFullScanFaster)
         {
             return snapshot.Shards.Values;
         }
 
         var shardIds = workers.SelectMany(worker => worker.Shards.Concat(worker.Copies)).Distinct().Order();
+
+        // OfType drops the nulls of the shards that no longer exist.
         return shardIds.Select(snapshot.FindShard).OfType<Shard>();
     }
 
     /// <summary>The search-only workers that run a shard, in order of id.</summary>
-    public static IEnumerable<Worker> FindSearchOnlyWorkers(PlacementSnapshot snapshot, ulong shardId) => snapshot.SearchOnlyWorkerIds.IsEmpty
-        ? []
-        : snapshot.SearchOnlyWorkerIds.Select(id => snapshot.Workers[id]).Where(worker => worker.Copies.Contains(shardId));
+    public static IEnumerable<Worker> FindSearchOnlyWorkers(PlacementSnapshot snapshot, ulong shardId)
+    {
+        if (snapshot.SearchOnlyWorkerIds.IsEmpty)
+        {
+            return [];
+        }
+
+        var workers = snapshot.SearchOnlyWorkerIds.Select(id => snapshot.Workers[id]);
+        return workers.Where(worker => worker.Copies.Contains(shardId));
+    }
 
     /// <summary>
     /// Whether a replica has its disk and no <see cref="CopyReason"/> stronger than a doubt. Ignores

@@ -10,6 +10,9 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// </summary>
 internal static class GracePeriod
 {
+    private const long NoDelay = 0;
+    private const long Never = long.MaxValue;
+
     /// <summary>
     /// Returns the time, on the cluster clock, at which the grace period for a dead replica ends. The period ends once
     /// a majority of the shard's replicas have been back for long enough.
@@ -20,34 +23,41 @@ internal static class GracePeriod
     /// </returns>
     public static long FindEndUnixMs(IPlacementState state, Shard shard, ulong deadWorkerId)
     {
-        if (state.FeatureLevel < FeatureLevels.ReturningWorkers || state.FindWorker(deadWorkerId) is not { IsRetired: false } deadWorker)
+        if (state.FeatureLevel < FeatureLevels.ReturningWorkers)
         {
-            return 0;
+            return NoDelay;
         }
 
-        var diedUnixMs = state.GetReplica(shard, deadWorker).DeathDeadlineUnixMs;
-
-        // Sort the times at which each replica will have been back long enough. At the middle time, a majority has.
-        var endUnixMs = shard.Replicas.Select(GetGraceEndUnixMs).Order().ElementAt(shard.Replicas.Length / 2);
-        return endUnixMs > state.ClockUnixMs ? endUnixMs : 0;
-
-        // When a replica will have been back long enough: 0 if it causes no delay, long.MaxValue if it is not live.
-        long GetGraceEndUnixMs(ulong workerId)
+        var deadReplica = state.GetReplica(shard, deadWorkerId);
+        if (deadReplica.IsDiskLost)
         {
-            if (!state.IsLive(shard, workerId))
-            {
-                return long.MaxValue;
-            }
-
-            if (state.FindWorker(workerId)!.LastReturn is not { } lastReturn)
-            {
-                return 0;
-            }
-
-            // This worker's outage delays the repair only if it began before the dead replica died. Otherwise a
-            // flapping member could delay the repair forever.
-            var beganBeforeDeath = lastReturn.SilentFromUnixMs < diedUnixMs;
-            return beganBeforeDeath ? lastReturn.GraceUntilUnixMs : 0;
+            return NoDelay;
         }
+
+        var diedUnixMs = deadReplica.DeathDeadlineUnixMs;
+        var replicaEndTimes = shard.Replicas.Select(id => GetReplicaEndUnixMs(state.GetReplica(shard, id), diedUnixMs));
+
+        // At the median of these times, a majority has been back long enough.
+        var endUnixMs = replicaEndTimes.Order().ElementAt(shard.Replicas.Length / 2);
+        return endUnixMs > state.ClockUnixMs ? endUnixMs : NoDelay;
+    }
+
+    // Returns the time at which one replica will have been back long enough.
+    private static long GetReplicaEndUnixMs(in Replica replica, long diedUnixMs)
+    {
+        if (!replica.IsLive)
+        {
+            return Never;
+        }
+
+        if (replica.Worker!.LastReturn is not { } lastReturn)
+        {
+            return NoDelay;
+        }
+
+        // This worker's outage delays the repair only if it began before the dead replica died. Otherwise a flapping
+        // member could delay the repair forever.
+        var beganBeforeDeath = lastReturn.SilentFromUnixMs < diedUnixMs;
+        return beganBeforeDeath ? lastReturn.GraceUntilUnixMs : NoDelay;
     }
 }

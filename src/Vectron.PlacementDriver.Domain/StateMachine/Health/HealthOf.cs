@@ -39,11 +39,24 @@ public static class HealthOf
     public static bool IsComplete(this IPlacementState state, Shard shard, ulong workerId) => state.GetReplica(shard, workerId).IsComplete;
 
     /// <summary>Whether a shard's last leader is serving, and the members have not been without a leader for long.</summary>
-    internal static bool HasLeader(this IPlacementState state, Shard shard) => shard.Leaderless is null && state.FindWorker(shard.LeaderId) is { IsServing: true };
+    internal static bool HasLeader(this IPlacementState state, Shard shard)
+    {
+        var isLeaderless = shard.Leaderless is not null;
+        return !isLeaderless && state.FindWorker(shard.LeaderId) is { IsServing: true };
+    }
 
     /// <summary>Whether a shard is within the time that its replicas normally need to start and to elect a leader.</summary>
-    internal static bool IsNew(this IPlacementState state, Shard shard) =>
-        state.ClockUnixMs - state.FindCollection(shard.Collection)?.CreatedUnixMs < Math.Max(state.Settings.UnhealthyAfterMs, MinStartTimeMs);
+    internal static bool IsNew(this IPlacementState state, Shard shard)
+    {
+        if (state.FindCollection(shard.Collection) is not { } collection)
+        {
+            return false;
+        }
+
+        var ageMs = state.ClockUnixMs - collection.CreatedUnixMs;
+        var startTimeMs = Math.Max(state.Settings.UnhealthyAfterMs, MinStartTimeMs);
+        return ageMs < startTimeMs;
+    }
 
     /// <summary>Counts the replicas of a shard that are live.</summary>
     internal static int CountLiveReplicas(this IPlacementState state, Shard shard) => state.GetReplicas(shard).Count(replica => replica.IsLive);

@@ -15,8 +15,13 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// </summary>
 public readonly struct Replica
 {
-    internal Replica(IPlacementState state, Shard shard, ulong workerId, Worker? worker) =>
-        (State, Shard, WorkerId, Worker) = (state, shard, workerId, worker);
+    internal Replica(IPlacementState state, Shard shard, ulong workerId, Worker? worker)
+    {
+        State = state;
+        Shard = shard;
+        WorkerId = workerId;
+        Worker = worker;
+    }
 
     /// <summary>The state that this view reads.</summary>
     public IPlacementState State { get; }
@@ -36,7 +41,8 @@ public readonly struct Replica
         null or { IsDown: true } => ReplicaHealth.Dead,
         { IsServing: false } => ReplicaHealth.Silent,
         _ when !IsStopped => RunningHealth,
-        _ => HasStoppedTooLong(Worker) ? ReplicaHealth.Dead : ReplicaHealth.Stopped,
+        _ when HasStoppedTooLong(Worker) => ReplicaHealth.Dead,
+        _ => ReplicaHealth.Stopped,
     };
 
     /// <summary>
@@ -55,8 +61,24 @@ public readonly struct Replica
     public bool TakesPart => IsLive && !Worker!.IsSuspect && LeaderView != 0;
 
     /// <summary>Whether the replica runs, but has named no leader for longer than an election takes.</summary>
-    public bool StaysOutside =>
-        IsLive && !IsCatchingUp && Worker!.LastHeartbeatUnixMs - OutsideSinceUnixMs >= LeaderAbsence.OutsideAfterMs;
+    public bool StaysOutside
+    {
+        get
+        {
+            if (!IsLive || IsCatchingUp)
+            {
+                return false;
+            }
+
+            if (OutsideSinceUnixMs is not { } sinceUnixMs)
+            {
+                return false;
+            }
+
+            var outsideMs = Worker!.LastHeartbeatUnixMs - sinceUnixMs;
+            return outsideMs >= LeaderAbsence.OutsideAfterMs;
+        }
+    }
 
     /// <summary>Since when the replica's reports have named no leader, by the cluster clock; null if the last one did.</summary>
     public long? OutsideSinceUnixMs
@@ -91,7 +113,7 @@ public readonly struct Replica
     public bool IsHung => Worker?.HungShards?.Contains(Shard.Id) == true;
 
     /// <summary>Whether a move has added the replica to the group, and it has not caught up yet.</summary>
-    public bool IsCatchingUp => Shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp } move && move.TargetId == WorkerId;
+    public bool IsCatchingUp => IsMoveTarget && Shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp };
 
     /// <summary>Whether the replica is one of the group's initial members.</summary>
     public bool IsInitialMember => Shard.BootstrapMembers.AsSpan().Contains(WorkerId);
@@ -129,7 +151,12 @@ public readonly struct Replica
         get
         {
             var count = Worker?.CountVectors(Shard.Id);
-            return count > 0 || State.FeatureLevel < FeatureLevels.ProvenRemovals ? count : null;
+            if (State.FeatureLevel < FeatureLevels.ProvenRemovals)
+            {
+                return count;
+            }
+
+            return count is > 0 ? count : null;
         }
     }
 
@@ -140,6 +167,7 @@ public readonly struct Replica
         {
             if (State.FeatureLevel < FeatureLevels.CopyReasons)
             {
+                // Level4Records derives the reason from the lists of the earlier levels.
                 return this.DerivedReason;
             }
 
@@ -179,10 +207,10 @@ public readonly struct Replica
     /// Whether routes may use the copy. From feature level 5 on, this is the opposite of <see cref="HasEvidence"/>.
     /// Below that level, a copy that needs proof is also avoided just after its worker has restarted.
     /// </summary>
-    public bool IsComplete => !HasEvidence && !(this.HasJustRestarted && CopyProof.IsRequired(State));
+    public bool IsComplete => !HasEvidence && !AwaitsRestartCheck;
 
     /// <summary>Whether there is not even a doubt about the copy. Removals rely only on such replicas.</summary>
-    public bool IsProven => IsComplete && (Reason == CopyReason.None || !CopyProof.IsRequired(State));
+    public bool IsProven => IsComplete && !AwaitsProof;
 
     /// <summary>Whether a move added the replica, and it was never proven.</summary>
     public bool IsNewcomer => Shard.Newcomers?.Contains(WorkerId) == true;
@@ -191,7 +219,7 @@ public readonly struct Replica
     public bool IsDiskLost => Worker is not { IsRetired: false };
 
     /// <summary>Whether a scrub found that the copy lacks vectors or is stale.</summary>
-    public bool IsMarked => Shard.FindRecord(WorkerId)?.Reason >= CopyReason.Stale || Shard.MarkedCopies?.Contains(WorkerId) == true;
+    public bool IsMarked => Shard.FindRecord(WorkerId) is { Reason: >= CopyReason.Stale } || HasLegacyMark;
 
     /// <summary>Whether the copy is marked, but had at least 90 % of its last sample right.</summary>
     public bool IsNearlyComplete => !IsDiskLost && Shard.FindRecord(WorkerId) is { HeldMost: true };
@@ -213,15 +241,46 @@ public readonly struct Replica
     /// Whether the worker has run without a restart since the shard was created. After a restore or import, which the
     /// raised epoch reveals, this is unknown and the result is false.
     /// </summary>
-    internal bool HasRunSinceCreation => Shard.Epoch < EpochBump.Increment && Worker?.RegisteredUnixMs <= State.FindCollection(Shard.Collection)?.CreatedUnixMs;
+    internal bool HasRunSinceCreation
+    {
+        get
+        {
+            var wasRestoredOrImported = Shard.Epoch >= EpochBump.Increment;
+            if (wasRestoredOrImported || Worker is null)
+            {
+                return false;
+            }
+
+            var collection = State.FindCollection(Shard.Collection);
+            return collection is not null && Worker.RegisteredUnixMs <= collection.CreatedUnixMs;
+        }
+    }
 
     /// <summary>Whether the replica is the target of the current move, and every snapshot sent to it had all vectors.</summary>
-    internal bool WasSentFullSnapshots => Worker is { HasFullSnapshots: true } && Shard.Move is { SentVectors: true } move && move.TargetId == WorkerId;
+    internal bool WasSentFullSnapshots =>
+        IsMoveTarget && Worker is { HasFullSnapshots: true } && Shard.Move is { SentVectors: true };
 
     /// <summary>When a silent or stopped replica will count as dead if nothing changes, by the cluster clock.</summary>
-    internal long DeathDeadlineUnixMs => Math.Max(
-        Worker!.MaintenanceUntilUnixMs,
-        Worker.IsServing ? GetStoppedDeadlineUnixMs(Worker) : Worker.LastHeartbeatUnixMs + State.Settings.EffectiveDownAfterMs);
+    internal long DeathDeadlineUnixMs
+    {
+        get
+        {
+            var timeoutUnixMs = Worker!.IsServing
+                ? GetStoppedDeadlineUnixMs(Worker)
+                : Worker.LastHeartbeatUnixMs + State.Settings.EffectiveDownAfterMs;
+            return Math.Max(Worker.MaintenanceUntilUnixMs, timeoutUnixMs);
+        }
+    }
+
+    private bool IsMoveTarget => Shard.Move is { } move && move.TargetId == WorkerId;
+
+    // HasJustRestarted comes from Level4Records, and is always false from feature level 5 on.
+    private bool AwaitsRestartCheck => this.HasJustRestarted && CopyProof.IsRequired(State);
+
+    private bool AwaitsProof => Reason != CopyReason.None && CopyProof.IsRequired(State);
+
+    // Below feature level 5, marks are kept in a list of their own.
+    private bool HasLegacyMark => Shard.MarkedCopies?.Contains(WorkerId) == true;
 
     private bool IsAssumedToRun => !IsStopped || !Shard.Bootstrapped || ClaimsToLead;
 
@@ -257,7 +316,10 @@ public readonly struct Replica
     // wait is at most twice the timeout.
     private long GetStoppedDeadlineUnixMs(Worker worker)
     {
-        var (stoppedSinceUnixMs, downAfterMs) = (StoppedSinceUnixMs, State.Settings.DownAfterMs);
-        return Math.Clamp(worker.RegisteredUnixMs, stoppedSinceUnixMs, stoppedSinceUnixMs + downAfterMs) + downAfterMs;
+        var downAfterMs = State.Settings.DownAfterMs;
+        var earliestStartUnixMs = StoppedSinceUnixMs;
+        var latestStartUnixMs = earliestStartUnixMs + downAfterMs;
+        var timerStartUnixMs = Math.Clamp(worker.RegisteredUnixMs, earliestStartUnixMs, latestStartUnixMs);
+        return timerStartUnixMs + downAfterMs;
     }
 }

@@ -14,7 +14,10 @@ public readonly struct ShardReplicas(IPlacementState state, Shard shard) : IEnum
         var count = 0;
         foreach (var replica in this)
         {
-            count += replica.WorkerId != exceptId && matches(replica) ? 1 : 0;
+            if (replica.WorkerId != exceptId && matches(replica))
+            {
+                count++;
+            }
         }
 
         return count;

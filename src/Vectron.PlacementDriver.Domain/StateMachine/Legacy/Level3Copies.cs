@@ -2,6 +2,7 @@ using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Shards;
+using Registration = (ulong WorkerId, long UnixMs);
 
 namespace Vectron.PlacementDriver.Domain.Legacy;
 
@@ -22,17 +23,82 @@ internal static class Level3Copies
         }
     }
 
+    // Keeps the proofs of shards whose present and former members always had full_snapshots.
+    private static void KeepProofsByFullSnapshots(PlacementDraft draft)
+    {
+        var firstRegistrations = FindFirstRegistrations(draft);
+        foreach (var shard in draft.AllShards.Where(HasKnownMemberChanges).ToArray())
+        {
+            var memberIds = GetPresentAndFormerMembers(shard);
+            if (memberIds.All(id => AlwaysHadFullSnapshots(draft, shard, id, firstRegistrations)))
+            {
+                draft.Put(WithCompleteCopiesProven(draft, shard));
+            }
+        }
+    }
+
+    private static SortedSet<Registration> FindFirstRegistrations(PlacementDraft draft)
+    {
+        var entries = draft.History.Entries.Where(entry => entry.Text.HasCode(MessageCode.WorkerRegistered));
+        return new SortedSet<Registration>(entries.Select(entry => (entry.WorkerId, entry.UnixMs)));
+    }
+
+    private static bool HasKnownMemberChanges(Shard shard)
+    {
+        var haveMembersChanged = shard.Epoch > 1;
+        var wasRestoredOrImported = shard.Epoch >= EpochBump.Increment;
+        return haveMembersChanged && !wasRestoredOrImported;
+    }
+
+    private static IEnumerable<ulong> GetPresentAndFormerMembers(Shard shard)
+    {
+        var formerIds = shard.FormerHosts.Where(former => former.WasMember).Select(former => former.WorkerId);
+        var memberIds = shard.Replicas.Concat(formerIds).Append(shard.LeavingWorkerId);
+
+        // LeavingWorkerId is 0 if no member is leaving.
+        return memberIds.Where(id => id != 0);
+    }
+
+    private static bool AlwaysHadFullSnapshots(
+        PlacementDraft draft, Shard shard, ulong workerId, SortedSet<Registration> firstRegistrations)
+    {
+        var worker = draft.FindWorker(workerId) ?? draft.FindAbsentWorker(workerId)?.Worker;
+        if (worker is not { HasFullSnapshots: true })
+        {
+            return false;
+        }
+
+        // A worker announces its capabilities when it registers, and only its latest registration is stored. So that
+        // registration must be the worker's first, or be older than the shard.
+        if (firstRegistrations.Contains((workerId, worker.RegisteredUnixMs)))
+        {
+            return true;
+        }
+
+        var collection = draft.FindCollection(shard.Collection);
+        return collection is not null && worker.RegisteredUnixMs < collection.CreatedUnixMs;
+    }
+
+    private static Shard WithCompleteCopiesProven(PlacementDraft draft, Shard shard)
+    {
+        var updated = shard;
+        foreach (var replica in draft.GetReplicas(shard))
+        {
+            if (replica.IsRecordedAsComplete)
+            {
+                updated = updated.WithListedProof(draft, replica.WorkerId);
+            }
+        }
+
+        return updated;
+    }
+
     // SentVectors claims that every snapshot sent to the move's target had all vectors. Any other member may have sent
-    // one, so the claim is kept only if all of them are proven.
+    // a snapshot, so the claim is kept only if all other members are proven.
     private static Shard ReviewMove(PlacementDraft draft, Shard shard)
     {
         var target = draft.GetReplica(shard, shard.Move!.TargetId);
-        var hasUnprovenReplica = draft.GetReplicas(shard).Any(other => !other.HasProof, exceptId: target.WorkerId);
-
-        // A leaving member is no longer among the replicas. It counts as proven only if it is an initial member.
-        var areSendersProven = !hasUnprovenReplica
-            && (shard.LeavingWorkerId == 0 || draft.GetReplica(shard, shard.LeavingWorkerId).IsInitialMember);
-        if (!areSendersProven)
+        if (!AreOtherMembersProven(draft, shard, target.WorkerId))
         {
             return shard with { Move = shard.Move with { SentVectors = false } };
         }
@@ -41,29 +107,15 @@ internal static class Level3Copies
         return target is { IsCatchingUp: false, IsRecordedAsComplete: true } ? Level4Proof.Evaluate(target) : shard;
     }
 
-    // Keeps the proofs of shards whose present and former members always had full_snapshots.
-    private static void KeepProofsByFullSnapshots(PlacementDraft draft)
+    private static bool AreOtherMembersProven(PlacementDraft draft, Shard shard, ulong targetId)
     {
-        var firstRegistrations = new SortedSet<(ulong WorkerId, long UnixMs)>(
-            draft.History.Entries.Where(entry => entry.Text.HasCode(MessageCode.WorkerRegistered)).Select(entry => (entry.WorkerId, entry.UnixMs)));
-
-        // These epochs mean that the shard's members have changed, and that it was never restored or imported.
-        foreach (var shard in draft.AllShards.Where(shard => shard.Epoch is > 1 and < EpochBump.Increment).ToArray())
+        if (draft.GetReplicas(shard).Any(other => !other.HasProof, exceptId: targetId))
         {
-            var formerIds = shard.FormerHosts.Where(former => former.WasMember).Select(former => former.WorkerId);
-            var memberIds = shard.Replicas.Concat(formerIds).Append(shard.LeavingWorkerId);
-            // The id 0 comes from LeavingWorkerId when no member is leaving.
-            if (memberIds.All(id => id == 0 || AlwaysHadFullSnapshots(shard, id)))
-            {
-                var complete = draft.GetReplicas(shard).Where(replica => replica.IsRecordedAsComplete);
-                draft.Put(complete.Aggregate(shard, (proven, copy) => proven.WithListedProof(draft, copy.WorkerId)));
-            }
+            return false;
         }
 
-        // A worker announces its capabilities when it registers, and only its latest registration is stored. So that
-        // registration must be the worker's first, or be older than the shard.
-        bool AlwaysHadFullSnapshots(Shard shard, ulong workerId) =>
-            (draft.FindWorker(workerId) ?? draft.FindAbsentWorker(workerId)?.Worker) is { HasFullSnapshots: true } worker
-            && (firstRegistrations.Contains((workerId, worker.RegisteredUnixMs)) || worker.RegisteredUnixMs < draft.FindCollection(shard.Collection)?.CreatedUnixMs);
+        // A leaving member is no longer among the replicas. It counts as proven only if it is an initial member.
+        var hasLeavingMember = shard.LeavingWorkerId != 0;
+        return !hasLeavingMember || draft.GetReplica(shard, shard.LeavingWorkerId).IsInitialMember;
     }
 }

@@ -40,20 +40,34 @@ internal static class Level3CopyRule
             return false;
         }
 
-        var highestIndex = CopyProof.GetHighestAppliedIndex(state, shard);
-        var hasShortLog = highestIndex > 0 && highestIndex < compactionIndex;
-        if (hasShortLog || CopyProof.WasNeverWrittenTo(state, shard))
+        if (IsLogWhole(state, shard, compactionIndex))
         {
             return false;
         }
 
-        return !CopyProof.CanSendAllVectors(state, shard, shard.LeaderId) || target is { HasFullSnapshots: false };
+        var targetLacksFullSnapshots = target is { HasFullSnapshots: false };
+        return !CopyProof.CanSendAllVectors(state, shard, shard.LeaderId) || targetLacksFullSnapshots;
+    }
+
+    // Whether a new replica is assumed to find every write in the log.
+    private static bool IsLogWhole(IPlacementState state, Shard shard, ulong compactionIndex)
+    {
+        var highestIndex = CopyProof.GetHighestAppliedIndex(state, shard);
+        var isKnownToBeShort = highestIndex > 0 && highestIndex < compactionIndex;
+        return isKnownToBeShort || CopyProof.WasNeverWrittenTo(state, shard);
     }
 
     /// <summary>Whether a replica may be replaced by one on another worker.</summary>
-    public static bool MayReplace(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target) =>
-        // A source id of 0 means that the move removes no replica.
-        sourceId == 0 || (DoMarksAllowRemoval(state, shard, sourceId) && IsReplaceable(state, shard, kind, sourceId, target));
+    public static bool MayReplace(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target)
+    {
+        var removesReplica = sourceId != 0;
+        if (!removesReplica)
+        {
+            return true;
+        }
+
+        return DoMarksAllowRemoval(state, shard, sourceId) && IsReplaceable(state, shard, kind, sourceId, target);
+    }
 
     /// <summary>
     /// Whether a replica would be kept if its worker went silent, because its replacement might be empty.
@@ -77,22 +91,27 @@ internal static class Level3CopyRule
             return MessageCode.ShardHasMarkedReplica.With(shard.FindMarkedReplica(), shard.Id);
         }
 
+        var hasTarget = move.TargetId != 0;
         if (IsOnlyCompleteCopy(state, shard, move.SourceId))
         {
-            return move.TargetId != 0 ? MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id) : MessageCode.CopyUnproven.With(shard.Id);
+            return hasTarget
+                ? MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id)
+                : MessageCode.CopyUnproven.With(shard.Id);
         }
 
-        if (!CopyProof.IsRequired(state) || move.IsRollBack || IsSafeToRemove(state, shard, move.SourceId))
+        var needsProof = CopyProof.IsRequired(state) && !move.IsRollBack;
+        if (!needsProof || IsSafeToRemove(state, shard, move.SourceId))
         {
             return null;
         }
 
-        if (shard.Replicas.Contains(move.TargetId) && state.IsComplete(shard, move.TargetId))
+        var hasCompleteTarget = shard.Replicas.Contains(move.TargetId) && state.IsComplete(shard, move.TargetId);
+        if (hasCompleteTarget)
         {
             return null;
         }
 
-        if (state.IsLive(shard, move.SourceId) && move.TargetId != 0)
+        if (state.IsLive(shard, move.SourceId) && hasTarget)
         {
             return MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id);
         }
@@ -108,17 +127,25 @@ internal static class Level3CopyRule
     /// </summary>
     public static bool DoMarksAllowRemoval(IPlacementState state, Shard shard, ulong workerId)
     {
-        if (shard.FindMarkedReplica() == 0 || state.GetReplica(shard, workerId).IsDiskLost)
+        var hasMarkedReplica = shard.FindMarkedReplica() != 0;
+        if (!hasMarkedReplica)
         {
             return true;
         }
 
-        return state.GetReplica(shard, workerId).IsMarked && state.GetReplicas(shard).Any(other => other.IsComplete);
+        var replica = state.GetReplica(shard, workerId);
+        if (replica.IsDiskLost)
+        {
+            return true;
+        }
+
+        return replica.IsMarked && state.GetReplicas(shard).Any(other => other.IsComplete);
     }
 
     private static bool IsReplaceable(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target)
     {
-        if (kind is MoveKind.Repair or MoveKind.Trim && IsSafeToRemove(state, shard, sourceId))
+        var isRepairOrTrim = kind is MoveKind.Repair or MoveKind.Trim;
+        if (isRepairOrTrim && IsSafeToRemove(state, shard, sourceId))
         {
             return true;
         }
@@ -128,43 +155,50 @@ internal static class Level3CopyRule
             return false;
         }
 
-        return state.IsLive(shard, sourceId)
-            ? !NewReplicaMayBeEmpty(state, shard, target)
-            : !MayGetEmptySnapshot(state, shard, target, SafeReplacementIndex);
+        var mayReplacementBeEmpty = state.IsLive(shard, sourceId)
+            ? NewReplicaMayBeEmpty(state, shard, target)
+            : MayGetEmptySnapshot(state, shard, target, SafeReplacementIndex);
+        return !mayReplacementBeEmpty;
     }
 
-    // A replica can be removed in three cases: (1) its disk is lost; (2) it was never proven complete, and another
-    // replica is complete; (3) enough complete replicas remain. Case 2 does not apply to an initial member that is
-    // offline. An initial member that starts late no longer counts as complete, but it might still have received the
-    // whole log.
     private static bool IsSafeToRemove(IPlacementState state, Shard shard, ulong workerId)
     {
-        var otherCompleteCount = 0;
-        foreach (var id in shard.Replicas)
-        {
-            otherCompleteCount += id != workerId && state.IsComplete(shard, id) ? 1 : 0;
-        }
-
-        if (state.FindWorker(workerId) is not { IsRetired: false })
+        var replica = state.GetReplica(shard, workerId);
+        if (replica.IsDiskLost)
         {
             return true;
         }
 
-        var isWorseThanAnother = otherCompleteCount > 0
-            && !state.GetReplica(shard, workerId).WasComplete
-            && !IsOfflineInitialMember(state, shard, workerId);
+        var otherCompleteCount = state.GetReplicas(shard).Count(other => other.IsComplete, exceptId: workerId);
+        var isWorseThanAnother = otherCompleteCount > 0 && !MayHoldAllVectors(replica);
         return isWorseThanAnother || otherCompleteCount >= shard.ReplicationFactor;
     }
 
-    // Whether this is the only replica that may hold all vectors. Such a replica is never removed, because any new
-    // replica must copy from it. The rule does not apply while the shard's log is too short to have been compacted, or
-    // if the shard was never written to.
-    private static bool IsOnlyCompleteCopy(IPlacementState state, Shard shard, ulong workerId) => CopyProof.IsRequired(state)
-        && state.GetReplica(shard, workerId).WasComplete
-        && !state.GetReplicas(shard).Any(other => other.WasComplete, exceptId: workerId)
-        && !(CopyProof.GetHighestAppliedIndex(state, shard) is > 0 and < CopyEvidence.CompactionStartIndex)
-        && !CopyProof.WasNeverWrittenTo(state, shard);
+    private static bool MayHoldAllVectors(in Replica replica)
+    {
+        if (replica.WasComplete)
+        {
+            return true;
+        }
 
-    private static bool IsOfflineInitialMember(IPlacementState state, Shard shard, ulong workerId) =>
-        shard.BootstrapMembers.Contains(workerId) && !state.IsLive(shard, workerId);
+        // An initial member that starts late no longer counts as complete, but may still have received the whole log.
+        // So an initial member is kept while it is offline.
+        return replica is { IsInitialMember: true, IsLive: false };
+    }
+
+    // Whether a new replica could get all vectors only from this replica. Such a replica is never removed.
+    private static bool IsOnlyCompleteCopy(IPlacementState state, Shard shard, ulong workerId)
+    {
+        if (!CopyProof.IsRequired(state) || !state.GetReplica(shard, workerId).WasComplete)
+        {
+            return false;
+        }
+
+        if (state.GetReplicas(shard).Any(other => other.WasComplete, exceptId: workerId))
+        {
+            return false;
+        }
+
+        return !IsLogWhole(state, shard, CopyEvidence.CompactionStartIndex);
+    }
 }

@@ -20,8 +20,12 @@ internal static class Level4CopyRule
             return false;
         }
 
-        return !replica.WasComplete
-            || replica.State.GetReplicas(replica.Shard).Any(other => other.WasComplete, exceptId: replica.WorkerId);
+        if (!replica.WasComplete)
+        {
+            return true;
+        }
+
+        return replica.State.GetReplicas(replica.Shard).Any(other => other.WasComplete, exceptId: replica.WorkerId);
     }
 
     /// <summary>
@@ -50,9 +54,22 @@ internal static class Level4CopyRule
     /// Whether the heartbeats of a shard's members must be written to the driver's log at once, because they may show
     /// whether this replica holds all vectors.
     /// </summary>
-    public static bool NeedsFreshReports(in Replica replica)
+    public static bool NeedsFreshReports(in Replica replica) =>
+        MayGainTrustFromReports(replica) || Level4Evidence.MayBeCutOff(replica);
+
+    private static bool MayGainTrustFromReports(in Replica replica)
     {
-        var awaitsProof = !replica.HasProof && (!replica.IsRecordedAsComplete || replica.VectorCount is not null);
-        return awaitsProof || Level4Evidence.MayBeCutOff(replica);
+        if (replica.HasProof)
+        {
+            return false;
+        }
+
+        if (!replica.IsRecordedAsComplete)
+        {
+            return true;
+        }
+
+        // The copy is complete, and a matching vector count may still prove it.
+        return replica.VectorCount is not null;
     }
 }

@@ -22,10 +22,15 @@ internal static class Level4Evidence
     /// <summary>The indexes that a worker's replicas had applied before it restarted; null if unknown.</summary>
     public static ImmutableArray<ReplicaIndex>? GetIndexesBeforeRestart(PlacementDraft draft, Worker worker)
     {
-        // If EarlierIndexes is still set, the indexes saved at a previous restart have not been checked yet. Keep them.
-        if (worker.EarlierIndexes is not null || worker.Indexes is null)
+        // The indexes that a previous restart saved are kept until they have been checked.
+        if (worker.EarlierIndexes is { } uncheckedIndexes)
         {
-            return worker.EarlierIndexes;
+            return uncheckedIndexes;
+        }
+
+        if (worker.Indexes is null)
+        {
+            return null;
         }
 
         var indexes = ImmutableArray.CreateBuilder<ReplicaIndex>(worker.Shards.Count);
@@ -48,58 +53,34 @@ internal static class Level4Evidence
     /// <param name="runningShardIds">The shards that the worker reports as running.</param>
     public static void ApplyHeartbeat(PlacementDraft draft, Worker before, ImmutableArray<ulong> runningShardIds)
     {
-        var workerId = before.Id;
-        if (draft.FeatureLevel < FeatureLevels.CompleteCopies || draft.FindWorker(workerId) is not { } worker || IsSettled(draft, before, worker, runningShardIds))
+        if (draft.FeatureLevel < FeatureLevels.CompleteCopies)
         {
             return;
         }
 
-        foreach (var id in worker.Shards)
+        var worker = draft.FindWorker(before.Id);
+        if (worker is null || IsSettled(draft, before, worker, runningShardIds))
         {
-            if (draft.FindShard(id) is { } shard)
-            {
-                Update(draft, shard, Level4Proof.RevokeIfWritesWereMissed(draft.GetReplica(shard, before)));
-            }
+            return;
         }
 
-        // HasJustRestarted means that EarlierIndexes is set, so it stays true until this check has run.
-        if (worker.HasJustRestarted && draft.ClockUnixMs - worker.RegisteredUnixMs >= RestartCheckDelayMs)
+        RevokeOutdatedProofs(draft, before, worker);
+
+        // HasJustRestarted stays true until the restart check has run.
+        var uptimeMs = draft.ClockUnixMs - worker.RegisteredUnixMs;
+        if (worker.HasJustRestarted && uptimeMs >= RestartCheckDelayMs)
         {
             FinishRestartCheck(draft, worker);
         }
 
-        // A worker with many shards takes a while to start them all. Meanwhile the other replicas keep writing, so a
-        // replica that was not running at the previous heartbeat may have missed log entries.
-        foreach (var stopped in before.StoppedShards)
-        {
-            if (ReplicaIndexes.Find(before.Indexes, stopped.ShardId) is var appliedIndex and > 0)
-            {
-                CheckMissedEntries(draft, workerId, stopped.ShardId, appliedIndex);
-            }
-        }
-
+        CheckPreviouslyStoppedReplicas(draft, before);
         CheckStalledReplicas(draft, before, worker);
         foreach (var stopped in worker.StoppedShards)
         {
-            CheckLateStart(draft, worker, stopped.ShardId);
+            DistrustIfStartingLate(draft, worker, stopped.ShardId);
         }
 
-        foreach (var id in runningShardIds)
-        {
-            if (draft.FindShard(id) is { } shard && shard.BootstrapMembers.Contains(workerId))
-            {
-                var updated = Update(draft, shard, Level4Proof.ProveIfUnwritten(draft.GetReplica(shard, worker)));
-                EvaluateCopy(draft, updated, workerId);
-            }
-        }
-
-        foreach (var load in worker.ShardLoads)
-        {
-            if (draft.FindShard(load.ShardId) is { } shard)
-            {
-                EvaluateCopy(draft, shard, workerId);
-            }
-        }
+        EvaluateReportedCopies(draft, worker, runningShardIds);
     }
 
     /// <summary>Checks which entries a restarted worker has missed, and forgets its earlier indexes.</summary>
@@ -108,10 +89,11 @@ internal static class Level4Evidence
         var earlierIndexes = worker.EarlierIndexes!.Value;
         foreach (var (shardId, appliedIndex) in earlierIndexes)
         {
-            CheckMissedEntries(draft, worker.Id, shardId, appliedIndex);
+            DistrustIfFarBehind(draft, worker.Id, shardId, appliedIndex);
         }
 
-        draft.Put(draft.FindWorker(worker.Id)! with { EarlierIndexes = null, Indexes = MergeIndexes(draft, worker, earlierIndexes) });
+        var indexes = MergeIndexes(draft, worker, earlierIndexes);
+        draft.Put(draft.FindWorker(worker.Id)! with { EarlierIndexes = null, Indexes = indexes });
     }
 
     /// <summary>
@@ -123,9 +105,10 @@ internal static class Level4Evidence
     {
         foreach (var worker in draft.AllWorkers.Where(worker => worker.HasJustRestarted).ToArray())
         {
-            foreach (var (shardId, appliedIndex) in worker.EarlierIndexes!.Value.Where(index => before.Shards.Contains(index.ShardId)))
+            var sharedIndexes = worker.EarlierIndexes!.Value.Where(index => before.Shards.Contains(index.ShardId));
+            foreach (var (shardId, appliedIndex) in sharedIndexes)
             {
-                CheckMissedEntries(draft, worker.Id, shardId, appliedIndex);
+                DistrustIfFarBehind(draft, worker.Id, shardId, appliedIndex);
             }
         }
     }
@@ -137,7 +120,7 @@ internal static class Level4Evidence
         {
             if (draft.FindShard(id) is { } shard)
             {
-                CheckMissedEntriesUnlessLastCopy(draft, worker, shard);
+                CheckLagUnlessLastCopy(draft, worker, shard);
             }
         }
     }
@@ -146,32 +129,55 @@ internal static class Level4Evidence
     /// Whether a complete replica may be cut off from its group: its worker sends heartbeats, but the last heartbeat
     /// reported no leader. Such a replica could get a snapshot without vectors when it reconnects.
     /// </summary>
-    public static bool MayBeCutOff(in Replica replica) =>
-        replica is { Shard.Bootstrapped: true, LeaderView: 0, Worker: { Healthy: true } worker, IsRecordedAsComplete: true }
-        && FindAppliedIndex(replica.State, worker, replica.Shard) is not null
-        && !ReceivesFullSnapshots(replica);
+    public static bool MayBeCutOff(in Replica replica)
+    {
+        var hasLostLeader = replica is { Shard.Bootstrapped: true, LeaderView: 0, Worker.Healthy: true };
+        if (!hasLostLeader || !replica.IsRecordedAsComplete)
+        {
+            return false;
+        }
+
+        var isIndexKnown = FindAppliedIndex(replica.State, replica.Worker!, replica.Shard) is not null;
+        return isIndexKnown && !ReceivesFullSnapshots(replica);
+    }
 
     /// <summary>
     /// Whether the worker has been running since before the shard existed. After a restore or import (recognized by
     /// the raised shard epoch) this is unknown, so the result is false.
     /// </summary>
-    public static bool WasRegisteredBeforeShardCreation(in Replica replica) =>
-        replica.Shard.Epoch < EpochBump.Increment && replica.Worker?.RegisteredUnixMs < replica.State.FindCollection(replica.Shard.Collection)?.CreatedUnixMs;
-
-    // The usual case, in which no rule has anything to do: the worker was not away, it runs exactly its shards, each
-    // of its replicas knows a leader, and all replicas of these shards are proven.
-    private static bool IsSettled(PlacementDraft draft, Worker before, Worker worker, ImmutableArray<ulong> runningShardIds)
+    public static bool WasRegisteredBeforeShardCreation(in Replica replica)
     {
-        if (before is not { IsServing: true, HasJustRestarted: false, HasHungReplicas: false, StoppedShards.IsEmpty: true, Shards.IsEmpty: false }
-            || !worker.StoppedShards.IsEmpty
-            || runningShardIds.Length != worker.Shards.Count)
+        var wasRestoredOrImported = replica.Shard.Epoch >= EpochBump.Increment;
+        if (wasRestoredOrImported || replica.Worker is null)
         {
             return false;
         }
 
+        var collection = replica.State.FindCollection(replica.Shard.Collection);
+        return collection is not null && replica.Worker.RegisteredUnixMs < collection.CreatedUnixMs;
+    }
+
+    // Whether this is the usual case, in which no rule has anything to do.
+    private static bool IsSettled(
+        PlacementDraft draft, Worker before, Worker worker, ImmutableArray<ulong> runningShardIds)
+    {
+        var wasServing = before is { IsServing: true, HasJustRestarted: false, HasHungReplicas: false };
+        var ranAllShards = !before.Shards.IsEmpty && before.StoppedShards.IsEmpty;
+        var runsExactlyItsShards = worker.StoppedShards.IsEmpty && runningShardIds.Length == worker.Shards.Count;
+        return wasServing && ranAllShards && runsExactlyItsShards && AreAllShardsSettled(draft, worker);
+    }
+
+    private static bool AreAllShardsSettled(PlacementDraft draft, Worker worker)
+    {
         foreach (var id in worker.Shards)
         {
-            if (draft.FindShard(id) is not { Move: null } shard || draft.GetReplica(shard, worker).LeaderView == 0 || !Level4Proof.AreAllProven(draft, shard))
+            if (draft.FindShard(id) is not { Move: null } shard)
+            {
+                return false;
+            }
+
+            var knowsLeader = draft.GetReplica(shard, worker).LeaderView != 0;
+            if (!knowsLeader || !Level4Proof.AreAllProven(draft, shard))
             {
                 return false;
             }
@@ -180,17 +186,42 @@ internal static class Level4Evidence
         return true;
     }
 
-    // A hung replica does not fall behind until the other replicas accept writes, which may happen later. So keep
-    // checking the hung replica for as long as it makes no progress.
+    private static void RevokeOutdatedProofs(PlacementDraft draft, Worker before, Worker worker)
+    {
+        foreach (var id in worker.Shards)
+        {
+            if (draft.FindShard(id) is { } shard)
+            {
+                var updated = Level4Proof.RevokeIfWritesWereMissed(draft.GetReplica(shard, before));
+                PutIfChanged(draft, shard, updated);
+            }
+        }
+    }
+
+    // A worker with many shards takes a while to start them all. Meanwhile the other replicas keep writing, so a
+    // replica that was not running at the previous heartbeat may have missed log entries.
+    private static void CheckPreviouslyStoppedReplicas(PlacementDraft draft, Worker before)
+    {
+        foreach (var stopped in before.StoppedShards)
+        {
+            var appliedIndex = ReplicaIndexes.Find(before.Indexes, stopped.ShardId);
+            var isIndexKnown = appliedIndex > 0;
+            if (isIndexKnown)
+            {
+                DistrustIfFarBehind(draft, before.Id, stopped.ShardId, appliedIndex);
+            }
+        }
+    }
+
     private static void CheckStalledReplicas(PlacementDraft draft, Worker before, Worker worker)
     {
+        // A hung replica does not fall behind until the other replicas accept writes, which may happen later. So keep
+        // checking the hung replica for as long as it makes no progress.
         if (before.HungShards is { } hung)
         {
             HandleStalledReplicas(draft, worker, hung.Where(IsStalled));
         }
 
-        // A worker may have fallen behind if it was offline or lost contact with its Raft groups. If it merely could
-        // not reach the driver, it has kept up with its groups.
         foreach (var id in worker.Shards)
         {
             if (draft.FindShard(id) is not { } shard)
@@ -200,11 +231,12 @@ internal static class Level4Evidence
 
             if (!before.Healthy && FindAppliedIndex(draft, worker, shard) is { } appliedIndex)
             {
-                CheckMissedEntries(draft, worker.Id, id, appliedIndex);
+                // The worker was silent. If it merely could not reach the driver, its new index shows no lag.
+                DistrustIfFarBehind(draft, worker.Id, id, appliedIndex);
             }
             else if (MayBeCutOff(draft.GetReplica(shard, worker)) && IsStalled(id))
             {
-                CheckMissedEntriesUnlessLastCopy(draft, worker, shard);
+                CheckLagUnlessLastCopy(draft, worker, shard);
             }
         }
 
@@ -213,12 +245,12 @@ internal static class Level4Evidence
 
     // A shard's only complete replica keeps that status even if it stalls, because it has the most data. Requests to
     // that replica may fail, but that is better than empty results from an incomplete replica.
-    private static void CheckMissedEntriesUnlessLastCopy(PlacementDraft draft, Worker worker, Shard shard)
+    private static void CheckLagUnlessLastCopy(PlacementDraft draft, Worker worker, Shard shard)
     {
         if (FindAppliedIndex(draft, worker, shard) is { } appliedIndex
             && draft.GetReplicas(shard).Any(other => other.WasComplete, exceptId: worker.Id))
         {
-            CheckMissedEntries(draft, worker.Id, shard.Id, appliedIndex);
+            DistrustIfFarBehind(draft, worker.Id, shard.Id, appliedIndex);
         }
     }
 
@@ -244,12 +276,43 @@ internal static class Level4Evidence
     private static ImmutableArray<ReplicaIndex> MergeIndexes(
         PlacementDraft draft, Worker worker, ImmutableArray<ReplicaIndex> earlierIndexes)
     {
-        var kept = earlierIndexes.Where(index => index.Applied > 0 && IsStillValid(index));
-        return [.. kept.Concat(worker.Indexes ?? []).OrderBy(index => index.ShardId)];
+        var kept = earlierIndexes.Where(index => IsStillValid(draft, worker, index));
+        var reported = worker.Indexes ?? [];
+        return [.. kept.Concat(reported).OrderBy(index => index.ShardId)];
+    }
 
-        bool IsStillValid(ReplicaIndex index) => ReplicaIndexes.Find(worker.Indexes, index.ShardId) == 0
-            && draft.FindShard(index.ShardId) is { } shard
-            && !Level4Guess.MayNeedSnapshot(draft, shard, worker.Id, index.Applied);
+    private static bool IsStillValid(PlacementDraft draft, Worker worker, ReplicaIndex earlier)
+    {
+        var isOnlyKnownIndex = earlier.Applied > 0 && ReplicaIndexes.Find(worker.Indexes, earlier.ShardId) == 0;
+        if (!isOnlyKnownIndex)
+        {
+            return false;
+        }
+
+        var shard = draft.FindShard(earlier.ShardId);
+        return shard is not null && !Level4Guess.MayNeedSnapshot(draft, shard, worker.Id, earlier.Applied);
+    }
+
+    private static void EvaluateReportedCopies(PlacementDraft draft, Worker worker, ImmutableArray<ulong> runningIds)
+    {
+        foreach (var id in runningIds)
+        {
+            if (draft.FindShard(id) is { } shard && shard.BootstrapMembers.Contains(worker.Id))
+            {
+                var updated = Level4Proof.ProveIfUnwritten(draft.GetReplica(shard, worker));
+                PutIfChanged(draft, shard, updated);
+                EvaluateCopy(draft, updated, worker.Id);
+            }
+        }
+
+        // A load report may have a vector count that proves the copy.
+        foreach (var load in worker.ShardLoads)
+        {
+            if (draft.FindShard(load.ShardId) is { } shard)
+            {
+                EvaluateCopy(draft, shard, worker.Id);
+            }
+        }
     }
 
     // Skip a joining replica: MoveSteps checks that replica once it has caught up. Until then the replica may be empty,
@@ -258,50 +321,64 @@ internal static class Level4Evidence
     {
         if (draft.GetReplica(shard, workerId) is { Shard.Retiring: false, IsCatchingUp: false } replica)
         {
-            Update(draft, shard, Level4Proof.Evaluate(replica));
+            PutIfChanged(draft, shard, Level4Proof.Evaluate(replica));
         }
     }
 
-    private static Shard Update(PlacementDraft draft, Shard shard, Shard updated)
+    private static void PutIfChanged(PlacementDraft draft, Shard shard, Shard updated)
     {
         if (!ReferenceEquals(shard, updated))
         {
             draft.Put(updated);
         }
-
-        return updated;
     }
 
     // An initial member that starts after its shard is already serving may get a snapshot instead of the first log
     // entries. That snapshot may contain no vectors.
-    private static void CheckLateStart(PlacementDraft draft, Worker worker, ulong shardId)
+    private static void DistrustIfStartingLate(PlacementDraft draft, Worker worker, ulong shardId)
     {
-        if (draft.FindShard(shardId) is { Bootstrapped: true, Retiring: false } shard
-            && draft.GetReplica(shard, worker) is { IsInitialMember: true, IsRecordedAsComplete: true, LeaderView: 0, AppliedIndex: 0 }
-            && WasRegisteredBeforeShardCreation(draft.GetReplica(shard, worker))
-            && !ReceivesFullSnapshots(draft.GetReplica(shard, worker)))
+        if (draft.FindShard(shardId) is not { Bootstrapped: true, Retiring: false } shard)
+        {
+            return;
+        }
+
+        var replica = draft.GetReplica(shard, worker);
+        if (replica is not { IsInitialMember: true, IsRecordedAsComplete: true })
+        {
+            return;
+        }
+
+        var hasNeverRun = replica is { LeaderView: 0, AppliedIndex: 0 } && WasRegisteredBeforeShardCreation(replica);
+        if (hasNeverRun && !ReceivesFullSnapshots(replica))
         {
             draft.Put(shard.WithGuess(draft, worker.Id, isComplete: false));
         }
     }
 
-    private static bool ReceivesFullSnapshots(in Replica replica) => CopyProof.ReceivesFullSnapshots(replica, sender => sender.IsRecordedAsComplete);
+    private static bool ReceivesFullSnapshots(in Replica replica) =>
+        CopyProof.ReceivesFullSnapshots(replica, hasAllVectors: sender => sender.IsRecordedAsComplete);
 
     // Records a replica as not complete if it missed more entries than the log retains. Such a replica gets a snapshot
     // instead, which may contain no vectors.
-    private static void CheckMissedEntries(PlacementDraft draft, ulong workerId, ulong shardId, ulong appliedIndex)
+    private static void DistrustIfFarBehind(PlacementDraft draft, ulong workerId, ulong shardId, ulong appliedIndex)
     {
-        if (draft.FindShard(shardId) is { Retiring: false } shard
-            && draft.GetReplica(shard, workerId).IsRecordedAsComplete
-            && Level4Guess.MayNeedSnapshot(draft, shard, workerId, appliedIndex)
-            && !ReceivesFullSnapshots(draft.GetReplica(shard, workerId)))
+        if (draft.FindShard(shardId) is not { Retiring: false } shard)
+        {
+            return;
+        }
+
+        var replica = draft.GetReplica(shard, workerId);
+        if (!replica.IsRecordedAsComplete)
+        {
+            return;
+        }
+
+        if (Level4Guess.MayNeedSnapshot(draft, shard, workerId, appliedIndex) && !ReceivesFullSnapshots(replica))
         {
             // The leader sends its copy to a move's target, so the target may now lack vectors too.
             var isSender = shard.LeaderId == workerId && shard.Move is { SentVectors: true };
-            draft.Put(shard.WithGuess(draft, workerId, isComplete: false) with
-            {
-                Move = isSender ? shard.Move! with { SentVectors = false } : shard.Move,
-            });
+            var move = isSender ? shard.Move! with { SentVectors = false } : shard.Move;
+            draft.Put(shard.WithGuess(draft, workerId, isComplete: false) with { Move = move });
         }
     }
 }

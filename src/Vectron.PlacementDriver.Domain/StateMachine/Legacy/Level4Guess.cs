@@ -15,13 +15,14 @@ internal static class Level4Guess
     /// <summary>Whether a replica that has caught up probably holds all vectors.</summary>
     public static bool IsProbablyComplete(in Replica replica)
     {
-        var appliedIndex = replica.AppliedIndex;
         if (CopyProof.WasNeverWrittenTo(replica.State, replica.Shard) || replica.WasSentFullSnapshots)
         {
             return true;
         }
 
-        if (appliedIndex != 0 && MayNeedSnapshot(replica.State, replica.Shard, replica.WorkerId, appliedIndex))
+        var appliedIndex = replica.AppliedIndex;
+        var isIndexKnown = appliedIndex != 0;
+        if (isIndexKnown && MayNeedSnapshot(replica.State, replica.Shard, replica.WorkerId, appliedIndex))
         {
             return false;
         }
@@ -35,18 +36,24 @@ internal static class Level4Guess
     public static bool MayNeedSnapshot(IPlacementState state, Shard shard, ulong workerId, ulong appliedIndex)
     {
         var highest = CopyProof.GetHighestAppliedIndex(state, shard, exceptId: workerId);
-        return highest >= CopyEvidence.CompactionStartIndex && highest > appliedIndex + CopyEvidence.MaxMissedEntries;
+        var isLogCompacted = highest >= CopyEvidence.CompactionStartIndex;
+        var isFarBehind = highest > appliedIndex + CopyEvidence.MaxMissedEntries;
+        return isLogCompacted && isFarBehind;
     }
 
-    // Whether the log is too short to have been compacted. The applied index shows only the last write, so the id of
-    // the last configuration change, which is also a log index, is checked too.
-    private static bool HasShortLog(in Replica replica) =>
-        replica.AppliedIndex is > 0 and < CopyEvidence.CompactionStartIndex
-        && (replica.State.FeatureLevel < FeatureLevels.ProvenRemovals || replica.Shard.ConfigChangeId <= CopyEvidence.CompactionStartIndex);
+    // Whether the log is too short to have been compacted.
+    private static bool HasShortLog(in Replica replica)
+    {
+        var hasFewWrites = replica.AppliedIndex is > 0 and < CopyEvidence.CompactionStartIndex;
+        if (replica.State.FeatureLevel < FeatureLevels.ProvenRemovals)
+        {
+            return hasFewWrites;
+        }
 
-    // Whether no other complete replica has reported more vectors, and at least one of them has a current count. If no
-    // replica is even recorded as complete, all other replicas are compared, and each needs a current count.
-    // The count of an offline or hung replica may be outdated, so it can speak against this replica, but not for it.
+        // The applied index shows only the last write. The id of the last configuration change is a log index too.
+        return hasFewWrites && replica.Shard.ConfigChangeId <= CopyEvidence.CompactionStartIndex;
+    }
+
     private static bool HasHighestVectorCount(in Replica replica)
     {
         if (replica.VectorCount is not { } vectorCount)
@@ -55,23 +62,62 @@ internal static class Level4Guess
         }
 
         var replicas = replica.State.GetReplicas(replica.Shard);
-        var mustCompareAll = !replicas.Any(other => other.IsRecordedAsComplete);
-        var (comparedReplicas, replicasWithCurrentCount) = (0, 0);
-        foreach (var other in replicas)
+        if (replicas.Any(other => other.IsRecordedAsComplete))
         {
-            if (other.WorkerId != replica.WorkerId && (mustCompareAll || other.IsComplete))
-            {
-                if (other.VectorCount > vectorCount)
-                {
-                    return false;
-                }
-
-                comparedReplicas++;
-                replicasWithCurrentCount += other is { VectorCount: not null, IsLive: true, IsHung: false } ? 1 : 0;
-            }
+            return IsHighestAmongComplete(replica, vectorCount);
         }
 
-        var lacksRequiredCount = mustCompareAll && replicasWithCurrentCount != comparedReplicas;
-        return replicasWithCurrentCount > 0 && !lacksRequiredCount;
+        return IsHighestAmongAll(replica, vectorCount);
     }
+
+    // Whether no other complete replica has reported more vectors, and at least one of them has a current count.
+    private static bool IsHighestAmongComplete(in Replica replica, long vectorCount)
+    {
+        var hasSeenCurrentCount = false;
+        foreach (var other in replica.State.GetReplicas(replica.Shard))
+        {
+            if (other.WorkerId == replica.WorkerId || !other.IsComplete)
+            {
+                continue;
+            }
+
+            if (HasMoreVectors(other, vectorCount))
+            {
+                return false;
+            }
+
+            hasSeenCurrentCount |= HasCurrentCount(other);
+        }
+
+        return hasSeenCurrentCount;
+    }
+
+    // Whether there are other replicas, and each has a current count that is no higher.
+    private static bool IsHighestAmongAll(in Replica replica, long vectorCount)
+    {
+        var hasOtherReplica = false;
+        foreach (var other in replica.State.GetReplicas(replica.Shard))
+        {
+            if (other.WorkerId == replica.WorkerId)
+            {
+                continue;
+            }
+
+            if (HasMoreVectors(other, vectorCount) || !HasCurrentCount(other))
+            {
+                return false;
+            }
+
+            hasOtherReplica = true;
+        }
+
+        return hasOtherReplica;
+    }
+
+    private static bool HasMoreVectors(in Replica replica, long vectorCount) =>
+        replica.VectorCount is { } reportedCount && reportedCount > vectorCount;
+
+    // The count of an offline or hung replica may be outdated.
+    private static bool HasCurrentCount(in Replica replica) =>
+        replica is { VectorCount: not null, IsLive: true, IsHung: false };
 }

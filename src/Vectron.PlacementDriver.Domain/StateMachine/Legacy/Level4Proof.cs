@@ -26,14 +26,16 @@ internal static class Level4Proof
     /// <summary>Records what is known about a replica that has caught up. Returns the updated shard.</summary>
     public static Shard Evaluate(in Replica replica)
     {
-        var (state, shard) = (replica.State, replica.Shard);
-        if (!CopyProof.IsRequired(state) || replica.HasProof || replica.Worker is null)
+        var state = replica.State;
+        var shard = replica.Shard;
+        var needsProof = CopyProof.IsRequired(state) && !replica.HasProof;
+        if (!needsProof || replica.Worker is null)
         {
             return shard;
         }
 
         var recordsProofs = state.FeatureLevel >= FeatureLevels.ProvenRemovals;
-        if (recordsProofs && (WasSentAllVectors(replica) || HasEqualVectorCount(replica)))
+        if (recordsProofs && IsShownToHoldAllVectors(replica))
         {
             return shard.WithListedProof(state, replica.WorkerId) with { CopyFailedUnixMs = null };
         }
@@ -52,7 +54,8 @@ internal static class Level4Proof
     /// </summary>
     public static Shard ProveIfUnwritten(in Replica witness)
     {
-        var (state, shard) = (witness.State, witness.Shard);
+        var state = witness.State;
+        var shard = witness.Shard;
         var recordsProofs = state.FeatureLevel >= FeatureLevels.ProvenRemovals && CopyProof.IsRequired(state);
         if (!recordsProofs || AreAllProven(state, shard))
         {
@@ -67,9 +70,9 @@ internal static class Level4Proof
 
         foreach (var replica in state.GetReplicas(witness.Shard))
         {
-            // A replica that names a leader is in contact with its group.
+            var namesLeader = replica.LeaderView != 0;
             var isBeingAdded = replica.IsCatchingUp && shard.Move!.Phase == MovePhase.Adding;
-            var hasJoined = replica.LeaderView != 0 && !isBeingAdded;
+            var hasJoined = namesLeader && !isBeingAdded;
             if (hasJoined && replica is { HasProof: false, IsLive: true })
             {
                 shard = shard.WithListedProof(state, replica.WorkerId);
@@ -87,7 +90,8 @@ internal static class Level4Proof
     /// <param name="before">The replica as its worker was before the heartbeat. The state already contains the heartbeat.</param>
     public static Shard RevokeIfWritesWereMissed(in Replica before)
     {
-        var (state, shard) = (before.State, before.Shard);
+        var state = before.State;
+        var shard = before.Shard;
         if (state.FeatureLevel < FeatureLevels.ProvenRemovals || !WasAway(before))
         {
             return shard;
@@ -98,11 +102,14 @@ internal static class Level4Proof
             return shard;
         }
 
-        // WithGuess removes the proof. The copy stays recorded as complete, so routes may still use it.
         var hasMissedWrites = CopyProof.GetHighestAppliedIndex(state, shard) > before.HighestAppliedIndex;
-        return hasMissedWrites && !CopyProof.ReceivesFullSnapshots(before, IsProvenSender)
-            ? shard.WithGuess(state, before.WorkerId, isComplete: true)
-            : shard;
+        if (!hasMissedWrites || CopyProof.ReceivesFullSnapshots(before, IsProvenSender))
+        {
+            return shard;
+        }
+
+        // A guess replaces the proof. The copy stays recorded as complete, so routes may still use it.
+        return shard.WithGuess(state, before.WorkerId, isComplete: true);
     }
 
     /// <summary>Whether all replicas of a shard are recorded as proven.</summary>
@@ -120,7 +127,9 @@ internal static class Level4Proof
         return true;
     }
 
-    // An initial member that is about to start for the first time was not away. Level4Evidence handles a late start.
+    private static bool IsShownToHoldAllVectors(in Replica replica) =>
+        WasSentAllVectors(replica) || HasEqualVectorCount(replica);
+
     private static bool WasAway(in Replica before)
     {
         if (before is { Worker.IsServing: false } or { HasJustRestarted: true } or { IsHung: true })
@@ -128,14 +137,21 @@ internal static class Level4Proof
             return true;
         }
 
+        // A replica that waits for its first start is exempt here, because Level4Evidence handles a late start.
         if (before.IsStopped && !IsFirstStart(before))
         {
             return true;
         }
 
+        var namedLeader = before.LeaderView != 0;
+        if (namedLeader)
+        {
+            return false;
+        }
+
         // A replica that named no leader, and has applied nothing since, was cut off from its group.
-        return before.LeaderView == 0
-            && before.AppliedIndex == before.State.GetReplica(before.Shard, before.WorkerId).AppliedIndex;
+        var now = before.State.GetReplica(before.Shard, before.WorkerId);
+        return now.AppliedIndex == before.AppliedIndex;
     }
 
     private static bool IsFirstStart(in Replica before) =>
@@ -148,8 +164,6 @@ internal static class Level4Proof
     private static bool WasSentAllVectors(in Replica replica) =>
         replica.WasSentFullSnapshots && replica.State.GetReplicas(replica.Shard).Any(other => other.HasProof);
 
-    // The replica must report as many vectors as a proven replica. If no replica is proven, it is enough that all
-    // replicas report the same count, because no better copy exists.
     private static bool HasEqualVectorCount(Replica replica)
     {
         if (replica is not { VectorCount: not null, HasJustRestarted: false })
@@ -164,6 +178,7 @@ internal static class Level4Proof
             return replicas.Any(other => other.IsProven && CopyProof.HaveEqualCounts(replica, other));
         }
 
+        // No replica is proven, so no better copy exists. It is enough that all replicas report the same count.
         bool Disagrees(Replica other) => !CopyProof.HaveEqualCounts(replica, other);
         return replica.Shard.Replicas.Length > 1 && !replicas.Any(Disagrees, exceptId: replica.WorkerId);
     }

@@ -16,11 +16,14 @@ internal static class Level4Records
 {
     extension(Replica replica)
     {
-        /// <summary>Whether the copy is recorded as complete, regardless of marks, restarts and <c>trust_replicas</c>.</summary>
+        /// <summary>
+        /// Whether the copy has its disk and is recorded as complete, regardless of marks, restarts and
+        /// <c>trust_replicas</c>.
+        /// </summary>
         public bool WasComplete => !replica.IsDiskLost && replica.IsRecordedAsComplete;
 
         /// <summary>Whether the copy is recorded as complete, even if its disk is lost.</summary>
-        public bool IsRecordedAsComplete => (replica.Shard.CompleteCopies ?? replica.Shard.BootstrapMembers).AsSpan().Contains(replica.WorkerId);
+        public bool IsRecordedAsComplete => GetCompleteIds(replica.Shard).AsSpan().Contains(replica.WorkerId);
 
         /// <summary>Whether the copy is recorded as proven, regardless of marks, restarts, a lost disk and <c>trust_replicas</c>.</summary>
         public bool HasProof => replica.Shard.GetProvenIds(replica.State).AsSpan().Contains(replica.WorkerId);
@@ -43,7 +46,8 @@ internal static class Level4Records
 
                 if (!replica.IsRecordedAsComplete)
                 {
-                    return replica.IsNewcomer || replica.IsCatchingUp ? CopyReason.Late : CopyReason.Gap;
+                    var wasAddedByMove = replica.IsNewcomer || replica.IsCatchingUp;
+                    return wasAddedByMove ? CopyReason.Late : CopyReason.Gap;
                 }
 
                 return replica.HasProof ? CopyReason.None : CopyReason.Doubt;
@@ -52,18 +56,33 @@ internal static class Level4Records
     }
 
     /// <summary>The workers whose copies are recorded as proven. Below feature level 4, a guess counts as proof.</summary>
-    public static ImmutableArray<ulong> GetProvenIds(this Shard shard, IPlacementState state) => shard switch
+    public static ImmutableArray<ulong> GetProvenIds(this Shard shard, IPlacementState state)
     {
-        { ProvenCopies: { } provenIds } => provenIds,
-        { CompleteCopies: null } => shard.BootstrapMembers,
-        { CompleteCopies: { } completeIds } when state.FeatureLevel < FeatureLevels.ProvenRemovals => completeIds,
+        if (shard.ProvenCopies is { } provenIds)
+        {
+            return provenIds;
+        }
 
-        // In the remaining cases, CompleteCopies dates from before level 4 and may contain guesses, so only initial
-        // members count as proven. After an import no member does, because the recorded initial members may have joined
-        // late. A restore is treated like an import, because both raise the epoch in the same way.
-        { Epoch: >= EpochBump.Increment } => [],
-        { CompleteCopies: { } completeIds } => completeIds.RemoveAll(id => !shard.BootstrapMembers.Contains(id)),
-    };
+        if (shard.CompleteCopies is not { } completeIds)
+        {
+            return shard.BootstrapMembers;
+        }
+
+        if (state.FeatureLevel < FeatureLevels.ProvenRemovals)
+        {
+            return completeIds;
+        }
+
+        // After an import, even the recorded initial members may have joined late. A restore looks like an import.
+        var wasRestoredOrImported = shard.Epoch >= EpochBump.Increment;
+        if (wasRestoredOrImported)
+        {
+            return [];
+        }
+
+        // The list dates from before level 4 and may contain guesses, so only its initial members count as proven.
+        return completeIds.RemoveAll(id => !shard.BootstrapMembers.Contains(id));
+    }
 
     /// <summary>Returns the shard with a replica recorded as proven, and therefore as complete.</summary>
     public static Shard WithListedProof(this Shard shard, IPlacementState state, ulong workerId) =>
@@ -80,19 +99,32 @@ internal static class Level4Records
     {
         var otherMarkedIds = (shard.MarkedCopies ?? []).Remove(workerId);
         var markedIds = isMarked ? otherMarkedIds.Add(workerId).Sort() : otherMarkedIds;
-        return shard with { MarkedCopies = markedIds.IsEmpty ? null : markedIds };
+        return shard with { MarkedCopies = CopyRecords.NullIfEmpty(markedIds) };
     }
 
     /// <summary>Returns the shard with a leaving replica removed from all three lists.</summary>
-    public static Shard WithoutListing(this Shard shard, ulong workerId) => shard.WithListedMark(workerId, isMarked: false) with
+    public static Shard WithoutListing(this Shard shard, ulong workerId)
     {
-        CompleteCopies = shard.CompleteCopies?.Remove(workerId),
-        ProvenCopies = shard.ProvenCopies?.Remove(workerId),
-    };
+        var unmarked = shard.WithListedMark(workerId, isMarked: false);
+        return unmarked with
+        {
+            CompleteCopies = shard.CompleteCopies?.Remove(workerId),
+            ProvenCopies = shard.ProvenCopies?.Remove(workerId),
+        };
+    }
 
-    private static Shard WithStatus(this Shard shard, IPlacementState state, ulong workerId, bool isComplete, bool isProven) => shard with
+    private static ImmutableArray<ulong> GetCompleteIds(Shard shard) => shard.CompleteCopies ?? shard.BootstrapMembers;
+
+    private static Shard WithStatus(
+        this Shard shard, IPlacementState state, ulong workerId, bool isComplete, bool isProven)
     {
-        CompleteCopies = CopyRecords.SetMember(shard, shard.CompleteCopies ?? shard.BootstrapMembers, workerId, isComplete),
-        ProvenCopies = state.FeatureLevel < FeatureLevels.ProvenRemovals ? null : CopyRecords.SetMember(shard, shard.GetProvenIds(state), workerId, isProven),
-    };
+        var completeIds = CopyRecords.UpdateReplicaList(shard, GetCompleteIds(shard), workerId, isListed: isComplete);
+        if (state.FeatureLevel < FeatureLevels.ProvenRemovals)
+        {
+            return shard with { CompleteCopies = completeIds, ProvenCopies = null };
+        }
+
+        var provenIds = CopyRecords.UpdateReplicaList(shard, shard.GetProvenIds(state), workerId, isListed: isProven);
+        return shard with { CompleteCopies = completeIds, ProvenCopies = provenIds };
+    }
 }

@@ -24,14 +24,13 @@ internal static class Level4Upgrade
 
         foreach (var shard in draft.AllShards.ToArray())
         {
-            ImmutableArray<CopyRecord> records =
-            [
-                .. shard.Replicas.Union(shard.MarkedCopies ?? []).Order()
-                    // Revision 0 means that no scrub is too old to clear the reason.
-                    .Select(id => new CopyRecord(id, draft.GetReplica(shard, id).DerivedReason, Revision: 0))
-                    .Where(record => record.Reason != CopyReason.None),
-            ];
-            var converted = shard with { CopyRecords = records.IsEmpty ? null : records, CompleteCopies = null, ProvenCopies = null, MarkedCopies = null };
+            var converted = shard with
+            {
+                CopyRecords = CopyRecords.NullIfEmpty(DeriveRecords(draft, shard)),
+                CompleteCopies = null,
+                ProvenCopies = null,
+                MarkedCopies = null,
+            };
             if (converted != shard)
             {
                 draft.Put(converted);
@@ -43,8 +42,10 @@ internal static class Level4Upgrade
     /// <remarks>The result keeps its <c>CopyRecords</c>, because the writer omits properties of later levels.</remarks>
     public static Shard ConvertToLists(Shard shard)
     {
-        // Without lists, exactly the initial members count as complete and proven. Such a shard needs no lists.
-        if (shard.CopyRecords is null && shard.Replicas.All(shard.BootstrapMembers.Contains))
+        // Initial members count as complete and proven without any list.
+        var hasOnlyProvenInitialMembers =
+            shard.CopyRecords is null && shard.Replicas.All(shard.BootstrapMembers.Contains);
+        if (hasOnlyProvenInitialMembers)
         {
             return shard;
         }
@@ -56,7 +57,18 @@ internal static class Level4Upgrade
         {
             CompleteCopies = [.. completeIds.Order()],
             ProvenCopies = [.. provenIds.Order()],
-            MarkedCopies = markedIds.IsEmpty ? null : markedIds,
+            MarkedCopies = CopyRecords.NullIfEmpty(markedIds),
         };
+    }
+
+    private static ImmutableArray<CopyRecord> DeriveRecords(PlacementDraft draft, Shard shard)
+    {
+        // The marked copies may include search-only copies, which are not among the replicas.
+        var markedIds = shard.MarkedCopies ?? [];
+        var workerIds = shard.Replicas.Union(markedIds).Order();
+
+        // Revision 0 means that no scrub is too old to clear the reason.
+        CopyRecord ToRecord(ulong id) => new(id, draft.GetReplica(shard, id).DerivedReason, Revision: 0);
+        return [.. workerIds.Select(ToRecord).Where(record => record.Reason != CopyReason.None)];
     }
 }

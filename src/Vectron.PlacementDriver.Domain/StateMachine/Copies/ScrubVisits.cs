@@ -1,0 +1,126 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Shards;
+
+namespace Vectron.PlacementDriver.Domain.Copies;
+
+/// <summary>Updates a shard's <see cref="ScrubRecord"/> with the result of a scrub.</summary>
+internal static class ScrubVisits
+{
+    /// <summary>Returns the shard with a visit recorded. A comparison may also prove copies.</summary>
+    public static Shard Record(
+        PlacementDraft draft, Shard shard, ScrubbedShard scrubbed, ScrubResult result, bool isComparison)
+    {
+        var stored = shard.Scrub ?? new ScrubRecord { ComparedIds = [] };
+        var record = WithDifferences(draft, stored, shard, result, scrubbed.CheckedWorkerIds) with
+        {
+            VisitRevision = Math.Max(stored.VisitRevision, result.Revision),
+            VisitUnixMs = draft.ClockUnixMs,
+            WasEmpty = null,
+        };
+
+        // Two scrubbers may finish in a different order than they began. The scrub that began last counts.
+        var isNewest = result.Revision >= stored.ComparedRevision;
+        var hasSameMembers = scrubbed.Epoch == shard.Epoch;
+        if (result.IsEmpty == true && hasSameMembers && isNewest)
+        {
+            return ApplyEmptyResult(draft, shard, record, result);
+        }
+
+        if (!isComparison)
+        {
+            return shard with { Scrub = record };
+        }
+
+        if (isNewest)
+        {
+            record = record with
+            {
+                ComparedRevision = result.Revision,
+                ComparedIds = shard.Replicas.RemoveAll(id => !scrubbed.CheckedWorkerIds.Contains(id)),
+                AppliedIndex = result.AppliedIndex,
+                ComparedUnixMs = draft.ClockUnixMs,
+            };
+        }
+
+        var isClean = record.Differences is null && !MarksAnyReplica(result, shard);
+        if (isClean)
+        {
+            record = record with { CleanUnixMs = draft.ClockUnixMs };
+        }
+
+        return CopyProof.ApplyScrub(draft, shard with { Scrub = record }, result.Revision);
+    }
+
+    // Adds the scrub's differences to the record, and drops the stored differences that the scrub has resolved.
+    private static ScrubRecord WithDifferences(
+        PlacementDraft draft, ScrubRecord record, Shard shard, ScrubResult result, ImmutableArray<ulong> checkedIds)
+    {
+        bool HasDisk(ulong id) => shard.Replicas.Contains(id) && !draft.GetReplica(shard, id).IsDiskLost;
+
+        var differences = result.Differences
+            .Concat(GetUnreadDifferences(record, result, checkedIds))
+            .Where(difference => HasDisk(difference.WorkerId) && HasDisk(difference.HolderId))
+            .DistinctBy(difference => (difference.WorkerId, difference.HolderId))
+            .ToImmutableArray();
+        if (differences.IsEmpty)
+        {
+            return record with { Differences = null, DifferencesRevision = null };
+        }
+
+        if (result.Differences.IsEmpty)
+        {
+            return record with { Differences = differences };
+        }
+
+        // A new difference gets the next revision, so that no scrub that has already begun can drop it.
+        return record with { Differences = differences, DifferencesRevision = draft.CurrentRevision + 1 };
+    }
+
+    // Returns the stored differences whose vectors the scrub has not read again. A scrub reads the vectors of all
+    // differences that were stored when it began, from the workers that it checks.
+    private static ImmutableArray<CopyDifference> GetUnreadDifferences(
+        ScrubRecord record, ScrubResult result, ImmutableArray<ulong> checkedIds)
+    {
+        var stored = record.Differences ?? [];
+        var wereKnownToScrub = record.DifferencesRevision is { } storedRevision && storedRevision <= result.Revision;
+        if (!wereKnownToScrub)
+        {
+            return stored;
+        }
+
+        return stored.RemoveAll(pair => checkedIds.Contains(pair.WorkerId) && checkedIds.Contains(pair.HolderId));
+    }
+
+    // Records that no replica returned a vector. The shard counts as scrubbed, but no copy is proven and no comparison
+    // is recorded, because replicas that have lost their search indexes also return nothing.
+    private static Shard ApplyEmptyResult(PlacementDraft draft, Shard shard, ScrubRecord record, ScrubResult result)
+    {
+        // An empty result lists no checked workers, but it means that every replica answered.
+        record = WithDifferences(draft, record, shard, result, checkedIds: shard.Replicas);
+
+        const long NoComparison = 0;
+        var isClean = record.Differences is null && !HasFlawedReplica(draft, shard);
+        var cleanUnixMs = isClean ? draft.ClockUnixMs : record.CleanUnixMs;
+        var emptyRecord = record with
+        {
+            WasEmpty = true,
+            ComparedRevision = NoComparison,
+            CleanUnixMs = cleanUnixMs,
+
+            // These two values are needed to schedule the next scrub.
+            ComparedIds = shard.Replicas,
+            AppliedIndex = result.AppliedIndex,
+        };
+
+        // An empty result also serves as the scrub that a shard needs after a restore, an import or a freeze.
+        var scrubbedEpoch = shard.NeedsScrub ? shard.Epoch : shard.ScrubbedEpoch;
+        return shard with { ScrubbedEpoch = scrubbedEpoch, Scrub = emptyRecord };
+    }
+
+    private static bool HasFlawedReplica(PlacementDraft draft, Shard shard) =>
+        draft.GetReplicas(shard).Any(replica => replica.HasEvidence || replica.HasPoorIndex);
+
+    private static bool MarksAnyReplica(ScrubResult result, Shard shard) =>
+        result.Findings.Any(found => found.Verdict != CopyVerdict.None && shard.Replicas.Contains(found.WorkerId));
+}
