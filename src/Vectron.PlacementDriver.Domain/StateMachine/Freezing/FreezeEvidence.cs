@@ -20,6 +20,9 @@ internal static class FreezeEvidence
     private const ulong MaxPlausibleId = int.MaxValue;
     private const ulong MaxPlausibleEpoch = long.MaxValue;
 
+    // Stands for "no unknown id or epoch". Every real value is higher.
+    private const ulong None = 0;
+
     /// <summary>Freezes the cluster if a heartbeat shows a state that is newer than the driver's.</summary>
     /// <remarks>
     /// A single worker may be wrong, or belong to another cluster. So at <see cref="FeatureLevels.ConfirmedFreezes"/>
@@ -36,18 +39,43 @@ internal static class FreezeEvidence
         if (needsConfirmation && !IsKnownWorker(draft, heartbeat.WorkerId))
         {
             draft.ReserveUnregisteredId(heartbeat.WorkerId);
-            if (draft.IncomingBackup is null)
+
+            // During a restore, the unknown sender may be one of the workers in the backup.
+            var isRestoring = draft.IncomingBackup is not null;
+            if (!isRestoring)
             {
                 return false;
             }
-
-            // A restore is in progress, so continue: the sender may be one of the workers in the backup.
         }
 
-        // Find the highest worker id, shard id and epoch in the heartbeat that this state has not issued; 0 for none.
+        var unknown = FindUnknownValues(draft, heartbeat);
+        if (unknown.ShowsNewerState)
+        {
+            var mayFreeze = !needsConfirmation || IsEvidenceConfirmed(draft, heartbeat.WorkerId);
+            if (mayFreeze)
+            {
+                StartOrUpdateFreeze(draft, heartbeat.WorkerId, unknown);
+            }
+        }
+
+        if (draft.Freeze is not null)
+        {
+            ReportedMembers.Record(draft, heartbeat);
+        }
+
+        var mustWithholdAssignments = needsConfirmation && unknown.ShowsNewerState;
+        return mustWithholdAssignments;
+    }
+
+    private static bool IsKnownWorker(PlacementDraft draft, ulong workerId) =>
+        draft.FindWorker(workerId) is { IsRetired: false } || draft.FindAbsentWorker(workerId) is { Removed: false };
+
+    // Finds the highest worker id, shard id and shard epoch in the heartbeat that this state has not issued.
+    private static UnknownValues FindUnknownValues(PlacementDraft draft, RecordHeartbeat heartbeat)
+    {
         var workerId = GetIdIfNeverIssued(heartbeat.WorkerId, draft.NextWorkerId);
-        ulong shardId = 0;
-        ulong epoch = 0;
+        var shardId = None;
+        var epoch = None;
         foreach (var id in heartbeat.RunningShards)
         {
             shardId = Math.Max(shardId, GetShardIdIfUnknown(draft, id));
@@ -70,28 +98,39 @@ internal static class FreezeEvidence
         foreach (var report in heartbeat.Progress)
         {
             shardId = Math.Max(shardId, GetShardIdIfUnknown(draft, report.ShardId));
-            if (report.ShardEpoch <= MaxPlausibleEpoch && draft.FindShard(report.ShardId) is { } shard && report.ShardEpoch > shard.Epoch)
+            if (HasUnknownEpoch(draft, report))
             {
                 epoch = Math.Max(epoch, report.ShardEpoch);
             }
         }
 
-        var showsNewerState = workerId != 0 || shardId != 0 || epoch != 0;
-        if (showsNewerState && (!needsConfirmation || IsEvidenceConfirmed(draft, heartbeat.WorkerId)))
-        {
-            Freeze(draft, heartbeat.WorkerId, workerId, shardId, epoch);
-        }
-
-        if (draft.Freeze is not null)
-        {
-            ReportedMembers.Record(draft, heartbeat);
-        }
-
-        return needsConfirmation && showsNewerState;
+        return new UnknownValues(workerId, shardId, epoch);
     }
 
-    private static bool IsKnownWorker(PlacementDraft draft, ulong workerId) =>
-        draft.FindWorker(workerId) is { IsRetired: false } || draft.FindAbsentWorker(workerId) is { Removed: false };
+    private static ulong GetIdIfNeverIssued(ulong id, ulong nextId) => id >= nextId && id <= MaxPlausibleId ? id : None;
+
+    // A restore skips some shard ids. These ids count as evidence only while the cluster is frozen. After the freeze, a
+    // worker that runs such a shard gets an empty assignment list, and the other workers are unaffected.
+    private static ulong GetShardIdIfUnknown(PlacementDraft draft, ulong id)
+    {
+        var isMissingWhileFrozen = draft.Freeze is not null && draft.FindShard(id) is null;
+        if (isMissingWhileFrozen && IdRange.Contains(draft.SkippedShardIds, id))
+        {
+            return id;
+        }
+
+        return GetIdIfNeverIssued(id, draft.NextShardId);
+    }
+
+    private static bool HasUnknownEpoch(PlacementDraft draft, ShardProgressReport report)
+    {
+        if (report.ShardEpoch > MaxPlausibleEpoch)
+        {
+            return false;
+        }
+
+        return draft.FindShard(report.ShardId) is { } shard && report.ShardEpoch > shard.Epoch;
+    }
 
     private static bool IsEvidenceConfirmed(PlacementDraft draft, ulong senderId)
     {
@@ -120,53 +159,45 @@ internal static class FreezeEvidence
         return isOnlyWorker;
     }
 
-    // The message includes the Raft address, because a worker's credentials are tied to that address.
-    private static CodedMessage WithSender(PlacementDraft draft, ulong senderId, CodedMessage evidence) =>
-        draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes && draft.FindWorker(senderId) is { } worker
-            ? MessageCode.LaterStateSeenAt.With(evidence, senderId, worker.RaftAddress)
-            : evidence;
-
-    private static ulong GetIdIfNeverIssued(ulong id, ulong nextId) => id >= nextId && id <= MaxPlausibleId ? id : 0;
-
-    // A restore skips some shard ids. These ids count as evidence only while the cluster is frozen. After the freeze, a
-    // worker that runs such a shard gets an empty assignment list, and the other workers are unaffected.
-    private static ulong GetShardIdIfUnknown(PlacementDraft draft, ulong id) =>
-        draft.Freeze is not null && draft.FindShard(id) is null && IdRange.Contains(draft.SkippedShardIds, id)
-            ? id
-            : GetIdIfNeverIssued(id, draft.NextShardId);
-
-    // workerId, shardId and epoch are the highest reported values that this state has not issued; 0 for none.
-    private static void Freeze(PlacementDraft draft, ulong senderId, ulong workerId, ulong shardId, ulong epoch)
+    private static void StartOrUpdateFreeze(PlacementDraft draft, ulong senderId, UnknownValues unknown)
     {
-        var existingFreeze = draft.Freeze;
-        var freeze = existingFreeze ?? new ClusterFreeze
+        var freeze = draft.Freeze;
+        if (freeze is null)
         {
-            SinceUnixMs = draft.ClockUnixMs,
-            Reason = draft.ToStoredForm(WithSender(draft, senderId, Describe(senderId, workerId, shardId, epoch))),
-        };
-        var updated = freeze with
-        {
-            SeenWorkerId = Math.Max(freeze.SeenWorkerId, workerId),
-            SeenShardId = Math.Max(freeze.SeenShardId, shardId),
-            SeenShardEpoch = Math.Max(freeze.SeenShardEpoch, epoch),
-        };
-        if (existingFreeze is null)
-        {
-            draft.AddHistoryEntry(HistorySubject.Cluster, MessageCode.ClusterFrozen.With(updated.Reason));
+            var reason = WithSender(draft, senderId, Describe(senderId, unknown));
+            freeze = new ClusterFreeze { SinceUnixMs = draft.ClockUnixMs, Reason = draft.ToStoredForm(reason) };
+            draft.AddHistoryEntry(HistorySubject.Cluster, MessageCode.ClusterFrozen.With(freeze.Reason));
         }
 
-        draft.SetFreeze(updated);
+        draft.SetFreeze(freeze with
+        {
+            SeenWorkerId = Math.Max(freeze.SeenWorkerId, unknown.WorkerId),
+            SeenShardId = Math.Max(freeze.SeenShardId, unknown.ShardId),
+            SeenShardEpoch = Math.Max(freeze.SeenShardEpoch, unknown.ShardEpoch),
+        });
     }
 
-    private static CodedMessage Describe(ulong senderId, ulong workerId, ulong shardId, ulong epoch)
+    private static CodedMessage Describe(ulong senderId, UnknownValues unknown) => unknown switch
     {
-        if (workerId != 0)
+        { WorkerId: not None } => MessageCode.LaterWorkerSeen.With(senderId, unknown.WorkerId),
+        { ShardId: not None } => MessageCode.LaterShardSeen.With(senderId, unknown.ShardId),
+        _ => MessageCode.LaterShardEpochSeen.With(senderId, unknown.ShardEpoch),
+    };
+
+    // The message includes the Raft address, because a worker's credentials are tied to that address.
+    private static CodedMessage WithSender(PlacementDraft draft, ulong senderId, CodedMessage evidence)
+    {
+        if (draft.FeatureLevel < FeatureLevels.ConfirmedFreezes)
         {
-            return MessageCode.LaterWorkerSeen.With(senderId, workerId);
+            return evidence;
         }
 
-        return shardId != 0
-            ? MessageCode.LaterShardSeen.With(senderId, shardId)
-            : MessageCode.LaterShardEpochSeen.With(senderId, epoch);
+        var sender = draft.FindWorker(senderId);
+        return sender is null ? evidence : MessageCode.LaterStateSeenAt.With(evidence, senderId, sender.RaftAddress);
+    }
+
+    private readonly record struct UnknownValues(ulong WorkerId, ulong ShardId, ulong ShardEpoch)
+    {
+        public bool ShowsNewerState => WorkerId != None || ShardId != None || ShardEpoch != None;
     }
 }

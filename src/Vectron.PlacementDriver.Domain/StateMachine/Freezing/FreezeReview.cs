@@ -45,7 +45,7 @@ public sealed record FreezeReview
 
     /// <summary>Reviews a frozen state. Scans all shards.</summary>
     public static FreezeReview Of(PlacementSnapshot snapshot, ClusterFreeze freeze) =>
-        Of(snapshot, snapshot.Shards.Values, freeze, snapshot.IncomingBackup is not null);
+        Of(snapshot, snapshot.Shards.Values, freeze, isRestoring: snapshot.IncomingBackup is not null);
 
     /// <inheritdoc cref="Of(PlacementSnapshot, ClusterFreeze)"/>
     internal static FreezeReview Of(IPlacementState state, IEnumerable<Shard> shards, ClusterFreeze freeze, bool isRestoring)
@@ -54,7 +54,10 @@ public sealed record FreezeReview
         var differing = ImmutableArray.CreateBuilder<ulong>();
         var unadoptable = ImmutableArray.CreateBuilder<ulong>();
         var unreported = ImmutableArray.CreateBuilder<ulong>();
-        var replacedShardIds = CompletedReshapes.Find(state, freeze).SelectMany(reshape => reshape.Origins).ToImmutableSortedSet();
+
+        // The workers may have completed splits and merges after the backup, and so replaced some shards.
+        var completedReshapes = CompletedReshapes.Find(state, freeze);
+        var replacedShardIds = completedReshapes.SelectMany(reshape => reshape.Origins).ToImmutableSortedSet();
         foreach (var shard in shards)
         {
             if (shard.Retiring || replacedShardIds.Contains(shard.Id))
@@ -69,11 +72,7 @@ public sealed record FreezeReview
 
             if (shard.Reported is not { } group)
             {
-                // A shard whose members may have changed needs its leader's report. For any other shard, it is enough
-                // that all replicas have had time to report.
-                var mayHaveMoved = shard.Bootstrapped && !HasFixedMembers(state, shard);
-                var awaitsReport = mayHaveMoved || !HaveAllReplicasHadTimeToReport(state, shard, freeze);
-                if (awaitsReport && !CompletedReshapes.IsRedundantSuccessor(state, shard))
+                if (AwaitsReport(state, shard, freeze) && !CompletedReshapes.IsRedundantSuccessor(state, shard))
                 {
                     unreported.Add(shard.Id);
                 }
@@ -99,6 +98,17 @@ public sealed record FreezeReview
         return review with { Obstacles = [.. review.FindObstacles(state, freeze, isRestoring)] };
     }
 
+    private static bool AwaitsReport(IPlacementState state, Shard shard, ClusterFreeze freeze)
+    {
+        var mayHaveMoved = shard.Bootstrapped && !HasFixedMembers(state, shard);
+        if (mayHaveMoved)
+        {
+            return true;
+        }
+
+        return !HaveAllReplicasHadTimeToReport(state, shard, freeze);
+    }
+
     // Basic workers cannot report members. But their shards never move, so the members cannot have changed since the
     // backup.
     private static bool HasFixedMembers(IPlacementState state, Shard shard) =>
@@ -108,9 +118,11 @@ public sealed record FreezeReview
     // the shard has never elected a leader.
     private static bool HaveAllReplicasHadTimeToReport(IPlacementState state, Shard shard, ClusterFreeze freeze)
     {
-        foreach (var replica in shard.Replicas)
+        var reportsDueUnixMs = freeze.SinceUnixMs + ReportPeriodMs;
+        foreach (var workerId in shard.Replicas)
         {
-            if (state.FindWorker(replica) is not { } worker || worker.LastHeartbeatUnixMs < freeze.SinceUnixMs + ReportPeriodMs)
+            var worker = state.FindWorker(workerId);
+            if (worker is null || worker.LastHeartbeatUnixMs < reportsDueUnixMs)
             {
                 return false;
             }
@@ -129,16 +141,14 @@ public sealed record FreezeReview
         if (!UnreportedShards.IsEmpty)
         {
             var first = state.FindShard(UnreportedShards[0])!;
-            // Some leaders have not reported their members since the freeze began.
             yield return MessageCode.LeadersUnheard.With(UnreportedShards.Length, first.Id, first.Replicas);
         }
 
         if (!ShardsWithUnadoptableMembers.IsEmpty)
         {
             var first = state.FindShard(ShardsWithUnadoptableMembers[0])!;
-            // Some leaders reported members that this state cannot adopt.
-            yield return MessageCode.MembersForeign.With(
-                ShardsWithUnadoptableMembers.Length, first.Id, MembershipAdoption.FindObstacleToAdoption(state, first, first.Reported!)!);
+            var obstacle = MembershipAdoption.FindObstacleToAdoption(state, first, first.Reported!)!;
+            yield return MessageCode.MembersForeign.With(ShardsWithUnadoptableMembers.Length, first.Id, obstacle);
         }
 
         if (!ShardsWithUnconfirmedLeader.IsEmpty)
@@ -149,8 +159,8 @@ public sealed record FreezeReview
             yield return MessageCode.ShardsClaimed.With(ShardsWithUnconfirmedLeader.Length, firstId, claimantId);
         }
 
-        // SeenShardId is set when a worker runs a shard that this state does not know.
-        if (freeze.SeenShardId != 0)
+        var isUnknownShardRunning = freeze.SeenShardId != 0;
+        if (isUnknownShardRunning)
         {
             yield return MessageCode.UnknownShardsRun.With(freeze.SeenShardId);
         }

@@ -37,14 +37,12 @@ public sealed record LeaveFreeze(bool Force) : Command
                 RejectionReason.FailedPrecondition, MessageCode.FreezeEndsWithImport.With(freeze.Reason));
         }
 
-        var review = FreezeReview.Of(draft, draft.AllShards, freeze, draft.IncomingBackup is not null);
-        var ignoresObstacles = Force && draft.IncomingBackup is null;
+        var isRestoring = draft.IncomingBackup is not null;
+        var review = FreezeReview.Of(draft, draft.AllShards, freeze, isRestoring);
+        var ignoresObstacles = Force && !isRestoring;
         if (!review.Obstacles.IsEmpty && !ignoresObstacles)
         {
-            return CommandOutcome.Rejected(
-                RejectionReason.FailedPrecondition,
-                MessageCode.FreezeObstacles.With(
-                    review.Obstacles.Aggregate((first, second) => MessageCode.TwoFreezeObstacles.With(first, second))));
+            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, DescribeObstacles(review));
         }
 
         var nextWorkerId = Math.Max(draft.NextWorkerId, freeze.SeenWorkerId + 1);
@@ -63,12 +61,18 @@ public sealed record LeaveFreeze(bool Force) : Command
             ReshapeSteps.Complete(draft, reshape);
         }
 
-        // Record that the freeze has ended, and how many seconds it lasted.
-        draft.AddHistoryEntry(
-            HistorySubject.Cluster,
-            (Force ? MessageCode.ClusterThawedByForce : MessageCode.ClusterThawed).With(
-                (draft.ClockUnixMs - freeze.SinceUnixMs) / 1000, review.ShardsWithDifferentMembers.Length, draft.NextWorkerId, draft.NextShardId));
+        var code = Force ? MessageCode.ClusterThawedByForce : MessageCode.ClusterThawed;
+        var frozenSeconds = (draft.ClockUnixMs - freeze.SinceUnixMs) / 1000;
+        var differingShardCount = review.ShardsWithDifferentMembers.Length;
+        var message = code.With(frozenSeconds, differingShardCount, draft.NextWorkerId, draft.NextShardId);
+        draft.AddHistoryEntry(HistorySubject.Cluster, message);
         return CommandOutcome.Accepted();
+    }
+
+    private static CodedMessage DescribeObstacles(FreezeReview review)
+    {
+        var joined = review.Obstacles.Aggregate((earlier, next) => MessageCode.TwoFreezeObstacles.With(earlier, next));
+        return MessageCode.FreezeObstacles.With(joined);
     }
 
     private static CodedMessage? FindOverflow(PlacementDraft draft, ClusterFreeze freeze, ulong nextWorkerId, ulong nextShardId)
@@ -94,7 +98,7 @@ public sealed record LeaveFreeze(bool Force) : Command
                 shard = MembershipAdoption.Adopt(draft, shard, group);
             }
 
-            // Clear what workers reported during the freeze.
+            // Raise the epoch, and clear what workers reported during the freeze.
             draft.Put(shard with
             {
                 Epoch = Math.Max(shard.Epoch, freeze.SeenShardEpoch) + SafetyMargin,

@@ -13,9 +13,16 @@ internal static class MembershipAdoption
     /// <summary>
     /// Whether the reported members match the shard's current replicas, or its replicas before the move in progress.
     /// </summary>
-    public static bool MatchesReplicas(Shard shard, ReportedGroup group) =>
-        HaveSameIds(group.Members, shard.Replicas)
-        || (shard.Move?.Earlier ?? []).Any(earlier => HaveSameIds(group.Members, earlier.Replicas));
+    public static bool MatchesReplicas(Shard shard, ReportedGroup group)
+    {
+        if (HaveSameIds(group.Members, shard.Replicas))
+        {
+            return true;
+        }
+
+        var earlierMemberships = shard.Move?.Earlier ?? [];
+        return earlierMemberships.Any(earlier => HaveSameIds(group.Members, earlier.Replicas));
+    }
 
     /// <summary>Explains why the reported members cannot be adopted; null if they can.</summary>
     public static CodedMessage? FindObstacleToAdoption(IPlacementState state, Shard shard, ReportedGroup group)
@@ -24,17 +31,16 @@ internal static class MembershipAdoption
         {
             if (!CanBeMember(state, shard, member))
             {
-                // The reported member is an unknown worker, or a worker that must not hold a replica of this shard.
-                return (state.FindWorker(member) is null ? MessageCode.MemberNotKnown : MessageCode.MemberCannotBeOne)
-                    .With(group.Members, member);
+                var isKnownWorker = state.FindWorker(member) is not null;
+                var code = isKnownWorker ? MessageCode.MemberCannotBeOne : MessageCode.MemberNotKnown;
+                return code.With(group.Members, member);
             }
         }
 
         // A group changes by one member at a time, and its size never varies much. So a report is wrong if it lists at
         // least two fewer members than the shard has replicas.
-        return group.Members.Length < shard.Replicas.Length - 1
-            ? MessageCode.TooFewMembers.With(group.Members, shard.Replicas)
-            : null;
+        var missingCount = shard.Replicas.Length - group.Members.Length;
+        return missingCount >= 2 ? MessageCode.TooFewMembers.With(group.Members, shard.Replicas) : null;
     }
 
     /// <summary>
@@ -48,11 +54,7 @@ internal static class MembershipAdoption
             return shard.Bootstrapped ? shard : shard with { Bootstrapped = true, LeaderId = group.LeaderId };
         }
 
-        ImmutableArray<ulong> members =
-        [
-            .. shard.Replicas.Where(replica => group.Members.Contains(replica) && CanBeMember(draft, shard, replica)),
-            .. group.Members.Where(member => !shard.Replicas.Contains(member) && CanBeMember(draft, shard, member)),
-        ];
+        var members = GetAdoptableMembers(draft, shard, group);
         if (members.IsEmpty)
         {
             return shard;
@@ -60,33 +62,53 @@ internal static class MembershipAdoption
 
         var newFormerHosts = shard.Hosts
             .Where(host => !members.Contains(host))
-            .Select(host => new FormerHost(host, draft.FindWorker(host)?.RaftAddress ?? "", WasMember: true, draft.ClockUnixMs));
+            .Select(host => CreateFormerHost(draft, host));
         draft.AddHistoryEntry(
             HistorySubject.Move,
             MessageCode.GroupAdopted.With(shard.Id, members, shard.Replicas),
             shardId: shard.Id,
             collection: shard.Collection);
 
-        // An adopted member's copy is not proven to hold all vectors. If its worker has full snapshots, the copy can be
-        // made again, so it is recorded as a newcomer, which may be removed. Any other adopted member stays until the
-        // shard's copies are confirmed, because the lost state may have relied on its copy.
-        var adopted = shard;
-        foreach (var member in members.Where(member => !shard.Replicas.Contains(member)))
-        {
-            adopted = adopted.WithNewReplica(draft, member, isNewcomer: draft.FindWorker(member)!.HasFullSnapshots);
-        }
-
-        return adopted with
+        // If the reported leader could not be adopted, later heartbeats will show who leads.
+        var leaderId = members.Contains(group.LeaderId) ? group.LeaderId : members[0];
+        return WithNewMembersUnproven(draft, shard, members) with
         {
             Replicas = members,
             Move = null,
             PreferredLeaderId = 0,
-            // If the reported leader could not be adopted, later heartbeats will show who leads.
-            LeaderId = members.Contains(group.LeaderId) ? group.LeaderId : members[0],
+            LeaderId = leaderId,
             Bootstrapped = true,
             LeaderViews = [],
             FormerHosts = [.. shard.FormerHosts, .. newFormerHosts],
         };
+    }
+
+    // The replicas that stay keep their order, and the new members follow.
+    private static ImmutableArray<ulong> GetAdoptableMembers(PlacementDraft draft, Shard shard, ReportedGroup group)
+    {
+        var stayingIds = shard.Replicas.Where(id => group.Members.Contains(id));
+        var newIds = group.Members.Where(id => !shard.Replicas.Contains(id));
+        return [.. stayingIds.Concat(newIds).Where(id => CanBeMember(draft, shard, id))];
+    }
+
+    private static FormerHost CreateFormerHost(PlacementDraft draft, ulong workerId)
+    {
+        var raftAddress = draft.FindWorker(workerId)?.RaftAddress ?? "";
+        return new FormerHost(workerId, raftAddress, WasMember: true, draft.ClockUnixMs);
+    }
+
+    private static Shard WithNewMembersUnproven(PlacementDraft draft, Shard shard, ImmutableArray<ulong> members)
+    {
+        var updated = shard;
+        foreach (var member in members.Where(member => !shard.Replicas.Contains(member)))
+        {
+            // A newcomer may be removed, but the lost state may have relied on this copy. So the copy counts as a
+            // newcomer only if it can be made again.
+            var canBeMadeAgain = draft.FindWorker(member)!.HasFullSnapshots;
+            updated = updated.WithNewReplica(draft, member, isNewcomer: canBeMadeAgain);
+        }
+
+        return updated;
     }
 
     // A removed member cannot rejoin, so a report that lists a removed member is outdated or wrong.

@@ -31,46 +31,65 @@ internal static class ReportedMembers
 
         foreach (var report in heartbeat.Memberships)
         {
-            // A worker that sends this report claims to lead the shard. Skip the report if it is malformed or does not
-            // list its sender as a member. Outdated reports are skipped further below.
-            if (!report.Members.Contains(heartbeat.WorkerId)
-                || draft.FindShard(report.ShardId) is not { Retiring: false } shard
-                || !ShardReport.IsPlausibleIndex(report.ConfigChangeId)
-                || report.Members.Distinct().Count() != report.Members.Length)
+            if (FindShardIfReportIsValid(draft, heartbeat.WorkerId, report) is not { } shard)
             {
                 continue;
             }
 
-            // The sender is not a known member, and no replica has reported it as leader (NamedLeaderId). Record only
-            // its claim.
-            if (needsConfirmation && shard.IndexOfMember(heartbeat.WorkerId) < 0 && shard.NamedLeaderId != heartbeat.WorkerId)
+            // A worker that reports a shard's members claims to lead that shard.
+            if (needsConfirmation && !IsCredibleLeader(shard, heartbeat.WorkerId))
             {
-                if (shard.ClaimedById is null)
-                {
-                    draft.Put(shard with { ClaimedById = heartbeat.WorkerId });
-                }
+                RecordFirstClaim(draft, shard, heartbeat.WorkerId);
+            }
+            else
+            {
+                RecordGroup(draft, shard, heartbeat.WorkerId, report);
+            }
+        }
+    }
 
+    // Records the leaders that a known member names, but that are not known members themselves.
+    private static void RecordLeaders(PlacementDraft draft, RecordHeartbeat heartbeat)
+    {
+        foreach (var (shardId, leaderId) in LeaderViews.Of(heartbeat))
+        {
+            var namesLeader = leaderId != 0;
+            if (!namesLeader || draft.FindShard(shardId) is not { Retiring: false } shard)
+            {
                 continue;
             }
 
-            if (report.ConfigChangeId < shard.ConfigChangeId)
+            var memberNamesStranger = IsKnownMember(shard, heartbeat.WorkerId) && !IsKnownMember(shard, leaderId);
+            if (memberNamesStranger && shard.NamedLeaderId != leaderId)
+            {
+                draft.Put(shard with { NamedLeaderId = leaderId });
+            }
+        }
+    }
+
+    private static void RecordEpochs(PlacementDraft draft, RecordHeartbeat heartbeat)
+    {
+        var senderId = heartbeat.WorkerId;
+        var epochsByShardId = GetEpochsOfRunningShards(heartbeat);
+        var assignedShardIds = draft.FindWorker(senderId)?.Shards ?? [];
+        foreach (var shardId in assignedShardIds)
+        {
+            if (draft.FindShard(shardId) is not { Retiring: false } shard)
             {
                 continue;
             }
 
-            var group = new ReportedGroup(heartbeat.WorkerId, report.Members);
-            // Clear the claim if the claiming worker is among the reported members. That worker may really have been
-            // the leader earlier, even though no replica confirmed it.
-            var claimedBy = shard.ClaimedById is { } claimant && report.Members.Contains(claimant) ? null : shard.ClaimedById;
-            if (!group.Equals(shard.Reported) || report.ConfigChangeId != shard.ConfigChangeId || claimedBy != shard.ClaimedById)
+            // The epoch is 0 if the sender reports none.
+            var epoch = epochsByShardId.GetValueOrDefault(shardId);
+            if (shard.Replicas.Contains(senderId) && shard.GetReportedEpoch(senderId) != epoch)
             {
-                draft.Put(shard with { Reported = group, ConfigChangeId = report.ConfigChangeId, ClaimedById = claimedBy });
+                draft.Put(WithReportedEpoch(shard, senderId, epoch));
             }
         }
     }
 
     // A worker remembers the epochs of shards that it has stopped, so only those of running shards count.
-    private static void RecordEpochs(PlacementDraft draft, RecordHeartbeat heartbeat)
+    private static SortedDictionary<ulong, ulong> GetEpochsOfRunningShards(RecordHeartbeat heartbeat)
     {
         var running = new SortedSet<ulong>(heartbeat.RunningShards);
         var epochs = new SortedDictionary<ulong, ulong>();
@@ -79,34 +98,68 @@ internal static class ReportedMembers
             epochs[report.ShardId] = Math.Max(report.ShardEpoch, epochs.GetValueOrDefault(report.ShardId));
         }
 
-        foreach (var shardId in draft.FindWorker(heartbeat.WorkerId)?.Shards ?? [])
+        return epochs;
+    }
+
+    // ReportedEpochs has one epoch for each replica, in the order of the replicas.
+    private static Shard WithReportedEpoch(Shard shard, ulong senderId, ulong epoch)
+    {
+        ulong GetEpoch(ulong workerId) => workerId == senderId ? epoch : shard.GetReportedEpoch(workerId);
+        return shard with { ReportedEpochs = [.. shard.Replicas.Select(GetEpoch)] };
+    }
+
+    private static Shard? FindShardIfReportIsValid(PlacementDraft draft, ulong senderId, ShardMembershipReport report)
+    {
+        if (!report.Members.Contains(senderId))
         {
-            var epoch = epochs.GetValueOrDefault(shardId);
-            if (draft.FindShard(shardId) is { Retiring: false } shard
-                && shard.Replicas.Contains(heartbeat.WorkerId)
-                && shard.GetReportedEpoch(heartbeat.WorkerId) != epoch)
-            {
-                var all = shard.Replicas.Select(id => id == heartbeat.WorkerId ? epoch : shard.GetReportedEpoch(id));
-                draft.Put(shard with { ReportedEpochs = [.. all] });
-            }
+            return null;
+        }
+
+        if (draft.FindShard(report.ShardId) is not { Retiring: false } shard)
+        {
+            return null;
+        }
+
+        if (!ShardReport.IsPlausibleIndex(report.ConfigChangeId))
+        {
+            return null;
+        }
+
+        var hasDuplicates = report.Members.Distinct().Count() != report.Members.Length;
+        return hasDuplicates ? null : shard;
+    }
+
+    private static bool IsCredibleLeader(Shard shard, ulong workerId) =>
+        IsKnownMember(shard, workerId) || shard.NamedLeaderId == workerId;
+
+    private static bool IsKnownMember(Shard shard, ulong workerId) => shard.IndexOfMember(workerId) >= 0;
+
+    private static void RecordFirstClaim(PlacementDraft draft, Shard shard, ulong claimantId)
+    {
+        if (shard.ClaimedById is null)
+        {
+            draft.Put(shard with { ClaimedById = claimantId });
         }
     }
 
-    private static void RecordLeaders(PlacementDraft draft, RecordHeartbeat heartbeat)
+    private static void RecordGroup(PlacementDraft draft, Shard shard, ulong leaderId, ShardMembershipReport report)
     {
-        foreach (var (shardId, leaderId) in LeaderViews.Of(heartbeat))
+        var isOutdated = report.ConfigChangeId < shard.ConfigChangeId;
+        if (isOutdated)
         {
-            if (leaderId == 0 || draft.FindShard(shardId) is not { Retiring: false } shard)
-            {
-                continue;
-            }
-
-            // Record the leader only if the sender is a known member and the leader is not.
-            var memberNamesStranger = shard.IndexOfMember(heartbeat.WorkerId) >= 0 && shard.IndexOfMember(leaderId) < 0;
-            if (memberNamesStranger && shard.NamedLeaderId != leaderId)
-            {
-                draft.Put(shard with { NamedLeaderId = leaderId });
-            }
+            return;
         }
+
+        // A claimant that is among the reported members may really have led the shard earlier, so its claim is dropped.
+        var dropsClaim = shard.ClaimedById is { } claimantId && report.Members.Contains(claimantId);
+        var group = new ReportedGroup(leaderId, report.Members);
+        var isRecorded = group.Equals(shard.Reported) && report.ConfigChangeId == shard.ConfigChangeId;
+        if (isRecorded && !dropsClaim)
+        {
+            return;
+        }
+
+        var claimedById = dropsClaim ? null : shard.ClaimedById;
+        draft.Put(shard with { Reported = group, ConfigChangeId = report.ConfigChangeId, ClaimedById = claimedById });
     }
 }
