@@ -8,6 +8,13 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 internal static class Wording
 {
     private const int MaxListedIds = 5;
+    private const long Kib = 1L << 10;
+    private const long Mib = 1L << 20;
+    private const long Gib = 1L << 30;
+    private const long Tib = 1L << 40;
+    private const long SecondMs = 1_000;
+    private const long MinuteMs = 60 * SecondMs;
+    private const long HourMs = 60 * MinuteMs;
 
     /// <summary>Formats worker ids as "worker 3" or "workers 3, 5 and 7".</summary>
     public static string FormatWorkers(IReadOnlyCollection<ulong> ids) => FormatIdList("worker", ids);
@@ -26,39 +33,52 @@ internal static class Wording
     }
 
     /// <summary>Formats shard ids followed by the singular or plural form of a verb: "shard 3 has".</summary>
-    public static string FormatShards(IReadOnlyCollection<ulong> ids, string singular, string plural) => $"{FormatShards(ids)} {(ids.Count == 1 ? singular : plural)}";
+    public static string FormatShards(IReadOnlyCollection<ulong> ids, string singular, string plural)
+    {
+        var verb = ids.Count == 1 ? singular : plural;
+        return $"{FormatShards(ids)} {verb}";
+    }
 
     /// <summary>Turns a clause into a sentence, with a capital letter and a full stop.</summary>
     public static string ToSentence(string clause) => $"{char.ToUpperInvariant(clause[0])}{clause[1..]}.";
 
     /// <summary>Formats a timestamp of the cluster's clock in UTC.</summary>
-    public static string FormatTime(long unixMs) =>
-        DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(unixMs, 0, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())).ToString("u", CultureInfo.InvariantCulture);
+    public static string FormatTime(long unixMs)
+    {
+        var maxUnixMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+        var time = DateTimeOffset.FromUnixTimeMilliseconds(Math.Clamp(unixMs, 0, maxUnixMs));
+        return time.ToString("u", CultureInfo.InvariantCulture);
+    }
 
     /// <summary>Formats a size in the most readable unit, with one decimal.</summary>
     public static CodedMessage FormatBytes(long bytes)
     {
         var (unit, unitBytes) = bytes switch
         {
-            >= 1L << 40 => (MessageCode.SizeInTib, 1L << 40),
-            >= 1L << 30 => (MessageCode.SizeInGib, 1L << 30),
-            >= 1L << 20 => (MessageCode.SizeInMib, 1L << 20),
-            _ => (MessageCode.SizeInKib, 1L << 10),
+            >= Tib => (MessageCode.SizeInTib, Tib),
+            >= Gib => (MessageCode.SizeInGib, Gib),
+            >= Mib => (MessageCode.SizeInMib, Mib),
+            _ => (MessageCode.SizeInKib, Kib),
         };
-        var tenths = bytes % unitBytes * 10 / unitBytes;
+        var remainingBytes = bytes % unitBytes;
+        var tenths = remainingBytes * 10 / unitBytes;
         return unit.With(bytes / unitBytes, tenths);
     }
 
     /// <summary>Formats a query rate with one decimal.</summary>
-    public static CodedMessage FormatQueryRate(long milliQueriesPerSecond) =>
-        MessageCode.QueryRate.With(milliQueriesPerSecond / 1_000, milliQueriesPerSecond % 1_000 / 100);
+    public static CodedMessage FormatQueryRate(long milliQueriesPerSecond)
+    {
+        var (wholeQueries, thousandths) = Math.DivRem(milliQueriesPerSecond, 1_000);
+        var tenths = thousandths / 100;
+        return MessageCode.QueryRate.With(wholeQueries, tenths);
+    }
 
     /// <summary>Formats a duration in the most readable unit.</summary>
     public static string FormatDuration(long ms) => ms switch
     {
-        >= 7_200_000 => InvariantText.Of($"{ms / 3_600_000} h"),
-        >= 120_000 => InvariantText.Of($"{ms / 60_000} min"),
-        _ => InvariantText.Of($"{ms / 1_000} s"),
+        >= 2 * HourMs => InvariantText.Of($"{ms / HourMs} h"),
+        >= 2 * MinuteMs => InvariantText.Of($"{ms / MinuteMs} min"),
+        _ => InvariantText.Of($"{ms / SecondMs} s"),
     };
 
     private static string FormatIdList(string noun, IReadOnlyCollection<ulong> ids) => ids.Count switch

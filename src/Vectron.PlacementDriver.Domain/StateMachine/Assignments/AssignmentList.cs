@@ -32,45 +32,57 @@ public static class AssignmentList
     {
         using var json = new Utf8JsonWriter(output);
         json.WriteStartArray();
+        WriteEntries(json, snapshot, worker);
+        json.WriteEndArray();
+    }
+
+    private static void WriteEntries(Utf8JsonWriter json, PlacementSnapshot snapshot, Worker worker)
+    {
+        // The list stays empty, so that the worker deletes no shard that this cluster does not know.
         if (worker.AreAssignmentsWithheld || snapshot.Freeze is not null)
         {
-            // Leave the list empty: the worker must not delete shards that this cluster does not know, or no longer knows.
+            return;
         }
-        else if (worker.IsSearchOnly)
-        {
-            // A worker ignores an empty list, so the last deleted shard stays listed while the cluster has no shards.
-            if (snapshot.Shards.Count == 0 && worker.LastShard is { } last)
-            {
-                WriteSearchOnlyCopy(json, snapshot, last);
-            }
 
-            foreach (var shard in snapshot.Shards.Values)
-            {
-                if (IsListedForSearches(snapshot, shard))
-                {
-                    WriteSearchOnlyCopy(json, snapshot, shard);
-                }
-            }
+        if (worker.IsSearchOnly)
+        {
+            WriteSearchOnlyEntries(json, snapshot, worker);
+            return;
         }
-        else if (worker.LastShard is { } lastShard && !ShardRetirement.HasListedShard(snapshot, worker))
+
+        if (worker.LastShard is { } lastShard && !ShardRetirement.HasListedShard(snapshot, worker))
         {
             // The worker's last shard was deleted. Keep listing that shard, so that the list is not empty. The worker
             // would ignore an empty list, and keep all the shards of its previous list.
             WriteReplica(json, snapshot, lastShard, worker.Id);
-        }
-        else
-        {
-            foreach (var id in worker.Shards)
-            {
-                var shard = snapshot.Shards[id];
-                if (ShardRetirement.IsListed(snapshot, shard, worker.Id))
-                {
-                    WriteReplica(json, snapshot, shard, worker.Id);
-                }
-            }
+            return;
         }
 
-        json.WriteEndArray();
+        foreach (var id in worker.Shards)
+        {
+            var shard = snapshot.Shards[id];
+            if (ShardRetirement.IsListed(snapshot, shard, worker.Id))
+            {
+                WriteReplica(json, snapshot, shard, worker.Id);
+            }
+        }
+    }
+
+    private static void WriteSearchOnlyEntries(Utf8JsonWriter json, PlacementSnapshot snapshot, Worker worker)
+    {
+        // A worker ignores an empty list, so the last deleted shard stays listed while the cluster has no shards.
+        if (snapshot.Shards.Count == 0 && worker.LastShard is { } last)
+        {
+            WriteSearchOnlyCopy(json, snapshot, last);
+        }
+
+        foreach (var shard in snapshot.Shards.Values)
+        {
+            if (IsListedForSearches(snapshot, shard))
+            {
+                WriteSearchOnlyCopy(json, snapshot, shard);
+            }
+        }
     }
 
     private static bool IsListedForSearches(PlacementSnapshot snapshot, Shard shard)
@@ -80,34 +92,46 @@ public static class AssignmentList
             return false;
         }
 
+        if (snapshot.FeatureLevel < FeatureLevels.PromptDeletion)
+        {
+            return true;
+        }
+
         // A deleted shard leaves the list as soon as a new collection takes its collection's name. Otherwise searches
-        // in the new collection would reach the deleted shard. Other workers drop a deleted shard once they have
-        // released it. A search-only worker never releases a shard, because it reports no epochs.
-        return snapshot.FeatureLevel < FeatureLevels.PromptDeletion || !ShardRetirement.IsSuperseded(snapshot, shard);
+        // in the new collection would reach the deleted shard.
+        return !ShardRetirement.IsSuperseded(snapshot, shard);
     }
 
     private static void WriteReplica(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard, ulong workerId)
     {
         json.WriteStartObject();
         WriteShardInfo(json, shard, shard.LeaderId);
+        WriteMemberAddresses(json, snapshot, shard);
+        var mustBootstrap = !shard.Bootstrapped && shard.BootstrapMembers.Contains(workerId);
+        json.WriteBoolean("bootstrap"u8, mustBootstrap);
+        json.WriteEndObject();
+    }
+
+    // Despite its name, initial_members maps the ids of the current replicas to their Raft addresses.
+    private static void WriteMemberAddresses(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard)
+    {
         json.WriteStartObject("initial_members"u8);
-        Span<char> key = stackalloc char[MaxIdDigits];
-        foreach (var member in shard.Replicas.Sort())
+        Span<char> digits = stackalloc char[MaxIdDigits];
+        foreach (var memberId in shard.Replicas.Sort())
         {
-            member.TryFormat(key, out var length, default, CultureInfo.InvariantCulture);
-            // A worker that lost its disk is moved to AbsentWorkers once its last replica is gone, but a
-            // deleted shard may still list that worker as a member.
-            var worker = snapshot.Workers.GetValueOrDefault(member) ?? snapshot.AbsentWorkers.GetValueOrDefault(member)?.Worker;
-            if (worker is not null)
+            if (FindMember(snapshot, memberId) is { } worker)
             {
-                json.WriteString(key[..length], worker.RaftAddress);
+                memberId.TryFormat(digits, out var length, format: default, CultureInfo.InvariantCulture);
+                json.WriteString(digits[..length], worker.RaftAddress);
             }
         }
 
         json.WriteEndObject();
-        json.WriteBoolean("bootstrap"u8, !shard.Bootstrapped && shard.BootstrapMembers.Contains(workerId));
-        json.WriteEndObject();
     }
+
+    // A worker that lost its disk becomes absent once its last replica is gone, but a deleted shard may still list it.
+    private static Worker? FindMember(PlacementSnapshot snapshot, ulong id) =>
+        snapshot.Workers.GetValueOrDefault(id) ?? snapshot.AbsentWorkers.GetValueOrDefault(id)?.Worker;
 
     // A search-only worker is never a member of the shard's Raft group. It copies the shard's data from the worker that
     // the leader_id field names.

@@ -14,13 +14,13 @@ namespace Vectron.PlacementDriver.Domain.Assignments;
 public static class AssignmentListSize
 {
     /// <summary>The largest response that the workers' gRPC clients accept.</summary>
-    private const int ClientLimitBytes = 4 << 20;
+    private const int ClientLimitBytes = 4 * 1024 * 1024;
 
     /// <summary>
     /// The maximum size of a list after new shards are added to it. This is less than the clients' limit, because
     /// epochs and leader ids get more digits over time.
     /// </summary>
-    internal const long MaxBytes = ClientLimitBytes - (128 << 10);
+    internal const long MaxBytes = ClientLimitBytes - (128 * 1024);
 
     /// <summary>A list of up to this many shards always fits, no matter how long the names and addresses are.</summary>
     internal const int ShardsThatAlwaysFit = 1_000;
@@ -38,11 +38,23 @@ public static class AssignmentListSize
         var workerIds = ImmutableArray.CreateBuilder<ulong>();
 
         // All search-only workers get the same list of all shards, so that list is measured only once.
-        long? allShardsBytes = null;
+        bool? isSearchOnlyListUndeliverable = null;
         foreach (var worker in snapshot.Workers.Values)
         {
-            if (worker is { Healthy: true, AreAssignmentsWithheld: false }
-                && (worker.IsSearchOnly ? allShardsBytes ??= Measure(snapshot, worker) : Measure(snapshot, worker)) > ClientLimitBytes)
+            if (!worker.Healthy || worker.AreAssignmentsWithheld)
+            {
+                continue;
+            }
+
+            if (worker.IsSearchOnly)
+            {
+                isSearchOnlyListUndeliverable ??= IsUndeliverable(snapshot, worker);
+                if (isSearchOnlyListUndeliverable.Value)
+                {
+                    workerIds.Add(worker.Id);
+                }
+            }
+            else if (IsUndeliverable(snapshot, worker))
             {
                 workerIds.Add(worker.Id);
             }
@@ -52,7 +64,22 @@ public static class AssignmentListSize
     }
 
     /// <summary>Whether a worker's client rejects its list.</summary>
-    internal static bool IsUndeliverable(PlacementSnapshot snapshot, Worker worker) => Measure(snapshot, worker) > ClientLimitBytes;
+    internal static bool IsUndeliverable(PlacementSnapshot snapshot, Worker worker)
+    {
+        var estimate = worker.IsSearchOnly
+            ? snapshot.Shards.Values.Sum(shard => Estimate(snapshot, shard))
+            : Estimate(snapshot, worker);
+
+        // The estimate of a long list is an upper bound, so a list within the limit need not be serialized.
+        if (estimate <= ClientLimitBytes)
+        {
+            return false;
+        }
+
+        var list = new ArrayBufferWriter<byte>();
+        AssignmentList.Write(snapshot, worker, list);
+        return list.WrittenCount > ClientLimitBytes;
+    }
 
     /// <summary>
     /// Approximate size of a worker's list in bytes; 0 if the worker has fewer than <see cref="ShardsThatAlwaysFit"/> shards.
@@ -67,14 +94,18 @@ public static class AssignmentListSize
         var bytes = 0L;
         foreach (var id in worker.Shards)
         {
-            bytes += state.FindShard(id) is { } shard ? Estimate(state, shard) : 0;
+            if (state.FindShard(id) is { } shard)
+            {
+                bytes += Estimate(state, shard);
+            }
         }
 
         return bytes;
     }
 
     /// <summary>Approximate size of a shard in the list of each of its workers, in bytes.</summary>
-    internal static long Estimate(IPlacementState state, Shard shard) => Estimate(state, shard.Collection, shard.Replicas);
+    internal static long Estimate(IPlacementState state, Shard shard) =>
+        EstimateEntry(state, shard.Collection, shard.Replicas);
 
     /// <summary>Finds a worker whose list would become too long with new shards of a collection.</summary>
     /// <returns>The worker; null if every list stays within the limit.</returns>
@@ -83,16 +114,16 @@ public static class AssignmentListSize
         var addedBytesByWorkerId = new SortedDictionary<ulong, long>();
         foreach (var set in replicaSets)
         {
-            var bytes = Estimate(state, collection, set.Replicas);
+            var bytes = EstimateEntry(state, collection, set.Replicas);
             foreach (var id in set.Replicas)
             {
                 addedBytesByWorkerId[id] = addedBytesByWorkerId.GetValueOrDefault(id) + bytes;
             }
         }
 
-        foreach (var (id, bytes) in addedBytesByWorkerId)
+        foreach (var (id, addedBytes) in addedBytesByWorkerId)
         {
-            if (state.FindWorker(id) is { } worker && Estimate(state, worker) + bytes > MaxBytes)
+            if (state.FindWorker(id) is { } worker && Estimate(state, worker) + addedBytes > MaxBytes)
             {
                 return worker;
             }
@@ -101,29 +132,15 @@ public static class AssignmentListSize
         return null;
     }
 
-    // Returns a size that is only good for comparing with ClientLimitBytes. The estimate is an upper bound, or 0 for a
-    // list that always fits. So a list is serialized and measured only if its estimate exceeds the limit.
-    private static long Measure(PlacementSnapshot snapshot, Worker worker)
-    {
-        var estimate = worker.IsSearchOnly ? snapshot.Shards.Values.Sum(shard => Estimate(snapshot, shard)) : Estimate(snapshot, worker);
-        if (estimate <= ClientLimitBytes)
-        {
-            return estimate;
-        }
-
-        var list = new ArrayBufferWriter<byte>();
-        AssignmentList.Write(snapshot, worker, list);
-        return list.WrittenCount;
-    }
-
-    private static long Estimate(IPlacementState state, string collection, ImmutableArray<ulong> replicas)
+    private static long EstimateEntry(IPlacementState state, string collection, ImmutableArray<ulong> replicas)
     {
         // An id appears in replicas, initial_members and bootstrap_members, with up to 10 digits and a separator.
         const int BytesPerReplicaId = 3 * 11;
         long bytes = FixedBytesPerShard + JsonEncodedText.Encode(collection).EncodedUtf8Bytes.Length;
         foreach (var replica in replicas)
         {
-            bytes += BytesPerReplicaId + (state.FindWorker(replica)?.RaftAddress.Length ?? 0);
+            var addressBytes = state.FindWorker(replica)?.RaftAddress.Length ?? 0;
+            bytes += BytesPerReplicaId + addressBytes;
         }
 
         return bytes;

@@ -17,21 +17,24 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 public sealed record CollectionOptions(int Shards, int ReplicationFactor, CollectionPlacement Placement, bool DeleteProtected, bool Forced)
 {
     private const string ShardsSetting = "shards_per_collection";
+    private const int UseClusterSetting = 0;
 
     /// <summary>Returns an error message for the first invalid value; null when all are valid.</summary>
-    internal string? Validate()
+    internal string? Validate() => ValidateShards() ?? ValidateReplicationFactor() ?? Placement.Validate();
+
+    private string? ValidateShards()
     {
+        if (Shards == UseClusterSetting)
+        {
+            return null;
+        }
+
         // The shard count has the same limits as the cluster's setting, but the error must name this option.
-        if (Shards != 0 && SettingsRule.Validate([new SettingValue(ShardsSetting, Shards)]) is { } shardsError)
-        {
-            return shardsError.Replace(ShardsSetting, "shards", StringComparison.Ordinal);
-        }
-
-        if (ReplicationFactor != 0 && CollectionRule.ValidateReplicationFactor(ReplicationFactor, Forced) is { } error)
-        {
-            return error;
-        }
-
-        return Placement.Validate();
+        var error = SettingsRule.Validate([new SettingValue(ShardsSetting, Shards)]);
+        return error?.Replace(ShardsSetting, "shards", StringComparison.Ordinal);
     }
+
+    private string? ValidateReplicationFactor() => ReplicationFactor == UseClusterSetting
+        ? null
+        : CollectionRule.ValidateReplicationFactor(ReplicationFactor, Forced);
 }

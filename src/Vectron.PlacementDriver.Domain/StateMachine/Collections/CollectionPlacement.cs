@@ -68,7 +68,9 @@ public sealed record CollectionPlacement(
             }
         }
 
-        return (UseZones.IsEmpty || UseZones.Contains(worker.Location.Zone)) && !AvoidZones.Contains(worker.Location.Zone);
+        var zone = worker.Location.Zone;
+        var isInAllowedZone = UseZones.IsEmpty || UseZones.Contains(zone);
+        return isInAllowedZone && !AvoidZones.Contains(zone);
     }
 
     /// <summary>The workers that satisfy the rules.</summary>
@@ -80,9 +82,11 @@ public sealed record CollectionPlacement(
 
     /// <summary>Returns an error message for the first invalid rule; null when all are valid.</summary>
     internal string? Validate() =>
-        Validate("required capability", RequiredCapabilities) ?? Validate("zone to use", UseZones) ?? Validate("zone to avoid", AvoidZones);
+        ValidateList("required capability", RequiredCapabilities)
+        ?? ValidateList("zone to use", UseZones)
+        ?? ValidateList("zone to avoid", AvoidZones);
 
-    private static string? Validate(string fieldName, ImmutableArray<string> values)
+    private static string? ValidateList(string fieldName, ImmutableArray<string> values)
     {
         if (values.IsDefault || values.Length > MaxListLength)
         {

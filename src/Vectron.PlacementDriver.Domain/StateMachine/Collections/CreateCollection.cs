@@ -28,17 +28,26 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
     public override string? Validate() =>
         CollectionRule.ValidateCollectionName(Name)
         ?? CollectionRule.ValidateDimension(Dimension)
-        ?? (Enum.IsDefined(Distance) ? null : $"distance must be {DistanceName.Allowed}")
+        ?? ValidateDistance()
         ?? Options?.Validate();
 
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel() => Options is null ? FeatureLevels.First : FeatureLevels.CollectionOptions;
 
     /// <inheritdoc/>
-    /// <remarks>Allows three bytes for each character of the names in the placement rules.</remarks>
-    public override int EstimateBytes() => base.EstimateBytes() + (Options is { Placement: var rules }
-        ? 3 * rules.RequiredCapabilities.Concat(rules.UseZones).Concat(rules.AvoidZones).Sum(name => name.Length + 1)
-        : 0);
+    public override int EstimateBytes()
+    {
+        if (Options is null)
+        {
+            return base.EstimateBytes();
+        }
+
+        const int BytesPerCharacter = 3, SeparatorLength = 1;
+        var rules = Options.Placement;
+        var names = rules.RequiredCapabilities.Concat(rules.UseZones).Concat(rules.AvoidZones);
+        var characterCount = names.Sum(name => name.Length + SeparatorLength);
+        return base.EstimateBytes() + (BytesPerCharacter * characterCount);
+    }
 
     /// <inheritdoc/>
     public override bool IsLowPriority() => true;
@@ -61,52 +70,37 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             return CommandOutcome.Rejected(RejectionReason.LimitReached, limit);
         }
 
-        // A worker in maintenance is not eligible, but may still be chosen as suitable if there are too few others.
         var eligible = EligibleWorkers.Of(draft);
-        var rules = Options?.Placement ?? CollectionPlacement.Anywhere;
-        var suitable = InitialWorkers.Choose(draft, rules.Filter(eligible.Workers), rules, GetReplicationFactor(draft));
-        if (eligible.Workers.IsEmpty && suitable.IsEmpty)
+        var suitable = ChooseSuitableWorkers(draft, eligible);
+        if (FindWorkerShortage(draft, eligible, suitable) is { } shortage)
         {
-            return CommandOutcome.Rejected(
-                RejectionReason.FailedPrecondition,
-                MessageCode.NoWorkerForCollection.With(Name, eligible.ExplainIneligible()));
+            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, shortage);
         }
 
-        // A request with options needs a suitable worker for every replica, unless it is forced. A replica that is
-        // added later might not receive the vectors that have been written by then.
-        if (suitable.IsEmpty || (Options is { Forced: false } && suitable.Length < GetReplicationFactor(draft)))
+        var replicaSets = PlaceReplicas(draft, suitable);
+        if (FindTooLongList(draft, replicaSets) is { } tooLongList)
         {
-            return CommandOutcome.Rejected(
-                RejectionReason.FailedPrecondition,
-                MessageCode.TooFewWorkersForCollection.With(Name, GetReplicationFactor(draft), suitable.Length, eligible.Workers.Length));
-        }
-
-        var replicaSets = ReplicaPlacer.Place(
-            [.. suitable.Select(worker => WorkerChange.AtSettledLocation(draft, worker))],
-            GetShardCount(draft),
-            GetReplicationFactor(draft),
-            draft.FindShard,
-            MovesInFlight.Of(draft).GetProjectedReplicaCount,
-            draft.FeatureLevel,
-            draft.AllWorkers);
-        if (draft.FeatureLevel >= FeatureLevels.AssignmentListSizeLimit && AssignmentListSize.FindWorkerOverLimit(draft, Name, replicaSets) is { } workerOverLimit)
-        {
-            return CommandOutcome.Rejected(
-                RejectionReason.LimitReached, MessageCode.ListTooLong.With(Name, workerOverLimit.Id, workerOverLimit.Shards.Count));
+            return CommandOutcome.Rejected(RejectionReason.LimitReached, tooLongList);
         }
 
         Create(draft, replicaSets);
         return CommandOutcome.Accepted();
     }
 
-    // In the options, a shard count or replication factor of 0 stands for the cluster's setting.
-    private int GetShardCount(PlacementDraft draft) => Options?.Shards > 0 ? Options.Shards : draft.Settings.ShardsPerCollection;
+    private string? ValidateDistance() => Enum.IsDefined(Distance) ? null : $"distance must be {DistanceName.Allowed}";
 
-    private int GetReplicationFactor(PlacementDraft draft) => Options?.ReplicationFactor > 0 ? Options.ReplicationFactor : draft.Settings.ReplicationFactor;
+    // In the options, a shard count or replication factor of 0 stands for the cluster's setting.
+    private int? GetChosenShardCount() => Options is { Shards: > 0 } ? Options.Shards : null;
+
+    private int GetShardCount(PlacementDraft draft) => GetChosenShardCount() ?? draft.Settings.ShardsPerCollection;
+
+    private int GetReplicationFactor(PlacementDraft draft) =>
+        Options is { ReplicationFactor: > 0 } ? Options.ReplicationFactor : draft.Settings.ReplicationFactor;
 
     private CodedMessage? FindExceededLimit(PlacementDraft draft)
     {
-        var (settings, shardCount) = (draft.Settings, GetShardCount(draft));
+        var settings = draft.Settings;
+        var shardCount = GetShardCount(draft);
         if (draft.CollectionCount >= settings.MaxCollections)
         {
             return MessageCode.TooManyCollections.With(draft.CollectionCount, settings.MaxCollections);
@@ -118,9 +112,57 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         }
 
         // Shard ids must fit in 32 bits, because two messages of the wire protocol store them in 32-bit fields.
-        return draft.NextShardId + (uint)shardCount - 1 > uint.MaxValue
-            ? MessageCode.ShardIdsUsedUp.With((ulong)uint.MaxValue)
-            : null;
+        var lastShardId = draft.NextShardId + (uint)shardCount - 1;
+        return lastShardId > uint.MaxValue ? MessageCode.ShardIdsUsedUp.With((ulong)uint.MaxValue) : null;
+    }
+
+    // Returns the eligible workers that satisfy the placement rules. If they are too few, the result may also include
+    // workers in maintenance, although these are not eligible.
+    private ImmutableArray<Worker> ChooseSuitableWorkers(PlacementDraft draft, EligibleWorkers eligible)
+    {
+        var rules = Options?.Placement ?? CollectionPlacement.Anywhere;
+        return InitialWorkers.Choose(draft, rules.Filter(eligible.Workers), rules, GetReplicationFactor(draft));
+    }
+
+    private CodedMessage? FindWorkerShortage(
+        PlacementDraft draft, EligibleWorkers eligible, ImmutableArray<Worker> suitable)
+    {
+        if (eligible.Workers.IsEmpty && suitable.IsEmpty)
+        {
+            return MessageCode.NoWorkerForCollection.With(Name, eligible.ExplainIneligible());
+        }
+
+        // A request with options needs a suitable worker for every replica, unless it is forced. A replica that is
+        // added later might not receive the vectors that have been written by then.
+        var factor = GetReplicationFactor(draft);
+        var lacksRequiredWorkers = Options is { Forced: false } && suitable.Length < factor;
+        if (suitable.IsEmpty || lacksRequiredWorkers)
+        {
+            return MessageCode.TooFewWorkersForCollection.With(Name, factor, suitable.Length, eligible.Workers.Length);
+        }
+
+        return null;
+    }
+
+    private ImmutableArray<ReplicaSet> PlaceReplicas(PlacementDraft draft, ImmutableArray<Worker> suitable) =>
+        ReplicaPlacer.Place(
+            [.. suitable.Select(worker => WorkerChange.AtSettledLocation(draft, worker))],
+            GetShardCount(draft),
+            GetReplicationFactor(draft),
+            draft.FindShard,
+            MovesInFlight.Of(draft).GetProjectedReplicaCount,
+            draft.FeatureLevel,
+            draft.AllWorkers);
+
+    private CodedMessage? FindTooLongList(PlacementDraft draft, ImmutableArray<ReplicaSet> replicaSets)
+    {
+        if (draft.FeatureLevel < FeatureLevels.AssignmentListSizeLimit)
+        {
+            return null;
+        }
+
+        var worker = AssignmentListSize.FindWorkerOverLimit(draft, Name, replicaSets);
+        return worker is null ? null : MessageCode.ListTooLong.With(Name, worker.Id, worker.Shards.Count);
     }
 
     private void Create(PlacementDraft draft, ImmutableArray<ReplicaSet> replicaSets)
@@ -135,15 +177,16 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             draft.MarkListsChanged(shard, requiresAction: true);
         }
 
+        var placement = Options?.Placement.Normalize() ?? CollectionPlacement.Anywhere;
         draft.Put(new Collection
         {
             Name = Name,
             Dimension = Dimension,
             Distance = Distance,
             ReplicationFactor = GetReplicationFactor(draft),
-            Placement = Options?.Placement.Normalize() ?? CollectionPlacement.Anywhere,
-            ChosenShards = Options?.Shards > 0 ? Options.Shards : null,
-            IsDeleteProtected = Options?.DeleteProtected == true,
+            Placement = placement,
+            ChosenShards = GetChosenShardCount(),
+            IsDeleteProtected = Options is { DeleteProtected: true },
             Routes = RouteTable.Create(routes),
             CreatedUnixMs = draft.ClockUnixMs,
         });

@@ -21,20 +21,20 @@ public static class DistanceName
     /// <returns>Whether the name is valid.</returns>
     public static bool TryParse(string name, out Distance distance)
     {
-        distance = Distance.Cosine;
         if (name.Length == 0 || IsNameOf(name, Distance.Cosine))
         {
+            distance = Distance.Cosine;
             return true;
         }
 
-        distance = Distance.Euclidean;
-        if (IsNameOf(name, distance))
+        if (IsNameOf(name, Distance.Euclidean))
         {
+            distance = Distance.Euclidean;
             return true;
         }
 
         distance = Distance.Dot;
-        return IsNameOf(name, distance);
+        return IsNameOf(name, Distance.Dot);
     }
 
     private static bool IsNameOf(string name, Distance distance) =>

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Collections;
@@ -32,7 +31,9 @@ public sealed record SetCollectionPlacement(
 
     /// <inheritdoc/>
     public override string? Validate() =>
-        CollectionRule.ValidateCollectionName(Name) ?? CollectionRule.ValidateReplicationFactor(ReplicationFactor, Forced) ?? Placement.Validate();
+        CollectionRule.ValidateCollectionName(Name)
+        ?? CollectionRule.ValidateReplicationFactor(ReplicationFactor, Forced)
+        ?? Placement.Validate();
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
@@ -44,14 +45,14 @@ public sealed record SetCollectionPlacement(
         var placement = Placement.Normalize();
         if (collection.ReplicationFactor != ReplicationFactor || collection.Placement != placement)
         {
-            Change(draft, collection, placement);
+            SetFactorAndRules(draft, collection, placement);
         }
 
-        SetAcceptsLoss(draft, collection, AcceptsLoss == true);
+        SetAcceptsLoss(draft, collection, acceptsLoss: AcceptsLoss == true);
         return CommandOutcome.Accepted();
     }
 
-    private void Change(PlacementDraft draft, Collection collection, CollectionPlacement placement)
+    private void SetFactorAndRules(PlacementDraft draft, Collection collection, CollectionPlacement placement)
     {
         draft.Put(collection with { ReplicationFactor = ReplicationFactor, Placement = placement });
         foreach (var id in collection.Routes.ShardIds)
@@ -75,21 +76,28 @@ public sealed record SetCollectionPlacement(
 
     private void SetAcceptsLoss(PlacementDraft draft, Collection collection, bool acceptsLoss)
     {
-        Shard[] shardsToUpdate =
-        [
-            .. collection.Routes.ShardIds.Select(draft.FindShard).OfType<Shard>()
-                .Where(shard => shard.Replicas.Length > ReplicationFactor && (shard.Surplus?.AcceptsLoss ?? false) != acceptsLoss),
-        ];
-        foreach (var shard in shardsToUpdate)
+        var updatedShardCount = 0;
+        foreach (var id in collection.Routes.ShardIds)
         {
-            // This call also stores the choice. The new scrub is needed only while the loss is not accepted.
-            draft.Put(SurplusRule.RequireNewScrub(draft, shard, acceptsLoss));
+            if (draft.FindShard(id) is not { } shard)
+            {
+                continue;
+            }
+
+            var hasSurplus = shard.Replicas.Length > ReplicationFactor;
+            var acceptedLossBefore = shard.Surplus is { AcceptsLoss: true };
+            if (hasSurplus && acceptsLoss != acceptedLossBefore)
+            {
+                // This call also stores the choice. The new scrub is needed only while the loss is not accepted.
+                draft.Put(SurplusRule.RequireNewScrub(draft, shard, acceptsLoss));
+                updatedShardCount++;
+            }
         }
 
-        if (shardsToUpdate.Length > 0)
+        if (updatedShardCount > 0)
         {
             var code = acceptsLoss ? MessageCode.LossAccepted : MessageCode.LossNoLongerAccepted;
-            var message = code.With(Name, shardsToUpdate.Length);
+            var message = code.With(Name, updatedShardCount);
             draft.AddHistoryEntry(HistorySubject.Collection, message, collection: Name);
         }
     }

@@ -26,8 +26,8 @@ public sealed record SetDeleteProtection(string Name, bool IsProtected) : Comman
         if (collection.IsDeleteProtected != IsProtected)
         {
             draft.Put(collection with { IsDeleteProtected = IsProtected });
-            draft.AddHistoryEntry(
-                HistorySubject.Collection, (IsProtected ? MessageCode.CollectionProtected : MessageCode.CollectionUnprotected).With(Name), collection: Name);
+            var code = IsProtected ? MessageCode.CollectionProtected : MessageCode.CollectionUnprotected;
+            draft.AddHistoryEntry(HistorySubject.Collection, code.With(Name), collection: Name);
         }
 
         return CommandOutcome.Accepted();

@@ -93,11 +93,23 @@ public abstract record Command
     public virtual int GetRequiredFeatureLevel() => FeatureLevels.First;
 
     /// <summary>Returns a rejection if the state's feature level is too low for this command; otherwise null.</summary>
-    public CommandOutcome? CheckFeatureLevel(PlacementSnapshot state) =>
-        GetRequiredFeatureLevel() <= state.FeatureLevel || this is RaiseFeatureLevel
-            ? null
-            : CommandOutcome.Rejected(
-                RejectionReason.FailedPrecondition, MessageCode.FeatureLevelTooLow.With(GetRequiredFeatureLevel(), state.FeatureLevel));
+    public CommandOutcome? CheckFeatureLevel(PlacementSnapshot state)
+    {
+        var requiredLevel = GetRequiredFeatureLevel();
+        if (requiredLevel <= state.FeatureLevel)
+        {
+            return null;
+        }
+
+        // The command that raises the level must be allowed before the cluster has reached that level.
+        if (this is RaiseFeatureLevel)
+        {
+            return null;
+        }
+
+        var message = MessageCode.FeatureLevelTooLow.With(requiredLevel, state.FeatureLevel);
+        return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, message);
+    }
 
     /// <summary>
     /// Estimates the command's size in a log entry, erring on the high side. Large commands override this.

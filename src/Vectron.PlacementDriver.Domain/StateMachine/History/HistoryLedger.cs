@@ -23,6 +23,10 @@ public sealed record HistoryLedger
     public static HistoryLedger Of(IReadOnlyCollection<HistoryEntry> entries) => new() { Entries = [.. entries] };
 
     /// <summary>Adds an entry, and keeps only the newest <paramref name="maxEntries"/> entries.</summary>
-    internal HistoryLedger Add(HistoryEntry entry, int maxEntries) =>
-        new() { Entries = Entries.Add(entry).RemoveRange(0, Math.Max(0, Count + 1 - maxEntries)) };
+    internal HistoryLedger Add(HistoryEntry entry, int maxEntries)
+    {
+        var entries = Entries.Add(entry);
+        var excessCount = Math.Max(0, entries.Count - maxEntries);
+        return new HistoryLedger { Entries = entries.RemoveRange(0, excessCount) };
+    }
 }

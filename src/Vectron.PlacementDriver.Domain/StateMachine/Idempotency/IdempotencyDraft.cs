@@ -10,7 +10,10 @@ namespace Vectron.PlacementDriver.Domain;
 /// </remarks>
 internal sealed class IdempotencyDraft(IdempotencyLedger initialLedger)
 {
-    private readonly ImmutableSortedDictionary<string, IdempotencyRecord>.Builder recordsByKey = initialLedger.ByKey.ToBuilder();
+    // Both collections always hold the same keys.
+    private readonly ImmutableSortedDictionary<string, IdempotencyRecord>.Builder recordsByKey =
+        initialLedger.ByKey.ToBuilder();
+
     private ImmutableQueue<string> keysOldestFirst = initialLedger.KeysOldestFirst;
 
     /// <summary>
@@ -49,8 +52,15 @@ internal sealed class IdempotencyDraft(IdempotencyLedger initialLedger)
     /// <summary>Drops expired keys.</summary>
     public void RemoveExpired(long unixMs, ClusterSettings settings)
     {
-        while (!keysOldestFirst.IsEmpty && unixMs - recordsByKey[keysOldestFirst.Peek()].UnixMs >= settings.IdempotencyKeptMs)
+        while (!keysOldestFirst.IsEmpty)
         {
+            var oldest = recordsByKey[keysOldestFirst.Peek()];
+            var ageMs = unixMs - oldest.UnixMs;
+            if (ageMs < settings.IdempotencyKeptMs)
+            {
+                return;
+            }
+
             RemoveOldest();
         }
     }

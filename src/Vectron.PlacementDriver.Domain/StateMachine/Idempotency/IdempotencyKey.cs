@@ -12,8 +12,17 @@ public sealed record IdempotencyKey(string Value, string RequestDigest)
 
     /// <summary>Validates the key.</summary>
     /// <returns>An error message that names the field, its value and the limit; null if the key is valid.</returns>
-    public string? Validate() =>
-        Value.Length is < 1 or > MaxLength || !Value.All(character => character is >= '!' and <= '~')
-            ? $"idempotency-key {QuotedText.Of(Value)} must be 1 to 128 printable ASCII characters without spaces"
-            : TextRule.ValidateHex("idempotency-key digest", RequestDigest, 64);
+    public string? Validate()
+    {
+        var hasValidLength = Value.Length is >= 1 and <= MaxLength;
+        if (!hasValidLength || !Value.All(IsVisibleAscii))
+        {
+            return $"idempotency-key {QuotedText.Of(Value)} must be 1 to 128 printable ASCII characters without spaces";
+        }
+
+        const int Sha256HexDigits = 64;
+        return TextRule.ValidateHex("idempotency-key digest", RequestDigest, Sha256HexDigits);
+    }
+
+    private static bool IsVisibleAscii(char character) => character is >= '!' and <= '~';
 }
