@@ -20,8 +20,8 @@ internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan 
     /// <summary>The longest time for which a vector's route is cached, and also the default.</summary>
     public static readonly TimeSpan MaxResolveLifetime = TimeSpan.FromSeconds(20);
 
-    private readonly Dictionary<(string Collection, ulong Key), (ShardStatus Shard, TimeSpan ExpiresAt)> resolved = [];
-    private readonly Dictionary<string, (GetCollectionStatusResponse Status, TimeSpan FetchedAt)> routes = new(StringComparer.Ordinal);
+    private readonly Dictionary<VectorKey, ResolveCacheEntry> resolveCache = [];
+    private readonly Dictionary<string, RouteCacheEntry> routeCache = new(StringComparer.Ordinal);
 
     /// <summary>Finds the shard whose range contains a key.</summary>
     public static ShardStatus FindShard(GetCollectionStatusResponse status, ulong key) =>
@@ -30,10 +30,11 @@ internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan 
     /// <summary>Forgets the routes of a collection.</summary>
     public void Forget(string collection)
     {
-        routes.Remove(collection);
-        foreach (var vector in resolved.Keys.Where(vector => vector.Collection == collection).ToArray())
+        routeCache.Remove(collection);
+        var cachedVectors = resolveCache.Keys.Where(vector => vector.Collection == collection).ToArray();
+        foreach (var vector in cachedVectors)
         {
-            resolved.Remove(vector);
+            resolveCache.Remove(vector);
         }
     }
 
@@ -42,9 +43,11 @@ internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan 
     /// <param name="key">The hash of the vector's id.</param>
     /// <param name="call">Calls a worker of the vector's shard; returns null if no worker was reached.</param>
     /// <param name="onCompleted">Receives the final outcome.</param>
-    public void CallWithShard(string collection, ulong key, Func<ShardStatus, RequestOutcome?> call, Action<RequestOutcome?> onCompleted)
+    public void CallWithShard(
+        string collection, ulong key, Func<ShardStatus, RequestOutcome?> call, Action<RequestOutcome?> onCompleted)
     {
-        if (resolved.TryGetValue((collection, key), out var cached) && timeline.Elapsed < cached.ExpiresAt)
+        var vector = new VectorKey(collection, key);
+        if (resolveCache.TryGetValue(vector, out var cached) && timeline.Elapsed < cached.ExpiresAt)
         {
             var outcome = call(cached.Shard);
             if (outcome != RequestOutcome.StaleEpoch)
@@ -60,7 +63,7 @@ internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan 
         {
             var shard = FindShard(status, key);
             var lifetime = resolveLifetime < MaxResolveLifetime ? resolveLifetime : MaxResolveLifetime;
-            resolved[(collection, key)] = (shard, timeline.Elapsed + lifetime);
+            resolveCache[vector] = new ResolveCacheEntry(shard, ExpiresAt: timeline.Elapsed + lifetime);
             return call(shard);
         }
     }
@@ -69,9 +72,10 @@ internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan 
     /// <param name="collection">The collection.</param>
     /// <param name="call">Calls the workers; returns null if no worker was reached.</param>
     /// <param name="onCompleted">Receives the final outcome.</param>
-    public void CallWithRoutes(string collection, Func<GetCollectionStatusResponse, RequestOutcome?> call, Action<RequestOutcome?> onCompleted)
+    public void CallWithRoutes(
+        string collection, Func<GetCollectionStatusResponse, RequestOutcome?> call, Action<RequestOutcome?> onCompleted)
     {
-        if (routes.TryGetValue(collection, out var cached) && timeline.Elapsed - cached.FetchedAt < routeLifetime)
+        if (routeCache.TryGetValue(collection, out var cached) && timeline.Elapsed - cached.FetchedAt < routeLifetime)
         {
             var outcome = call(cached.Status);
             if (outcome != RequestOutcome.StaleEpoch)
@@ -81,16 +85,23 @@ internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan 
             }
         }
 
-        Fetch(collection, status => onCompleted(status is null ? null : call(status)));
+        Fetch(collection, status =>
+        {
+            var outcome = status is null ? null : call(status);
+            onCompleted(outcome);
+        });
     }
 
     /// <summary>Asks the driver for the routes of a collection. Like the real gateway, it tries once more after UNAVAILABLE.</summary>
     /// <param name="collection">The collection.</param>
     /// <param name="onFetched">Receives the routes, or null if the driver did not return any.</param>
-    public void Fetch(string collection, Action<GetCollectionStatusResponse?> onFetched) => Fetch(collection, mayRetry: true, onFetched);
+    public void Fetch(string collection, Action<GetCollectionStatusResponse?> onFetched) =>
+        Fetch(collection, mayRetry: true, onFetched);
 
-    private void Fetch(string collection, bool mayRetry, Action<GetCollectionStatusResponse?> onFetched) =>
-        network.Send("gateway", new GetCollectionStatusRequest { Name = collection }, isCutOff: () => false, result =>
+    private void Fetch(string collection, bool mayRetry, Action<GetCollectionStatusResponse?> onFetched)
+    {
+        var request = new GetCollectionStatusRequest { Name = collection };
+        network.Send("gateway", request, isCutOff: () => false, result =>
         {
             if (mayRetry && result.Status == Grpc.Core.StatusCode.Unavailable)
             {
@@ -98,12 +109,20 @@ internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan 
                 return;
             }
 
-            routes.Remove(collection);
-            if (result.Response is GetCollectionStatusResponse status)
+            routeCache.Remove(collection);
+            var status = result.Response as GetCollectionStatusResponse;
+            if (status is not null)
             {
-                routes[collection] = (status, timeline.Elapsed);
+                routeCache[collection] = new RouteCacheEntry(status, FetchedAt: timeline.Elapsed);
             }
 
-            onFetched(result.Response as GetCollectionStatusResponse);
+            onFetched(status);
         });
+    }
+
+    private readonly record struct VectorKey(string Collection, ulong Key);
+
+    private readonly record struct ResolveCacheEntry(ShardStatus Shard, TimeSpan ExpiresAt);
+
+    private readonly record struct RouteCacheEntry(GetCollectionStatusResponse Status, TimeSpan FetchedAt);
 }

@@ -16,35 +16,51 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
     /// <summary>Checks every collection.</summary>
     /// <param name="expected">The required final state.</param>
     /// <param name="onCompleted">Receives the result once the driver has answered.</param>
-    public void Run(ScenarioEndState expected, Action<ClusterCheckResult> onCompleted) =>
-        Run(expected, [.. cluster.Collections], 0, new Tally(cluster), onCompleted);
-
-    // Checks the collection at the index. The driver answers through a callback, which continues with the next index.
-    private void Run(
-        ScenarioEndState expected, ImmutableArray<string> names, int index, Tally tally, Action<ClusterCheckResult> onCompleted)
+    public void Run(ScenarioEndState expected, Action<ClusterCheckResult> onCompleted)
     {
-        if (index == names.Length)
+        var remainingCollections = new Queue<string>(cluster.Collections);
+        CheckNextCollection(remainingCollections, expected, new Tally(cluster), onCompleted);
+    }
+
+    private void CheckNextCollection(
+        Queue<string> remaining, ScenarioEndState expected, Tally tally, Action<ClusterCheckResult> onCompleted)
+    {
+        if (!remaining.TryDequeue(out var name))
         {
-            onCompleted(tally.ToResult(expected));
+            CheckSpread(expected, tally);
+            onCompleted(tally.ToResult());
             return;
         }
 
-        driver.Send(new GetCollectionStatusRequest { Name = names[index] }, result =>
+        driver.Send(new GetCollectionStatusRequest { Name = name }, result =>
         {
             if (result.Response is GetCollectionStatusResponse status)
             {
-                CheckCollection(status, expected, tally);
+                CheckShards(status, expected, tally);
             }
             else
             {
-                tally.AddProblem($"collection '{names[index]}' cannot be read: {result.Status} {result.Detail}");
+                tally.AddProblem($"collection '{name}' cannot be read: {result.Status} {result.Detail}");
             }
 
-            Run(expected, names, index + 1, tally, onCompleted);
+            CheckNextCollection(remaining, expected, tally, onCompleted);
         });
     }
 
-    private void CheckCollection(GetCollectionStatusResponse status, ScenarioEndState expected, Tally tally)
+    private static void CheckSpread(ScenarioEndState expected, Tally tally)
+    {
+        var replicaCounts = tally.ReplicaCountsOfUsableWorkers.DefaultIfEmpty(0).ToArray();
+        var fewest = replicaCounts.Min();
+        var most = replicaCounts.Max();
+        if (most - fewest > expected.Spread)
+        {
+            tally.AddProblem(string.Create(
+                CultureInfo.InvariantCulture,
+                $"usable workers hold {fewest} to {most} replicas, but the allowed difference is {expected.Spread}"));
+        }
+    }
+
+    private void CheckShards(GetCollectionStatusResponse status, ScenarioEndState expected, Tally tally)
     {
         var expectedReplicas = Math.Min(expected.Replicas, tally.UsableWorkerCount);
         foreach (var shard in status.Shards)
@@ -65,21 +81,23 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
             return $"has replicas [{listedReplicas}], but the expected count is {expectedReplicas}";
         }
 
-        // Worker ids start at 1, so 0 means that every replica is on a usable worker.
-        var unusable = shard.Replicas.FirstOrDefault(id => !tally.IsUsable(id));
-        if (unusable != 0)
+        var unusableId = shard.Replicas.FirstOrDefault(id => !tally.IsUsable(id));
+        var hasUnusableWorker = unusableId != 0;
+        if (hasUnusableWorker)
         {
-            return $"has a replica on worker {unusable}, which is not usable";
+            return $"has a replica on worker {unusableId}, which is not usable";
         }
 
-        var members = string.Join(", ", cluster.Groups.GetView(shard.ShardId)?.Members.Keys ?? []);
+        var memberIds = cluster.Groups.GetView(shard.ShardId)?.Members.Keys ?? [];
+        var members = string.Join(", ", memberIds);
         if (members != listedReplicas)
         {
             return $"has replicas [{listedReplicas}], but its group has members [{members}]";
         }
 
         var health = cluster.Groups.GetHealth(shard.ShardId).GetValueOrDefault();
-        if (health.Leader == 0 || health.LiveCount != expectedReplicas)
+        var hasLeader = health.Leader != 0;
+        if (!hasLeader || health.LiveCount != expectedReplicas)
         {
             return $"has {health.LiveCount} of {expectedReplicas} replicas live, or has no leader";
         }
@@ -87,46 +105,49 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
         return null;
     }
 
+    // Counts replicas and problems. A worker has an id from the driver, and a number in the scenario.
     private sealed class Tally
     {
-        private readonly SortedDictionary<ulong, (WorkerProcess Process, int Replicas)> usableWorkers = [];
-        private readonly SortedDictionary<int, int> replicaCountsByWorker = [];
-        private readonly SortedDictionary<ulong, int> workerNumbers = [];
-        private readonly List<string> problems = [];
+        private readonly SortedDictionary<ulong, int> replicaCountsByUsableId = [];
+        private readonly SortedDictionary<int, int> replicaCountsByNumber = [];
+        private readonly SortedDictionary<ulong, int> workerNumbersById = [];
+        private readonly List<string> shownProblems = [];
         private int problemCount;
         private int shardCount;
 
         public Tally(SimulatedCluster cluster)
         {
-            // A process with id 0 has never registered.
-            foreach (var process in cluster.Processes.Where(process => process.Id != 0))
+            var registeredProcesses = cluster.Processes.Where(process => process.Id != 0);
+            foreach (var process in registeredProcesses)
             {
-                workerNumbers[process.Id] = process.Number;
-                replicaCountsByWorker[process.Number] = 0;
+                workerNumbersById[process.Id] = process.Number;
+                replicaCountsByNumber[process.Number] = 0;
                 if (process.IsUsable)
                 {
-                    usableWorkers[process.Id] = (process, 0);
+                    replicaCountsByUsableId[process.Id] = 0;
                 }
             }
         }
 
-        public int UsableWorkerCount => usableWorkers.Count;
+        public int UsableWorkerCount => replicaCountsByUsableId.Count;
 
-        public bool IsUsable(ulong id) => usableWorkers.ContainsKey(id);
+        public IEnumerable<int> ReplicaCountsOfUsableWorkers => replicaCountsByUsableId.Values;
+
+        public bool IsUsable(ulong id) => replicaCountsByUsableId.ContainsKey(id);
 
         public void AddShard(IEnumerable<ulong> workerIds)
         {
             shardCount++;
             foreach (var id in workerIds)
             {
-                if (workerNumbers.TryGetValue(id, out var number))
+                if (workerNumbersById.TryGetValue(id, out var number))
                 {
-                    replicaCountsByWorker[number]++;
+                    replicaCountsByNumber[number]++;
                 }
 
-                if (usableWorkers.TryGetValue(id, out var worker))
+                if (replicaCountsByUsableId.TryGetValue(id, out var replicaCount))
                 {
-                    usableWorkers[id] = (worker.Process, worker.Replicas + 1);
+                    replicaCountsByUsableId[id] = replicaCount + 1;
                 }
             }
         }
@@ -134,28 +155,22 @@ internal sealed class ClusterCheck(SimulatedCluster cluster, IDriver driver)
         public void AddProblem(string description)
         {
             problemCount++;
-            if (problems.Count < MaxShownProblems)
+            if (shownProblems.Count < MaxShownProblems)
             {
-                problems.Add(description);
+                shownProblems.Add(description);
             }
         }
 
-        public ClusterCheckResult ToResult(ScenarioEndState expected)
+        public ClusterCheckResult ToResult()
         {
-            var (minReplicas, maxReplicas) = usableWorkers.Count == 0
-                ? (0, 0)
-                : (usableWorkers.Values.Min(worker => worker.Replicas), usableWorkers.Values.Max(worker => worker.Replicas));
-            if (maxReplicas - minReplicas > expected.Spread)
+            var lines = shownProblems.ToImmutableArray();
+            var omittedCount = problemCount - shownProblems.Count;
+            if (omittedCount > 0)
             {
-                AddProblem(string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"usable workers hold {minReplicas} to {maxReplicas} replicas, but the allowed difference is {expected.Spread}"));
+                lines = lines.Add($"and {omittedCount} more");
             }
 
-            ImmutableArray<string> shown = problemCount > problems.Count
-                ? [.. problems, $"and {problemCount - problems.Count} more"]
-                : [.. problems];
-            return new ClusterCheckResult(shown, replicaCountsByWorker.ToImmutableSortedDictionary(), shardCount);
+            return new ClusterCheckResult(lines, replicaCountsByNumber.ToImmutableSortedDictionary(), shardCount);
         }
     }
 }

@@ -15,7 +15,8 @@ internal sealed class GatewaySearch(Func<string, SimulatedWorker?> findWorker)
     public RequestOutcome? SearchOneShard(GetCollectionStatusResponse routes, ulong queryHash)
     {
         var shard = CachedRoutes.FindShard(routes, queryHash);
-        return findWorker(PickAddress(shard, queryHash))?.Search(shard.ShardId, shard.ShardEpoch);
+        var address = PickAddress(shard, queryHash);
+        return findWorker(address)?.Search(shard.ShardId, shard.ShardEpoch);
     }
 
     /// <summary>
@@ -25,33 +26,62 @@ internal sealed class GatewaySearch(Func<string, SimulatedWorker?> findWorker)
     /// <returns>Null if one of the workers was not reached.</returns>
     public RequestOutcome? SearchAllShards(GetCollectionStatusResponse routes, ulong queryHash)
     {
-        var queriedWorkers = routes.Shards
+        var addresses = routes.Shards
             .Select(shard => PickAddress(shard, queryHash))
             .Where(address => address.Length > 0)
             .Distinct()
-            .Select(findWorker)
             .ToArray();
-        if (queriedWorkers.Length == 0 || queriedWorkers.Contains(null))
+        var workers = FindListeningWorkers(addresses);
+        var isAnyWorkerDown = workers.Count < addresses.Length;
+        if (addresses.Length == 0 || isAnyWorkerDown)
         {
             return null;
         }
 
-        if (Array.Exists(queriedWorkers, worker => worker!.HasDeletedVectors(routes.Name)))
+        if (workers.Exists(worker => worker.HasDeletedVectors(routes.Name)))
         {
             return RequestOutcome.DeletedVectors;
         }
 
-        var coversAllShards = routes.Shards.All(
-            shard => Array.Exists(queriedWorkers, worker => worker!.HasCompleteCopyOf(shard.ShardId)));
-        return coversAllShards ? RequestOutcome.Served : RequestOutcome.Incomplete;
+        foreach (var shard in routes.Shards)
+        {
+            var isCovered = workers.Exists(worker => worker.HasCompleteCopyOf(shard.ShardId));
+            if (!isCovered)
+            {
+                return RequestOutcome.Incomplete;
+            }
+        }
+
+        return RequestOutcome.Served;
     }
 
     // Picks among the replicas, followed by the leader. Returns an empty address if the shard lists neither.
     private static string PickAddress(ShardStatus shard, ulong queryHash)
     {
         var replicas = shard.ReplicaGrpcAddresses;
-        var count = replicas.Count + (shard.LeaderGrpcAddress.Length > 0 ? 1 : 0);
-        var index = (int)((queryHash ^ shard.ShardId) % (ulong)Math.Max(1, count));
+        var hasLeader = shard.LeaderGrpcAddress.Length > 0;
+        var candidateCount = hasLeader ? replicas.Count + 1 : replicas.Count;
+        if (candidateCount == 0)
+        {
+            return "";
+        }
+
+        var hashForShard = queryHash ^ shard.ShardId;
+        var index = (int)(hashForShard % (ulong)candidateCount);
         return index < replicas.Count ? replicas[index] : shard.LeaderGrpcAddress;
+    }
+
+    private List<SimulatedWorker> FindListeningWorkers(string[] addresses)
+    {
+        var workers = new List<SimulatedWorker>(addresses.Length);
+        foreach (var address in addresses)
+        {
+            if (findWorker(address) is { } worker)
+            {
+                workers.Add(worker);
+            }
+        }
+
+        return workers;
     }
 }

@@ -14,7 +14,7 @@ internal sealed class Network(
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
     // The default message size limit of gRPC clients. The real workers and gateways use this default.
-    private const int MaxResponseBytes = 4 << 20;
+    private const int MaxResponseBytes = 4 * 1024 * 1024;
 
     /// <summary>Sends a request to the driver.</summary>
     /// <param name="source">The sender's name, for reports.</param>
@@ -23,26 +23,18 @@ internal sealed class Network(
     /// <param name="onCompleted">Receives the result, or <see cref="DriverCallResult.NoResponse"/> after a timeout.</param>
     public void Send(string source, IMessage request, Func<bool> isCutOff, Action<DriverCallResult> onCompleted)
     {
-        if (isCutOff() || ShouldDropMessage())
+        Transmit(isCutOff, onArrival: DeliverRequest, onTimeout: onCompleted);
+
+        void DeliverRequest() => driver.Send(request, SendResponse);
+
+        void SendResponse(DriverCallResult result) =>
+            Transmit(isCutOff, onArrival: () => DeliverResponse(result), onTimeout: onCompleted);
+
+        void DeliverResponse(DriverCallResult result)
         {
-            timeline.Schedule(CallTimeout, () => onCompleted(DriverCallResult.NoResponse));
-            return;
+            CheckContract(source, request, result);
+            onCompleted(RefuseIfTooLarge(result));
         }
-
-        RunDelayed(() => driver.Send(request, result =>
-        {
-            if (isCutOff() || ShouldDropMessage())
-            {
-                timeline.Schedule(CallTimeout, () => onCompleted(DriverCallResult.NoResponse));
-                return;
-            }
-
-            RunDelayed(() =>
-            {
-                CheckContract(source, request, result);
-                onCompleted(RefuseIfTooLarge(result));
-            });
-        }));
     }
 
     /// <summary>Applies a fault to the driver.</summary>
@@ -52,7 +44,32 @@ internal sealed class Network(
     public void ChangeSetting(string setting, long value) => driver.ChangeSetting(setting, value);
 
     /// <summary>Changes a collection's replication factor.</summary>
-    public void SetReplicationFactor(string collection, int replicationFactor) => driver.SetReplicationFactor(collection, replicationFactor);
+    public void SetReplicationFactor(string collection, int replicationFactor) =>
+        driver.SetReplicationFactor(collection, replicationFactor);
+
+    // Carries one message in one direction.
+    private void Transmit(Func<bool> isCutOff, Action onArrival, Action<DriverCallResult> onTimeout)
+    {
+        if (isCutOff() || ShouldDropMessage())
+        {
+            ScheduleTimeout(onTimeout);
+            return;
+        }
+
+        if (quality.MaxDelay == TimeSpan.Zero)
+        {
+            onArrival();
+            return;
+        }
+
+        var delay = quality.MaxDelay * random.NextDouble();
+        timeline.Schedule(delay, onArrival);
+    }
+
+    private bool ShouldDropMessage() => quality.LossPerMille > 0 && random.Next(1000) < quality.LossPerMille;
+
+    private void ScheduleTimeout(Action<DriverCallResult> onTimeout) =>
+        timeline.Schedule(CallTimeout, () => onTimeout(DriverCallResult.NoResponse));
 
     private static DriverCallResult RefuseIfTooLarge(DriverCallResult result)
     {
@@ -62,23 +79,9 @@ internal sealed class Network(
             return result;
         }
 
-        return new DriverCallResult(
-            null, StatusCode.ResourceExhausted, $"received message larger than max ({size} vs. {MaxResponseBytes})");
+        var detail = $"received message larger than max ({size} vs. {MaxResponseBytes})";
+        return new DriverCallResult(Response: null, StatusCode.ResourceExhausted, detail);
     }
-
-    private void RunDelayed(Action action)
-    {
-        if (quality.MaxDelay == TimeSpan.Zero)
-        {
-            action();
-        }
-        else
-        {
-            timeline.Schedule(quality.MaxDelay * random.NextDouble(), action);
-        }
-    }
-
-    private bool ShouldDropMessage() => quality.LossPerMille > 0 && random.Next(1000) < quality.LossPerMille;
 
     private void CheckContract(string source, IMessage request, DriverCallResult result) => inspector.Inspect(new Exchange
     {

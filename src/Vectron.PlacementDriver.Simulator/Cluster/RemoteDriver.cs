@@ -20,17 +20,24 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
     public void Send(IMessage request, Action<DriverCallResult> onCompleted) => _ = SendAsync(request, onCompleted);
 
     /// <inheritdoc/>
-    public void InjectFault(DriverFault fault, TimeSpan duration) => promptUser(fault switch
+    public void InjectFault(DriverFault fault, TimeSpan duration)
     {
-        DriverFault.LeaderKilled => $"now kill the driver's leader, and start it again after {duration.TotalSeconds:0} s",
-        DriverFault.Backup => "now take a backup of the driver",
-        DriverFault.Restore => $"now destroy the driver, and after {duration.TotalSeconds:0} s restore the backup into a new cluster at the same addresses",
-        DriverFault.LeaveFreeze => "now unfreeze the cluster",
-        _ => "now replace the driver's data with the backup, without telling the driver that it was restored",
-    });
+        var seconds = duration.TotalSeconds;
+        var instruction = fault switch
+        {
+            DriverFault.LeaderKilled => $"now kill the driver's leader, and start it again after {seconds:0} s",
+            DriverFault.Backup => "now take a backup of the driver",
+            DriverFault.Restore => $"now destroy the driver, and after {seconds:0} s "
+                + "restore the backup into a new cluster at the same addresses",
+            DriverFault.LeaveFreeze => "now unfreeze the cluster",
+            _ => "now replace the driver's data with the backup, without telling the driver that it was restored",
+        };
+        promptUser(instruction);
+    }
 
     /// <inheritdoc/>
-    public void ChangeSetting(string setting, long value) => promptUser(FormattableString.Invariant($"now run 'vectron-pd settings set {setting}={value}'"));
+    public void ChangeSetting(string setting, long value) =>
+        promptUser(FormattableString.Invariant($"now run 'vectron-pd settings set {setting}={value}'"));
 
     /// <inheritdoc/>
     public void SetReplicationFactor(string collection, int replicationFactor) =>
@@ -45,7 +52,7 @@ internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> 
         }
         catch (PlacementDriverException failure)
         {
-            result = new DriverCallResult(null, failure.StatusCode, failure.Detail);
+            result = new DriverCallResult(Response: null, failure.StatusCode, failure.Detail);
         }
 
         await pendingCallbacks.Writer.WriteAsync(() => onCompleted(result));

@@ -22,16 +22,10 @@ internal sealed class SimulatedCluster
         var random = new Random(scenario.Seed);
         Groups = new ShardGroups((ulong)scenario.Seed, timeline, GroupTimings.Realistic);
         Network = new Network(driver, timeline, Inspector, random, quality);
-        Processes =
-        [
-            .. Enumerable.Range(1, scenario.Workers + scenario.Spare + scenario.SearchOnly).Select(number => new WorkerProcess(
-                number,
-                new SimulatedWorker(scenario.GetWorkerProfile(number), new WorkerDisk(), Groups, Tally),
-                timeline,
-                Network,
-                CollectProblems)),
-        ];
-        Gateway = new SimulatedGateway(timeline, new CachedRoutes(timeline, Network, scenario.RouteCache, scenario.ResolveCache), collections, FindWorkerAt, random);
+        var workerCount = scenario.Workers + scenario.Spare + scenario.SearchOnly;
+        Processes = [.. Enumerable.Range(1, workerCount).Select(CreateProcess)];
+        var routes = new CachedRoutes(timeline, Network, scenario.RouteCache, scenario.ResolveCache);
+        Gateway = new SimulatedGateway(timeline, routes, collections, FindListeningWorker, random);
     }
 
     /// <summary>The scenario that is being run.</summary>
@@ -89,10 +83,16 @@ internal sealed class SimulatedCluster
     /// <summary>Adds an event to the event log.</summary>
     public void Log(string message) => eventLog.Add(WithTimestamp(message));
 
-    private SimulatedWorker? FindWorkerAt(string grpcAddress)
+    private WorkerProcess CreateProcess(int number)
     {
-        var worker = Processes.FirstOrDefault(process => process.Worker.Profile.GrpcAddress == grpcAddress)?.Worker;
-        return worker is { IsListening: true } ? worker : null;
+        var worker = new SimulatedWorker(Scenario.GetWorkerProfile(number), new WorkerDisk(), Groups, Tally);
+        return new WorkerProcess(number, worker, Timeline, Network, CollectProblems);
+    }
+
+    private SimulatedWorker? FindListeningWorker(string grpcAddress)
+    {
+        var process = Processes.FirstOrDefault(process => process.Worker.Profile.GrpcAddress == grpcAddress);
+        return process is { Worker.IsListening: true } ? process.Worker : null;
     }
 
     private void CollectProblems(WorkerProcess process)

@@ -15,7 +15,6 @@ internal sealed class SimulatedGateway(
 {
     private const int MaxReadRetries = 30;
 
-    private static readonly (int Missing, int Total) NoReads = (0, 0);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     // The real gateway repeats an upsert for this long while its shard has no leader. It gives up on other errors.
@@ -40,25 +39,8 @@ internal sealed class SimulatedGateway(
     /// <summary>Writes a vector into every shard of a collection that has just been created, as Vectron's quick start does.</summary>
     /// <param name="collection">The collection.</param>
     /// <param name="onCompleted">Receives whether every shard accepted its vector.</param>
-    public void WriteFirst(string collection, Action<bool> onCompleted) => routes.Fetch(collection, status =>
-    {
-        var outcomes = new List<RequestOutcome?>();
-        // Without routes, the gateway still attempts one write, so that there is an outcome to record.
-        var keys = status?.Shards.Select(shard => shard.KeyRangeStart).ToArray() ?? [0UL];
-        foreach (var key in keys)
-        {
-            Upsert(collection, key, timeline.Elapsed + UpsertRetryTime, outcome =>
-            {
-                outcomes.Add(outcome);
-                if (outcomes.Count == keys.Length)
-                {
-                    var worst = outcomes.FirstOrDefault(each => each != RequestOutcome.Served, RequestOutcome.Served);
-                    FirstWrites.Record(worst, timeline.Elapsed);
-                    onCompleted(worst == RequestOutcome.Served);
-                }
-            });
-        }
-    });
+    public void WriteFirst(string collection, Action<bool> onCompleted) =>
+        routes.Fetch(collection, status => WriteFirstVectors(collection, PickKeyPerShard(status), onCompleted));
 
     /// <summary>Forgets a collection that is about to be deleted, so that its vectors are no longer read.</summary>
     public void Forget(string collection)
@@ -71,31 +53,19 @@ internal sealed class SimulatedGateway(
     /// <param name="collection">The collection.</param>
     /// <param name="vectorsPerShard">The number of vectors for each shard.</param>
     /// <param name="onCompleted">Called when all vectors are written.</param>
-    public void Fill(string collection, int vectorsPerShard, Action onCompleted) => Fill(collection, vectorsPerShard, [], onCompleted);
+    public void Fill(string collection, int vectorsPerShard, Action onCompleted) =>
+        FillRemainingShards(collection, vectorsPerShard, filledShardIds: [], onCompleted);
 
     /// <summary>
     /// Generates load. Every second, the gateway writes a vector, reads a vector, and runs two searches: one on a
     /// single shard and one on all shards.
     /// </summary>
+    /// <param name="writes">Whether the load includes the write.</param>
     public void GenerateLoad(bool writes = true)
     {
         if (collections.Count > 0)
         {
-            // After each write, read an earlier vector. Its shard may have moved or split in the meantime.
-            var collection = collections[random.Next(collections.Count)];
-            var key = (ulong)random.NextInt64(long.MinValue, long.MaxValue);
-            if (writes)
-            {
-                Upsert(collection, key, timeline.Elapsed + UpsertRetryTime, outcome =>
-                {
-                    Requests.Record(outcome, timeline.Elapsed);
-                    ReadAndSearch(collection, key);
-                });
-            }
-            else
-            {
-                ReadAndSearch(collection, key);
-            }
+            SendRandomRequests(writes);
         }
 
         timeline.Schedule(Interval, () => GenerateLoad(writes));
@@ -106,74 +76,84 @@ internal sealed class SimulatedGateway(
     /// later than the gateway does, so reads that are refused for a stale epoch are retried for a while.
     /// </summary>
     /// <param name="onCompleted">Receives the number of unreadable vectors and the total number of tracked vectors.</param>
-    public void ReadAll(Action<int, int> onCompleted) =>
-        ReadAll([.. collections], index: 0, NoReads, MaxReadRetries, onCompleted);
+    public void ReadAll(Action<int, int> onCompleted) => StartReadPass(MaxReadRetries, onCompleted);
 
-    // Reads the collection at the index, then continues with the next index. A retry starts over with all collections.
-    private void ReadAll(string[] names, int index, (int Missing, int Total) totals, int retriesLeft, Action<int, int> onCompleted)
+    private static ulong[] PickKeyPerShard(GetCollectionStatusResponse? status)
     {
-        if (index == names.Length)
+        if (status is null)
         {
-            onCompleted(totals.Missing, totals.Total);
-            return;
+            // Without routes, the gateway still attempts one write, so that there is an outcome to record.
+            return [0];
         }
 
-        routes.Fetch(names[index], status =>
+        return [.. status.Shards.Select(shard => shard.KeyRangeStart)];
+    }
+
+    private void WriteFirstVectors(string collection, ulong[] keys, Action<bool> onCompleted)
+    {
+        var outcomes = new List<RequestOutcome?>();
+        foreach (var key in keys)
+        {
+            Upsert(collection, key, retryUntil: timeline.Elapsed + UpsertRetryTime, OnWriteCompleted);
+        }
+
+        void OnWriteCompleted(RequestOutcome? outcome)
+        {
+            outcomes.Add(outcome);
+            if (outcomes.Count != keys.Length)
+            {
+                return;
+            }
+
+            // All writes together count as one request.
+            var failures = outcomes.FindAll(each => each != RequestOutcome.Served);
+            var wereAllServed = failures.Count == 0;
+            var overallOutcome = wereAllServed ? RequestOutcome.Served : failures[0];
+            FirstWrites.Record(overallOutcome, timeline.Elapsed);
+            onCompleted(wereAllServed);
+        }
+    }
+
+    private void FillRemainingShards(
+        string collection, int vectorsPerShard, HashSet<uint> filledShardIds, Action onCompleted)
+    {
+        void Retry() => FillRemainingShards(collection, vectorsPerShard, filledShardIds, onCompleted);
+
+        routes.Fetch(collection, status =>
         {
             if (status is null)
             {
-                // A message was lost, or the collection has just been deleted.
-                timeline.Schedule(Interval, () => ReadAll([.. collections], 0, NoReads, retriesLeft, onCompleted));
+                timeline.Schedule(Interval, Retry);
                 return;
             }
 
-            var keys = writtenVectors.GetKeys(names[index]);
-            var failures = keys
-                .Select(key => CallWorker(CachedRoutes.FindShard(status, key), key, isWrite: false))
-                .Where(outcome => outcome != RequestOutcome.Served)
-                .ToArray();
-            if (retriesLeft > 0 && failures.Contains(RequestOutcome.StaleEpoch))
+            var remainingShards = status.Shards.Where(shard => !filledShardIds.Contains(shard.ShardId));
+            foreach (var shard in remainingShards)
             {
-                timeline.Schedule(Interval, () => ReadAll([.. collections], 0, NoReads, retriesLeft - 1, onCompleted));
-                return;
+                if (TryFillShard(collection, shard, vectorsPerShard))
+                {
+                    filledShardIds.Add(shard.ShardId);
+                }
             }
 
-            var newTotals = (totals.Missing + failures.Length, totals.Total + keys.Count);
-            ReadAll(names, index + 1, newTotals, retriesLeft, onCompleted);
+            if (filledShardIds.Count == status.Shards.Count)
+            {
+                onCompleted();
+            }
+            else
+            {
+                timeline.Schedule(Interval, Retry);
+            }
         });
     }
 
-    private void Fill(string collection, int vectorsPerShard, HashSet<uint> filledShardIds, Action onCompleted) => routes.Fetch(collection, status =>
-    {
-        foreach (var shard in status?.Shards.Where(shard => !filledShardIds.Contains(shard.ShardId)) ?? [])
-        {
-            if (TryFillShard(collection, shard, vectorsPerShard))
-            {
-                filledShardIds.Add(shard.ShardId);
-            }
-        }
-
-        if (status is not null && filledShardIds.Count == status.Shards.Count)
-        {
-            onCompleted();
-        }
-        else
-        {
-            timeline.Schedule(Interval, () => Fill(collection, vectorsPerShard, filledShardIds, onCompleted));
-        }
-    });
-
     private bool TryFillShard(string collection, ShardStatus shard, int vectorCount)
     {
-        // The keys are random, and lie in the lower half of the shard's range.
-        var width = shard.KeyRangeEnd - shard.KeyRangeStart;
-        var keys = Enumerable.Range(0, vectorCount)
-            .Select(_ => shard.KeyRangeStart + (ulong)(random.NextDouble() * width / 2))
-            .ToArray();
+        var keys = Enumerable.Range(0, vectorCount).Select(_ => PickRandomKeyInLowerHalf(shard)).ToArray();
         foreach (var key in keys)
         {
             var outcome = CallWorker(shard, key, isWrite: true);
-            RecordWrite(collection, key, outcome);
+            TrackIfWritten(collection, key, outcome);
             if (outcome != RequestOutcome.Served)
             {
                 return false;
@@ -183,17 +163,95 @@ internal sealed class SimulatedGateway(
         return true;
     }
 
-    private void ReadAndSearch(string collection, ulong queryKey)
+    private ulong PickRandomKeyInLowerHalf(ShardStatus shard)
     {
-        if (writtenVectors.PickRandomKey(collection) is { } earlierKey)
-        {
-            routes.CallWithShard(collection, earlierKey, shard => CallWorker(shard, earlierKey, isWrite: false), outcome => Requests.Record(outcome, timeline.Elapsed));
-        }
-
-        Search(collection, SplitMix.Of(queryKey));
+        var rangeWidth = shard.KeyRangeEnd - shard.KeyRangeStart;
+        var offset = (ulong)(random.NextDouble() * rangeWidth / 2);
+        return shard.KeyRangeStart + offset;
     }
 
-    private void RecordWrite(string collection, ulong key, RequestOutcome? outcome)
+    private void SendRandomRequests(bool includesWrite)
+    {
+        var collection = collections[random.Next(collections.Count)];
+        var key = (ulong)random.NextInt64(long.MinValue, long.MaxValue);
+        if (!includesWrite)
+        {
+            ReadAndSearch(collection, key);
+            return;
+        }
+
+        Upsert(collection, key, retryUntil: timeline.Elapsed + UpsertRetryTime, outcome =>
+        {
+            Requests.Record(outcome, timeline.Elapsed);
+            ReadAndSearch(collection, key);
+        });
+    }
+
+    private void ReadAndSearch(string collection, ulong queryKey)
+    {
+        // Read an earlier vector, whose shard may have moved or split since the write.
+        if (writtenVectors.PickRandomKey(collection) is { } earlierKey)
+        {
+            routes.CallWithShard(
+                collection,
+                earlierKey,
+                call: shard => CallWorker(shard, earlierKey, isWrite: false),
+                onCompleted: outcome => Requests.Record(outcome, timeline.Elapsed));
+        }
+
+        var queryHash = SplitMix.Of(queryKey);
+        routes.CallWithRoutes(
+            collection,
+            call: status => search.SearchAllShards(status, queryHash),
+            onCompleted: outcome =>
+            {
+                FanOutSearches.Record(outcome, timeline.Elapsed);
+                SearchOneShard(collection, queryHash);
+            });
+    }
+
+    private void SearchOneShard(string collection, ulong queryHash) => routes.CallWithRoutes(
+        collection,
+        call: status => search.SearchOneShard(status, queryHash),
+        onCompleted: outcome => Searches.Record(outcome, timeline.Elapsed));
+
+    private void StartReadPass(int retriesLeft, Action<int, int> onCompleted) =>
+        ReadNextCollection(new ReadPass(collections, retriesLeft), onCompleted);
+
+    private void ReadNextCollection(ReadPass pass, Action<int, int> onCompleted)
+    {
+        if (!pass.RemainingCollections.TryDequeue(out var collection))
+        {
+            onCompleted(pass.UnreadableCount, pass.TotalCount);
+            return;
+        }
+
+        routes.Fetch(collection, status =>
+        {
+            if (status is null)
+            {
+                // A message was lost, or the collection has just been deleted. Starting over costs no retry.
+                timeline.Schedule(Interval, () => StartReadPass(pass.RetriesLeft, onCompleted));
+                return;
+            }
+
+            var outcomes = writtenVectors.GetKeys(collection).Select(key => ReadVector(status, key)).ToArray();
+            if (pass.RetriesLeft > 0 && outcomes.Contains(RequestOutcome.StaleEpoch))
+            {
+                timeline.Schedule(Interval, () => StartReadPass(pass.RetriesLeft - 1, onCompleted));
+                return;
+            }
+
+            pass.UnreadableCount += outcomes.Count(outcome => outcome != RequestOutcome.Served);
+            pass.TotalCount += outcomes.Length;
+            ReadNextCollection(pass, onCompleted);
+        });
+    }
+
+    private RequestOutcome? ReadVector(GetCollectionStatusResponse status, ulong key) =>
+        CallWorker(CachedRoutes.FindShard(status, key), key, isWrite: false);
+
+    private void TrackIfWritten(string collection, ulong key, RequestOutcome? outcome)
     {
         if (outcome == RequestOutcome.Served && collections.Contains(collection))
         {
@@ -201,8 +259,11 @@ internal sealed class SimulatedGateway(
         }
     }
 
-    private void Upsert(string collection, ulong key, TimeSpan retryUntil, Action<RequestOutcome?> onCompleted) =>
-        routes.CallWithShard(collection, key, shard => CallWorker(shard, key, isWrite: true), outcome =>
+    private void Upsert(string collection, ulong key, TimeSpan retryUntil, Action<RequestOutcome?> onCompleted)
+    {
+        routes.CallWithShard(collection, key, shard => CallWorker(shard, key, isWrite: true), RetryOrComplete);
+
+        void RetryOrComplete(RequestOutcome? outcome)
         {
             if (outcome == RequestOutcome.NoLeader && timeline.Elapsed < retryUntil)
             {
@@ -210,20 +271,28 @@ internal sealed class SimulatedGateway(
                 return;
             }
 
-            RecordWrite(collection, key, outcome);
+            TrackIfWritten(collection, key, outcome);
             onCompleted(outcome);
-        });
+        }
+    }
 
-    private void Search(string collection, ulong queryHash) => routes.CallWithRoutes(collection, status => search.SearchAllShards(status, queryHash), fanOutOutcome =>
-    {
-        FanOutSearches.Record(fanOutOutcome, timeline.Elapsed);
-        routes.CallWithRoutes(collection, status => search.SearchOneShard(status, queryHash), singleShardOutcome => Searches.Record(singleShardOutcome, timeline.Elapsed));
-    });
-
-    // Writes and reads go to the leader, or to the first replica if no leader is known.
+    // Returns null if no worker was reached.
     private RequestOutcome? CallWorker(ShardStatus shard, ulong key, bool isWrite)
     {
-        var address = shard.LeaderGrpcAddress.Length > 0 ? shard.LeaderGrpcAddress : shard.ReplicaGrpcAddresses.FirstOrDefault("");
+        var hasLeader = shard.LeaderGrpcAddress.Length > 0;
+        var address = hasLeader ? shard.LeaderGrpcAddress : shard.ReplicaGrpcAddresses.FirstOrDefault(defaultValue: "");
         return findWorker(address)?.Serve(shard.ShardId, shard.ShardEpoch, key, isWrite);
+    }
+
+    // One attempt to read the tracked vectors of all collections.
+    private sealed class ReadPass(IEnumerable<string> collections, int retriesLeft)
+    {
+        public Queue<string> RemainingCollections { get; } = new(collections);
+
+        public int RetriesLeft { get; } = retriesLeft;
+
+        public int UnreadableCount { get; set; }
+
+        public int TotalCount { get; set; }
     }
 }

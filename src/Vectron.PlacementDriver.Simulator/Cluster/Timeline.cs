@@ -29,8 +29,12 @@ internal sealed class Timeline : TimeProvider
     public override long GetTimestamp() => Elapsed.Ticks;
 
     /// <summary>Schedules an event. Events due at the same time run in the order in which they were scheduled.</summary>
-    public void Schedule(TimeSpan delay, Action action) => events.Enqueue(
-        action, (Elapsed + (delay > TimeSpan.Zero ? delay : TimeSpan.Zero), scheduledCount++));
+    public void Schedule(TimeSpan delay, Action action)
+    {
+        var dueAt = delay > TimeSpan.Zero ? Elapsed + delay : Elapsed;
+        events.Enqueue(action, (At: dueAt, Sequence: scheduledCount));
+        scheduledCount++;
+    }
 
     /// <summary>Advances the clock to the next event and runs it.</summary>
     /// <returns>False if no event is left.</returns>
@@ -41,7 +45,7 @@ internal sealed class Timeline : TimeProvider
             return false;
         }
 
-        Elapsed = due.At > Elapsed ? due.At : Elapsed;
+        AdvanceTo(due.At);
         action();
         return true;
     }
@@ -54,6 +58,14 @@ internal sealed class Timeline : TimeProvider
             RunNext();
         }
 
-        Elapsed = endTime > Elapsed ? endTime : Elapsed;
+        AdvanceTo(endTime);
+    }
+
+    private void AdvanceTo(TimeSpan time)
+    {
+        if (time > Elapsed)
+        {
+            Elapsed = time;
+        }
     }
 }

@@ -16,6 +16,8 @@ internal sealed class WorkerProcess(
 
     // Incremented by each start and kill, so that pending callbacks of an earlier process are ignored.
     private int generation;
+
+    // The time of the last successful registration. Heartbeats are due at whole intervals after this time.
     private TimeSpan tickerStartedAt;
 
     /// <summary>
@@ -42,8 +44,13 @@ internal sealed class WorkerProcess(
     public int HeartbeatCount { get; private set; }
 
     /// <summary>Whether the worker is able to host replicas.</summary>
-    public bool IsUsable => this is { IsUp: true, IsCutOff: false, IsLeaving: false }
-        && worker is { Lie: WorkerLie.None, CanStartReplicas: true, IsIsolated: false, Profile.IsSearchOnly: false };
+    public bool IsUsable => IsInService && IsFaultless && !worker.Profile.IsSearchOnly;
+
+    private bool IsInService => IsUp && !IsCutOff && !IsLeaving;
+
+    private bool IsFaultless => worker is { Lie: WorkerLie.None, CanStartReplicas: true, IsIsolated: false };
+
+    private string SenderName => worker.Profile.RaftAddress;
 
     /// <summary>Starts the process, unless it is already running.</summary>
     /// <param name="delay">How long the start takes.</param>
@@ -57,7 +64,7 @@ internal sealed class WorkerProcess(
         IsUp = true;
         HeartbeatCount = 0;
         generation++;
-        Schedule(delay, () => Register(timeline.Elapsed));
+        ScheduleInThisGeneration(delay, () => Register(firstAttemptAt: timeline.Elapsed));
     }
 
     /// <summary>Kills the process; its disk is kept.</summary>
@@ -68,42 +75,59 @@ internal sealed class WorkerProcess(
         worker.Stop();
     }
 
-    private string SenderName => worker.Profile.RaftAddress;
-
     private void Register(TimeSpan firstAttemptAt)
     {
         var startGeneration = generation;
-        network.Send(SenderName, worker.CreateRegistrationRequest(timeline.GetUtcNow()), () => IsCutOff, result =>
+        var request = worker.CreateRegistrationRequest(timeline.GetUtcNow());
+        network.Send(SenderName, request, () => IsCutOff, result =>
         {
-            if (startGeneration != generation)
+            if (startGeneration == generation)
             {
-                return;
-            }
-
-            if (result.Response is RegisterWorkerResponse response && worker.TryAcceptRegistration(response))
-            {
-                (Id, tickerStartedAt) = (worker.Id, timeline.Elapsed);
-                SendHeartbeat();
-                return;
-            }
-
-            reportProblems(this);
-            if (timeline.Elapsed + RegistrationRetryDelay - firstAttemptAt < RegistrationTimeout)
-            {
-                Schedule(RegistrationRetryDelay, () => Register(firstAttemptAt));
-            }
-            else
-            {
-                Schedule(SupervisorRestartDelay, () => Register(timeline.Elapsed));
+                HandleRegistrationResult(result, firstAttemptAt);
             }
         });
+    }
+
+    private void HandleRegistrationResult(DriverCallResult result, TimeSpan firstAttemptAt)
+    {
+        if (result.Response is not RegisterWorkerResponse response)
+        {
+            HandleFailedRegistration(firstAttemptAt);
+            return;
+        }
+
+        if (!worker.TryAcceptRegistration(response))
+        {
+            HandleFailedRegistration(firstAttemptAt);
+            return;
+        }
+
+        Id = worker.Id;
+        tickerStartedAt = timeline.Elapsed;
+        SendHeartbeat();
+    }
+
+    private void HandleFailedRegistration(TimeSpan firstAttemptAt)
+    {
+        reportProblems(this);
+        var nextAttemptAt = timeline.Elapsed + RegistrationRetryDelay;
+        var deadline = firstAttemptAt + RegistrationTimeout;
+        if (nextAttemptAt < deadline)
+        {
+            ScheduleInThisGeneration(RegistrationRetryDelay, () => Register(firstAttemptAt));
+        }
+        else
+        {
+            ScheduleInThisGeneration(SupervisorRestartDelay, () => Register(firstAttemptAt: timeline.Elapsed));
+        }
     }
 
     private void SendHeartbeat()
     {
         var startGeneration = generation;
         var sentAt = timeline.Elapsed;
-        network.Send(SenderName, worker.CreateHeartbeat(timeline.GetUtcNow()), () => IsCutOff, result =>
+        var request = worker.CreateHeartbeat(timeline.GetUtcNow());
+        network.Send(SenderName, request, () => IsCutOff, result =>
         {
             if (startGeneration != generation)
             {
@@ -116,29 +140,35 @@ internal sealed class WorkerProcess(
                 worker.ApplyHeartbeatResponse(response);
             }
 
-            RunPendingWork(sentAt);
+            FinishWorkThenScheduleHeartbeat(sentAt);
         });
     }
 
-    private void RunPendingWork(TimeSpan sentAt)
+    private void FinishWorkThenScheduleHeartbeat(TimeSpan lastHeartbeatAt)
     {
-        var wait = worker.ApplyPendingChanges(timeline.GetUtcNow());
+        var busyTime = worker.ApplyPendingChanges(timeline.GetUtcNow());
         reportProblems(this);
-        if (wait is { } busyTime)
+        if (busyTime is not null)
         {
-            Schedule(busyTime, () => RunPendingWork(sentAt));
+            ScheduleInThisGeneration(busyTime.Value, () => FinishWorkThenScheduleHeartbeat(lastHeartbeatAt));
+            return;
         }
-        else
-        {
-            // Like a Go ticker: a tick that was missed fires at once, and the later ones keep their times.
-            var interval = worker.Profile.HeartbeatInterval;
-            var passedIntervals = (sentAt - tickerStartedAt).Ticks / interval.Ticks;
-            var nextTickAt = tickerStartedAt + TimeSpan.FromTicks(interval.Ticks * (passedIntervals + 1));
-            Schedule(nextTickAt - timeline.Elapsed, SendHeartbeat);
-        }
+
+        // As with a Go ticker, a heartbeat that is overdue is sent at once, and later heartbeats keep their times.
+        var dueAt = GetNextHeartbeatTime(lastHeartbeatAt);
+        ScheduleInThisGeneration(dueAt - timeline.Elapsed, SendHeartbeat);
     }
 
-    private void Schedule(TimeSpan delay, Action action)
+    private TimeSpan GetNextHeartbeatTime(TimeSpan lastHeartbeatAt)
+    {
+        var interval = worker.Profile.HeartbeatInterval;
+        var sinceTickerStart = lastHeartbeatAt - tickerStartedAt;
+        var lateness = TimeSpan.FromTicks(sinceTickerStart.Ticks % interval.Ticks);
+        var lastDueAt = lastHeartbeatAt - lateness;
+        return lastDueAt + interval;
+    }
+
+    private void ScheduleInThisGeneration(TimeSpan delay, Action action)
     {
         var startGeneration = generation;
         timeline.Schedule(delay, () =>

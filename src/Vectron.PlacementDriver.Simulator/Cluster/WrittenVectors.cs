@@ -15,7 +15,8 @@ internal sealed class WrittenVectors(Random random)
     {
         if (!keysByCollection.TryGetValue(collection, out var collectionKeys))
         {
-            keysByCollection[collection] = collectionKeys = [];
+            collectionKeys = [];
+            keysByCollection[collection] = collectionKeys;
         }
 
         if (collectionKeys.Count < MaxKeys)
@@ -32,9 +33,17 @@ internal sealed class WrittenVectors(Random random)
     public void Forget(string collection) => keysByCollection.Remove(collection);
 
     /// <summary>Returns the tracked keys of a collection.</summary>
-    public IReadOnlyCollection<ulong> GetKeys(string collection) => keysByCollection.GetValueOrDefault(collection) ?? [];
+    public IReadOnlyCollection<ulong> GetKeys(string collection) =>
+        keysByCollection.GetValueOrDefault(collection) ?? [];
 
     /// <summary>Returns a random tracked key of a collection; null if there is none.</summary>
-    public ulong? PickRandomKey(string collection) =>
-        keysByCollection.TryGetValue(collection, out var collectionKeys) ? collectionKeys[random.Next(collectionKeys.Count)] : null;
+    public ulong? PickRandomKey(string collection)
+    {
+        if (!keysByCollection.TryGetValue(collection, out var collectionKeys))
+        {
+            return null;
+        }
+
+        return collectionKeys[random.Next(collectionKeys.Count)];
+    }
 }
