@@ -11,13 +11,11 @@ var root = new RootCommand("Tests the placement driver with simulated workers an
 // After Ctrl+C, a run still prints its report. On a busy machine that takes longer than the default of two seconds.
 var configuration = new InvocationConfiguration { ProcessTerminationTimeout = TimeSpan.FromSeconds(30) };
 var parsed = root.Parse(args);
-return parsed.Errors.Count > 0
-    ? await ReportUsageErrorAsync(parsed)
-    : await parsed.InvokeAsync(configuration);
-
-static async Task<int> ReportUsageErrorAsync(ParseResult parsed)
+if (parsed.Errors.Count > 0)
 {
     // Invoking a command line that has errors only prints those errors and the usage.
     await parsed.InvokeAsync();
     return SimulatorExitCode.UsageError;
 }
+
+return await parsed.InvokeAsync(configuration);

@@ -16,51 +16,65 @@ internal static class LiveDisplay
     {
         if (!Terminal.CanShowProgress)
         {
-            var printLine = () => Console.Error.WriteLine(string.Join(", ", GetStatusLines(run, options)));
-            return RunWithProgressAsync(run, LineInterval, printLine, cancellationToken);
+            return RunWithProgressAsync(run, LineInterval, () => PrintLine(run, options), cancellationToken);
         }
 
-        return Terminal.StandardError.Live(CreateTable(run, options)).StartAsync(context => RunWithProgressAsync(
-            run, TableRefreshInterval, () => context.UpdateTarget(CreateTable(run, options)), cancellationToken));
+        var display = Terminal.StandardError.Live(CreateTable(run, options));
+        return display.StartAsync(context =>
+        {
+            void RefreshTable() => context.UpdateTarget(CreateTable(run, options));
+            return RunWithProgressAsync(run, TableRefreshInterval, RefreshTable, cancellationToken);
+        });
     }
 
     private static async Task<SimulationReport> RunWithProgressAsync(
         SimulationRun run, TimeSpan interval, Action showProgress, CancellationToken cancellationToken)
     {
         var runTask = run.RunAsync(cancellationToken);
-        while (await Task.WhenAny(runTask, Task.Delay(interval, CancellationToken.None)) != runTask)
+        while (true)
         {
+            var nextRefresh = Task.Delay(interval, CancellationToken.None);
+            var completedTask = await Task.WhenAny(runTask, nextRefresh);
             showProgress();
+            if (completedTask == runTask)
+            {
+                return await runTask;
+            }
         }
+    }
 
-        showProgress();
-        return await runTask;
+    private static void PrintLine(SimulationRun run, SimulationOptions options)
+    {
+        var parts = GetStatusRows(run, options).Select(row => $"{row.Label} {row.Value}");
+        Console.Error.WriteLine(string.Join(", ", parts));
     }
 
     private static Table CreateTable(SimulationRun run, SimulationOptions options)
     {
         var table = new Table().AddColumns("simulation", "");
         table.HideHeaders();
-        foreach (var statusLine in GetStatusLines(run, options))
+        foreach (var (label, value) in GetStatusRows(run, options))
         {
-            // The first word of a status line is its label, and the rest is its value.
-            var spaceIndex = statusLine.IndexOf(' ', StringComparison.Ordinal);
-            table.AddRow(Markup.Escape(statusLine[..spaceIndex]), Markup.Escape(statusLine[(spaceIndex + 1)..]));
+            table.AddRow(Markup.Escape(label), Markup.Escape(value));
         }
 
         return table;
     }
 
-    private static string[] GetStatusLines(SimulationRun run, SimulationOptions options) =>
-    [
-        $"time {run.Elapsed.TotalSeconds:0} of {options.Duration.TotalSeconds:0} s",
-        $"workers {run.Counters.RegisteredWorkers} of {options.Workers}",
-        $"collections {run.Counters.CreatedCollections} of {options.Collections}",
-        $"shards {run.Counters.ShardsWithLeader} with a leader, {options.Collections * options.ExpectedShardsPerCollection} expected",
-        $"heartbeats {run.Counters.Heartbeats}",
-        $"lookups {run.Counters.Lookups}",
-        $"wrong-routes {run.Counters.WrongLookups}",
-        $"breaches {run.BreachCount}",
-        $"retries {run.Counters.Retries}",
-    ];
+    private static (string Label, string Value)[] GetStatusRows(SimulationRun run, SimulationOptions options)
+    {
+        var expectedShards = options.Collections * options.ExpectedShardsPerCollection;
+        return
+        [
+            ("time", $"{run.Elapsed.TotalSeconds:0} of {options.Duration.TotalSeconds:0} s"),
+            ("workers", $"{run.Counters.RegisteredWorkers} of {options.Workers}"),
+            ("collections", $"{run.Counters.CreatedCollections} of {options.Collections}"),
+            ("shards", $"{run.Counters.ShardsWithLeader} with a leader, {expectedShards} expected"),
+            ("heartbeats", $"{run.Counters.Heartbeats}"),
+            ("lookups", $"{run.Counters.Lookups}"),
+            ("wrong-routes", $"{run.Counters.WrongLookups}"),
+            ("breaches", $"{run.BreachCount}"),
+            ("retries", $"{run.Counters.Retries}"),
+        ];
+    }
 }

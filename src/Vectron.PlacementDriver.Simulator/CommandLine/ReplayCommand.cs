@@ -55,7 +55,8 @@ internal sealed class ReplayCommand
         route.AcceptOnlyFromAmong("first", "round-robin", "each");
         speed.Validators.Add(result =>
         {
-            if (result.GetValueOrDefault<double>() is not (> 0 and <= 1000))
+            var isInRange = result.GetValueOrDefault<double>() is > 0 and <= 1000;
+            if (!isInRange)
             {
                 result.AddError("--speed must be above 0 and at most 1000");
             }
@@ -78,14 +79,7 @@ internal sealed class ReplayCommand
 
     private async Task<int> RunAsync(ParseResult parseResult, CancellationToken cancellationToken)
     {
-        var options = new ReplayOptions
-        {
-            Addresses = SharedOptions.SplitList(parseResult.GetValue(address)),
-            Speed = parseResult.GetValue(fast) ? null : parseResult.GetValue(speed),
-            Route = ParseRoute(parseResult.GetValue(route)),
-            OptionalMethods = SharedOptions.SplitList(parseResult.GetValue(allowUnimplemented)),
-            LookupsPerCollection = parseResult.GetValue(lookups),
-        };
+        var options = ReadOptions(parseResult);
         if (FindProblem(options) is { } problem)
         {
             return SharedOptions.ReportUsageError(problem);
@@ -95,14 +89,29 @@ internal sealed class ReplayCommand
         {
             var calls = TraceFile.Read(parseResult.GetRequiredValue(file));
             var report = await PlayAsync(options, calls, cancellationToken);
-            report = await CompareNodeStatesAsync(report, SharedOptions.SplitList(parseResult.GetValue(httpAddress)), cancellationToken);
-            ReplaySummary.Print(report, parseResult.GetValue(output) == SharedOptions.JsonOutput);
+            var httpAddresses = SharedOptions.SplitList(parseResult.GetValue(httpAddress));
+            report = await CompareNodeStatesAsync(report, httpAddresses, cancellationToken);
+            ReplaySummary.Print(report, asJson: parseResult.GetValue(output) == SharedOptions.JsonOutput);
             return report.Breaches.IsEmpty ? SimulatorExitCode.Passed : SimulatorExitCode.Failed;
         }
         catch (Exception failure) when (failure is TraceFormatException or DriverNotEmptyException)
         {
             return SharedOptions.ReportUsageError(failure.Message);
         }
+    }
+
+    private ReplayOptions ReadOptions(ParseResult parseResult)
+    {
+        // Without a speed, the calls are sent without pauses.
+        double? playbackSpeed = parseResult.GetValue(fast) ? null : parseResult.GetValue(speed);
+        return new ReplayOptions
+        {
+            Addresses = SharedOptions.SplitList(parseResult.GetValue(address)),
+            Speed = playbackSpeed,
+            Route = ParseRoute(parseResult.GetValue(route)),
+            OptionalMethods = SharedOptions.SplitList(parseResult.GetValue(allowUnimplemented)),
+            LookupsPerCollection = parseResult.GetValue(lookups),
+        };
     }
 
     private static ReplayRoute ParseRoute(string? name) => name switch
@@ -129,13 +138,14 @@ internal sealed class ReplayCommand
         var run = new ReplayRun(options, TimeProvider.System);
         if (!Terminal.CanShowProgress)
         {
-            return await run.RunAsync(calls, null, cancellationToken);
+            return await run.RunAsync(calls, progress: null, cancellationToken);
         }
 
         return await Terminal.StandardError.Progress().StartAsync(context =>
         {
-            var task = context.AddTask("calls played", maxValue: calls.Length);
-            return run.RunAsync(calls, new SynchronousProgress(played => task.Value = played), cancellationToken);
+            var progressBar = context.AddTask("calls played", maxValue: calls.Length);
+            var progress = new SynchronousProgress(played => progressBar.Value = played);
+            return run.RunAsync(calls, progress, cancellationToken);
         });
     }
 
@@ -147,7 +157,8 @@ internal sealed class ReplayCommand
             return report;
         }
 
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(5) };
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
+        http.Timeout = TimeSpan.FromSeconds(5);
         var states = await new NodeStateReader(http, TimeProvider.System).ReadAsync(httpAddresses, cancellationToken);
         return report with
         {

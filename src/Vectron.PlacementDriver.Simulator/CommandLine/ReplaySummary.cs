@@ -53,10 +53,9 @@ internal static class ReplaySummary
         var table = new Table().AddColumns("node", "index", "state hash");
         foreach (var state in report.NodeStates)
         {
-            table.AddRow(
-                Markup.Escape(state.HttpAddress),
-                state.Index.ToString(CultureInfo.InvariantCulture),
-                Markup.Escape(state.Problem.Length > 0 ? state.Problem : state.StateHash));
+            var index = state.Index.ToString(CultureInfo.InvariantCulture);
+            var hashOrProblem = state.Problem.Length > 0 ? state.Problem : state.StateHash;
+            table.AddRow(Markup.Escape(state.HttpAddress), index, Markup.Escape(hashOrProblem));
         }
 
         Terminal.StandardOutput.Write(table);

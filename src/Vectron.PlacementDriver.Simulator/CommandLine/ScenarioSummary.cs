@@ -25,7 +25,9 @@ internal static class ScenarioSummary
         }
 
         SummaryWriter.PrintBreaches(report.Breaches);
-        SummaryWriter.PrintResult(report.MissedGoals, "every shard is fully replicated, replicas are balanced, no needed data was deleted");
+        SummaryWriter.PrintResult(
+            report.MissedGoals,
+            successMessage: "every shard is fully replicated, replicas are balanced, no needed data was deleted");
     }
 
     /// <summary>

@@ -33,9 +33,23 @@ internal sealed class ServeCommand
     private readonly Option<int> dimension = CreateIntegerOption(
         "--dimension", "Vector dimension", defaultValue: 16, min: 1, max: 4096);
     private readonly Option<string> duration = CreateDurationOption("--duration", "How long to serve", "10m");
-    private readonly Option<string> collection = new("--collection") { Description = "The collection to create", DefaultValueFactory = _ => "docs" };
-    private readonly Option<string> kind = new("--kind") { Description = "The kind of worker to simulate", DefaultValueFactory = _ => "today" };
-    private readonly Option<bool> outage = new("--outage") { Description = "Stop the last worker while the second half of the vectors is written" };
+
+    private readonly Option<string> collection = new("--collection")
+    {
+        Description = "The collection to create",
+        DefaultValueFactory = _ => "docs",
+    };
+
+    private readonly Option<string> kind = new("--kind")
+    {
+        Description = "The kind of worker to simulate",
+        DefaultValueFactory = _ => "today",
+    };
+
+    private readonly Option<bool> outage = new("--outage")
+    {
+        Description = "Stop the last worker while the second half of the vectors is written",
+    };
 
     /// <summary>Builds the command.</summary>
     public Command Build()
@@ -47,12 +61,6 @@ internal sealed class ServeCommand
         };
         command.SetAction(RunAsync);
         return command;
-    }
-
-    private static async Task<int> CountWorkersAsync(ImmutableArray<string> addresses, CancellationToken cancellationToken)
-    {
-        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = addresses });
-        return (await client.ListWorkersAsync(new ListWorkersRequest(), cancellationToken: cancellationToken)).Value.Workers.Count;
     }
 
     private async Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
@@ -75,12 +83,14 @@ internal sealed class ServeCommand
             var workerCount = await CountWorkersAsync(addresses, cancellationToken);
             if (workerCount > 0)
             {
-                return ReportUsageError($"the driver already has {Plural.Of(workerCount, "worker")}; serve needs an empty driver");
+                var existingWorkers = Plural.Of(workerCount, "worker");
+                return ReportUsageError($"the driver already has {existingWorkers}; serve needs an empty driver");
             }
 
             await using var liveWorkers = new LiveWorkers(addresses) { HeartbeatInterval = TimeSpan.FromSeconds(1) };
-            await PopulateClusterAsync(liveWorkers, parsed, cancellationToken);
-            await Task.Delay(Durations.Parse(parsed.GetValue(duration))!.Value, cancellationToken);
+            var liveCollection = await PopulateClusterAsync(liveWorkers, parsed, cancellationToken);
+            await PrintClusterAsync(liveWorkers, liveCollection.Name, parsed);
+            await Task.Delay(GetDuration(parsed, duration), cancellationToken);
         }
         catch (Exception failure) when (failure is PlacementDriverException or InvalidOperationException)
         {
@@ -95,36 +105,70 @@ internal sealed class ServeCommand
         return SimulatorExitCode.Passed;
     }
 
-    private async Task PopulateClusterAsync(LiveWorkers liveWorkers, ParseResult parsed, CancellationToken cancellationToken)
+    private static async Task<int> CountWorkersAsync(
+        ImmutableArray<string> addresses, CancellationToken cancellationToken)
     {
-        var vectorCount = parsed.GetValue(vectors);
-        var lastWorker = (await liveWorkers.AddAsync(parsed.GetValue(workers), WorkerKindsByName[parsed.GetValue(kind)!], cancellationToken))[^1];
-        var liveCollection = await liveWorkers.CreateCollectionAsync(parsed.GetValue(collection)!, parsed.GetValue(dimension), cancellationToken: cancellationToken);
-        liveCollection.Write(vectorCount / 2);
-        await liveWorkers.SendHeartbeatsAsync(cancellationToken);
-        if (parsed.GetValue(outage))
-        {
-            await lastWorker.StopAsync(cancellationToken);
-        }
+        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = addresses });
+        var response = await client.ListWorkersAsync(new ListWorkersRequest(), cancellationToken: cancellationToken);
+        return response.Value.Workers.Count;
+    }
 
-        liveCollection.Write(vectorCount - (vectorCount / 2));
-        await liveWorkers.SendHeartbeatsAsync(cancellationToken);
-        if (!lastWorker.IsRunning)
-        {
-            await lastWorker.StartAsync(cancellationToken);
-        }
+    private async Task<LiveCollection> PopulateClusterAsync(
+        LiveWorkers liveWorkers, ParseResult parsed, CancellationToken cancellationToken)
+    {
+        var workerKind = WorkerKindsByName[parsed.GetValue(kind)!];
+        var addedWorkers = await liveWorkers.AddAsync(parsed.GetValue(workers), workerKind, cancellationToken);
+        var lastWorker = addedWorkers[^1];
+
+        var liveCollection = await liveWorkers.CreateCollectionAsync(
+            parsed.GetValue(collection)!, parsed.GetValue(dimension), cancellationToken: cancellationToken);
+        await WriteVectorsAsync(liveWorkers, liveCollection, lastWorker, parsed, cancellationToken);
 
         for (var i = 0; i < parsed.GetValue(searchOnly); i++)
         {
             await liveWorkers.AddSearchOnlyAsync(cancellationToken);
         }
 
+        return liveCollection;
+    }
+
+    private async Task WriteVectorsAsync(
+        LiveWorkers liveWorkers,
+        LiveCollection liveCollection,
+        LiveWorker lastWorker,
+        ParseResult parsed,
+        CancellationToken cancellationToken)
+    {
+        var vectorCount = parsed.GetValue(vectors);
+        var firstHalf = vectorCount / 2;
+        var secondHalf = vectorCount - firstHalf;
+
+        liveCollection.Write(firstHalf);
+        await liveWorkers.SendHeartbeatsAsync(cancellationToken);
+        if (parsed.GetValue(outage))
+        {
+            await lastWorker.StopAsync(cancellationToken);
+        }
+
+        liveCollection.Write(secondHalf);
+        await liveWorkers.SendHeartbeatsAsync(cancellationToken);
+        if (!lastWorker.IsRunning)
+        {
+            await lastWorker.StartAsync(cancellationToken);
+        }
+    }
+
+    private async Task PrintClusterAsync(LiveWorkers liveWorkers, string collectionName, ParseResult parsed)
+    {
         var output = parsed.InvocationConfiguration.Output;
         foreach (var worker in liveWorkers.All)
         {
-            await output.WriteLineAsync($"worker {worker.Id} at {worker.Address} holds {worker.GetVectorIds(liveCollection.Name).Length} vectors");
+            var heldCount = worker.GetVectorIds(collectionName).Length;
+            await output.WriteLineAsync($"worker {worker.Id} at {worker.Address} holds {heldCount} vectors");
         }
 
-        await output.WriteLineAsync($"'{liveCollection.Name}' has {vectorCount} vectors. Serving for {parsed.GetValue(duration)}, or until Ctrl+C. Try 'vectron-pd scrub {liveCollection.Name}'.");
+        await output.WriteLineAsync(
+            $"'{collectionName}' has {parsed.GetValue(vectors)} vectors. "
+            + $"Serving for {parsed.GetValue(duration)}, or until Ctrl+C. Try 'vectron-pd scrub {collectionName}'.");
     }
 }

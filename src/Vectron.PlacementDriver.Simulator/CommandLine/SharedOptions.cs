@@ -33,15 +33,17 @@ internal static class SharedOptions
         var option = new Option<int>(name) { Description = description, DefaultValueFactory = _ => defaultValue };
         option.Validators.Add(result =>
         {
-            if (result.Tokens.Count == 0)
+            var hasTypedValue = result.Tokens.Count > 0;
+            if (!hasTypedValue)
             {
                 return;
             }
 
-            var isValid = int.TryParse(result.Tokens[0].Value, out var value) && value >= min && value <= max;
-            if (!isValid)
+            var text = result.Tokens[0].Value;
+            var isNumber = int.TryParse(text, out var value);
+            if (!isNumber || value < min || value > max)
             {
-                result.AddError($"{name} is '{result.Tokens[0].Value}', must be {min} to {max}");
+                result.AddError($"{name} is '{text}', must be {min} to {max}");
             }
         });
         return option;
@@ -54,9 +56,20 @@ internal static class SharedOptions
         return option;
     }
 
+    /// <summary>Reads an option from <see cref="CreateDurationOption"/>, which always has a valid value.</summary>
+    public static TimeSpan GetDuration(ParseResult parsed, Option<string> option) =>
+        Durations.Parse(parsed.GetValue(option))!.Value;
+
     /// <summary>Splits a comma-separated list and trims its elements.</summary>
-    public static ImmutableArray<string> SplitList(string? list) =>
-        [.. (list ?? "").Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
+    public static ImmutableArray<string> SplitList(string? list)
+    {
+        if (list is null)
+        {
+            return [];
+        }
+
+        return [.. list.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
+    }
 
     /// <summary>Validates a list of addresses. Returns the error message, or null if the list is valid.</summary>
     public static string? ValidateAddresses(ImmutableArray<string> addresses)

@@ -75,22 +75,7 @@ internal sealed class SimulateCommand
             return await PlayScenarioAsync(file, parsed, cancellationToken);
         }
 
-        var options = new SimulationOptions
-        {
-            Addresses = SplitList(parsed.GetValue(address)),
-            Workers = parsed.GetValue(workers),
-            Collections = parsed.GetValue(collections),
-            ExpectedShardsPerCollection = parsed.GetValue(shards),
-            Dimension = parsed.GetValue(dimension),
-            Seed = parsed.GetValue(seed),
-            Gateways = parsed.GetValue(gateways),
-            LookupsPerSecond = parsed.GetValue(lookups),
-            Duration = Durations.Parse(parsed.GetValue(duration))!.Value,
-            HeartbeatInterval = Durations.Parse(parsed.GetValue(heartbeatInterval))!.Value,
-            Probes = parsed.GetValue(probe),
-            KillWorkerAt = Durations.Parse(parsed.GetValue(killWorkerAt)),
-            RestartWorkersAt = Durations.Parse(parsed.GetValue(restartWorkersAt)),
-        };
+        var options = ReadOptions(parsed);
         if (ValidateAddresses(options.Addresses) is { } problem)
         {
             return ReportUsageError(problem);
@@ -100,7 +85,7 @@ internal sealed class SimulateCommand
         try
         {
             var report = await LiveDisplay.ShowAsync(run, options, cancellationToken);
-            SimulationSummary.Print(report, parsed.GetValue(output) == JsonOutput);
+            SimulationSummary.Print(report, asJson: parsed.GetValue(output) == JsonOutput);
             return report.MissedGoals.IsEmpty ? SimulatorExitCode.Passed : SimulatorExitCode.Failed;
         }
         catch (DriverNotEmptyException failure)
@@ -108,6 +93,23 @@ internal sealed class SimulateCommand
             return ReportUsageError(failure.Message);
         }
     }
+
+    private SimulationOptions ReadOptions(ParseResult parsed) => new()
+    {
+        Addresses = SplitList(parsed.GetValue(address)),
+        Workers = parsed.GetValue(workers),
+        Collections = parsed.GetValue(collections),
+        ExpectedShardsPerCollection = parsed.GetValue(shards),
+        Dimension = parsed.GetValue(dimension),
+        Seed = parsed.GetValue(seed),
+        Gateways = parsed.GetValue(gateways),
+        LookupsPerSecond = parsed.GetValue(lookups),
+        Duration = GetDuration(parsed, duration),
+        HeartbeatInterval = GetDuration(parsed, heartbeatInterval),
+        Probes = parsed.GetValue(probe),
+        KillWorkerAt = Durations.Parse(parsed.GetValue(killWorkerAt)),
+        RestartWorkersAt = Durations.Parse(parsed.GetValue(restartWorkersAt)),
+    };
 
     private async Task<int> PlayScenarioAsync(string file, ParseResult parsed, CancellationToken cancellationToken)
     {
@@ -120,16 +122,15 @@ internal sealed class SimulateCommand
         try
         {
             var loadedScenario = ScenarioFile.Read(file);
-
-            // The seed in the file is overridden only if the user typed --seed, and not by the option's default value.
-            if (parsed.GetResult(seed) is { Implicit: false })
+            var hasUserTypedSeed = parsed.GetResult(seed) is { Implicit: false };
+            if (hasUserTypedSeed)
             {
                 loadedScenario = loadedScenario with { Seed = parsed.GetValue(seed) };
             }
 
             var report = await LiveScenario
                 .PlayAsync(loadedScenario, addresses, TimeProvider.System, Console.Error.WriteLine, cancellationToken);
-            ScenarioSummary.Print(report, parsed.GetValue(output) == JsonOutput);
+            ScenarioSummary.Print(report, asJson: parsed.GetValue(output) == JsonOutput);
             return report.MissedGoals.IsEmpty ? SimulatorExitCode.Passed : SimulatorExitCode.Failed;
         }
         catch (Exception failure) when (failure is ScenarioFormatException or DriverNotEmptyException)

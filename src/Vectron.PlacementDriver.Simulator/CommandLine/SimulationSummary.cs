@@ -16,10 +16,10 @@ internal static class SimulationSummary
             return;
         }
 
-        SummaryWriter.PrintFigures(GetFigures(report), "0.###", report.Counters.Errors.Select(
-            error => ($"failed {error.Method}: {error.Status}", error.Count.ToString(CultureInfo.InvariantCulture))));
+        SummaryWriter.PrintFigures(GetFigures(report), "0.###", GetErrorRows(report));
         SummaryWriter.PrintBreaches(report.Breaches);
-        SummaryWriter.PrintResult(report.MissedGoals, "every shard has a leader, no wrong lookups, no contract breaches");
+        SummaryWriter.PrintResult(
+            report.MissedGoals, successMessage: "every shard has a leader, no wrong lookups, no contract breaches");
     }
 
     private static IEnumerable<(string Name, double? Value)> GetFigures(SimulationReport report) =>
@@ -49,6 +49,14 @@ internal static class SimulationSummary
         ("retries", report.Counters.Retries),
         ("broken_contracts", report.Breaches.Length),
     ];
+
+    private static IEnumerable<(string Name, string Value)> GetErrorRows(SimulationReport report)
+    {
+        foreach (var (method, status, count) in report.Counters.Errors)
+        {
+            yield return ($"failed {method}: {status}", count.ToString(CultureInfo.InvariantCulture));
+        }
+    }
 
     private static void WriteJson(Utf8JsonWriter json, SimulationReport report)
     {

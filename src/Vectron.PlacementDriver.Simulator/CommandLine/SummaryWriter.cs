@@ -28,8 +28,9 @@ internal static class SummaryWriter
         table.Columns[1].RightAligned();
         foreach (var (name, value) in figures)
         {
-            table.AddRow(
-                Markup.Escape(name.Replace('_', ' ')), value?.ToString(format, CultureInfo.InvariantCulture) ?? "never");
+            var label = name.Replace('_', ' ');
+            var text = value?.ToString(format, CultureInfo.InvariantCulture) ?? "never";
+            table.AddRow(Markup.Escape(label), text);
         }
 
         foreach (var (name, value) in extraRows)
@@ -45,15 +46,17 @@ internal static class SummaryWriter
     {
         foreach (var checkBreaches in breaches.GroupBy(breach => (breach.CheckName, breach.Rule)))
         {
-            Terminal.StandardOutput.MarkupLineInterpolated($"[red]{checkBreaches.Key.CheckName}[/]: {checkBreaches.Key.Rule}");
+            var (checkName, rule) = checkBreaches.Key;
+            Terminal.StandardOutput.MarkupLineInterpolated($"[red]{checkName}[/]: {rule}");
             foreach (var breach in checkBreaches.Take(MaxBreachesShownPerCheck))
             {
                 Terminal.StandardOutput.MarkupLineInterpolated($"  {breach.Location}: {breach.Detail}");
             }
 
-            if (checkBreaches.Count() > MaxBreachesShownPerCheck)
+            var omittedCount = checkBreaches.Count() - MaxBreachesShownPerCheck;
+            if (omittedCount > 0)
             {
-                Terminal.StandardOutput.MarkupLineInterpolated($"  and {checkBreaches.Count() - MaxBreachesShownPerCheck} more");
+                Terminal.StandardOutput.MarkupLineInterpolated($"  and {omittedCount} more");
             }
         }
     }
@@ -118,7 +121,8 @@ internal static class SummaryWriter
     }
 
     /// <summary>Writes the call counts, by method and status, as an array.</summary>
-    public static void WriteCalls(Utf8JsonWriter json, string name, IEnumerable<(string Method, StatusCode Status, int Count)> calls)
+    public static void WriteCalls(
+        Utf8JsonWriter json, string name, IEnumerable<(string Method, StatusCode Status, int Count)> calls)
     {
         json.WriteStartArray(name);
         foreach (var (method, status, count) in calls)
