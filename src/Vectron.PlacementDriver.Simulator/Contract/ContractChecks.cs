@@ -27,7 +27,8 @@ internal static class ContractChecks
     /// The checks of <see cref="ForConcurrentCalls"/>, plus the checks that depend on which collections had been
     /// deleted before a call was sent. The caller must set <see cref="Exchange.DeletionCountAtSend"/>.
     /// </summary>
-    public static ImmutableArray<IContractCheck> ForConcurrentCallsWithDeletions() => [new DeletedShardCheck(), .. ForConcurrentCalls()];
+    public static ImmutableArray<IContractCheck> ForConcurrentCallsWithDeletions() =>
+        [new DeletedShardCheck(), .. ForConcurrentCalls()];
 
     /// <summary>The checks that hold regardless of the order in which responses arrive.</summary>
     public static ImmutableArray<IContractCheck> ForConcurrentCalls() =>

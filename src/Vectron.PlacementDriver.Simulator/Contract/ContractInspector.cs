@@ -10,6 +10,7 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     // Limits memory use in a long run against a badly broken driver.
     private const int MaxStoredBreaches = 10_000;
 
+    // Guards the breaches, the observed cluster and the state of the checks.
     private readonly Lock gate = new();
     private readonly List<ContractBreach> breaches = [];
 
@@ -99,16 +100,23 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
         }
     }
 
-    /// <summary>See <see cref="ObservedCluster.GetCollectionsToVerify"/>.</summary>
+    /// <summary>
+    /// Returns the collections whose shards unexpectedly appear in a worker's assignment list or disappear from it.
+    /// </summary>
     public ImmutableSortedSet<string> GetCollectionsToVerify(HeartbeatRequest heartbeat, HeartbeatResponse response)
     {
         lock (gate)
         {
-            return ReadAssignments(response) is { } list ? Cluster.GetCollectionsToVerify(heartbeat, list) : [];
+            if (ReadAssignments(response) is not { } list)
+            {
+                return [];
+            }
+
+            return Cluster.GetCollectionsToVerify(heartbeat, list);
         }
     }
 
-    /// <summary>See <see cref="ObservedCluster.GetCollectionVersion"/>.</summary>
+    /// <summary>Returns a counter that grows each time the driver reports whether the collection exists.</summary>
     public int GetCollectionVersion(string collection)
     {
         lock (gate)
@@ -125,7 +133,8 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     /// <param name="status">The driver's response.</param>
     /// <param name="onShardsDeleted">Called under the lock with the shards that are now known to be deleted.</param>
     /// <returns>Whether the information was recorded.</returns>
-    public bool TryRecordExists(int expectedVersion, GetCollectionStatusResponse status, Action<ImmutableArray<ulong>> onShardsDeleted)
+    public bool TryRecordExists(
+        int expectedVersion, GetCollectionStatusResponse status, Action<ImmutableArray<ulong>> onShardsDeleted)
     {
         lock (gate)
         {
@@ -134,7 +143,8 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
                 return false;
             }
 
-            onShardsDeleted(Cluster.RecordExists(status));
+            var replacedShardIds = Cluster.RecordExists(status);
+            onShardsDeleted(replacedShardIds);
             return true;
         }
     }
@@ -145,10 +155,17 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
     /// </summary>
     /// <param name="expectedVersion">The collection's <see cref="GetCollectionVersion"/> at the time the call was sent.</param>
     /// <param name="collection">The collection's name.</param>
-    /// <param name="earlierHeartbeatResponse">A heartbeat response that arrived before the call was sent; null for none.</param>
+    /// <param name="earlierHeartbeatResponse">
+    /// A heartbeat response that arrived before the call was sent, or null. If it lists shards of the collection, they
+    /// are recorded as deleted too.
+    /// </param>
     /// <param name="onShardsDeleted">Called under the lock with the shards that are now known to be deleted.</param>
     /// <returns>Whether the information was recorded.</returns>
-    public bool TryRecordDeleted(int expectedVersion, string collection, HeartbeatResponse? earlierHeartbeatResponse, Action<ImmutableArray<ulong>> onShardsDeleted)
+    public bool TryRecordDeleted(
+        int expectedVersion,
+        string collection,
+        HeartbeatResponse? earlierHeartbeatResponse,
+        Action<ImmutableArray<ulong>> onShardsDeleted)
     {
         lock (gate)
         {
@@ -159,7 +176,8 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
 
             var assignments = ReadAssignments(earlierHeartbeatResponse)?.Items ?? [];
             var listedShardIds = assignments.Where(item => item.Collection == collection).Select(item => item.ShardId);
-            onShardsDeleted(Cluster.RecordDeleted(collection, listedShardIds));
+            var deletedShardIds = Cluster.RecordDeleted(collection, listedShardIds);
+            onShardsDeleted(deletedShardIds);
             return true;
         }
     }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Google.Protobuf;
 using Grpc.Core;
 
@@ -45,6 +46,9 @@ internal sealed record Exchange
 
     /// <summary>The assignment list of a heartbeat response; null for all other calls and for refused heartbeats.</summary>
     public ReceivedAssignments? Assignments { get; init; }
+
+    /// <summary>The elements of <see cref="Assignments"/>; empty if there is no assignment list.</summary>
+    public ImmutableArray<Assignment> AssignedShards => Assignments?.Items ?? [];
 
     /// <summary>Whether the call was retried. If so, an earlier attempt may already have taken effect.</summary>
     public bool WasRetried => Attempts > 1;

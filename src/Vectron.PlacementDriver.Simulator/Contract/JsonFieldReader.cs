@@ -9,45 +9,47 @@ namespace Vectron.PlacementDriver.Simulator.Contract;
 /// </summary>
 internal readonly struct JsonFieldReader(JsonElement element, string path, ImmutableArray<string>.Builder problems)
 {
-    public JsonFieldReader ReadObject(string name) =>
-        new(FindFieldOfKind(name, JsonValueKind.Object) ?? default, $"{path}.{name}", problems);
+    public JsonFieldReader ReadObject(string name)
+    {
+        // Without the object, the new reader gets an undefined element, and reports each of its fields as missing.
+        var child = ReadField(name, JsonValueKind.Object).GetValueOrDefault();
+        return new JsonFieldReader(child, $"{path}.{name}", problems);
+    }
 
-    public string ReadString(string name) => FindFieldOfKind(name, JsonValueKind.String)?.GetString() ?? "";
+    public string ReadString(string name) => ReadField(name, JsonValueKind.String)?.GetString() ?? "";
 
     public ulong ReadNumber(string name) =>
-        FindFieldOfKind(name, JsonValueKind.Number) is { } value ? ParseNumber(value, name) : 0;
-
-    /// <summary>Whether an optional field exists.</summary>
-    public bool HasField(string name) => FindField(name) is not null;
+        ReadField(name, JsonValueKind.Number) is { } value ? ParseNumber(value, name) : 0;
 
     public bool ReadBoolean(string name)
     {
         var value = FindField(name);
-        if (value?.ValueKind is JsonValueKind.True or JsonValueKind.False)
+        if (value is { ValueKind: JsonValueKind.True or JsonValueKind.False } boolean)
         {
-            return value.Value.GetBoolean();
+            return boolean.GetBoolean();
         }
 
         AddProblem(name, value, "a boolean");
         return false;
     }
 
-    public ImmutableArray<ulong>? ReadNumbersOrNull(string name)
+    /// <summary>Reads an array of numbers. A JSON null counts as an empty array.</summary>
+    public ImmutableArray<ulong> ReadNumbers(string name)
     {
         var value = FindField(name);
-        if (value?.ValueKind == JsonValueKind.Null)
+        if (value is { ValueKind: JsonValueKind.Null })
         {
-            return null;
+            return [];
         }
 
-        if (value?.ValueKind != JsonValueKind.Array)
+        if (value is not { ValueKind: JsonValueKind.Array } array)
         {
             AddProblem(name, value, "an array of numbers");
-            return null;
+            return [];
         }
 
         var numbers = ImmutableArray.CreateBuilder<ulong>();
-        foreach (var item in value.Value.EnumerateArray())
+        foreach (var item in array.EnumerateArray())
         {
             numbers.Add(ParseNumber(item, name));
         }
@@ -55,23 +57,30 @@ internal readonly struct JsonFieldReader(JsonElement element, string path, Immut
         return numbers.ToImmutable();
     }
 
+    public bool ReadOptionalBoolean(string name) => HasField(name) && ReadBoolean(name);
+
+    public ImmutableArray<ulong> ReadOptionalNumbers(string name) => HasField(name) ? ReadNumbers(name) : [];
+
     public ImmutableSortedDictionary<ulong, string> ReadAddressesById(string name)
     {
         var addresses = ImmutableSortedDictionary.CreateBuilder<ulong, string>();
-        if (FindFieldOfKind(name, JsonValueKind.Object) is not { } members)
+        if (ReadField(name, JsonValueKind.Object) is not { } members)
         {
             return addresses.ToImmutable();
         }
 
         foreach (var member in members.EnumerateObject())
         {
-            if (!ulong.TryParse(member.Name, NumberStyles.None, CultureInfo.InvariantCulture, out var id)
-                || member.Value.ValueKind != JsonValueKind.String)
+            var isNameAnId = ulong.TryParse(member.Name, NumberStyles.None, CultureInfo.InvariantCulture, out var id);
+            if (!isNameAnId || member.Value.ValueKind != JsonValueKind.String)
             {
-                problems.Add(
-                    $"{path}.{name} maps '{member.Name}' to {member.Value.GetRawText()}, but must map worker ids to addresses");
+                var actual = member.Value.GetRawText();
+                problems.Add($"{path}.{name} maps '{member.Name}' to {actual}, but must map worker ids to addresses");
+                continue;
             }
-            else if (!addresses.TryAdd(id, member.Value.GetString()!))
+
+            var isNewId = addresses.TryAdd(id, member.Value.GetString()!);
+            if (!isNewId)
             {
                 problems.Add($"{path}.{name} has {member.Name} twice");
             }
@@ -80,10 +89,10 @@ internal readonly struct JsonFieldReader(JsonElement element, string path, Immut
         return addresses.ToImmutable();
     }
 
-    private JsonElement? FindFieldOfKind(string name, JsonValueKind kind)
+    private JsonElement? ReadField(string name, JsonValueKind kind)
     {
         var value = FindField(name);
-        if (value?.ValueKind == kind)
+        if (value is { } found && found.ValueKind == kind)
         {
             return value;
         }
@@ -92,8 +101,17 @@ internal readonly struct JsonFieldReader(JsonElement element, string path, Immut
         return null;
     }
 
-    private JsonElement? FindField(string name) =>
-        element.ValueKind == JsonValueKind.Object && element.TryGetProperty(name, out var value) ? value : null;
+    private bool HasField(string name) => FindField(name) is not null;
+
+    private JsonElement? FindField(string name)
+    {
+        if (element.ValueKind != JsonValueKind.Object)
+        {
+            return null;
+        }
+
+        return element.TryGetProperty(name, out var value) ? value : null;
+    }
 
     private ulong ParseNumber(JsonElement value, string name)
     {
@@ -106,8 +124,15 @@ internal readonly struct JsonFieldReader(JsonElement element, string path, Immut
         return 0;
     }
 
-    private void AddProblem(string name, JsonElement? value, string expected) =>
-        problems.Add(value is { } actual
-            ? $"{path}.{name} is {actual.GetRawText()}, not {expected}"
-            : $"{path}.{name} is missing");
+    private void AddProblem(string name, JsonElement? value, string expected)
+    {
+        if (value is { } actual)
+        {
+            problems.Add($"{path}.{name} is {actual.GetRawText()}, not {expected}");
+        }
+        else
+        {
+            problems.Add($"{path}.{name} is missing");
+        }
+    }
 }

@@ -32,17 +32,32 @@ internal sealed partial class ObservedCluster
             return [];
         }
 
-        var unknownCollections = list.Items.Where(item => !DeletedShards.ContainsKey(item.ShardId) && !MatchesKnownCollection(item)).Select(item => item.Collection);
+        var unknownCollections = list.Items.Where(IsUnexpected).Select(item => item.Collection);
         if (FindSender(heartbeat) is not { } sender)
         {
             return [.. unknownCollections];
         }
 
         var listedShardIds = list.Items.Select(item => item.ShardId).ToHashSet();
-        var droppedCollections = sender.LastAssignments.Values
-            .Where(item => !listedShardIds.Contains(item.ShardId) && ShouldStayListed(item, sender))
+        var droppedItems = sender.LastAssignments.Values.Where(item => !listedShardIds.Contains(item.ShardId));
+        var droppedCollections = droppedItems
+            .Where(item => ShouldStayListed(item, sender))
             .Select(item => item.Collection);
         return [.. unknownCollections, .. droppedCollections];
+    }
+
+    /// <summary>Whether a shard from a worker's last assignment list is expected in the next list too.</summary>
+    public bool ShouldStayListed(Assignment item, ObservedWorker worker)
+    {
+        // A split or merge may end a shard. The simulated Raft groups check whether its data is still needed.
+        if (ReshapedShardIds.Contains(item.ShardId))
+        {
+            return false;
+        }
+
+        var collection = FindExistingCollection(item.Collection);
+        var stillExists = collection is not null && collection.ShardIds.Contains(item.ShardId);
+        return stillExists && Shards[item.ShardId].Replicas.Contains(worker.Id);
     }
 
     /// <summary>Records that a collection exists, according to the driver.</summary>
@@ -50,21 +65,23 @@ internal sealed partial class ObservedCluster
     public ImmutableArray<ulong> RecordExists(GetCollectionStatusResponse status)
     {
         versions[status.Name] = GetCollectionVersion(status.Name) + 1;
-        var knownCollection = Collections.GetValueOrDefault(status.Name);
-        var currentShards = status.Shards.Select(shard => (ulong)shard.ShardId).ToHashSet();
-        var unlistedShardIds = (knownCollection?.ShardIds ?? []).Except(currentShards);
-        ImmutableArray<ulong> replacedShardIds =
-            [.. unlistedShardIds.Where(id => !ReshapedShardIds.Contains(id) && !DeletedShards.ContainsKey(id))];
-        if (knownCollection is null || !ExistsWithDefinition(knownCollection, status.Dimension, status.Distance))
+        var currentShardIds = status.Shards.Select(shard => (ulong)shard.ShardId).ToHashSet();
+        var replacedShardIds = GetKnownShardIds(status.Name)
+            .Except(currentShardIds)
+            .Where(id => !ReshapedShardIds.Contains(id))
+            .Where(id => !DeletedShards.ContainsKey(id))
+            .ToImmutableArray();
+
+        if (!IsKnownWithDefinition(status.Name, status.Dimension, status.Distance))
         {
-            knownCollection = new ObservedCollection(status.Name, status.Dimension, status.Distance);
-            Collections[status.Name] = knownCollection;
+            Collections[status.Name] = new ObservedCollection(status.Name, status.Dimension, status.Distance);
         }
 
-        knownCollection.IsUncertain = false;
-        knownCollection.IsShardListComplete = true;
-        knownCollection.ShardIds.ExceptWith(replacedShardIds);
-        knownCollection.ShardIds.UnionWith(currentShards);
+        var collection = Collections[status.Name];
+        collection.IsUncertain = false;
+        collection.IsShardListComplete = true;
+        collection.ShardIds.ExceptWith(replacedShardIds);
+        collection.ShardIds.UnionWith(currentShardIds);
         MarkShardsDeleted(replacedShardIds);
         return replacedShardIds;
     }
@@ -76,9 +93,11 @@ internal sealed partial class ObservedCluster
     public ImmutableArray<ulong> RecordDeleted(string name, IEnumerable<ulong> listedShardIds)
     {
         versions[name] = GetCollectionVersion(name) + 1;
-        var knownCollection = Collections.GetValueOrDefault(name);
-        ImmutableArray<ulong> deletedShardIds = [.. (knownCollection?.ShardIds ?? []).Union(listedShardIds).Where(id => !DeletedShards.ContainsKey(id))];
-        if (knownCollection is not null)
+        var deletedShardIds = GetKnownShardIds(name)
+            .Union(listedShardIds)
+            .Where(id => !DeletedShards.ContainsKey(id))
+            .ToImmutableArray();
+        if (Collections.TryGetValue(name, out var knownCollection))
         {
             knownCollection.IsDeleted = true;
             knownCollection.IsUncertain = false;
@@ -88,40 +107,52 @@ internal sealed partial class ObservedCluster
         return deletedShardIds;
     }
 
-    private static bool ExistsWithDefinition(ObservedCollection collection, long dimension, string distance) =>
-        !collection.IsDeleted && collection.Dimension == dimension && collection.Distance == distance;
-
-    private bool MatchesKnownCollection(Assignment item) =>
-        Collections.TryGetValue(item.Collection, out var collection)
-        && ExistsWithDefinition(collection, item.Dimension, item.Distance);
-
-    private bool ShouldStayListed(Assignment item, ObservedWorker worker)
+    private bool IsUnexpected(Assignment item)
     {
-        if (ReshapedShardIds.Contains(item.ShardId))
+        // The shards of a deleted collection may stay listed for a while.
+        if (DeletedShards.ContainsKey(item.ShardId))
         {
             return false;
         }
 
-        var collection = FindExistingCollection(item.Collection);
-        var stillExists = collection is not null && collection.ShardIds.Contains(item.ShardId);
-        return stillExists && Shards[item.ShardId].Replicas.Contains(worker.Id);
+        return !IsKnownWithDefinition(item.Collection, item.Dimension, item.Distance);
     }
 
-    // Records the epoch that each shard had before the deletion. This uses the highest epoch that GetCollectionStatus
-    // returned, which always predates the deletion. An epoch from an assignment list is not safe to use, because the
-    // deletion may already have raised it.
-    private void MarkShardsDeleted(IReadOnlyCollection<ulong> shards)
+    private bool IsKnownWithDefinition(string name, long dimension, string distance)
     {
-        if (shards.Count == 0)
+        if (Collections.GetValueOrDefault(name) is not { IsDeleted: false } collection)
+        {
+            return false;
+        }
+
+        return collection.Dimension == dimension && collection.Distance == distance;
+    }
+
+    private SortedSet<ulong> GetKnownShardIds(string name) => Collections.GetValueOrDefault(name)?.ShardIds ?? [];
+
+    private void MarkShardsDeleted(ImmutableArray<ulong> shardIds)
+    {
+        if (shardIds.IsEmpty)
         {
             return;
         }
 
         DeletionCount++;
-        foreach (var id in shards)
+        foreach (var id in shardIds)
         {
-            // If no status has shown the shard, use 1, the lowest epoch that a shard can have.
-            DeletedShards[id] = new ShardDeletion(Math.Max(1, Shards.GetValueOrDefault(id)?.HighestStatusEpoch ?? 0), DeletionCount);
+            DeletedShards[id] = new ShardDeletion(GetEpochBeforeDeletion(id), SequenceNumber: DeletionCount);
         }
+    }
+
+    private ulong GetEpochBeforeDeletion(ulong shardId)
+    {
+        const ulong FirstEpoch = 1;
+        if (!Shards.TryGetValue(shardId, out var shard))
+        {
+            return FirstEpoch;
+        }
+
+        // An epoch from GetCollectionStatus always predates the deletion. An epoch from an assignment list may not.
+        return Math.Max(FirstEpoch, shard.HighestStatusEpoch);
     }
 }

@@ -22,18 +22,32 @@ internal sealed partial class ObservedCluster
     /// <summary>Shards of deleted collections.</summary>
     public Dictionary<ulong, ShardDeletion> DeletedShards { get; } = [];
 
-    /// <summary>Whether a collection of this name was deleted. Workers may run its shards for a while.</summary>
-    public bool HasDeletedShards(string collection) => DeletedShards.Keys.Any(id => Shards.GetValueOrDefault(id)?.Collection == collection);
-
     /// <summary>Shards that took part in a split or merge, whether or not it completed.</summary>
     public HashSet<ulong> ReshapedShardIds { get; } = [];
 
     /// <summary>Whether the driver's state was replaced by an older copy without the driver's knowledge.</summary>
     public bool WasSilentlyRestored { get; set; }
 
-    /// <summary>Parses a worker id, which is a decimal number without a sign, spaces or leading zeros.</summary>
-    public static bool TryParseId(string text, out ulong id) =>
-        ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out id) && id > 0 && text[0] != '0';
+    /// <summary>Parses a worker id: a positive decimal number without a sign, spaces or leading zeros.</summary>
+    public static bool TryParseId(string text, out ulong id)
+    {
+        var isNumber = ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out id);
+        return isNumber && !text.StartsWith('0');
+    }
+
+    /// <summary>Whether a collection of this name was deleted. Workers may run its shards for a while.</summary>
+    public bool HasDeletedShards(string collection)
+    {
+        foreach (var id in DeletedShards.Keys)
+        {
+            if (Shards.TryGetValue(id, out var shard) && shard.Collection == collection)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>The worker that sent a heartbeat, if it is registered.</summary>
     public ObservedWorker? FindSender(HeartbeatRequest heartbeat) =>
@@ -111,8 +125,8 @@ internal sealed partial class ObservedCluster
             return;
         }
 
-        Workers[id] = new ObservedWorker(
-            id, request.GrpcAddress, request.RaftAddress, request.Capabilities.Contains("search_only"));
+        var isSearchOnly = request.Capabilities.Contains("search_only");
+        Workers[id] = new ObservedWorker(id, request.GrpcAddress, request.RaftAddress, isSearchOnly);
     }
 
     private void RecordCreation(CreateCollectionRequest request, Exchange exchange)
@@ -136,18 +150,26 @@ internal sealed partial class ObservedCluster
             return;
         }
 
-        var isDeleted = exchange.Status is StatusCode.OK or StatusCode.NotFound;
-        if (!isDeleted)
+        if (IsOutcomeUnknown(exchange.Status))
         {
-            collection.IsUncertain |= IsOutcomeUnknown(exchange.Status);
+            collection.IsUncertain = true;
             return;
         }
 
-        if (!collection.IsDeleted)
+        var isGone = exchange.Status is StatusCode.OK or StatusCode.NotFound;
+        if (!isGone)
         {
-            foreach (var shard in collection.ShardIds)
+            return;
+        }
+
+        var isFirstConfirmation = !collection.IsDeleted;
+        if (isFirstConfirmation)
+        {
+            foreach (var shardId in collection.ShardIds)
             {
-                DeletedShards[shard] = new ShardDeletion(Shards[shard].Epoch, ++DeletionCount);
+                var epochBeforeDeletion = Shards[shardId].Epoch;
+                DeletionCount++;
+                DeletedShards[shardId] = new ShardDeletion(epochBeforeDeletion, SequenceNumber: DeletionCount);
             }
         }
 
@@ -165,9 +187,11 @@ internal sealed partial class ObservedCluster
         worker.LastHeartbeatAt = exchange.CompletedAt;
 
         // A shard that this driver never assigned, or an epoch that it never showed, must come from another driver.
-        worker.HasForeignState |= worker.ReportsUnassignedShard(request)
-            || request.ShardProgress.Any(
-                progress => Shards.TryGetValue(progress.ShardId, out var shard) && progress.ShardEpoch > shard.Epoch);
+        if (worker.ReportsUnassignedShard(request) || ReportsUnseenEpoch(request))
+        {
+            worker.HasForeignState = true;
+        }
+
         RecordLeaders(request, worker);
         if (exchange.Assignments is { Items.Length: > 0, Problems.Length: 0 } list)
         {
@@ -175,13 +199,30 @@ internal sealed partial class ObservedCluster
         }
     }
 
+    private bool ReportsUnseenEpoch(HeartbeatRequest request)
+    {
+        foreach (var progress in request.ShardProgress)
+        {
+            if (Shards.TryGetValue(progress.ShardId, out var shard) && progress.ShardEpoch > shard.Epoch)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     private void RecordLeaders(HeartbeatRequest request, ObservedWorker worker)
     {
         foreach (var report in request.ShardLeaderInfo)
         {
-            if (Shards.TryGetValue(report.ShardId, out var shard)
-                && shard.Replicas.Contains(worker.Id)
-                && shard.Replicas.Contains(report.LeaderId))
+            if (!Shards.TryGetValue(report.ShardId, out var shard))
+            {
+                continue;
+            }
+
+            var isFromReplica = shard.Replicas.Contains(worker.Id);
+            if (isFromReplica && shard.Replicas.Contains(report.LeaderId))
             {
                 shard.WasLeaderReported = true;
             }
@@ -218,15 +259,17 @@ internal sealed partial class ObservedCluster
             return;
         }
 
+        var collection = FindExistingCollection(status.Name);
         foreach (var shard in status.Shards)
         {
             var range = new KeyRange(shard.KeyRangeStart, shard.KeyRangeEnd);
             RecordShard(shard.ShardId, status.Name, range, shard.ShardEpoch, shard.Replicas);
-            Shards[shard.ShardId].HighestStatusEpoch = Math.Max(Shards[shard.ShardId].HighestStatusEpoch, shard.ShardEpoch);
-            FindExistingCollection(status.Name)?.ShardIds.Add(shard.ShardId);
+            var observedShard = Shards[shard.ShardId];
+            observedShard.HighestStatusEpoch = Math.Max(observedShard.HighestStatusEpoch, shard.ShardEpoch);
+            collection?.ShardIds.Add(shard.ShardId);
         }
 
-        if (FindExistingCollection(status.Name) is { } collection)
+        if (collection is not null)
         {
             collection.IsShardListComplete = true;
         }
@@ -236,13 +279,15 @@ internal sealed partial class ObservedCluster
     {
         if (!Shards.TryGetValue(id, out var shard))
         {
-            Shards[id] = shard = new ObservedShard(id, collection, range);
+            shard = new ObservedShard(id, collection, range);
+            Shards[id] = shard;
         }
 
         if (epoch >= shard.Epoch)
         {
             shard.Epoch = epoch;
-            shard.FormerReplicas.UnionWith(shard.Replicas.Except(replicas));
+            var removedReplicas = shard.Replicas.Except(replicas);
+            shard.FormerReplicas.UnionWith(removedReplicas);
             shard.Replicas.Clear();
             shard.Replicas.UnionWith(replicas);
         }

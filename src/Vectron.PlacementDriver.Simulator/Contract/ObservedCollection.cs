@@ -9,7 +9,7 @@ internal sealed class ObservedCollection(string name, int dimension, string dist
     /// <summary>The dimension given at creation.</summary>
     public int Dimension { get; } = dimension;
 
-    /// <summary>The distance metric given at creation, in lower case. Never empty.</summary>
+    /// <summary>The distance metric given at creation, in lower case; "cosine" if none was given.</summary>
     public string Distance { get; } = distance.Length == 0 ? "cosine" : distance.ToLowerInvariant();
 
     /// <summary>The shards that the driver has shown so far.</summary>

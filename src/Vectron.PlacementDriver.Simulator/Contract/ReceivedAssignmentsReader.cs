@@ -19,19 +19,19 @@ internal static class ReceivedAssignmentsReader
         try
         {
             using var document = JsonDocument.Parse(message);
-            return Read(document.RootElement);
+            return ReadList(document.RootElement);
         }
         catch (JsonException failure)
         {
-            return new ReceivedAssignments([], [$"message is not JSON: {failure.Message}"]);
+            return new ReceivedAssignments(Items: [], Problems: [$"message is not JSON: {failure.Message}"]);
         }
     }
 
-    private static ReceivedAssignments Read(JsonElement root)
+    private static ReceivedAssignments ReadList(JsonElement root)
     {
         if (root.ValueKind != JsonValueKind.Array)
         {
-            return new ReceivedAssignments([], [$"message is a JSON {root.ValueKind}, not an array"]);
+            return new ReceivedAssignments(Items: [], Problems: [$"message is a JSON {root.ValueKind}, not an array"]);
         }
 
         var problems = ImmutableArray.CreateBuilder<string>();
@@ -50,18 +50,18 @@ internal static class ReceivedAssignmentsReader
         var shardInfo = element.ReadObject("shard_info");
         // The worker ignores these two fields, which duplicate others. They are read only to check their format.
         shardInfo.ReadBoolean("bootstrapped");
-        shardInfo.ReadNumbersOrNull("bootstrap_members");
+        shardInfo.ReadNumbers("bootstrap_members");
         return new Assignment
         {
             ShardId = shardInfo.ReadNumber("shard_id"),
             Collection = shardInfo.ReadString("collection"),
             Range = new(shardInfo.ReadNumber("key_range_start"), shardInfo.ReadNumber("key_range_end")),
-            Replicas = shardInfo.ReadNumbersOrNull("replicas") ?? [],
+            Replicas = shardInfo.ReadNumbers("replicas"),
             LeaderId = shardInfo.ReadNumber("leader_id"),
-            Origins = shardInfo.HasField("origins") ? shardInfo.ReadNumbersOrNull("origins") ?? [] : [],
-            IsSealed = shardInfo.HasField("sealed") && shardInfo.ReadBoolean("sealed"),
+            Origins = shardInfo.ReadOptionalNumbers("origins"),
+            IsSealed = shardInfo.ReadOptionalBoolean("sealed"),
             Epoch = shardInfo.ReadNumber("epoch"),
-            Dimension = checked((long)Math.Min(shardInfo.ReadNumber("dimension"), int.MaxValue)),
+            Dimension = int.CreateSaturating(shardInfo.ReadNumber("dimension")),
             Distance = shardInfo.ReadString("distance"),
             InitialMembers = element.ReadAddressesById("initial_members"),
             ShouldBootstrap = element.ReadBoolean("bootstrap"),

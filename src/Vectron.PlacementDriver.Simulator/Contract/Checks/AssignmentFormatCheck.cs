@@ -20,10 +20,13 @@ internal sealed class AssignmentFormatCheck : IContractCheck
             yield return problem;
         }
 
-        foreach (var item in list.Items.Where(item => item.ShardId == 0 || item.Epoch == 0 || item.Dimension == 0))
+        foreach (var item in list.Items)
         {
-            yield return $"shard {item.ShardId} has epoch {item.Epoch} and dimension {item.Dimension}, "
-                + "but the shard id, epoch and dimension must all be at least 1";
+            if (item.ShardId == 0 || item.Epoch == 0 || item.Dimension == 0)
+            {
+                yield return $"shard {item.ShardId} has epoch {item.Epoch} and dimension {item.Dimension}, "
+                    + "but the shard id, epoch and dimension must all be at least 1";
+            }
         }
     }
 }

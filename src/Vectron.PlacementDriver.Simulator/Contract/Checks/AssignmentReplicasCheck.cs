@@ -9,11 +9,13 @@ internal sealed class AssignmentReplicasCheck : IContractCheck
 
     public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
-        foreach (var item in exchange.Assignments?.Items ?? [])
+        foreach (var item in exchange.AssignedShards)
         {
-            if (item.Replicas.IsEmpty || item.Replicas.Distinct().Count() != item.Replicas.Length)
+            var hasDuplicates = item.Replicas.Distinct().Count() != item.Replicas.Length;
+            if (item.Replicas.IsEmpty || hasDuplicates)
             {
-                yield return $"shard {item.ShardId} has no replicas or duplicate replicas: [{string.Join(", ", item.Replicas)}]";
+                var replicas = string.Join(", ", item.Replicas);
+                yield return $"shard {item.ShardId} has no replicas or duplicate replicas: [{replicas}]";
             }
 
             foreach (var unknownId in item.Replicas.Where(id => !cluster.Workers.ContainsKey(id)))

@@ -12,8 +12,12 @@ internal sealed class AssignmentRetentionCheck : IContractCheck
 
     public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
-        if (exchange is not { Request: HeartbeatRequest request, Assignments: { Items.Length: > 0 } list }
-            || cluster.FindSender(request) is not { } sender)
+        if (exchange is not { Request: HeartbeatRequest request, Assignments: { Items.Length: > 0 } list })
+        {
+            yield break;
+        }
+
+        if (cluster.FindSender(request) is not { } sender)
         {
             yield break;
         }
@@ -22,29 +26,28 @@ internal sealed class AssignmentRetentionCheck : IContractCheck
         {
             // A shard may leave the list of a worker that was told of its removal from that shard. This holds even if
             // the driver names the worker as a replica again, as a restored driver does while it is frozen.
-            var wasToldOfRemoval = !previous.Replicas.Contains(sender.Id)
-                && cluster.Shards.TryGetValue(shardId, out var shard)
-                && shard.FormerReplicas.Contains(sender.Id);
-            if (wasToldOfRemoval)
+            if (WasToldOfRemoval(sender, previous, cluster))
             {
                 continue;
             }
 
-            // A shard may leave the list because of a split or merge. That case is checked elsewhere: the simulated
-            // Raft groups know whether the shard's data is still needed.
             var isListed = list.Items.Any(item => item.ShardId == shardId);
-            if (isListed || cluster.ReshapedShardIds.Contains(shardId))
+            if (!isListed && cluster.ShouldStayListed(previous, sender))
             {
-                continue;
-            }
-
-            var collection = cluster.FindExistingCollection(previous.Collection);
-            var stillExists = collection is not null && collection.ShardIds.Contains(shardId);
-            if (stillExists && cluster.Shards[shardId].Replicas.Contains(sender.Id))
-            {
-                yield return
-                    $"shard {shardId} of '{previous.Collection}' is missing from the list, so worker {sender.Id} would delete its data";
+                yield return $"shard {shardId} of '{previous.Collection}' is missing from the list, "
+                    + $"so worker {sender.Id} would delete its data";
             }
         }
+    }
+
+    private static bool WasToldOfRemoval(ObservedWorker worker, Assignment previous, ObservedCluster cluster)
+    {
+        if (previous.Replicas.Contains(worker.Id))
+        {
+            return false;
+        }
+
+        // Only a worker that was once a replica can have been removed.
+        return cluster.Shards.TryGetValue(previous.ShardId, out var shard) && shard.FormerReplicas.Contains(worker.Id);
     }
 }

@@ -3,7 +3,7 @@ namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
 /// <summary>Checks that the driver never sets the bootstrap flag for a group that has already started.</summary>
 internal sealed class BootstrapCheck : IContractCheck
 {
-    private readonly HashSet<ulong> bootstrappedShards = [];
+    private readonly HashSet<ulong> shardsListedWithoutFlag = [];
 
     public string Name => "bootstrap";
 
@@ -11,19 +11,22 @@ internal sealed class BootstrapCheck : IContractCheck
 
     public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
-        foreach (var item in exchange.Assignments?.Items ?? [])
+        foreach (var item in exchange.AssignedShards)
         {
-            var hadLeader = cluster.Shards.GetValueOrDefault(item.ShardId) is { WasLeaderReported: true };
-            var hasStarted = hadLeader || bootstrappedShards.Contains(item.ShardId);
-            if (item.ShouldBootstrap && hasStarted)
-            {
-                yield return $"shard {item.ShardId} has bootstrap = true although "
-                    + (hadLeader ? "a leader was reported" : "an earlier list had bootstrap = false");
-            }
-
             if (!item.ShouldBootstrap)
             {
-                bootstrappedShards.Add(item.ShardId);
+                shardsListedWithoutFlag.Add(item.ShardId);
+                continue;
+            }
+
+            if (cluster.Shards.GetValueOrDefault(item.ShardId) is { WasLeaderReported: true })
+            {
+                yield return $"shard {item.ShardId} has bootstrap = true although a leader was reported";
+            }
+            else if (shardsListedWithoutFlag.Contains(item.ShardId))
+            {
+                yield return
+                    $"shard {item.ShardId} has bootstrap = true although an earlier list had bootstrap = false";
             }
         }
     }

@@ -16,17 +16,30 @@ internal sealed class CollectionListCheck : IContractCheck
             yield break;
         }
 
-        foreach (var name in response.Collections.GroupBy(name => name).Where(group => group.Count() > 1))
+        foreach (var (name, count) in response.Collections.CountBy(name => name))
         {
-            yield return $"'{name.Key}' is listed {name.Count()} times";
+            if (count > 1)
+            {
+                yield return $"'{name}' is listed {count} times";
+            }
         }
 
         foreach (var name in cluster.Collections.Keys)
         {
-            var exists = cluster.FindExistingCollection(name) is not null;
-            if (!cluster.IsUncertain(name) && exists != response.Collections.Contains(name))
+            if (cluster.IsUncertain(name))
             {
-                yield return exists ? $"'{name}' is missing" : $"'{name}' is listed after its deletion";
+                continue;
+            }
+
+            var exists = cluster.FindExistingCollection(name) is not null;
+            var isListed = response.Collections.Contains(name);
+            if (exists && !isListed)
+            {
+                yield return $"'{name}' is missing";
+            }
+            else if (!exists && isListed)
+            {
+                yield return $"'{name}' is listed after its deletion";
             }
         }
 

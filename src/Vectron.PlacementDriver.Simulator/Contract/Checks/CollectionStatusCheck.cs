@@ -13,8 +13,12 @@ internal sealed class CollectionStatusCheck : IContractCheck
     public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
         if (exchange is not
-            { Request: GetCollectionStatusRequest request, Response: GetCollectionStatusResponse status }
-            || cluster.FindExistingCollection(request.Name) is not { } collection)
+            { Request: GetCollectionStatusRequest request, Response: GetCollectionStatusResponse status })
+        {
+            yield break;
+        }
+
+        if (cluster.FindExistingCollection(request.Name) is not { } collection)
         {
             yield break;
         }
@@ -23,8 +27,10 @@ internal sealed class CollectionStatusCheck : IContractCheck
             || status.Dimension != collection.Dimension
             || status.Distance != collection.Distance)
         {
-            yield return $"the status shows '{status.Name}', dimension {status.Dimension}, distance '{status.Distance}', "
-                + $"but the collection was created as '{collection.Name}', dimension {collection.Dimension}, distance '{collection.Distance}'";
+            yield return $"the status shows '{status.Name}', "
+                + $"dimension {status.Dimension}, distance '{status.Distance}', "
+                + $"but the collection was created as '{collection.Name}', "
+                + $"dimension {collection.Dimension}, distance '{collection.Distance}'";
         }
 
         if (status.Shards.Count == 0)
@@ -35,7 +41,9 @@ internal sealed class CollectionStatusCheck : IContractCheck
         foreach (var shard in status.Shards)
         {
             var problems = CheckReplicas(shard, cluster)
-                .Concat(CheckLeader(status.Name, shard, cluster))
+                .Concat(CheckAddresses(shard, cluster))
+                .Concat(CheckReadiness(status.Name, shard, cluster))
+                .Concat(CheckLeader(shard, cluster))
                 .Concat(CheckDeadWorkers(shard, cluster, exchange.CompletedAt));
             foreach (var problem in problems)
             {
@@ -46,32 +54,40 @@ internal sealed class CollectionStatusCheck : IContractCheck
 
     private static IEnumerable<string> CheckReplicas(ShardStatus shard, ObservedCluster cluster)
     {
-        if (shard.Replicas.Count == 0 || shard.Replicas.Distinct().Count() != shard.Replicas.Count)
+        var hasDuplicates = shard.Replicas.Distinct().Count() != shard.Replicas.Count;
+        if (shard.Replicas.Count == 0 || hasDuplicates)
         {
             yield return $"has no replicas or duplicate replicas: [{string.Join(", ", shard.Replicas)}]";
         }
 
         var unknownId = shard.Replicas.FirstOrDefault(id => !cluster.Workers.ContainsKey(id));
-        if (unknownId != 0)
+        var hasUnknownWorker = unknownId != 0;
+        if (hasUnknownWorker)
         {
             yield return $"has a replica on worker {unknownId}, which never registered";
         }
+    }
 
+    private static IEnumerable<string> CheckAddresses(ShardStatus shard, ObservedCluster cluster)
+    {
         // Gateways may send a search to any listed address, so the driver omits members that should not serve searches.
         // The addresses of some replicas may therefore be missing from the list.
         var listedAddresses = shard.ReplicaGrpcAddresses;
-        var memberAddresses = shard.Replicas.Select(id => GetGrpcAddress(id, cluster)).ToArray();
-        var searchOnlyAddresses = cluster.Workers.Values.Where(worker => worker.IsSearchOnly).Select(worker => worker.GrpcAddress);
-        var listsMember = listedAddresses.Any(memberAddresses.Contains);
+        var memberAddresses = shard.Replicas.Select(id => GetAddressOrPlaceholder(id, cluster)).ToArray();
+        var searchOnlyWorkers = cluster.Workers.Values.Where(worker => worker.IsSearchOnly);
+        var searchOnlyAddresses = searchOnlyWorkers.Select(worker => worker.GrpcAddress);
+
+        var listsAnyMember = listedAddresses.Any(memberAddresses.Contains);
         var hasDuplicates = listedAddresses.Distinct().Count() != listedAddresses.Count;
         var unexpectedAddresses = listedAddresses.Except(memberAddresses).Except(searchOnlyAddresses);
-        if (!listsMember || hasDuplicates || unexpectedAddresses.Any())
+        if (!listsAnyMember || hasDuplicates || unexpectedAddresses.Any())
         {
-            yield return $"has addresses [{string.Join(", ", listedAddresses)}], but its replicas are at [{string.Join(", ", memberAddresses)}]";
+            yield return $"has addresses [{string.Join(", ", listedAddresses)}], "
+                + $"but its replicas are at [{string.Join(", ", memberAddresses)}]";
         }
     }
 
-    private static IEnumerable<string> CheckLeader(string collection, ShardStatus shard, ObservedCluster cluster)
+    private static IEnumerable<string> CheckReadiness(string collection, ShardStatus shard, ObservedCluster cluster)
     {
         // A shard is ready once it has a leader. It may stay unready only if a collection with the same name was
         // deleted, because workers may still run that collection's shards.
@@ -82,42 +98,67 @@ internal sealed class CollectionStatusCheck : IContractCheck
         {
             yield return $"has ready = {shard.Ready}, but its leader id is {shard.LeaderId}";
         }
+    }
 
-        if (hasLeader)
+    private static IEnumerable<string> CheckLeader(ShardStatus shard, ObservedCluster cluster)
+    {
+        var hasLeader = shard.LeaderId != 0;
+        if (!hasLeader)
         {
-            // The address need not be the leader's own: this check accepts any address that the route lists.
-            var address = GetGrpcAddress(shard.LeaderId, cluster);
-            if (address != shard.LeaderGrpcAddress && !shard.ReplicaGrpcAddresses.Contains(shard.LeaderGrpcAddress))
+            if (cluster.Shards.GetValueOrDefault(shard.ShardId) is { WasLeaderReported: true })
             {
-                yield return $"has leader {shard.LeaderId} at '{shard.LeaderGrpcAddress}', "
-                    + $"but that worker registered '{address}'";
+                yield return "has no leader although one was reported";
             }
+
+            yield break;
         }
-        else if (cluster.Shards.GetValueOrDefault(shard.ShardId) is { WasLeaderReported: true })
+
+        // The route may give any of its listed addresses in place of the leader's own address.
+        if (shard.ReplicaGrpcAddresses.Contains(shard.LeaderGrpcAddress))
         {
-            yield return "has no leader although one was reported";
+            yield break;
+        }
+
+        var registeredAddress = GetAddressOrPlaceholder(shard.LeaderId, cluster);
+        if (shard.LeaderGrpcAddress != registeredAddress)
+        {
+            yield return $"has leader {shard.LeaderId} at '{shard.LeaderGrpcAddress}', "
+                + $"but that worker registered '{registeredAddress}'";
         }
     }
 
     // A dead worker must not be listed if a healthy worker is listed, because a gateway tries only one address.
     private static IEnumerable<string> CheckDeadWorkers(ShardStatus shard, ObservedCluster cluster, TimeSpan now)
     {
-        var listedWorkers = cluster.Workers.Values
-            .Where(worker => shard.ReplicaGrpcAddresses.Contains(worker.GrpcAddress) || shard.LeaderGrpcAddress == worker.GrpcAddress)
-            .ToArray();
-        var healthy = Array.Find(listedWorkers, worker => !worker.IsSearchOnly && now - worker.LastHeartbeatAt < ObservedWorker.AliveWithin);
+        var listedWorkers = cluster.Workers.Values.Where(worker => IsListed(worker, shard)).ToArray();
+        var healthy = Array.Find(listedWorkers, worker => !worker.IsSearchOnly && HasRecentHeartbeat(worker, now));
         if (healthy is null)
         {
             yield break;
         }
 
-        foreach (var dead in listedWorkers.Where(worker => now - worker.LastHeartbeatAt > ObservedWorker.DeadAfter))
+        foreach (var worker in listedWorkers)
         {
-            var seconds = (now - dead.LastHeartbeatAt!.Value).TotalSeconds;
-            yield return $"lists worker {dead.Id} (silent for {seconds:0} s) although worker {healthy.Id} is healthy";
+            if (worker.LastHeartbeatAt is not { } lastHeartbeat)
+            {
+                continue;
+            }
+
+            var silence = now - lastHeartbeat;
+            if (silence > ObservedWorker.DeadAfter)
+            {
+                yield return $"lists worker {worker.Id} (silent for {silence.TotalSeconds:0} s) "
+                    + $"although worker {healthy.Id} is healthy";
+            }
         }
     }
 
-    private static string GetGrpcAddress(ulong id, ObservedCluster cluster) =>
+    private static bool IsListed(ObservedWorker worker, ShardStatus shard) =>
+        shard.ReplicaGrpcAddresses.Contains(worker.GrpcAddress) || shard.LeaderGrpcAddress == worker.GrpcAddress;
+
+    private static bool HasRecentHeartbeat(ObservedWorker worker, TimeSpan now) =>
+        worker.LastHeartbeatAt is { } lastHeartbeat && now - lastHeartbeat < ObservedWorker.AliveWithin;
+
+    private static string GetAddressOrPlaceholder(ulong id, ObservedCluster cluster) =>
         cluster.Workers.GetValueOrDefault(id)?.GrpcAddress ?? $"worker {id} never registered";
 }

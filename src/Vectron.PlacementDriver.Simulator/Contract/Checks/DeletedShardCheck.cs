@@ -10,12 +10,16 @@ internal sealed class DeletedShardCheck : IContractCheck
 
     public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
-        foreach (var item in exchange.Assignments?.Items ?? [])
+        foreach (var item in exchange.AssignedShards)
         {
-            // Only a deletion that was known before the call was sent must show in the response.
-            if (cluster.DeletedShards.TryGetValue(item.ShardId, out var deletion)
-                && exchange.DeletionCountAtSend >= deletion.SequenceNumber
-                && item.Epoch <= deletion.EpochBeforeDeletion)
+            if (!cluster.DeletedShards.TryGetValue(item.ShardId, out var deletion))
+            {
+                continue;
+            }
+
+            var wasDeletedBeforeCall = deletion.SequenceNumber <= exchange.DeletionCountAtSend;
+            var hasOldEpoch = item.Epoch <= deletion.EpochBeforeDeletion;
+            if (wasDeletedBeforeCall && hasOldEpoch)
             {
                 yield return $"shard {item.ShardId} of '{item.Collection}' is still listed at epoch {item.Epoch}";
             }

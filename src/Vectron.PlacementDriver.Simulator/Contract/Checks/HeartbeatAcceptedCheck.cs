@@ -18,23 +18,29 @@ internal sealed class HeartbeatAcceptedCheck : IContractCheck
         }
 
         var sender = cluster.FindSender(request);
-        if (!response.Ok && response.Message.Length == 0)
+        if (response.Ok)
+        {
+            if (sender is null)
+            {
+                yield return $"worker '{request.WorkerId}' never registered but got ok = true";
+            }
+
+            yield break;
+        }
+
+        if (response.Message.Length == 0)
         {
             yield return "ok is false, but the message field gives no reason";
         }
 
-        if (response.Ok && sender is null)
-        {
-            yield return $"worker '{request.WorkerId}' never registered but got ok = true";
-        }
-        else if (!response.Ok && sender is not null && !ReportsForeignShard(request, sender))
+        if (sender is not null && !MayBeRefused(request, sender))
         {
             yield return $"worker {sender.Id} is registered but got ok = false: {response.Message}";
         }
     }
 
-    // A shard is foreign if the driver never assigned it to the worker. The contract requires the driver to refuse a
-    // heartbeat that reports such a shard.
-    private static bool ReportsForeignShard(HeartbeatRequest request, ObservedWorker sender) =>
+    // The driver may refuse a worker that has state from another driver: a shard or an epoch that this driver never
+    // gave to the worker. HasForeignState covers only the earlier heartbeats.
+    private static bool MayBeRefused(HeartbeatRequest request, ObservedWorker sender) =>
         sender.HasForeignState || sender.ReportsUnassignedShard(request);
 }

@@ -21,7 +21,8 @@ internal sealed class InitialMembersCheck : IContractCheck
         var isSearchOnly = cluster.FindSender(request) is { IsSearchOnly: true };
         foreach (var item in list.Items)
         {
-            foreach (var problem in isSearchOnly ? CheckSearchOnly(item) : CheckReplica(item, cluster))
+            var problems = isSearchOnly ? CheckSearchOnly(item) : CheckReplica(item, cluster);
+            foreach (var problem in problems)
             {
                 yield return $"shard {item.ShardId} {problem}";
             }
@@ -48,7 +49,8 @@ internal sealed class InitialMembersCheck : IContractCheck
             var registeredAddress = cluster.Workers.GetValueOrDefault(id)?.RaftAddress;
             if (registeredAddress != address)
             {
-                yield return $"has the address {address} for worker {id}, but that worker registered {registeredAddress ?? "nothing"}";
+                var registered = registeredAddress ?? "nothing";
+                yield return $"has the address {address} for worker {id}, but that worker registered {registered}";
             }
         }
     }

@@ -18,9 +18,9 @@ internal sealed class KeyRangesCheck : IContractCheck
             yield break;
         }
 
-        foreach (var gap in FindGaps(status))
+        foreach (var problem in FindGapsAndOverlaps(status))
         {
-            yield return gap;
+            yield return problem;
         }
 
         // After a split or merge, the ranges are no longer equal in size.
@@ -29,19 +29,13 @@ internal sealed class KeyRangesCheck : IContractCheck
             yield break;
         }
 
-        var expected = KeyRange.SplitWhole(status.Shards.Count);
-        for (var i = 0; i < expected.Length; i++)
+        foreach (var problem in FindUnequalRanges(status))
         {
-            var shard = status.Shards[i];
-            if (shard.KeyRangeStart != expected[i].Start || shard.KeyRangeEnd != expected[i].End)
-            {
-                yield return $"shard {shard.ShardId} ({i + 1} of {expected.Length}) "
-                    + $"has the key range {shard.KeyRangeStart} to {shard.KeyRangeEnd}, not {expected[i].Start} to {expected[i].End}";
-            }
+            yield return problem;
         }
     }
 
-    private static IEnumerable<string> FindGaps(GetCollectionStatusResponse status)
+    private static IEnumerable<string> FindGapsAndOverlaps(GetCollectionStatusResponse status)
     {
         ulong expectedStart = 0;
         foreach (var shard in status.Shards)
@@ -54,10 +48,26 @@ internal sealed class KeyRangesCheck : IContractCheck
             expectedStart = unchecked(shard.KeyRangeEnd + 1);
         }
 
-        // After a range that ends at the last key, expectedStart has wrapped around to 0.
-        if (expectedStart != 0)
+        var lastShardEnd = status.Shards[^1].KeyRangeEnd;
+        if (lastShardEnd != ulong.MaxValue)
         {
-            yield return $"the last shard ends at {unchecked(expectedStart - 1)}, not at the last key";
+            yield return $"the last shard ends at {lastShardEnd}, not at the last key";
+        }
+    }
+
+    private static IEnumerable<string> FindUnequalRanges(GetCollectionStatusResponse status)
+    {
+        var equalRanges = KeyRange.SplitWhole(status.Shards.Count);
+        for (var i = 0; i < equalRanges.Length; i++)
+        {
+            var shard = status.Shards[i];
+            var actual = new KeyRange(shard.KeyRangeStart, shard.KeyRangeEnd);
+            var expected = equalRanges[i];
+            if (actual != expected)
+            {
+                yield return $"shard {shard.ShardId} ({i + 1} of {equalRanges.Length}) "
+                    + $"has the key range {actual.Start} to {actual.End}, not {expected.Start} to {expected.End}";
+            }
         }
     }
 }

@@ -13,14 +13,19 @@ internal sealed class LookupCheck : IContractCheck
 
     public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
-        if (exchange is not { Request: GetWorkerRequest request, Response: GetWorkerResponse response }
-            || cluster.FindExistingCollection(request.Collection) is not { IsShardListComplete: true } collection)
+        if (exchange is not { Request: GetWorkerRequest request, Response: GetWorkerResponse response })
+        {
+            yield break;
+        }
+
+        if (cluster.FindExistingCollection(request.Collection) is not { IsShardListComplete: true } collection)
         {
             yield break;
         }
 
         if (FindOwningShard(request.VectorId, collection, cluster) is not { } owner)
         {
+            // The vector falls into a gap between the key ranges. KeyRangesCheck reports such gaps.
             yield break;
         }
 
@@ -40,24 +45,47 @@ internal sealed class LookupCheck : IContractCheck
             yield return "lease_expiry_unix_ms is missing";
         }
 
-        var worker = cluster.Workers.Values.FirstOrDefault(worker => worker.GrpcAddress == response.GrpcAddress);
-        if (worker is null || !owner.Replicas.Contains(worker.Id))
+        if (DescribeWrongTarget(response.GrpcAddress, owner, cluster, exchange.CompletedAt) is { } wrongTarget)
         {
-            yield return $"a request for shard {owner.Id} was routed to {response.GrpcAddress}, which has no replica of that shard";
-        }
-        else if (worker.LastHeartbeatAt is { } lastHeartbeat && exchange.CompletedAt - lastHeartbeat > ObservedWorker.DeadAfter)
-        {
-            yield return $"a request for shard {owner.Id} was routed to worker {worker.Id}, which has been silent for "
-                + $"{(exchange.CompletedAt - lastHeartbeat).TotalSeconds:0} s";
+            yield return $"a request for shard {owner.Id} was routed to {wrongTarget}";
         }
     }
 
-    // An empty vector id selects the shard with the lowest id. Returns null if the vector falls into a gap between the
-    // ranges. KeyRangesCheck reports such gaps.
-    private static ObservedShard? FindOwningShard(string vectorId, ObservedCollection collection, ObservedCluster cluster)
+    private static ObservedShard? FindOwningShard(
+        string vectorId, ObservedCollection collection, ObservedCluster cluster)
     {
+        var shardsInIdOrder = collection.ShardIds.Select(id => cluster.Shards[id]);
+        if (vectorId.Length == 0)
+        {
+            // An empty vector id selects the shard with the lowest id.
+            return shardsInIdOrder.FirstOrDefault();
+        }
+
         var hash = KeyHash.Of(vectorId);
-        return collection.ShardIds.Select(id => cluster.Shards[id])
-            .FirstOrDefault(shard => vectorId.Length == 0 || shard.Range.Contains(hash));
+        return shardsInIdOrder.FirstOrDefault(shard => shard.Range.Contains(hash));
+    }
+
+    // Returns null if requests for the shard may go to the address.
+    private static string? DescribeWrongTarget(
+        string address, ObservedShard shard, ObservedCluster cluster, TimeSpan now)
+    {
+        var worker = cluster.Workers.Values.FirstOrDefault(worker => worker.GrpcAddress == address);
+        if (worker is null || !shard.Replicas.Contains(worker.Id))
+        {
+            return $"{address}, which has no replica of that shard";
+        }
+
+        if (worker.LastHeartbeatAt is not { } lastHeartbeat)
+        {
+            return null;
+        }
+
+        var silence = now - lastHeartbeat;
+        if (silence > ObservedWorker.DeadAfter)
+        {
+            return $"worker {worker.Id}, which has been silent for {silence.TotalSeconds:0} s";
+        }
+
+        return null;
     }
 }

@@ -30,11 +30,13 @@ internal sealed class RegistrationCheck : IContractCheck
 
         foreach (var knownWorker in cluster.Workers.Values)
         {
-            if (knownWorker.Id == id && knownWorker.RaftAddress != request.RaftAddress)
+            var hasSameId = knownWorker.Id == id;
+            var hasSameAddress = knownWorker.RaftAddress == request.RaftAddress;
+            if (hasSameId && !hasSameAddress)
             {
                 yield return $"{request.RaftAddress} got id {id}, which belongs to {knownWorker.RaftAddress}";
             }
-            else if (knownWorker.Id != id && knownWorker.RaftAddress == request.RaftAddress)
+            else if (hasSameAddress && !hasSameId)
             {
                 yield return $"{request.RaftAddress} got id {id}, but earlier it had id {knownWorker.Id}";
             }

@@ -10,30 +10,55 @@ internal sealed class ShardDefinitionCheck : IContractCheck
 
     public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
-        foreach (var item in exchange.Assignments?.Items ?? [])
+        foreach (var item in exchange.AssignedShards)
         {
-            if (cluster.Shards.GetValueOrDefault(item.ShardId) is { } knownShard
-                && (knownShard.Collection != item.Collection || knownShard.Range != item.Range))
+            if (FindShardChange(item, cluster) is { } change)
             {
-                yield return $"shard {item.ShardId} has collection '{item.Collection}' and key range {item.Range.Start} to {item.Range.End}, "
-                    + $"but earlier it had '{knownShard.Collection}' and {knownShard.Range.Start} to {knownShard.Range.End}";
+                yield return $"shard {item.ShardId} {change}";
             }
 
-            // Skip the shards of a deleted collection, because a newer collection may have reused its name.
-            if (cluster.DeletedShards.ContainsKey(item.ShardId))
+            if (FindCollectionMismatch(item, cluster) is { } mismatch)
             {
-                continue;
-            }
-
-            if (cluster.Collections.GetValueOrDefault(item.Collection) is not { } collection)
-            {
-                yield return $"shard {item.ShardId} belongs to '{item.Collection}', which was never created";
-            }
-            else if (collection.Dimension != item.Dimension || collection.Distance != item.Distance)
-            {
-                yield return $"shard {item.ShardId} has dimension {item.Dimension} and distance '{item.Distance}', "
-                    + $"but '{collection.Name}' has {collection.Dimension} and '{collection.Distance}'";
+                yield return $"shard {item.ShardId} {mismatch}";
             }
         }
+    }
+
+    private static string? FindShardChange(Assignment item, ObservedCluster cluster)
+    {
+        if (!cluster.Shards.TryGetValue(item.ShardId, out var knownShard))
+        {
+            return null;
+        }
+
+        if (knownShard.Collection == item.Collection && knownShard.Range == item.Range)
+        {
+            return null;
+        }
+
+        return $"has collection '{item.Collection}' and key range {item.Range.Start} to {item.Range.End}, "
+            + $"but earlier it had '{knownShard.Collection}' and {knownShard.Range.Start} to {knownShard.Range.End}";
+    }
+
+    private static string? FindCollectionMismatch(Assignment item, ObservedCluster cluster)
+    {
+        // Skip the shards of a deleted collection, because a newer collection may have reused its name.
+        if (cluster.DeletedShards.ContainsKey(item.ShardId))
+        {
+            return null;
+        }
+
+        if (!cluster.Collections.TryGetValue(item.Collection, out var collection))
+        {
+            return $"belongs to '{item.Collection}', which was never created";
+        }
+
+        if (collection.Dimension == item.Dimension && collection.Distance == item.Distance)
+        {
+            return null;
+        }
+
+        return $"has dimension {item.Dimension} and distance '{item.Distance}', "
+            + $"but '{collection.Name}' has {collection.Dimension} and '{collection.Distance}'";
     }
 }

@@ -17,7 +17,7 @@ internal sealed class ShardEpochCheck : IContractCheck
             {
                 yield return $"shard {shardId} has epoch 0";
             }
-            else if (cluster.Shards.GetValueOrDefault(shardId) is { } knownShard && epoch < knownShard.Epoch)
+            else if (cluster.Shards.TryGetValue(shardId, out var knownShard) && epoch < knownShard.Epoch)
             {
                 yield return $"shard {shardId} has epoch {epoch}, but earlier it had epoch {knownShard.Epoch}";
             }
@@ -28,6 +28,6 @@ internal sealed class ShardEpochCheck : IContractCheck
     {
         GetCollectionStatusResponse status => status.Shards.Select(shard => ((ulong)shard.ShardId, shard.ShardEpoch)),
         GetWorkerResponse worker => [(worker.ShardId, worker.ShardEpoch)],
-        _ => (exchange.Assignments?.Items ?? []).Select(item => (item.ShardId, item.Epoch)),
+        _ => exchange.AssignedShards.Select(item => (item.ShardId, item.Epoch)),
     };
 }

@@ -19,13 +19,14 @@ internal sealed class ShardIdsCheck : IContractCheck
         }
 
         var shardIds = GetSortedShardIds(status);
-        var expected = exchange.RecordedResponse is GetCollectionStatusResponse recorded
-            ? GetSortedShardIds(recorded)
-            : null;
-        if (expected is not null && !shardIds.SequenceEqual(expected))
+        if (exchange.RecordedResponse is GetCollectionStatusResponse recorded)
         {
-            yield return $"'{request.Name}' has shards {string.Join(", ", shardIds)}, "
-                + $"but the recording has {string.Join(", ", expected)}";
+            var recordedIds = GetSortedShardIds(recorded);
+            if (!shardIds.SequenceEqual(recordedIds))
+            {
+                yield return $"'{request.Name}' has shards {string.Join(", ", shardIds)}, "
+                    + $"but the recording has {string.Join(", ", recordedIds)}";
+            }
         }
 
         var knownCollection = cluster.FindExistingCollection(request.Name);
@@ -35,11 +36,11 @@ internal sealed class ShardIdsCheck : IContractCheck
                 + $"but earlier it had {string.Join(", ", knownCollection.ShardIds)}";
         }
 
-        foreach (var shard in shardIds)
+        foreach (var shardId in shardIds)
         {
-            if (cluster.Shards.GetValueOrDefault(shard)?.Collection is { } owner && owner != request.Name)
+            if (cluster.Shards.TryGetValue(shardId, out var knownShard) && knownShard.Collection != request.Name)
             {
-                yield return $"shard {shard} of '{request.Name}' already belongs to '{owner}'";
+                yield return $"shard {shardId} of '{request.Name}' already belongs to '{knownShard.Collection}'";
             }
         }
     }

@@ -14,8 +14,12 @@ internal sealed class StableInitialMembershipCheck : IContractCheck
 
     public IEnumerable<string> FindBreaches(Exchange exchange, ObservedCluster cluster)
     {
-        if (exchange is not { Request: HeartbeatRequest request, Assignments: { } list }
-            || cluster.FindSender(request) is { IsSearchOnly: true })
+        if (exchange is not { Request: HeartbeatRequest request, Assignments: { } list })
+        {
+            yield break;
+        }
+
+        if (cluster.FindSender(request) is { IsSearchOnly: true })
         {
             yield break;
         }
@@ -27,17 +31,22 @@ internal sealed class StableInitialMembershipCheck : IContractCheck
                 continue;
             }
 
-            var currentMembers = string.Join(", ", item.Replicas.Order()) + " at "
-                + string.Join(", ", item.InitialMembers.Select(member => $"{member.Key}:{member.Value}"));
-            if (firstSeenMembers.TryAdd(item.ShardId, currentMembers))
+            var currentMembers = DescribeMembers(item);
+            if (!firstSeenMembers.TryGetValue(item.ShardId, out var firstMembers))
             {
-                continue;
+                firstSeenMembers[item.ShardId] = currentMembers;
             }
-
-            if (firstSeenMembers[item.ShardId] != currentMembers)
+            else if (firstMembers != currentMembers)
             {
-                yield return $"shard {item.ShardId} changed its members from {firstSeenMembers[item.ShardId]} to {currentMembers}";
+                yield return $"shard {item.ShardId} changed its members from {firstMembers} to {currentMembers}";
             }
         }
+    }
+
+    private static string DescribeMembers(Assignment item)
+    {
+        var replicaIds = item.Replicas.Order();
+        var addresses = item.InitialMembers.Select(member => $"{member.Key}:{member.Value}");
+        return $"{string.Join(", ", replicaIds)} at {string.Join(", ", addresses)}";
     }
 }

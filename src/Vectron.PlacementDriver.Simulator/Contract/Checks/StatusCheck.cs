@@ -8,6 +8,8 @@ namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
 /// <summary>Checks that every call returns the expected status code.</summary>
 internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : IContractCheck
 {
+    private static readonly StatusCode[] NoExpectation = [];
+
     public string Name => "status";
 
     public string Rule => "Every call returns the expected status code.";
@@ -20,7 +22,8 @@ internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : ICon
         }
 
         var expected = GetExpectedStatuses(exchange, cluster);
-        if (expected.Length > 0 && !expected.Contains(exchange.Status))
+        var hasExpectation = expected.Length > 0;
+        if (hasExpectation && !expected.Contains(exchange.Status))
         {
             yield return $"{exchange.Status} ({exchange.ErrorDetail}) after {Plural.Of(exchange.Attempts, "attempt")}, "
                 + $"expected {string.Join(" or ", expected)}";
@@ -31,7 +34,6 @@ internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : ICon
         }
     }
 
-    // Returns the acceptable status codes, or an empty array if any is acceptable.
     private static StatusCode[] GetExpectedStatuses(Exchange exchange, ObservedCluster cluster) => exchange.Request switch
     {
         CreateCollectionRequest request => GetExpectedForCreate(request, exchange, cluster),
@@ -64,6 +66,7 @@ internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : ICon
             return [StatusCode.FailedPrecondition];
         }
 
+        // An earlier attempt may have created the collection.
         return exchange.WasRetried ? [StatusCode.OK, StatusCode.AlreadyExists] : [StatusCode.OK];
     }
 
@@ -82,7 +85,7 @@ internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : ICon
     {
         if (cluster.IsUncertain(collection))
         {
-            return [];
+            return NoExpectation;
         }
 
         if (cluster.FindExistingCollection(collection) is null)

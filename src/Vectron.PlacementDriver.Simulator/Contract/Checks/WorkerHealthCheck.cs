@@ -18,8 +18,13 @@ internal sealed class WorkerHealthCheck : IContractCheck
 
         foreach (var listedWorker in response.Workers)
         {
-            if (!ObservedCluster.TryParseId(listedWorker.WorkerId, out var id)
-                || cluster.Workers.GetValueOrDefault(id)?.LastHeartbeatAt is not { } lastHeartbeat)
+            if (!ObservedCluster.TryParseId(listedWorker.WorkerId, out var id))
+            {
+                continue;
+            }
+
+            var worker = cluster.Workers.GetValueOrDefault(id);
+            if (worker?.LastHeartbeatAt is not { } lastHeartbeat)
             {
                 continue;
             }

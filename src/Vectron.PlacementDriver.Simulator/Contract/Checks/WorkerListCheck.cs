@@ -22,19 +22,25 @@ internal sealed class WorkerListCheck : IContractCheck
         var registeredIds = cluster.Workers.Keys.Select(id => id.ToString(CultureInfo.InvariantCulture));
         if (!listedIds.SequenceEqual(registeredIds))
         {
-            yield return $"the response lists [{string.Join(", ", response.Workers.Select(worker => worker.WorkerId))}], "
+            yield return $"the response lists [{string.Join(", ", listedIds)}], "
                 + $"but the registered workers are [{string.Join(", ", cluster.Workers.Keys)}]";
         }
 
         foreach (var listedWorker in response.Workers)
         {
-            if (ObservedCluster.TryParseId(listedWorker.WorkerId, out var id)
-                && cluster.Workers.TryGetValue(id, out var worker))
+            if (!ObservedCluster.TryParseId(listedWorker.WorkerId, out var id))
             {
-                foreach (var problem in CheckWorker(listedWorker, worker))
-                {
-                    yield return $"worker {id} {problem}";
-                }
+                continue;
+            }
+
+            if (!cluster.Workers.TryGetValue(id, out var worker))
+            {
+                continue;
+            }
+
+            foreach (var problem in CheckWorker(listedWorker, worker))
+            {
+                yield return $"worker {id} {problem}";
             }
         }
     }
@@ -48,16 +54,24 @@ internal sealed class WorkerListCheck : IContractCheck
         }
 
         var role = worker.IsSearchOnly ? "search_only" : "write";
-        if (!listedWorker.Metadata.TryGetValue("role", out var listedRole) || listedRole != role)
+        var listedRole = listedWorker.Metadata.GetValueOrDefault("role");
+        if (listedRole != role)
         {
             yield return $"has role '{listedRole}', but registered as '{role}'";
         }
 
-        var isJoining = worker.LastHeartbeatAt is null;
-        var isListedAsJoining = listedWorker.State == WorkerState.Joining;
-        if (isJoining != isListedAsJoining || listedWorker.State == WorkerState.Unknown)
+        var state = listedWorker.State;
+        var hasSentHeartbeat = worker.LastHeartbeatAt is not null;
+        if (hasSentHeartbeat)
         {
-            yield return $"has state {listedWorker.State} {(isJoining ? "before" : "after")} its first heartbeat";
+            if (state is WorkerState.Joining or WorkerState.Unknown)
+            {
+                yield return $"has state {state} after its first heartbeat";
+            }
+        }
+        else if (state != WorkerState.Joining)
+        {
+            yield return $"has state {state} before its first heartbeat";
         }
     }
 }
