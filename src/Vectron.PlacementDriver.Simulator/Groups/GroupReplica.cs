@@ -15,13 +15,13 @@ internal sealed class GroupReplica
     public DateTimeOffset StoppedAt { get; set; }
 
     /// <summary>
-    /// Whether the replica has finished its first catch-up, and has not lost its disk since. Unlike a complete copy in
-    /// the driver, the replica may still lack vectors: see <see cref="Gaps"/>.
+    /// Whether the replica has finished its first catch-up, and has not lost its disk since. The replica may still lack
+    /// vectors: see <see cref="Gaps"/>.
     /// </summary>
-    public bool IsComplete { get; set; }
+    public bool HasCaughtUp { get; set; }
 
     /// <summary>Whether the replica has ever caught up, even if its disk was lost later.</summary>
-    public bool WasComplete { get; set; }
+    public bool HasEverCaughtUp { get; set; }
 
     /// <summary>When the replica will have caught up; null while no leader is sending it data.</summary>
     public DateTimeOffset? CatchUpEndsAt { get; set; }

@@ -21,24 +21,29 @@ internal sealed class RedundancyFloor
     public int MaxReplicas { get; private set; } = int.MaxValue;
 
     /// <summary>Records a new replication factor.</summary>
-    public void RecordFactorChange(int replicationFactor) =>
-        (MaxReplicas, MinCompleteReplicas) = (replicationFactor, Math.Min(MinCompleteReplicas, replicationFactor));
+    public void RecordFactorChange(int replicationFactor)
+    {
+        MaxReplicas = replicationFactor;
+        MinCompleteReplicas = Math.Min(MinCompleteReplicas, replicationFactor);
+    }
 
     /// <summary>Records a membership change.</summary>
     public void RecordMembershipChange(DateTimeOffset now) => lastChangeAt = now;
 
     /// <summary>Lowers the minimum after a replica was lost, whatever the reason.</summary>
-    public void RecordReplicaLoss(int completeReplicas) => MinCompleteReplicas = Math.Min(MinCompleteReplicas, completeReplicas);
+    public void RecordReplicaLoss(int completeReplicas) =>
+        MinCompleteReplicas = Math.Min(MinCompleteReplicas, completeReplicas);
 
     /// <summary>Raises the minimum if the membership has been stable for <see cref="QuietPeriod"/>.</summary>
-    /// <returns>The time at which to call this method again; <see cref="DateTimeOffset.MaxValue"/> if not needed.</returns>
-    public DateTimeOffset RaiseIfStable(int memberCount, int completeReplicas, DateTimeOffset now)
+    /// <returns>The time at which a raise that must still wait is due; null if no raise is waiting.</returns>
+    public DateTimeOffset? RaiseIfStable(int memberCount, int completeReplicas, DateTimeOffset now)
     {
         var oddMemberCount = memberCount % 2 == 0 ? memberCount - 1 : memberCount;
-        var newMinimum = Math.Min(completeReplicas, Math.Min(MaxReplicas, oddMemberCount));
+        var upperLimit = Math.Min(MaxReplicas, oddMemberCount);
+        var newMinimum = Math.Min(completeReplicas, upperLimit);
         if (newMinimum <= MinCompleteReplicas)
         {
-            return DateTimeOffset.MaxValue;
+            return null;
         }
 
         if (now - lastChangeAt < QuietPeriod)
@@ -47,6 +52,6 @@ internal sealed class RedundancyFloor
         }
 
         MinCompleteReplicas = newMinimum;
-        return DateTimeOffset.MaxValue;
+        return null;
     }
 }

@@ -5,7 +5,6 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// a snapshot instead. If that snapshot contains no vectors, the replica never gets the vectors from those entries. It
 /// still reports the same log index as a complete replica, and may become leader.
 /// </summary>
-/// <remarks>A replica's <c>IsComplete</c> means only that it caught up once and still has its disk.</remarks>
 internal sealed partial class ShardGroup
 {
     // The group's writes, in order. A "position" is an offset in this list, and an "index" is a Raft index.
@@ -22,28 +21,13 @@ internal sealed partial class ShardGroup
     {
         get
         {
-            if (memberIds.Any(IsCaughtUpWithoutGaps))
+            if (memberIds.Any(HasEveryWrite))
             {
                 return false;
             }
 
-            if (!memberIds.Any(workerId => replicas.GetValueOrDefault(workerId) is { IsComplete: true }))
-            {
-                return true;
-            }
-
-            // Start with the whole log, and keep only the parts that each member in turn is missing.
-            List<LogGap> missingEverywhere = [new(0, log.Count)];
-            foreach (var workerId in memberIds)
-            {
-                missingEverywhere = [.. missingEverywhere.SelectMany(gap => GetMissingEntries(workerId).Select(gap.Intersect)).Where(gap => !gap.IsEmpty)];
-                if (missingEverywhere.Count == 0)
-                {
-                    return false;
-                }
-            }
-
-            return missingEverywhere.Exists(gap => !gap.IsEmpty);
+            var hasAnyCopy = memberIds.Any(HasCaughtUp);
+            return !hasAnyCopy || IsAnyWriteMissingOnAllMembers();
         }
     }
 
@@ -51,9 +35,13 @@ internal sealed partial class ShardGroup
     public int CountVectors(ulong workerId)
     {
         var wasEachKeyWrittenOnce = latestPositionByKey.Count == log.Count;
-        return wasEachKeyWrittenOnce
-            ? Math.Max(0, log.Count - GetMissingEntries(workerId).Sum(gap => gap.Length))
-            : GetEffectiveWrites([.. GetMissingEntries(workerId)]).Count();
+        if (wasEachKeyWrittenOnce)
+        {
+            var missingCount = GetMissingEntries(workerId).Sum(gap => gap.Length);
+            return Math.Max(0, log.Count - missingCount);
+        }
+
+        return GetEffectiveWrites(GetMissingEntries(workerId)).Count();
     }
 
     /// <summary>Reads a vector from one replica, as a linearizable read does.</summary>
@@ -67,32 +55,42 @@ internal sealed partial class ShardGroup
             return null;
         }
 
-        return latestPositionByKey.TryGetValue(key, out var position)
-            && !GetMissingEntries(workerId).Any(gap => gap.Contains(position));
+        if (!latestPositionByKey.TryGetValue(key, out var position))
+        {
+            return false;
+        }
+
+        return !IsInAnyGap(GetMissingEntries(workerId), position);
     }
 
     /// <summary>
     /// Writes a vector through one replica, which forwards the write to the leader and waits until the write is applied
     /// locally.
     /// </summary>
-    public bool TryWrite(ulong workerId, ulong key, int batchSize) => CanServe(workerId) && TryWrite(new VectorWrite(key), batchSize);
+    public bool TryWriteThrough(ulong workerId, ulong key, int batchSize) =>
+        CanServe(workerId) && TryWrite(new VectorWrite(key), batchSize);
 
     /// <summary>Sets whether the snapshots that a replica sends contain vectors.</summary>
-    public void SetSendsVectors(ulong workerId, bool sendsVectors) => GetOrAddReplica(workerId).SendsVectors = sendsVectors;
+    public void SetSendsVectors(ulong workerId, bool sendsVectors) =>
+        GetOrAddReplica(workerId).SendsVectors = sendsVectors;
 
     /// <summary>
     /// Makes the leader's state machine hang, or resumes it. A hung leader stays leader but does no work.
     /// </summary>
     public void SetHanging(ulong workerId, bool isHanging)
     {
-        if (isHanging && Leader != workerId)
+        if (!replicas.TryGetValue(workerId, out var replica))
         {
             return;
         }
 
-        if (replicas.GetValueOrDefault(workerId) is { } replica)
+        if (!isHanging)
         {
-            replica.HungAtIndex = isHanging ? LastIndex : null;
+            replica.HungAtIndex = null;
+        }
+        else if (workerId == Leader)
+        {
+            replica.HungAtIndex = LastIndex;
         }
     }
 
@@ -100,27 +98,86 @@ internal sealed partial class ShardGroup
     public bool IsHanging(ulong workerId) => replicas.GetValueOrDefault(workerId) is { HungAtIndex: not null };
 
     /// <summary>The last index that a replica has applied; 0 while it catches up.</summary>
-    public ulong GetAppliedIndex(ulong workerId) => replicas.GetValueOrDefault(workerId) is { IsComplete: true } replica ? replica.HungAtIndex ?? LastIndex : 0;
+    public ulong GetAppliedIndex(ulong workerId)
+    {
+        if (!HasCaughtUp(workerId))
+        {
+            return 0;
+        }
 
-    // Whether a stopped replica has a complete copy that the group cannot recreate, because a new member would get a
-    // snapshot without vectors. Such a replica should remain a member, because its worker may come back.
-    private bool IsIrreplaceableCopy(ulong workerId) => CountWritesUpTo(SnapshotIndex) > 0
-        && replicas.GetValueOrDefault(workerId) is { IsRunning: false, IsComplete: true, Gaps.IsEmpty: true }
-        && !replicas[Leader].SendsVectors;
+        return replicas[workerId].HungAtIndex ?? LastIndex;
+    }
 
     /// <summary>The last index on a replica's disk; 0 for a new replica.</summary>
-    public ulong GetIndexOnDisk(ulong workerId) => GetIndexAfter(GetAppliedCount(replicas.GetValueOrDefault(workerId)));
+    public ulong GetIndexOnDisk(ulong workerId)
+    {
+        if (!replicas.TryGetValue(workerId, out var replica))
+        {
+            return 0;
+        }
 
-    private bool IsCaughtUpWithoutGaps(ulong workerId) =>
-        replicas.GetValueOrDefault(workerId) is { IsComplete: true, IsInSync: true, Gaps.IsEmpty: true };
+        return GetIndexAfter(GetAppliedCount(replica));
+    }
 
     /// <summary>Whether a replica can serve writes and linearizable reads.</summary>
-    public bool CanServe(ulong workerId) => CanCommit && Members.ContainsKey(workerId) && IsLive(workerId) && !IsHanging(workerId);
+    public bool CanServe(ulong workerId) => CanCommit && IsLiveMember(workerId) && !IsHanging(workerId);
+
+    private bool HasEveryWrite(ulong workerId) =>
+        replicas.GetValueOrDefault(workerId) is { HasCaughtUp: true, IsInSync: true, Gaps.IsEmpty: true };
+
+    private bool IsAnyWriteMissingOnAllMembers()
+    {
+        // Start with the whole log, and keep only the parts that each member in turn is missing.
+        List<LogGap> missingEverywhere = [new LogGap(From: 0, To: log.Count)];
+        foreach (var workerId in memberIds)
+        {
+            missingEverywhere = FindOverlaps(missingEverywhere, GetMissingEntries(workerId));
+            if (missingEverywhere.Count == 0)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static List<LogGap> FindOverlaps(List<LogGap> gaps, LogGap[] otherGaps)
+    {
+        var overlaps = new List<LogGap>();
+        foreach (var gap in gaps)
+        {
+            foreach (var otherGap in otherGaps)
+            {
+                var overlap = gap.Intersect(otherGap);
+                if (!overlap.IsEmpty)
+                {
+                    overlaps.Add(overlap);
+                }
+            }
+        }
+
+        return overlaps;
+    }
+
+    // Whether a stopped replica has a complete copy that the group cannot recreate. Such a replica should remain a
+    // member, because its worker may come back.
+    private bool IsIrreplaceableCopy(ulong workerId)
+    {
+        var hasSnapshotWithWrites = CountWritesUpTo(SnapshotIndex) > 0;
+        if (!hasSnapshotWithWrites)
+        {
+            return false;
+        }
+
+        // A new member would get the older writes only through the leader's snapshot.
+        var replica = replicas.GetValueOrDefault(workerId);
+        var isStoppedCompleteCopy = replica is { IsRunning: false, HasCaughtUp: true, Gaps.IsEmpty: true };
+        return isStoppedCompleteCopy && !replicas[Leader].SendsVectors;
+    }
 
     private void Append(VectorWrite entry, int batchSize = 1)
     {
-        // The previous position is -1 for the first write of a key.
-        log.Add(entry with { PreviousPosition = latestPositionByKey.GetValueOrDefault(entry.Key, -1) });
+        log.Add(entry with { PreviousPosition = GetLatestPosition(entry.Key) });
         latestPositionByKey[entry.Key] = log.Count - 1;
         AppendWriteEntry(batchSize);
     }
@@ -136,22 +193,38 @@ internal sealed partial class ShardGroup
             // member can supply them.
             AddGapUpTo(replica, log.Count);
         }
-        else if (replica.LogEnd < leader.LogStart || replica.LogEnd + CompactionOverhead < SnapshotIndex)
+        else if (NeedsCompactedEntries(replica, leader))
         {
-            // The entries that the replica needs next were compacted, so the leader sends a snapshot.
-            if (leader.SendsVectors)
-            {
-                replica.Gaps = leader.Gaps;
-            }
-            else
-            {
-                AddGapUpTo(replica, CountWritesUpTo(SnapshotIndex));
-            }
-
-            replica.LogStart = SnapshotIndex;
+            InstallSnapshot(replica, leader);
         }
 
         replica.IsInSync = true;
+    }
+
+    private bool NeedsCompactedEntries(GroupReplica replica, GroupReplica leader)
+    {
+        if (replica.LogEnd < leader.LogStart)
+        {
+            return true;
+        }
+
+        // Compaction keeps only the last CompactionOverhead entries before the newest snapshot.
+        return replica.LogEnd + CompactionOverhead < SnapshotIndex;
+    }
+
+    private void InstallSnapshot(GroupReplica replica, GroupReplica leader)
+    {
+        if (leader.SendsVectors)
+        {
+            // The replica gets the leader's store, so it lacks exactly what the leader lacks.
+            replica.Gaps = leader.Gaps;
+        }
+        else
+        {
+            AddGapUpTo(replica, CountWritesUpTo(SnapshotIndex));
+        }
+
+        replica.LogStart = SnapshotIndex;
     }
 
     private static void AddGapUpTo(GroupReplica replica, int to)
@@ -163,16 +236,18 @@ internal sealed partial class ShardGroup
     }
 
     // Returns the replica's permanent gaps, and the end of the log that the replica has not applied yet.
-    private IEnumerable<LogGap> GetMissingEntries(ulong workerId)
+    private LogGap[] GetMissingEntries(ulong workerId)
     {
-        var replica = replicas.GetValueOrDefault(workerId);
-        return [.. replica?.Gaps ?? [], new LogGap(GetAppliedCount(replica), log.Count)];
+        if (!replicas.TryGetValue(workerId, out var replica))
+        {
+            return [new LogGap(From: 0, To: log.Count)];
+        }
+
+        var notYetApplied = new LogGap(From: GetAppliedCount(replica), To: log.Count);
+        return [.. replica.Gaps, notYetApplied];
     }
 
-    private int GetAppliedCount(GroupReplica? replica) => replica switch
-    {
-        null => 0,
-        { IsInSync: true } => log.Count,
-        _ => replica.AppliedCount,
-    };
+    private int GetAppliedCount(GroupReplica replica) => replica.IsInSync ? log.Count : replica.AppliedCount;
+
+    private int GetLatestPosition(ulong key) => latestPositionByKey.GetValueOrDefault(key, VectorWrite.NoPosition);
 }

@@ -15,14 +15,17 @@ internal sealed partial class ShardGroup
     // The Raft index of each write, by its position among the writes.
     private readonly List<ulong> writeIndexes = [];
 
+    // The number of entries of all kinds, which is also the Raft index of the last entry.
     private ulong logLength = (ulong)initialMembers.Count;
     private int writesInLastEntry;
 
     /// <summary>The Raft index of the last write; 0 before the first.</summary>
     public ulong LastIndex => GetIndexAfter(writeIndexes.Count);
 
+    private ulong SnapshotCount => logLength / SnapshotInterval;
+
     // The Raft index of the newest snapshot; 0 before the first.
-    private ulong SnapshotIndex => logLength / SnapshotInterval * SnapshotInterval;
+    private ulong SnapshotIndex => SnapshotCount * SnapshotInterval;
 
     // Appends an entry that is not a write, and returns its index.
     private ulong AppendControlEntry() => ++logLength;
@@ -31,7 +34,8 @@ internal sealed partial class ShardGroup
     private void AppendWriteEntry(int batchSize)
     {
         var isLastEntryWrite = LastIndex == logLength;
-        if (!isLastEntryWrite || writesInLastEntry >= batchSize)
+        var fitsInLastEntry = isLastEntryWrite && writesInLastEntry < batchSize;
+        if (!fitsInLastEntry)
         {
             logLength++;
             writesInLastEntry = 0;
@@ -44,5 +48,10 @@ internal sealed partial class ShardGroup
     // The index that a replica reports after it has applied this many writes.
     private ulong GetIndexAfter(int writeCount) => writeCount == 0 ? 0 : writeIndexes[writeCount - 1];
 
-    private int CountWritesUpTo(ulong index) => writeIndexes.FindLastIndex(writeIndex => writeIndex <= index) + 1;
+    private int CountWritesUpTo(ulong index)
+    {
+        // The position is -1 if no write is that early, which gives a count of 0.
+        var lastPosition = writeIndexes.FindLastIndex(writeIndex => writeIndex <= index);
+        return lastPosition + 1;
+    }
 }

@@ -22,6 +22,7 @@ internal sealed partial class ShardGroup
     // The number of writes that came from clients, and were not copied from an origin.
     private int directWriteCount;
 
+    // A member deleted its replica after the group's successors had copied all of the group's data.
     private bool wasDeletedAsSuperseded;
 
     // A member deleted its replica while the group held only copies. The group then stays redundant, even if a later
@@ -38,32 +39,38 @@ internal sealed partial class ShardGroup
     /// </summary>
     public bool IsRedundant => wasAbandoned || IsSuperseded || HoldsOnlyCopies;
 
-    private bool HoldsOnlyCopies =>
-        !origins.IsEmpty && directWriteCount == 0 && origins.All(origin => !origin.wasDeletedAsSuperseded);
+    private bool IsSealed => SealedEpoch != 0;
+
+    private bool HasOrigins => !origins.IsEmpty;
+
+    private bool HoldsOnlyCopies => HasOrigins && directWriteCount == 0 && !WasAnyOriginDeleted;
+
+    private bool WasAnyOriginDeleted => origins.Any(origin => origin.wasDeletedAsSuperseded);
 
     private bool IsSuperseded
     {
         get
         {
-            if (SealedEpoch == 0)
+            if (!IsSealed)
             {
                 return false;
             }
 
             var caughtUpSuccessors = successors.FindAll(successor => successor.HasCopiedAllEntriesOf(this));
-            return log.TrueForAll(entry => caughtUpSuccessors.Exists(successor => successor.range.Contains(entry.Key)));
+            return log.TrueForAll(entry => IsInRangeOfAny(caughtUpSuccessors, entry.Key));
         }
     }
 
-    /// <summary>Sets the groups whose keys a new group takes over.</summary>
+    /// <summary>Sets the groups whose keys a new group takes over, unless they are already set.</summary>
     public void SetOrigins(ImmutableArray<ShardGroup> originGroups, KeyRange keyRange)
     {
-        if (!origins.IsEmpty || originGroups.IsEmpty)
+        if (HasOrigins || originGroups.IsEmpty)
         {
             return;
         }
 
-        (origins, range) = (originGroups, keyRange);
+        origins = originGroups;
+        range = keyRange;
         foreach (var origin in originGroups)
         {
             copyPositionByOrigin[origin] = 0;
@@ -71,20 +78,26 @@ internal sealed partial class ShardGroup
         }
     }
 
-    /// <summary>Seals the group, or unseals it if the given epoch is 0. Returns false without a quorum.</summary>
-    public bool TrySeal(ulong epoch)
+    /// <summary>Stops accepting writes. Does nothing if the group cannot commit.</summary>
+    public void Seal(ulong epoch)
     {
-        if (!CanCommit)
+        if (CanCommit)
         {
-            return false;
+            SealedEpoch = epoch;
         }
+    }
 
-        SealedEpoch = epoch;
-        return true;
+    /// <summary>Accepts writes again. Does nothing if the group cannot commit.</summary>
+    public void Unseal()
+    {
+        if (IsSealed && CanCommit)
+        {
+            SealedEpoch = 0;
+        }
     }
 
     /// <summary>Copies new entries and returns whether the group has everything that an origin holds in its key range.</summary>
-    public bool CatchUpWithOrigin(ShardGroup origin, DateTimeOffset now)
+    public bool TryCatchUpWithOrigin(ShardGroup origin, DateTimeOffset now)
     {
         CopyFromOrigins(now);
         return HasCopiedAllEntriesOf(origin);
@@ -92,8 +105,7 @@ internal sealed partial class ShardGroup
 
     /// <summary>
     /// Records that a worker deleted its replica as instructed. If the worker was a member of this group, the deletion
-    /// decides the outcome of the split or merge. If this group is a superseded origin, its successors are needed from
-    /// now on. If this group is an unused successor, it is abandoned, and its origins are still needed.
+    /// decides the outcome of the split or merge.
     /// </summary>
     public void RecordReplicaDeleted(ulong workerId)
     {
@@ -102,27 +114,54 @@ internal sealed partial class ShardGroup
             return;
         }
 
-        wasDeletedAsSuperseded |= IsSuperseded;
-        wasAbandoned |= !wasDeletedAsSuperseded && IsRedundant;
+        if (wasDeletedAsSuperseded)
+        {
+            return;
+        }
+
+        if (IsSuperseded)
+        {
+            // This group is an origin, and its successors are needed from now on.
+            wasDeletedAsSuperseded = true;
+        }
+        else if (HoldsOnlyCopies)
+        {
+            // This group is an unused successor, and its origins are still needed.
+            wasAbandoned = true;
+        }
     }
 
-    // False until copying has started, even if the origin is empty.
-    private bool HasCopiedAllEntriesOf(ShardGroup origin) =>
-        copyPositionByOrigin.TryGetValue(origin, out var position)
-        && position == origin.log.Count
-        && initialCopyEndsAt is not null;
+    private static bool IsInRangeOfAny(List<ShardGroup> groups, ulong key) =>
+        groups.Exists(group => group.range.Contains(key));
+
+    private bool HasCopiedAllEntriesOf(ShardGroup origin)
+    {
+        var hasStartedCopying = initialCopyEndsAt is not null;
+        if (!hasStartedCopying)
+        {
+            return false;
+        }
+
+        return copyPositionByOrigin.TryGetValue(origin, out var position) && position == origin.log.Count;
+    }
 
     private void CopyFromOrigins(DateTimeOffset now)
     {
-        if (origins.IsEmpty || !CanCommit)
+        if (!HasOrigins || !CanCommit)
         {
             return;
         }
 
         initialCopyEndsAt ??= now + timings.CatchUpTime;
-        foreach (var origin in origins.Where(origin => now >= initialCopyEndsAt && origin.CanCommit))
+        if (now < initialCopyEndsAt.Value)
         {
-            foreach (var entry in origin.log.Skip(copyPositionByOrigin[origin]).Where(entry => range.Contains(entry.Key)))
+            return;
+        }
+
+        foreach (var origin in origins.Where(origin => origin.CanCommit))
+        {
+            var newEntries = origin.log.Skip(copyPositionByOrigin[origin]);
+            foreach (var entry in newEntries.Where(entry => range.Contains(entry.Key)))
             {
                 Append(entry);
             }

@@ -10,7 +10,7 @@ internal sealed partial class ShardGroup
     public bool HasDeletion => log.Any(entry => entry.IsDeletion);
 
     /// <summary>The vectors in a replica's store.</summary>
-    public StoredVector[] GetStoredVectors(ulong workerId) => GetVectorsExcluding([.. GetMissingEntries(workerId)]);
+    public StoredVector[] GetStoredVectors(ulong workerId) => GetVectorsExcluding(GetMissingEntries(workerId));
 
     /// <summary>
     /// Returns the vectors that a copy would hold if it had missed all log entries before the given position.
@@ -18,18 +18,28 @@ internal sealed partial class ShardGroup
     public StoredVector[] GetVectorsWrittenSince(int position) => GetVectorsExcluding([new LogGap(0, position)]);
 
     /// <summary>Finds a vector in a replica's store; null if it is not there.</summary>
-    public StoredVector? FindVector(ulong workerId, ulong key) => FindLatestAppliedWrite(key, [.. GetMissingEntries(workerId)])?.Vector;
+    public StoredVector? FindVector(ulong workerId, ulong key) =>
+        FindLatestAppliedWrite(key, GetMissingEntries(workerId))?.Vector;
 
     /// <summary>
     /// Whether some running member has vectors that this worker lacks. That member would give better search results.
     /// </summary>
-    public bool HasWorseCopy(ulong workerId) =>
-        !IsLiveWithoutGaps(workerId) && GetMissingEntries(workerId).Any(gap => !gap.IsEmpty) && memberIds.Any(IsLiveWithoutGaps);
+    public bool HasWorseCopy(ulong workerId)
+    {
+        if (IsLiveWithoutGaps(workerId))
+        {
+            return false;
+        }
+
+        var lacksWrites = GetMissingEntries(workerId).Any(gap => !gap.IsEmpty);
+        return lacksWrites && memberIds.Any(IsLiveWithoutGaps);
+    }
 
     /// <summary>
     /// Whether a worker is an initial member that is still catching up, because it started late or with an empty disk.
     /// </summary>
-    public bool IsLateInitialMember(ulong workerId) => InitialMembers.ContainsKey(workerId) && replicas.GetValueOrDefault(workerId) is { IsComplete: false };
+    public bool IsLateInitialMember(ulong workerId) =>
+        InitialMembers.ContainsKey(workerId) && replicas.GetValueOrDefault(workerId) is { HasCaughtUp: false };
 
     /// <summary>
     /// Replaces a stopped replica's store with a copy of a stopped donor's store. The store becomes empty if the donor
@@ -37,7 +47,8 @@ internal sealed partial class ShardGroup
     /// </summary>
     public void CopyStoreFromDonor(ulong workerId, ulong donorId)
     {
-        var (replica, donor) = (GetOrAddReplica(workerId), replicas.GetValueOrDefault(donorId) ?? new GroupReplica());
+        var replica = GetOrAddReplica(workerId);
+        var donor = replicas.GetValueOrDefault(donorId) ?? new GroupReplica();
         replica.Gaps = donor.Gaps;
         if (donor.AppliedCount < replica.AppliedCount)
         {
@@ -47,42 +58,73 @@ internal sealed partial class ShardGroup
         else if (donor.AppliedCount > replica.AppliedCount)
         {
             // The donor's store acts as a snapshot: the replica's log is empty, and starts where the donor's log ends.
-            (replica.AppliedCount, replica.LogStart, replica.LogEnd) = (donor.AppliedCount, donor.LogEnd, donor.LogEnd);
+            replica.AppliedCount = donor.AppliedCount;
+            replica.LogStart = donor.LogEnd;
+            replica.LogEnd = donor.LogEnd;
         }
     }
 
     /// <summary>Removes a vector from one replica's store without the group noticing.</summary>
     public void LoseVector(ulong workerId, ulong key)
     {
-        LogGap[] missing = [.. GetMissingEntries(workerId)];
+        var missing = GetMissingEntries(workerId);
 
         // Turn every write of the key into a gap, newest first. Otherwise the replica would hold an older value.
-        for (var position = latestPositionByKey.GetValueOrDefault(key, -1); position >= 0; position = log[position].PreviousPosition)
+        var position = GetLatestPosition(key);
+        while (position != VectorWrite.NoPosition)
         {
             if (!IsInAnyGap(missing, position))
             {
-                replicas[workerId].Gaps = replicas[workerId].Gaps.Add(new LogGap(position, position + 1));
+                var replica = replicas[workerId];
+                replica.Gaps = replica.Gaps.Add(new LogGap(From: position, To: position + 1));
             }
+
+            position = log[position].PreviousPosition;
         }
     }
 
     private static bool IsInAnyGap(LogGap[] gaps, int position) => Array.Exists(gaps, gap => gap.Contains(position));
 
-    private StoredVector[] GetVectorsExcluding(LogGap[] missing) => [.. GetEffectiveWrites(missing).Select(entry => entry.Vector).OfType<StoredVector>()];
+    private StoredVector[] GetVectorsExcluding(LogGap[] missing)
+    {
+        var vectors = new List<StoredVector>();
+        foreach (var write in GetEffectiveWrites(missing))
+        {
+            // The writes of a scenario have a key, but no vector.
+            if (write.Vector is not null)
+            {
+                vectors.Add(write.Vector);
+            }
+        }
+
+        return [.. vectors];
+    }
 
     // Returns each key's newest write outside the missing entries, unless that write deletes the vector.
-    private IEnumerable<VectorWrite> GetEffectiveWrites(LogGap[] missing) =>
-        latestPositionByKey.Keys.Select(key => FindLatestAppliedWrite(key, missing)).OfType<VectorWrite>().Where(entry => !entry.IsDeletion);
+    private IEnumerable<VectorWrite> GetEffectiveWrites(LogGap[] missing)
+    {
+        foreach (var key in latestPositionByKey.Keys)
+        {
+            if (FindLatestAppliedWrite(key, missing) is { IsDeletion: false } write)
+            {
+                yield return write;
+            }
+        }
+    }
 
-    // Follows the key's writes from newest to oldest. Position -1 means that no write is left.
     private VectorWrite? FindLatestAppliedWrite(ulong key, LogGap[] missing)
     {
-        var position = latestPositionByKey.GetValueOrDefault(key, -1);
-        while (position >= 0 && IsInAnyGap(missing, position))
+        var position = GetLatestPosition(key);
+        while (position != VectorWrite.NoPosition)
         {
+            if (!IsInAnyGap(missing, position))
+            {
+                return log[position];
+            }
+
             position = log[position].PreviousPosition;
         }
 
-        return position < 0 ? null : log[position];
+        return null;
     }
 }

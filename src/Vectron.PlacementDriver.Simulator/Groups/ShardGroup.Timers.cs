@@ -3,6 +3,15 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// <summary>Simulates a group's activities that take time: elections and catching up.</summary>
 internal sealed partial class ShardGroup
 {
+    // When the current election ends; null while there is no election.
+    private DateTimeOffset? electionEndsAt;
+
+    // ApplyDueEvents has nothing to do before this time.
+    private DateTimeOffset nextEventAt;
+
+    // The Raft term, which grows with each new leader.
+    private ulong term;
+
     /// <summary>Applies all events that are due.</summary>
     public void ApplyDueEvents(DateTimeOffset now)
     {
@@ -15,12 +24,16 @@ internal sealed partial class ShardGroup
         nextEventAt = DateTimeOffset.MaxValue;
         UpdateLeader(now);
         UpdateReplicas(now);
-
-        // The floor is the minimum number of complete replicas. RaiseIfStable returns when to call it again.
-        ScheduleAt(redundancyFloor.RaiseIfStable(Members.Count, memberIds.Count(IsLiveWithoutGaps), now));
+        UpdateRedundancyFloor(now);
     }
 
-    private void ScheduleAt(DateTimeOffset dueAt) => nextEventAt = dueAt < nextEventAt ? dueAt : nextEventAt;
+    private void ScheduleAt(DateTimeOffset dueAt)
+    {
+        if (dueAt < nextEventAt)
+        {
+            nextEventAt = dueAt;
+        }
+    }
 
     // Re-evaluates the group immediately, after a change that may affect it.
     private void Reevaluate(DateTimeOffset now)
@@ -33,77 +46,69 @@ internal sealed partial class ShardGroup
     {
         var hasQuorum = HasQuorum;
         HasFormed |= hasQuorum;
-        var keepsLeader = Leader != 0 && hasQuorum && Members.ContainsKey(Leader) && IsLive(Leader);
+        var keepsLeader = HasLeader && hasQuorum && IsLiveMember(Leader);
         if (keepsLeader)
         {
             return;
         }
 
-        Leader = 0;
-        var candidates = hasQuorum ? memberIds.Where(IsLive).ToArray() : [];
-        // Only the candidates with the longest log can win an election.
-        var longestLog = candidates.Select(workerId => GetAppliedCount(replicas[workerId])).DefaultIfEmpty().Max();
-        candidates = [.. candidates.Where(workerId => GetAppliedCount(replicas[workerId]) == longestLog)];
+        Leader = NoLeader;
+        var candidates = hasQuorum ? FindLiveMembersWithLongestLog() : [];
         if (candidates.Length == 0)
         {
             electionEndsAt = null;
+
+            // Members forget the old leader only if no election is possible. During an election, they still report it.
             ClearKnownLeader();
             return;
         }
 
-        // The seed, the shard and the next term determine the election's winner and its duration. The top 24 bits give
-        // a fraction from 0 to 1.
-        var randomBits = SplitMix.Of(seed ^ (shardId << 20) ^ (term + 1));
-        var randomFraction = (randomBits >> 40) / (double)(1 << 24);
-        electionEndsAt ??= now + (timings.ElectionTime * (1 + randomFraction));
-        if (now >= electionEndsAt)
-        {
-            electionEndsAt = null;
-            SetLeader(candidates[randomBits % (ulong)candidates.Length], now);
-        }
-        else
-        {
-            ScheduleAt(electionEndsAt.Value);
-        }
+        AdvanceElection(candidates, now);
     }
 
-    // A replica's first catch-up takes CatchUpTime, and IsComplete says that this time has passed. From then on, a
-    // replica that does not follow the log (IsInSync is false) catches up as soon as there is a leader.
-    private void UpdateReplicas(DateTimeOffset now)
+    private ulong[] FindLiveMembersWithLongestLog()
     {
-        foreach (var workerId in memberIds)
+        var liveIds = Array.FindAll(memberIds, IsLive);
+        if (liveIds.Length == 0)
         {
-            if (replicas.GetValueOrDefault(workerId) is not { IsRunning: true } replica)
-            {
-                continue;
-            }
-
-            if (!replica.IsComplete && Leader != 0)
-            {
-                replica.CatchUpEndsAt ??= now + timings.CatchUpTime;
-                replica.IsComplete = now >= replica.CatchUpEndsAt;
-                ScheduleAt(replica.IsComplete ? DateTimeOffset.MaxValue : replica.CatchUpEndsAt.Value);
-            }
-
-            if (replica is { IsComplete: true, IsInSync: false } && Leader != 0)
-            {
-                CatchUp(replica);
-            }
-
-            replica.WasComplete |= replica.IsComplete;
-            // A member that starts late also learns the leader, from the leader's heartbeats.
-            replica.KnownLeaderId = Leader != 0 ? Leader : replica.KnownLeaderId;
+            return [];
         }
+
+        var longestLog = liveIds.Max(workerId => GetAppliedCount(replicas[workerId]));
+        return Array.FindAll(liveIds, workerId => GetAppliedCount(replicas[workerId]) == longestLog);
     }
 
-    // Clears the known leader when no election is possible. During a normal election, members still report the old
-    // leader.
     private void ClearKnownLeader()
     {
         foreach (var replica in replicas.Values)
         {
-            replica.KnownLeaderId = 0;
+            replica.KnownLeaderId = NoLeader;
         }
+    }
+
+    private void AdvanceElection(ulong[] candidates, DateTimeOffset now)
+    {
+        var randomBits = GetRandomBitsOfNextTerm();
+        var duration = timings.ElectionTime * (1 + SplitMix.ToFraction(randomBits));
+        electionEndsAt ??= now + duration;
+        if (now < electionEndsAt.Value)
+        {
+            ScheduleAt(electionEndsAt.Value);
+            return;
+        }
+
+        electionEndsAt = null;
+        var winnerId = candidates[randomBits % (ulong)candidates.Length];
+        SetLeader(winnerId, now);
+    }
+
+    // Returns the same bits throughout one election.
+    private ulong GetRandomBitsOfNextTerm()
+    {
+        const int BitsForTerm = 20;
+        var nextTerm = term + 1;
+        var electionId = (shardId << BitsForTerm) ^ nextTerm;
+        return SplitMix.Of(seed ^ electionId);
     }
 
     private void SetLeader(ulong workerId, DateTimeOffset now)
@@ -117,6 +122,57 @@ internal sealed partial class ShardGroup
         }
 
         nextEventAt = now;
+    }
+
+    private void UpdateReplicas(DateTimeOffset now)
+    {
+        foreach (var workerId in memberIds)
+        {
+            if (replicas.GetValueOrDefault(workerId) is not { IsRunning: true } replica)
+            {
+                continue;
+            }
+
+            if (HasLeader)
+            {
+                FollowLeader(replica, now);
+            }
+
+            replica.HasEverCaughtUp |= replica.HasCaughtUp;
+        }
+    }
+
+    private void FollowLeader(GroupReplica replica, DateTimeOffset now)
+    {
+        replica.KnownLeaderId = Leader;
+
+        // A replica's first catch-up takes time. Catching up after a restart is instant.
+        if (!replica.HasCaughtUp)
+        {
+            replica.CatchUpEndsAt ??= now + timings.CatchUpTime;
+            if (now < replica.CatchUpEndsAt.Value)
+            {
+                ScheduleAt(replica.CatchUpEndsAt.Value);
+                return;
+            }
+
+            replica.HasCaughtUp = true;
+        }
+
+        if (!replica.IsInSync)
+        {
+            CatchUp(replica);
+        }
+    }
+
+    // The floor is the minimum number of complete replicas that the driver must keep.
+    private void UpdateRedundancyFloor(DateTimeOffset now)
+    {
+        var nextRaiseAt = redundancyFloor.RaiseIfStable(Members.Count, CompleteReplicaCount, now);
+        if (nextRaiseAt is not null)
+        {
+            ScheduleAt(nextRaiseAt.Value);
+        }
     }
 
     private void OnMembershipChanged(DateTimeOffset now)

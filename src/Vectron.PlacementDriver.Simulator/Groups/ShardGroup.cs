@@ -11,6 +11,8 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 internal sealed partial class ShardGroup(
     ulong shardId, string collection, ImmutableSortedDictionary<ulong, string> initialMembers, ulong seed, GroupTimings timings)
 {
+    private const ulong NoLeader = 0;
+
     // Long enough for a driver to have noticed that a member is down.
     private static readonly TimeSpan FailureDetectionTime = TimeSpan.FromSeconds(90);
 
@@ -18,10 +20,9 @@ internal sealed partial class ShardGroup(
     private readonly SortedSet<ulong> formerMemberIds = [];
     private readonly RedundancyFloor redundancyFloor = new();
     private readonly SortedDictionary<ulong, DateTimeOffset> epochFirstSeenAt = [];
-    private ulong[] memberIds = [.. initialMembers.Keys]; // Much faster to iterate than Members.
-    private DateTimeOffset? electionEndsAt;
-    private DateTimeOffset nextEventAt;
-    private ulong term;
+
+    // The keys of Members in ascending order, which its setter keeps up to date. An array is much faster to iterate.
+    private ulong[] memberIds = [.. initialMembers.Keys];
 
     /// <summary>The group's initial members. A replica that bootstraps with a different set is refused.</summary>
     public ImmutableSortedDictionary<ulong, string> InitialMembers { get; } = initialMembers;
@@ -33,7 +34,11 @@ internal sealed partial class ShardGroup(
     public ImmutableSortedDictionary<ulong, string> Members
     {
         get;
-        private set => (field, memberIds) = (value, [.. value.Keys]);
+        private set
+        {
+            field = value;
+            memberIds = [.. value.Keys];
+        }
     } = initialMembers;
 
     /// <summary>The Raft index of the last membership change. Starts at the number of initial members.</summary>
@@ -54,14 +59,21 @@ internal sealed partial class ShardGroup(
     /// <summary>The group's actual health.</summary>
     public GroupHealth Health => new(
         Leader,
-        Members.Count,
-        memberIds.Count(IsLive),
-        memberIds.Count(workerId => replicas.GetValueOrDefault(workerId) is { IsComplete: true }));
+        MemberCount: Members.Count,
+        LiveCount: memberIds.Count(IsLive),
+        CompleteCopyCount: memberIds.Count(HasCaughtUp));
 
-    // While a member is still catching up, it can vote but cannot confirm writes.
-    private bool HasQuorum => memberIds.Count(IsRunning) > Members.Count / 2;
+    private bool HasLeader => Leader != NoLeader;
 
-    private bool CanCommit => Leader != 0 && memberIds.Count(IsLive) > Members.Count / 2;
+    private int Majority => (Members.Count / 2) + 1;
+
+    // Every running member can vote, even while it is catching up.
+    private bool HasQuorum => memberIds.Count(IsRunning) >= Majority;
+
+    // Only a live member can confirm writes: it is running and has finished its first catch-up.
+    private bool CanCommit => HasLeader && memberIds.Count(IsLive) >= Majority;
+
+    private int CompleteReplicaCount => memberIds.Count(IsLiveWithoutGaps);
 
     /// <summary>
     /// Bootstraps an initial member. If the group already has data, the member catches up from the others.
@@ -73,13 +85,18 @@ internal sealed partial class ShardGroup(
     public StartOutcome Bootstrap(ulong workerId, DateTimeOffset now)
     {
         var replica = GetOrAddReplica(workerId);
-        if (WasLeaderReported && replica.WasComplete)
+        if (WasLeaderReported && replica.HasEverCaughtUp)
         {
             return StartOutcome.AlreadyBootstrapped;
         }
 
-        // Before the group's first write, there is nothing to catch up with.
-        replica.IsComplete |= LastIndex == 0;
+        var isUnwritten = LastIndex == 0;
+        if (isUnwritten)
+        {
+            // There is nothing to catch up with.
+            replica.HasCaughtUp = true;
+        }
+
         Start(workerId, now);
         return StartOutcome.Running;
     }
@@ -96,6 +113,7 @@ internal sealed partial class ShardGroup(
         }
     }
 
+    /// <summary>Stops a replica, and remembers how far it has followed the log.</summary>
     public void Stop(ulong workerId, DateTimeOffset now)
     {
         if (replicas.GetValueOrDefault(workerId) is not { IsRunning: true } replica)
@@ -104,15 +122,19 @@ internal sealed partial class ShardGroup(
         }
 
         ApplyDueEvents(now);
+        if (replica.IsInSync)
+        {
+            replica.AppliedCount = EntryCount;
+            replica.LogEnd = logLength;
+        }
+
         replica.IsRunning = false;
-        replica.AppliedCount = GetAppliedCount(replica);
-        replica.LogEnd = replica.IsInSync ? logLength : replica.LogEnd;
         replica.IsInSync = false;
         replica.HungAtIndex = null;
         replica.StoppedAt = now;
-        replica.KnownLeaderId = 0;
+        replica.KnownLeaderId = NoLeader;
         replica.CatchUpEndsAt = null;
-        redundancyFloor.RecordReplicaLoss(memberIds.Count(IsLiveWithoutGaps));
+        redundancyFloor.RecordReplicaLoss(CompleteReplicaCount);
         Reevaluate(now);
     }
 
@@ -121,16 +143,19 @@ internal sealed partial class ShardGroup(
     {
         if (replicas.GetValueOrDefault(workerId) is { } replica)
         {
-            replica.IsComplete = false;
+            replica.HasCaughtUp = false;
             replica.IsInSync = false;
-            (replica.AppliedCount, replica.LogStart, replica.LogEnd, replica.Gaps) = (0, 0, 0, []);
-            redundancyFloor.RecordReplicaLoss(memberIds.Count(IsLiveWithoutGaps));
+            replica.AppliedCount = 0;
+            replica.LogStart = 0;
+            replica.LogEnd = 0;
+            replica.Gaps = [];
+            redundancyFloor.RecordReplicaLoss(CompleteReplicaCount);
             Reevaluate(now);
         }
     }
 
     /// <summary>The leader as known to a replica, or 0.</summary>
-    public ulong GetLeaderKnownTo(ulong workerId) => replicas.GetValueOrDefault(workerId)?.KnownLeaderId ?? 0;
+    public ulong GetLeaderKnownTo(ulong workerId) => replicas.GetValueOrDefault(workerId)?.KnownLeaderId ?? NoLeader;
 
     /// <summary>Records when any worker first saw the given epoch in an assignment list.</summary>
     public void RecordEpochSeen(ulong epoch, DateTimeOffset now) => epochFirstSeenAt.TryAdd(epoch, now);
@@ -149,14 +174,9 @@ internal sealed partial class ShardGroup(
     /// <param name="now">The current time.</param>
     public GroupChangeResult TryAddMember(ulong workerId, string address, ulong epoch, DateTimeOffset now)
     {
-        if (formerMemberIds.Contains(workerId))
+        if (FindMemberConflict(workerId, address) is { } conflict)
         {
-            return new(false, $"shard {shardId} was asked to re-add its former member {workerId} at {address}");
-        }
-
-        if (Members.Any(member => member.Key != workerId && member.Value == address))
-        {
-            return new(false, $"shard {shardId} was asked to add member {workerId} at {address}, which another member uses");
+            return new(IsCommitted: false, conflict);
         }
 
         if (!CanCommit || Members.ContainsKey(workerId))
@@ -165,12 +185,10 @@ internal sealed partial class ShardGroup(
         }
 
         var requestedAt = epochFirstSeenAt.GetValueOrDefault(epoch, now);
-
-        // The driver must not add a member while another member is known to be down. Id 0 means that none is down.
-        var downMember = memberIds.FirstOrDefault(member => WasKnownDown(member, requestedAt));
+        var problem = FindAdditionProblem(workerId, requestedAt);
         Members = Members.Add(workerId, address);
         OnMembershipChanged(now);
-        return new(true, downMember == 0 ? null : $"shard {shardId} added member {workerId} while member {downMember} was down");
+        return new(IsCommitted: true, problem);
     }
 
     /// <summary>Removes a voter permanently. Refused without a quorum.</summary>
@@ -185,36 +203,40 @@ internal sealed partial class ShardGroup(
         }
 
         var requestedAt = epochFirstSeenAt.GetValueOrDefault(epoch, now);
-        var removesCompleteCopy = IsLiveWithoutGaps(workerId) && replicas[workerId].StartedAt <= requestedAt;
         formerMemberIds.Add(workerId);
         Members = Members.Remove(workerId);
-        var remainingComplete = memberIds.Count(member => WasPresumedComplete(member, requestedAt));
-        var problem = FindRemovalProblem(workerId, removesCompleteCopy, remainingComplete);
-        redundancyFloor.RecordReplicaLoss(memberIds.Count(IsLiveWithoutGaps));
+        var problem = FindRemovalProblem(workerId, requestedAt);
+        redundancyFloor.RecordReplicaLoss(CompleteReplicaCount);
         OnMembershipChanged(now);
-        return new(true, problem);
+        return new(IsCommitted: true, problem);
     }
 
     /// <summary>Elects another live member if the given worker leads, as happens when that worker pauses briefly.</summary>
     public void ElectAnotherLeader(ulong workerId, DateTimeOffset now)
     {
-        if (Leader == workerId)
+        if (Leader != workerId)
         {
-            // The next higher id wins. After the highest id, the lowest one follows.
-            var candidates = memberIds.Where(id => id != workerId && IsLive(id));
-
-            // Without a candidate the target is 0, which is not a member, so the leader stays.
-            TryTransferLeadership(candidates.OrderBy(id => id < workerId).FirstOrDefault(), now);
+            return;
         }
+
+        var candidates = Array.FindAll(memberIds, id => id != workerId && IsLive(id));
+        if (candidates.Length == 0)
+        {
+            return;
+        }
+
+        // The next higher id wins. After the highest id, the lowest id follows.
+        var winnerId = candidates.FirstOrDefault(id => id > workerId, defaultValue: candidates[0]);
+        TryTransferLeadership(winnerId, now);
     }
 
     /// <summary>Records that an operator has changed the replication factor, so fewer replicas may be enough.</summary>
     public void RecordFactorChange(int replicationFactor) => redundancyFloor.RecordFactorChange(replicationFactor);
 
-    /// <summary>Transfers leadership to a running member that has all data.</summary>
+    /// <summary>Transfers leadership to a live member.</summary>
     public GroupChangeResult TryTransferLeadership(ulong targetId, DateTimeOffset now)
     {
-        if (!CanCommit || !Members.ContainsKey(targetId) || !IsLive(targetId))
+        if (!CanCommit || !IsLiveMember(targetId))
         {
             return new(IsCommitted: false);
         }
@@ -230,7 +252,7 @@ internal sealed partial class ShardGroup(
     /// </summary>
     public bool TryWrite(VectorWrite entry, int batchSize = 1)
     {
-        if (!CanCommit || SealedEpoch != 0)
+        if (!CanCommit || IsSealed)
         {
             return false;
         }
@@ -240,9 +262,42 @@ internal sealed partial class ShardGroup(
         return true;
     }
 
-    // Explains why the driver should not have requested a removal; null if the removal was safe.
-    private string? FindRemovalProblem(ulong workerId, bool removesCompleteCopy, int remainingComplete)
+    private string? FindMemberConflict(ulong workerId, string address)
     {
+        if (formerMemberIds.Contains(workerId))
+        {
+            return $"shard {shardId} was asked to re-add its former member {workerId} at {address}";
+        }
+
+        var isAddressTaken = Members.Any(member => member.Key != workerId && member.Value == address);
+        if (isAddressTaken)
+        {
+            return $"shard {shardId} was asked to add member {workerId} at {address}, which another member uses";
+        }
+
+        return null;
+    }
+
+    // The driver must not add a member while another member is known to be down.
+    private string? FindAdditionProblem(ulong workerId, DateTimeOffset requestedAt)
+    {
+        foreach (var memberId in memberIds)
+        {
+            if (WasKnownDown(memberId, requestedAt))
+            {
+                return $"shard {shardId} added member {workerId} while member {memberId} was down";
+            }
+        }
+
+        return null;
+    }
+
+    // Explains why the driver should not have requested a removal; null if the removal was safe. The worker has
+    // already left the members.
+    private string? FindRemovalProblem(ulong workerId, DateTimeOffset requestedAt)
+    {
+        var removesCompleteCopy = IsLiveWithoutGaps(workerId) && replicas[workerId].StartedAt <= requestedAt;
+        var remainingComplete = memberIds.Count(member => WasPresumedComplete(member, requestedAt));
         if (removesCompleteCopy && remainingComplete < redundancyFloor.MinCompleteReplicas)
         {
             var remaining = Plural.Of(remainingComplete, "complete replica");
@@ -259,20 +314,31 @@ internal sealed partial class ShardGroup(
         return null;
     }
 
-    private GroupReplica GetOrAddReplica(ulong workerId) =>
-        replicas.TryGetValue(workerId, out var replica) ? replica : replicas[workerId] = new GroupReplica();
+    private GroupReplica GetOrAddReplica(ulong workerId)
+    {
+        if (!replicas.TryGetValue(workerId, out var replica))
+        {
+            replica = new GroupReplica();
+            replicas[workerId] = replica;
+        }
+
+        return replica;
+    }
 
     private bool IsRunning(ulong workerId) => replicas.GetValueOrDefault(workerId) is { IsRunning: true };
 
-    // In a simulated group, a replica is live if it is running and has finished its first catch-up.
-    private bool IsLive(ulong workerId) => replicas.GetValueOrDefault(workerId) is { IsRunning: true, IsComplete: true };
+    private bool HasCaughtUp(ulong workerId) => replicas.GetValueOrDefault(workerId) is { HasCaughtUp: true };
+
+    private bool IsLive(ulong workerId) =>
+        replicas.GetValueOrDefault(workerId) is { IsRunning: true, HasCaughtUp: true };
+
+    private bool IsLiveMember(ulong workerId) => Members.ContainsKey(workerId) && IsLive(workerId);
 
     // Whether a replica is live and has no gaps in its data. A gap arises when the replica installs a snapshot that
     // contains no vectors.
     private bool IsLiveWithoutGaps(ulong workerId) => IsLive(workerId) && replicas[workerId].Gaps.IsEmpty;
 
-    // Whether the driver could assume at the time of its request that a replica was complete. This includes a replica
-    // that had only just stopped, and a replica that lost its disk after the request.
+    // Whether the driver could assume at the time of its request that a replica was complete.
     private bool WasPresumedComplete(ulong workerId, DateTimeOffset requestedAt)
     {
         if (!replicas.TryGetValue(workerId, out var replica))
@@ -282,20 +348,34 @@ internal sealed partial class ShardGroup(
 
         if (!replica.IsRunning)
         {
-            return replica.WasComplete && requestedAt - replica.StoppedAt <= FailureDetectionTime;
+            // The driver may not have noticed the stop yet.
+            return replica.HasEverCaughtUp && !WasKnownDown(workerId, requestedAt);
         }
 
-        var wasCompleteBeforeRestart = replica.WasComplete && replica.StartedAt > requestedAt;
-        return IsLiveWithoutGaps(workerId) || wasCompleteBeforeRestart;
+        if (IsLiveWithoutGaps(workerId))
+        {
+            return true;
+        }
+
+        // The driver could not foresee what a replica would lose in a later restart.
+        var wasRestartedAfterRequest = replica.StartedAt > requestedAt;
+        return replica.HasEverCaughtUp && wasRestartedAfterRequest;
     }
 
     private bool WasKnownDown(ulong workerId, DateTimeOffset requestedAt)
     {
         if (!replicas.TryGetValue(workerId, out var replica))
         {
+            // The worker has never started its replica.
             return true;
         }
 
-        return !replica.IsRunning && requestedAt - replica.StoppedAt > FailureDetectionTime;
+        if (replica.IsRunning)
+        {
+            return false;
+        }
+
+        var downtime = requestedAt - replica.StoppedAt;
+        return downtime > FailureDetectionTime;
     }
 }

@@ -4,6 +4,10 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>All shard groups of a simulation, in one process. Safe for concurrent callers.</summary>
+/// <remarks>
+/// Most methods use <c>WithGroup</c>, which takes the lock and applies the group's due events. If the shard has no
+/// group yet, they do nothing and return false, 0 or null.
+/// </remarks>
 /// <param name="seed">The random seed. With the same seed and the same events, the same leaders are elected.</param>
 /// <param name="time">The simulation's clock; the system clock by default.</param>
 /// <param name="timings">How long elections and catching up take. By default they are instant.</param>
@@ -27,10 +31,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         {
             lock (gate)
             {
-                return [.. groups
-                    .Where(group => !deletedShardIds.Contains(group.Key) && group.Value is { HasFormed: true, HasLostData: true, IsRedundant: false })
-                    .Select(group => group.Key)
-                    .Order()];
+                return [.. groups.Keys.Where(HasLostNeededData).Order()];
             }
         }
     }
@@ -46,19 +47,13 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
                 return StartOutcome.NotAnInitialMember;
             }
 
-            if (!groups.TryGetValue(shardId, out var group))
+            var group = GetOrAddGroup(shardId, collection, initialMembers);
+            if (!group.InitialMembers.SequenceEqual(initialMembers))
             {
-                groups[shardId] = group = new ShardGroup(shardId, collection, initialMembers, seed, timings);
-                if (deletedCollections.Contains(collection))
-                {
-                    // A worker may first hear of a new shard when its collection is already being deleted.
-                    deletedShardIds.Add(shardId);
-                }
+                return StartOutcome.DifferentInitialMembers;
             }
 
-            return group.InitialMembers.SequenceEqual(initialMembers)
-                ? group.Bootstrap(workerId, time.GetUtcNow())
-                : StartOutcome.DifferentInitialMembers;
+            return group.Bootstrap(workerId, time.GetUtcNow());
         }
     }
 
@@ -66,13 +61,15 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     public void Start(ulong shardId, ulong workerId) => WithGroup(shardId, (group, now) => group.Start(workerId, now));
 
     /// <summary>Sets whether the snapshots that a replica sends contain vectors; by default, they do.</summary>
-    public void SetSendsVectors(ulong shardId, ulong workerId, bool sendsVectors) => WithGroup(shardId, (group, _) => group.SetSendsVectors(workerId, sendsVectors));
+    public void SetSendsVectors(ulong shardId, ulong workerId, bool sendsVectors) =>
+        WithGroup(shardId, (group, _) => group.SetSendsVectors(workerId, sendsVectors));
 
     /// <summary>Stops a replica.</summary>
     public void Stop(ulong shardId, ulong workerId) => WithGroup(shardId, (group, now) => group.Stop(workerId, now));
 
     /// <summary>Records that a replica's data is lost from its disk.</summary>
-    public void LoseDisk(ulong shardId, ulong workerId) => WithGroup(shardId, (group, now) => group.LoseDisk(workerId, now));
+    public void LoseDisk(ulong shardId, ulong workerId) =>
+        WithGroup(shardId, (group, now) => group.LoseDisk(workerId, now));
 
     /// <summary>A shard's group; null before its first start.</summary>
     public GroupView? GetView(ulong shardId) => WithGroup<GroupView?>(
@@ -83,7 +80,8 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     public GroupHealth? GetHealth(ulong shardId) => WithGroup<GroupHealth?>(shardId, (group, _) => group.Health);
 
     /// <summary>The leader as known to a replica, or 0.</summary>
-    public ulong GetLeaderKnownTo(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) => group.GetLeaderKnownTo(workerId));
+    public ulong GetLeaderKnownTo(ulong shardId, ulong workerId) =>
+        WithGroup(shardId, (group, _) => group.GetLeaderKnownTo(workerId));
 
     /// <summary>Records that a driver acknowledged a heartbeat that reported the leaders of these shards.</summary>
     public void RecordLeadersReported(IEnumerable<ulong> shardIds)
@@ -99,11 +97,21 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         WithGroup(shardId, (group, _) => group.GetAppliedIndex(workerId));
 
     /// <summary>The last index on a replica's disk; 0 for a new replica.</summary>
-    public ulong GetIndexOnDisk(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) => group.GetIndexOnDisk(workerId));
+    public ulong GetIndexOnDisk(ulong shardId, ulong workerId) =>
+        WithGroup(shardId, (group, _) => group.GetIndexOnDisk(workerId));
 
-    /// <summary>Whether a worker's copy of a shard is still needed: its group has formed, and the worker is a member.</summary>
-    public bool IsNeeded(ulong shardId, ulong workerId) =>
-        WithGroup(shardId, (group, _) => group.HasFormed && group.Members.ContainsKey(workerId) && !group.IsRedundant && !deletedShardIds.Contains(shardId));
+    /// <summary>Whether a worker's copy of a shard is still needed.</summary>
+    public bool IsNeeded(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) =>
+    {
+        var isMemberOfFormedGroup = group.HasFormed && group.Members.ContainsKey(workerId);
+        if (!isMemberOfFormedGroup)
+        {
+            return false;
+        }
+
+        var isDataObsolete = group.IsRedundant || deletedShardIds.Contains(shardId);
+        return !isDataObsolete;
+    });
 
     /// <summary>
     /// Records that a collection is being deleted, so its data is no longer needed. This applies to the given shards
@@ -115,7 +123,13 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         {
             deletedCollections.Add(collection);
             deletedShardIds.UnionWith(shards);
-            deletedShardIds.UnionWith(groups.Where(group => group.Value.Collection == collection).Select(group => group.Key));
+            foreach (var (shardId, group) in groups)
+            {
+                if (group.Collection == collection)
+                {
+                    deletedShardIds.Add(shardId);
+                }
+            }
         }
     }
 
@@ -152,12 +166,20 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     {
         lock (gate)
         {
-            _ = isCutOff ? cutOffWorkers.Add(workerId) : cutOffWorkers.Remove(workerId);
+            if (isCutOff)
+            {
+                cutOffWorkers.Add(workerId);
+            }
+            else
+            {
+                cutOffWorkers.Remove(workerId);
+            }
         }
     }
 
     /// <summary>Records when the given shard epoch first appeared in any worker's assignment list.</summary>
-    public void RecordEpochSeen(ulong shardId, ulong epoch) => WithGroup(shardId, (group, now) => group.RecordEpochSeen(epoch, now));
+    public void RecordEpochSeen(ulong shardId, ulong epoch) =>
+        WithGroup(shardId, (group, now) => group.RecordEpochSeen(epoch, now));
 
     /// <summary>
     /// Adds a member through the leader. The epoch is the shard epoch in the assignment that requested the change. The
@@ -173,9 +195,13 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         RunOnLeader(shardId, leader, (group, now) =>
         {
             var change = group.TryRemoveMember(workerId, epoch, now);
+            if (cutOffWorkers.Contains(workerId))
+            {
+                // The driver is not to blame, because it cannot know that the worker is alive.
+                return change with { Problem = null };
+            }
 
-            // The result's problem is dropped for a cut-off worker, because the driver cannot know that it is alive.
-            return cutOffWorkers.Contains(workerId) ? new GroupChangeResult(change.IsCommitted) : change;
+            return change;
         });
 
     /// <summary>Transfers leadership from the current leader to another member.</summary>
@@ -205,7 +231,12 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     {
         lock (gate)
         {
-            if (groups.TryGetValue(shardId, out var group) && origins.All(groups.ContainsKey))
+            if (!groups.TryGetValue(shardId, out var group))
+            {
+                return;
+            }
+
+            if (origins.All(groups.ContainsKey))
             {
                 group.SetOrigins([.. origins.Select(id => groups[id])], range);
             }
@@ -218,49 +249,100 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     /// </summary>
     public void SetSealed(ulong shardId, ulong leader, ulong epoch, bool isSealed) => WithGroup(shardId, (group, _) =>
     {
-        // The result of this lambda is discarded.
         if (group.Leader != leader || epoch <= group.SealedEpoch)
         {
-            return false;
+            return;
         }
 
-        // A sealed epoch of 0 means that the group is open, so sealing with 0 reopens the group.
-        var isAlreadyOpen = !isSealed && group.SealedEpoch == 0;
-        if (isAlreadyOpen)
+        if (isSealed)
         {
-            return false;
+            group.Seal(epoch);
         }
-
-        return group.TrySeal(isSealed ? epoch : 0);
+        else
+        {
+            group.Unseal();
+        }
     });
 
     /// <summary>
     /// Copies an origin's new entries to a group. Returns whether the group has caught up and, if so, the epoch at
     /// which the origin was sealed.
     /// </summary>
-    public (bool IsCaughtUp, ulong SealedEpoch) CatchUpWithOrigin(ulong shardId, ulong originId) => WithGroup(shardId, (group, now) =>
-    {
-        if (!groups.TryGetValue(originId, out var origin))
+    public (bool IsCaughtUp, ulong SealedEpoch) CatchUpWithOrigin(ulong shardId, ulong originId) =>
+        WithGroup(shardId, (group, now) =>
         {
-            return default;
-        }
+            var notCaughtUp = (IsCaughtUp: false, SealedEpoch: 0UL);
+            if (!groups.TryGetValue(originId, out var origin))
+            {
+                return notCaughtUp;
+            }
 
-        origin.ApplyDueEvents(now);
-        var isCaughtUp = group.CatchUpWithOrigin(origin, now);
-        return (isCaughtUp, isCaughtUp ? origin.SealedEpoch : 0);
-    });
+            origin.ApplyDueEvents(now);
+            if (!group.TryCatchUpWithOrigin(origin, now))
+            {
+                return notCaughtUp;
+            }
+
+            return (IsCaughtUp: true, origin.SealedEpoch);
+        });
 
     /// <summary>Records that a worker deleted its replica because the shard was no longer assigned to it.</summary>
-    public void RecordReplicaDeleted(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) => group.RecordReplicaDeleted(workerId));
+    public void RecordReplicaDeleted(ulong shardId, ulong workerId) =>
+        WithGroup(shardId, (group, _) => group.RecordReplicaDeleted(workerId));
 
-    private GroupChangeResult RunOnLeader(ulong shardId, ulong leader, Func<ShardGroup, DateTimeOffset, GroupChangeResult> change) =>
-        WithGroup(shardId, (group, now) => group.Leader == leader && !group.IsHanging(leader) ? change(group, now) : new GroupChangeResult(false));
-
-    private void WithGroup(ulong shardId, Action<ShardGroup, DateTimeOffset> action) => WithGroup(shardId, (group, now) =>
+    private bool HasLostNeededData(ulong shardId)
     {
-        action(group, now);
-        return true;
-    });
+        if (deletedShardIds.Contains(shardId))
+        {
+            return false;
+        }
+
+        return groups[shardId] is { HasFormed: true, HasLostData: true, IsRedundant: false };
+    }
+
+    private ShardGroup GetOrAddGroup(
+        ulong shardId, string collection, ImmutableSortedDictionary<ulong, string> initialMembers)
+    {
+        if (groups.TryGetValue(shardId, out var existingGroup))
+        {
+            return existingGroup;
+        }
+
+        var group = new ShardGroup(shardId, collection, initialMembers, seed, timings);
+        groups[shardId] = group;
+        if (deletedCollections.Contains(collection))
+        {
+            // A worker may first hear of a new shard when its collection is already being deleted.
+            deletedShardIds.Add(shardId);
+        }
+
+        return group;
+    }
+
+    private GroupChangeResult RunOnLeader(
+        ulong shardId, ulong leader, Func<ShardGroup, DateTimeOffset, GroupChangeResult> change) =>
+        WithGroup(shardId, (group, now) =>
+        {
+            if (group.Leader != leader || group.IsHanging(leader))
+            {
+                return new GroupChangeResult(IsCommitted: false);
+            }
+
+            return change(group, now);
+        });
+
+    private void WithGroup(ulong shardId, Action<ShardGroup, DateTimeOffset> action)
+    {
+        lock (gate)
+        {
+            if (groups.TryGetValue(shardId, out var group))
+            {
+                var now = time.GetUtcNow();
+                group.ApplyDueEvents(now);
+                action(group, now);
+            }
+        }
+    }
 
     // Runs the query under the lock, after the group's due events. Returns the default value if there is no such group.
     private T? WithGroup<T>(ulong shardId, Func<ShardGroup, DateTimeOffset, T> query)

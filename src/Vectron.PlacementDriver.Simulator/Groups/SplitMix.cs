@@ -13,4 +13,13 @@ internal static class SplitMix
         value = (value ^ (value >> 27)) * 0x94D049BB133111EB;
         return value ^ (value >> 31);
     }
+
+    /// <summary>Turns the top bits of a pseudorandom number into a fraction that is at least 0 and below 1.</summary>
+    public static double ToFraction(ulong randomBits)
+    {
+        const int UsedBits = 24;
+        const double PossibleValues = 1 << UsedBits;
+        var topBits = randomBits >> (64 - UsedBits);
+        return topBits / PossibleValues;
+    }
 }

@@ -8,6 +8,11 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// <param name="IsDeletion">Whether the entry deletes the vector.</param>
 internal readonly record struct VectorWrite(ulong Key, StoredVector? Vector = null, bool IsDeletion = false)
 {
-    /// <summary>The position of the previous entry with this key; -1 for none. The group sets it.</summary>
+    /// <summary>Stands in for the position of a write that does not exist.</summary>
+    public const int NoPosition = -1;
+
+    /// <summary>
+    /// The position of the previous entry with this key, or <see cref="NoPosition"/>. The group sets it.
+    /// </summary>
     public int PreviousPosition { get; init; }
 }
