@@ -15,30 +15,55 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 /// <remarks>
 /// Workers drop an origin only after the split or merge has completed. Also, a worker starts all its assigned shards
 /// at the same time. So if a worker runs other shards but not the origin, it has dropped the origin.
-/// <c>Shard.Reported</c> is set if the shard's leader has reported its members since the cluster was frozen.
 /// </remarks>
 internal static class CompletedReshapes
 {
     /// <summary>Finds the splits and merges that the workers have already completed, in order of id.</summary>
-    public static ImmutableArray<ShardReshape> Find(IPlacementState state, ClusterFreeze freeze) =>
-        state.FeatureLevel >= FeatureLevels.CompletedReshapes ? [.. state.Reshapes.Values.Where(reshape => WasCompleted(state, freeze, reshape))] : [];
+    public static ImmutableArray<ShardReshape> Find(IPlacementState state, ClusterFreeze freeze)
+    {
+        if (state.FeatureLevel < FeatureLevels.CompletedReshapes)
+        {
+            return [];
+        }
+
+        return [.. state.Reshapes.Values.Where(reshape => WasCompleted(state, freeze, reshape))];
+    }
 
     /// <summary>
     /// Whether a shard is an unfinished successor whose origins are still serving. If the workers no longer have such a
     /// successor, the split or merge was aborted. No data is lost, because the origins still hold it.
     /// </summary>
-    public static bool IsRedundantSuccessor(IPlacementState state, Shard shard) => state.FeatureLevel >= FeatureLevels.CompletedReshapes
+    public static bool IsRedundantSuccessor(IPlacementState state, Shard shard) =>
+        state.FeatureLevel >= FeatureLevels.CompletedReshapes
         && shard.IsForming
-        && shard.Origins.All(id => state.FindShard(id) is { Reported: not null });
+        && shard.Origins.All(id => HasLeaderReported(state, id));
 
     private static bool WasCompleted(IPlacementState state, ClusterFreeze freeze, ShardReshape reshape) =>
-        reshape.Successors.All(id => state.FindShard(id) is { Reported: not null })
-        && reshape.Origins.All(id => state.FindShard(id) is { Reported: null } origin
-            && state.GetReplicas(origin).All(replica => HasDropped(replica, freeze)));
+        reshape.Successors.All(id => HasLeaderReported(state, id))
+        && reshape.Origins.All(id => WasDroppedEverywhere(state, freeze, id));
 
-    // Whether a heartbeat since the start of the freeze shows that the worker runs other shards, but not this shard.
-    private static bool HasDropped(in Replica replica, ClusterFreeze freeze) =>
-        replica is { IsStopped: true, Worker: { IsServing: true } worker }
-        && worker.LastHeartbeatUnixMs > freeze.SinceUnixMs
-        && RunningReplicas.CountStoppedShards(worker) < worker.Shards.Count;
+    // Shard.Reported is set if the shard's leader has reported its members since the cluster was frozen.
+    private static bool HasLeaderReported(IPlacementState state, ulong shardId) =>
+        state.FindShard(shardId) is { Reported: not null };
+
+    private static bool WasDroppedEverywhere(IPlacementState state, ClusterFreeze freeze, ulong originId) =>
+        state.FindShard(originId) is { Reported: null } unreportedOrigin
+        && state.GetReplicas(unreportedOrigin).All(replica => WasDropped(replica, freeze));
+
+    private static bool WasDropped(in Replica replica, ClusterFreeze freeze)
+    {
+        if (!replica.IsStopped)
+        {
+            return false;
+        }
+
+        if (replica.Worker is not { IsServing: true } worker)
+        {
+            return false;
+        }
+
+        var hasReportedSinceFreeze = worker.LastHeartbeatUnixMs > freeze.SinceUnixMs;
+        var runsOtherShards = RunningReplicas.CountStoppedShards(worker) < worker.Shards.Count;
+        return hasReportedSinceFreeze && runsOtherShards;
+    }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
@@ -30,79 +31,122 @@ internal static class ReshapeEvidence
         }
     }
 
-    // Sealing gives an origin a new epoch. This method publishes that epoch to gateways once the origin's leader has
-    // reported it. Until then, gateways get the older epoch and members from Shard.Published. Clearing that property
-    // publishes the current ones.
-    private static void PublishSealedEpoch(PlacementDraft draft, ShardReshape reshape, Worker worker, RecordHeartbeat heartbeat)
+    // Sealing gives an origin a new epoch. Until the origin's leader has reported that epoch, gateways get the older
+    // epoch and members from Shard.Published. Clearing that property publishes the current epoch and members.
+    private static void PublishSealedEpoch(
+        PlacementDraft draft, ShardReshape reshape, Worker worker, RecordHeartbeat heartbeat)
     {
         foreach (var id in reshape.Origins)
         {
-            if (draft.FindShard(id) is { Published: not null } origin
-                && origin.LeaderId == worker.Id
-                && heartbeat.Progress.Any(report => report.ShardId == id && report.ShardEpoch >= origin.Epoch))
+            if (draft.FindShard(id) is not { Published: not null } origin)
+            {
+                continue;
+            }
+
+            if (origin.LeaderId == worker.Id && ReportsCurrentEpoch(heartbeat, origin))
             {
                 draft.Put(origin with { Published = null });
             }
         }
     }
 
+    private static bool ReportsCurrentEpoch(RecordHeartbeat heartbeat, Shard shard) =>
+        heartbeat.Progress.Any(report => report.ShardId == shard.Id && report.ShardEpoch >= shard.Epoch);
+
     private static void ApplyReports(
         PlacementDraft draft, ShardReshape reshape, Worker worker, ImmutableArray<OriginReport> reports)
     {
-        var readyIds = reshape.Ready;
-        foreach (var id in reshape.Successors)
+        var readyIds = FindReadySuccessors(draft, reshape, worker, reports);
+        var hasProgress = readyIds.Length > reshape.Ready.Length;
+        if (!hasProgress)
         {
-            if (readyIds.Contains(id) || draft.FindShard(id) is not { } successor)
-            {
-                continue;
-            }
-
-            var isLeader = successor.LeaderId == worker.Id && draft.GetReplica(successor, worker).ClaimsToLead;
-            if (isLeader && reshape.Origins.All(origin => IsPhaseComplete(draft, reshape, reports, id, origin)))
-            {
-                readyIds = readyIds.Add(id);
-            }
+            return;
         }
 
-        // Do not advance if a scrub found that a replica of an origin lacks vectors, because the successors may have
-        // copied from that replica. The next ReviewReshapes command aborts the split or merge.
-        var hasNoProgress = readyIds.Length == reshape.Ready.Length;
-        if (hasNoProgress
-            || reshape.Origins.Any(id => draft.FindShard(id) is { } origin && origin.FindMarkedReplica() != 0))
+        if (HasOriginWithMarkedCopy(draft, reshape))
         {
+            // The successors may have copied from the marked copy. The next ReviewReshapes command aborts the reshape.
             return;
         }
 
         var updated = reshape with { Ready = readyIds };
         draft.Put(updated);
-        if (readyIds.Length < reshape.Successors.Length)
+        if (readyIds.Length >= reshape.Successors.Length)
         {
-            return;
-        }
-
-        if (reshape.Phase == ReshapePhase.Copying)
-        {
-            ReshapeSteps.Seal(draft, updated);
-        }
-        else
-        {
-            ReshapeSteps.Complete(draft, updated);
+            EndPhase(draft, updated);
         }
     }
 
+    // Returns the successors that were ready before, followed by those that this worker's reports show to be ready.
+    private static ImmutableArray<ulong> FindReadySuccessors(
+        PlacementDraft draft, ShardReshape reshape, Worker worker, ImmutableArray<OriginReport> reports)
+    {
+        var readyIds = reshape.Ready;
+        foreach (var id in reshape.Successors)
+        {
+            if (readyIds.Contains(id) || !IsLedBy(draft, id, worker))
+            {
+                continue;
+            }
+
+            if (reshape.Origins.All(originId => IsPhaseComplete(draft, reshape.Phase, reports, id, originId)))
+            {
+                readyIds = readyIds.Add(id);
+            }
+        }
+
+        return readyIds;
+    }
+
+    private static bool IsLedBy(PlacementDraft draft, ulong shardId, Worker worker) =>
+        draft.FindShard(shardId) is { } shard
+        && shard.LeaderId == worker.Id
+        && draft.GetReplica(shard, worker).ClaimsToLead;
+
     private static bool IsPhaseComplete(
-        PlacementDraft draft, ShardReshape reshape, ImmutableArray<OriginReport> reports, ulong successorId, ulong originId)
+        PlacementDraft draft,
+        ReshapePhase phase,
+        ImmutableArray<OriginReport> reports,
+        ulong successorId,
+        ulong originId)
     {
         foreach (var report in reports)
         {
             if (report.ShardId == successorId && report.OriginId == originId)
             {
-                return reshape.Phase == ReshapePhase.Copying
-                    ? report.IsFollowing
-                    : draft.FindShard(originId) is { Sealed: true } origin && report.SealedEpoch == origin.Epoch;
+                return phase == ReshapePhase.Copying ? report.IsFollowing : NamesCurrentSeal(draft, report);
             }
         }
 
         return false;
+    }
+
+    private static bool NamesCurrentSeal(PlacementDraft draft, OriginReport report) =>
+        draft.FindShard(report.OriginId) is { Sealed: true } origin && report.SealedEpoch == origin.Epoch;
+
+    private static bool HasOriginWithMarkedCopy(PlacementDraft draft, ShardReshape reshape)
+    {
+        foreach (var id in reshape.Origins)
+        {
+            var hasMarkedCopy = draft.FindShard(id) is { } origin && origin.FindMarkedReplica() != 0;
+            if (hasMarkedCopy)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static void EndPhase(PlacementDraft draft, ShardReshape reshape)
+    {
+        if (reshape.Phase == ReshapePhase.Copying)
+        {
+            ReshapeSteps.Seal(draft, reshape);
+        }
+        else
+        {
+            ReshapeSteps.Complete(draft, reshape);
+        }
     }
 }

@@ -11,7 +11,7 @@ public static class ReshapeName
 
     /// <summary>The name of a phase.</summary>
     public static CodedMessage Of(ReshapePhase phase) =>
-        (phase == ReshapePhase.Copying ? MessageCode.ReshapeCopying : MessageCode.ReshapeSealing).With();
+        phase == ReshapePhase.Copying ? MessageCode.ReshapeCopying.With() : MessageCode.ReshapeSealing.With();
 
     /// <summary>Describes a split or merge, for example "split of shard 3 into 17 and 18".</summary>
     public static CodedMessage Of(ShardReshape reshape) => reshape.Kind == ReshapeKind.Split

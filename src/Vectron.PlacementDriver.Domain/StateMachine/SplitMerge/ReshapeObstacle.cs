@@ -15,14 +15,17 @@ public static class ReshapeObstacle
                 continue;
             }
 
-            if (state.FindShard(id) is not { LeaderId: not 0 } successor)
+            var leaderId = state.FindShard(id)?.LeaderId ?? 0;
+            var hasLeader = leaderId != 0;
+            if (!hasLeader)
             {
-                return MessageCode.SuccessorUnled.With(id); // The successor has no leader yet.
+                return MessageCode.SuccessorUnled.With(id);
             }
 
-            // The successor has yet to catch up with its origins (Copying), or to receive all their data (Sealing).
-            var obstacle = reshape.Phase == ReshapePhase.Copying ? MessageCode.SuccessorNotFollowing : MessageCode.SuccessorIncomplete;
-            return obstacle.With(id, successor.LeaderId, DescribeOrigins(reshape));
+            var origins = DescribeOrigins(reshape);
+            return reshape.Phase == ReshapePhase.Copying
+                ? MessageCode.SuccessorNotFollowing.With(id, leaderId, origins)
+                : MessageCode.SuccessorIncomplete.With(id, leaderId, origins);
         }
 
         // All successors are ready, so the only thing left to wait for is the next heartbeat.

@@ -17,40 +17,65 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 public static class ReshapeReview
 {
     /// <summary>Returns the ids of the splits and merges that should be aborted now, in ascending order.</summary>
-    public static ImmutableArray<ulong> FindReshapesToAbort(PlacementSnapshot snapshot, long nowUnixMs) =>
-        [.. snapshot.Reshapes.Values.Where(reshape => FindAbortReason(snapshot, reshape, nowUnixMs) is not null).Select(reshape => reshape.Id)];
+    public static ImmutableArray<ulong> FindReshapesToAbort(PlacementSnapshot snapshot, long nowUnixMs)
+    {
+        var failed = snapshot.Reshapes.Values
+            .Where(reshape => FindAbortReason(snapshot, reshape, nowUnixMs) is not null);
+        return [.. failed.Select(reshape => reshape.Id)];
+    }
 
     /// <summary>Explains why a split or merge should be aborted; null if it should continue.</summary>
     public static CodedMessage? FindAbortReason(IPlacementState state, ShardReshape reshape, long nowUnixMs)
     {
-        if (!reshape.Origins.All(id => HasLeader(state, id)))
+        var isAbortSafe = reshape.Origins.All(id => HasLeader(state, id));
+        if (!isAbortSafe)
         {
             return null;
         }
 
         foreach (var id in reshape.Origins.Concat(reshape.Successors))
         {
-            foreach (var workerId in state.FindShard(id)?.Replicas ?? [])
+            if (FindReplicaProblem(state, id) is { } problem)
             {
-                if (state.IsDead(state.FindShard(id)!, workerId))
-                {
-                    return MessageCode.ReplicaOfShardDied.With(id, workerId);
-                }
-
-                if (state.GetReplica(state.FindShard(id)!, workerId).IsMarked)
-                {
-                    return MessageCode.ReplicaMightLackVectors.With(workerId, id);
-                }
+                return problem;
             }
         }
 
-        return nowUnixMs >= reshape.DeadlineUnixMs
-            ? MessageCode.ReshapeTookTooLong.With(
-                ReshapeName.Of(reshape.Phase), (nowUnixMs - reshape.PhaseSinceUnixMs) / 1_000, ReshapeObstacle.Find(state, reshape))
-            : null;
+        if (nowUnixMs < reshape.DeadlineUnixMs)
+        {
+            return null;
+        }
+
+        var secondsInPhase = (nowUnixMs - reshape.PhaseSinceUnixMs) / 1_000;
+        var obstacle = ReshapeObstacle.Find(state, reshape);
+        return MessageCode.ReshapeTookTooLong.With(ReshapeName.Of(reshape.Phase), secondsInPhase, obstacle);
     }
 
     private static bool HasLeader(IPlacementState state, ulong shardId) =>
         state.FindShard(shardId) is { LeaderId: not 0 } shard
         && state.GetReplica(shard, shard.LeaderId) is { Worker.IsServing: true, ClaimsToLead: true };
+
+    private static CodedMessage? FindReplicaProblem(IPlacementState state, ulong shardId)
+    {
+        if (state.FindShard(shardId) is not { } shard)
+        {
+            return null;
+        }
+
+        foreach (var workerId in shard.Replicas)
+        {
+            var replica = state.GetReplica(shard, workerId);
+            if (replica.IsDead)
+            {
+                return MessageCode.ReplicaOfShardDied.With(shardId, workerId);
+            }
+
+            if (replica.IsMarked)
+            {
+                return MessageCode.ReplicaMightLackVectors.With(workerId, shardId);
+            }
+        }
+
+        return null;
+    }
 }

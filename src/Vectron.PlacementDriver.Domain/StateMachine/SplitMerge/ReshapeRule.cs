@@ -41,7 +41,7 @@ public static class ReshapeRule
                 return MessageCode.PlanOutdated.With(origin.Id, origin.Epoch, start.Epochs[i]);
             }
 
-            if (FindOriginObstacle(context, origin) is { } obstacle)
+            if (FindOriginObstacle(state, origin) is { } obstacle)
             {
                 return obstacle;
             }
@@ -50,55 +50,72 @@ public static class ReshapeRule
         return FindRangeObstacle(state, start) ?? FindHostObstacle(context, start);
     }
 
-    private static CodedMessage? FindOriginObstacle(PlacementContext context, Shard origin)
+    private static CodedMessage? FindOriginObstacle(IPlacementState state, Shard origin)
     {
-        var state = context.State;
         if (MoveStartRule.FindObstacle(state, origin) is { } obstacle)
         {
             return obstacle;
         }
 
-        if (origin.ReshapeFailedUnixMs != 0 && state.ClockUnixMs - origin.ReshapeFailedUnixMs < FailureCooldownMs)
+        var hasFailedBefore = origin.ReshapeFailedUnixMs != 0;
+        var sinceFailureMs = state.ClockUnixMs - origin.ReshapeFailedUnixMs;
+        if (hasFailedBefore && sinceFailureMs < FailureCooldownMs)
         {
-            return MessageCode.ReshapeFailedLately.With(origin.Id, (state.ClockUnixMs - origin.ReshapeFailedUnixMs) / 1_000);
+            return MessageCode.ReshapeFailedLately.With(origin.Id, sinceFailureMs / 1_000);
         }
 
-        foreach (var id in origin.Replicas)
+        foreach (var workerId in origin.Replicas)
         {
-            if (!state.IsLive(origin, id))
+            if (FindReplicaObstacle(state, origin, workerId) is { } replicaObstacle)
             {
-                return MessageCode.ReplicaOfShardSilent.With(origin.Id, id);
-            }
-
-            if (state.FindWorker(id) is not { } worker || !worker.Capabilities.Contains(WorkerCapability.Split))
-            {
-                return MessageCode.WorkerCannotSplit.With(id, origin.Id, WorkerCapability.Split);
-            }
-
-            // A new shard begins to copy data as soon as it starts. If one of its replicas starts late, that replica
-            // needs a full snapshot to get the data that it missed.
-            if (CopyProof.IsRequired(state) && !worker.HasFullSnapshots)
-            {
-                return MessageCode.WorkerCannotSplit.With(id, origin.Id, WorkerCapability.FullSnapshots);
-            }
-
-            // Every replica of the old shard must be proven, because the new shards may copy from any of them. The
-            // old shard is deleted afterwards, so any vectors that were not copied would be lost.
-            if (!state.GetReplica(origin, id).IsProven)
-            {
-                return MessageCode.ReplicaMightLackVectors.With(id, origin.Id);
+                return replicaObstacle;
             }
         }
 
-        return origin.Replicas.Length == origin.ReplicationFactor
-            ? null
-            : MessageCode.ReplicasWantedFirst.With(origin.Id, origin.Replicas.Length, origin.ReplicationFactor); // The replica count must be corrected first.
+        if (origin.Replicas.Length != origin.ReplicationFactor)
+        {
+            // The replica count must be corrected first.
+            return MessageCode.ReplicasWantedFirst.With(origin.Id, origin.Replicas.Length, origin.ReplicationFactor);
+        }
+
+        return null;
+    }
+
+    private static CodedMessage? FindReplicaObstacle(IPlacementState state, Shard origin, ulong workerId)
+    {
+        if (!state.IsLive(origin, workerId))
+        {
+            return MessageCode.ReplicaOfShardSilent.With(origin.Id, workerId);
+        }
+
+        var worker = state.FindWorker(workerId);
+        if (worker is null || !worker.Capabilities.Contains(WorkerCapability.Split))
+        {
+            return MessageCode.WorkerCannotSplit.With(workerId, origin.Id, WorkerCapability.Split);
+        }
+
+        // A new shard begins to copy data as soon as it starts. If one of its replicas starts late, that replica
+        // needs a full snapshot to get the data that it missed.
+        if (CopyProof.IsRequired(state) && !worker.HasFullSnapshots)
+        {
+            return MessageCode.WorkerCannotSplit.With(workerId, origin.Id, WorkerCapability.FullSnapshots);
+        }
+
+        // Every replica of the old shard must be proven, because the new shards may copy from any of them. The
+        // old shard is deleted afterwards, so any vectors that were not copied would be lost.
+        if (!state.GetReplica(origin, workerId).IsProven)
+        {
+            return MessageCode.ReplicaMightLackVectors.With(workerId, origin.Id);
+        }
+
+        return null;
     }
 
     private static CodedMessage? FindRangeObstacle(IPlacementState state, ReshapeStart start)
     {
         var first = state.FindShard(start.Origins[0])!;
-        if (state.FindCollection(first.Collection) is not { } collection || !collection.Routes.ShardIds.Contains(first.Id))
+        var collection = state.FindCollection(first.Collection);
+        if (collection is null || !collection.Routes.ShardIds.Contains(first.Id))
         {
             return MessageCode.ShardServesNoKeys.With(first.Id);
         }
@@ -106,9 +123,9 @@ public static class ReshapeRule
         if (start.Kind == ReshapeKind.Merge)
         {
             var second = state.FindShard(start.Origins[1])!;
-            var areNeighbours = second.Collection == first.Collection
-                && first.Range.End != ulong.MaxValue
-                && second.Range.Start == first.Range.End + 1;
+            var endsKeySpace = first.Range.End == ulong.MaxValue;
+            var areRangesAdjacent = !endsKeySpace && second.Range.Start == first.Range.End + 1;
+            var areNeighbours = second.Collection == first.Collection && areRangesAdjacent;
             return areNeighbours ? null : MessageCode.ShardsNotNeighbours.With(first.Id, second.Id);
         }
 
@@ -128,7 +145,6 @@ public static class ReshapeRule
         // HostsOfId is the id of the origin whose workers will host the new shards.
         if (!start.Origins.Contains(start.HostsOfId))
         {
-            // HostsOfId names a shard that is not part of this split or merge.
             return MessageCode.ShardNoOrigin.With(start.HostsOfId);
         }
 
@@ -139,7 +155,6 @@ public static class ReshapeRule
             var request = new PlacementRequest(context, context.State.FindWorker(id)!);
             if (!context.HasRoomInAssignmentList(request.Worker, hostingOrigin, successorCount))
             {
-                // The worker's assignment list has no room for the new shards.
                 return MessageCode.DeciderListFull.With(id, request.Worker.Shards.Count);
             }
 

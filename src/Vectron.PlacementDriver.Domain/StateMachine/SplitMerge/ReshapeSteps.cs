@@ -15,10 +15,7 @@ internal static class ReshapeSteps
     public static void Begin(PlacementDraft draft, ReshapeStart start)
     {
         ImmutableArray<Shard> origins = [.. start.Origins.Select(id => draft.FindShard(id)!)];
-        // HostsOfId is the id of the origin whose workers will host the successors.
-        var hosts = draft.FindShard(start.HostsOfId)!.Replicas;
-        var successors = GetSuccessorRanges(start.Kind, origins)
-            .Select((range, i) => CreateSuccessor(draft, origins[0], range, start.Origins, Rotate(hosts, i), start.Reason)).ToImmutableArray();
+        var successorIds = CreateSuccessors(draft, start, origins);
         var reshape = new ShardReshape
         {
             Id = origins[0].Id,
@@ -26,7 +23,7 @@ internal static class ReshapeSteps
             Phase = ReshapePhase.Copying,
             Collection = origins[0].Collection,
             Origins = start.Origins,
-            Successors = successors,
+            Successors = successorIds,
             Reason = draft.ToStoredForm(start.Reason),
             StartedUnixMs = draft.ClockUnixMs,
             PhaseSinceUnixMs = draft.ClockUnixMs,
@@ -35,8 +32,10 @@ internal static class ReshapeSteps
         draft.Put(reshape);
         foreach (var origin in origins)
         {
+            // Clearing the preferred leader cancels a leadership transfer, which the workers must act on.
+            var hadPreferredLeader = origin.PreferredLeaderId != 0;
             draft.Put(origin with { ReshapeId = reshape.Id, PreferredLeaderId = 0 });
-            draft.MarkListsChanged(origin, requiresAction: origin.PreferredLeaderId != 0);
+            draft.MarkListsChanged(origin, requiresAction: hadPreferredLeader);
         }
 
         AddHistoryEntry(draft, reshape, MessageCode.ReshapeBegun.With(ReshapeName.Of(reshape), start.Reason));
@@ -81,15 +80,17 @@ internal static class ReshapeSteps
             });
         }
 
-        var routes = collection.Routes.ShardIds.Where(id => !reshape.Origins.Contains(id)).Concat(reshape.Successors);
-        draft.Put(collection with { Routes = RouteTable.Create(routes.Select(id => (id, draft.FindShard(id)!.Range))) });
+        var otherShardIds = collection.Routes.ShardIds.Where(id => !reshape.Origins.Contains(id));
+        var routedShardIds = otherShardIds.Concat(reshape.Successors);
+        var routes = RouteTable.Create(routedShardIds.Select(id => (id, draft.FindShard(id)!.Range)));
+        draft.Put(collection with { Routes = routes });
         foreach (var id in reshape.Origins)
         {
             ShardRetirement.Start(draft, draft.FindShard(id)! with { ReshapeId = 0, Published = null });
         }
 
-        AddHistoryEntry(draft, reshape, MessageCode.ReshapeCompleted.With(
-            ReshapeName.Of(reshape), (draft.ClockUnixMs - reshape.StartedUnixMs) / 1_000));
+        var elapsedSeconds = (draft.ClockUnixMs - reshape.StartedUnixMs) / 1_000;
+        AddHistoryEntry(draft, reshape, MessageCode.ReshapeCompleted.With(ReshapeName.Of(reshape), elapsedSeconds));
     }
 
     /// <summary>Retires the successors and unseals the origins, which continue as before.</summary>
@@ -102,7 +103,7 @@ internal static class ReshapeSteps
             PutAndNotify(draft, origin with
             {
                 // Unsealing raises the epoch, as sealing did.
-                Epoch = origin.Epoch + (origin.Sealed ? 1UL : 0),
+                Epoch = origin.Sealed ? origin.Epoch + 1 : origin.Epoch,
                 Sealed = false,
                 Published = null,
                 ReshapeId = 0,
@@ -127,25 +128,47 @@ internal static class ReshapeSteps
         }
     }
 
-    private static void PutAndNotify(PlacementDraft draft, Shard shard)
+    // Stores the successors, and returns their ids.
+    private static ImmutableArray<ulong> CreateSuccessors(
+        PlacementDraft draft, ReshapeStart start, ImmutableArray<Shard> origins)
     {
-        draft.Put(shard);
-        draft.MarkListsChanged(shard, requiresAction: true);
+        // HostsOfId is the id of the origin whose workers will host the successors.
+        var hostingOrigin = draft.FindShard(start.HostsOfId)!;
+        var ranges = GetSuccessorRanges(start.Kind, origins);
+        var successorIds = ImmutableArray.CreateBuilder<ulong>(ranges.Length);
+        for (var i = 0; i < ranges.Length; i++)
+        {
+            // A group's first replica tends to become its leader, so each successor gets a different first replica.
+            var hosts = Rotate(hostingOrigin.Replicas, offset: i);
+            var successor = CreateSuccessor(draft, start, template: origins[0], ranges[i], hosts);
+            PutAndNotify(draft, successor);
+            successorIds.Add(successor.Id);
+        }
+
+        return successorIds.MoveToImmutable();
     }
 
     private static ImmutableArray<KeyRange> GetSuccessorRanges(ReshapeKind kind, ImmutableArray<Shard> origins)
     {
-        var (start, end) = (origins[0].Range.Start, origins[^1].Range.End);
+        var start = origins[0].Range.Start;
+        var end = origins[^1].Range.End;
         var middle = start + ((end - start) / 2);
         return kind == ReshapeKind.Merge
             ? [new KeyRange(start, end)]
             : [new KeyRange(start, middle), new KeyRange(middle + 1, end)];
     }
 
-    private static ulong CreateSuccessor(
-        PlacementDraft draft, Shard template, KeyRange range, ImmutableArray<ulong> origins, ImmutableArray<ulong> hosts, CodedMessage reason)
+    private static ImmutableArray<ulong> Rotate(ImmutableArray<ulong> hosts, int offset)
     {
-        var shard = new Shard
+        var firstIndex = offset % hosts.Length;
+        return [.. hosts.Skip(firstIndex), .. hosts.Take(firstIndex)];
+    }
+
+    private static Shard CreateSuccessor(
+        PlacementDraft draft, ReshapeStart start, Shard template, KeyRange range, ImmutableArray<ulong> hosts)
+    {
+        var tracksSearchCopies = draft.FeatureLevel >= FeatureLevels.SearchCopies;
+        return new Shard
         {
             Id = draft.AllocateShardId(),
             Collection = template.Collection,
@@ -154,23 +177,23 @@ internal static class ReshapeSteps
             Range = range,
             // The empty list says that no search-only worker has a complete copy. Such workers do not get the vectors
             // that a successor copies from its origins.
-            SearchCopies = draft.FeatureLevel >= FeatureLevels.SearchCopies ? [] : null,
+            SearchCopies = tracksSearchCopies ? [] : null,
             Epoch = 1,
             ReplicationFactor = template.ReplicationFactor,
             Replicas = hosts,
             BootstrapMembers = hosts,
-            PlacementReason = draft.ToStoredForm(reason),
-            Origins = origins,
+            PlacementReason = draft.ToStoredForm(start.Reason),
+            Origins = start.Origins,
             // A reshape has the id of its first origin.
-            ReshapeId = origins[0],
+            ReshapeId = start.Origins[0],
         };
-        PutAndNotify(draft, shard);
-        return shard.Id;
     }
 
-    // A group's first replica tends to become its leader, so each half of a split gets a different first replica.
-    private static ImmutableArray<ulong> Rotate(ImmutableArray<ulong> hosts, int offset) =>
-        [.. hosts.Skip(offset % hosts.Length), .. hosts.Take(offset % hosts.Length)];
+    private static void PutAndNotify(PlacementDraft draft, Shard shard)
+    {
+        draft.Put(shard);
+        draft.MarkListsChanged(shard, requiresAction: true);
+    }
 
     private static void AddHistoryEntry(PlacementDraft draft, ShardReshape reshape, CodedMessage text) =>
         draft.AddHistoryEntry(HistorySubject.Move, text, shardId: reshape.Id, collection: reshape.Collection);

@@ -22,8 +22,12 @@ public sealed record ReviewReshapes(ImmutableArray<ulong> Ids) : Command
 
         foreach (var id in Ids)
         {
-            if (draft.Reshapes.TryGetValue(id, out var reshape)
-                && ReshapeReview.FindAbortReason(draft, reshape, draft.ClockUnixMs) is { } abortReason)
+            if (!draft.Reshapes.TryGetValue(id, out var reshape))
+            {
+                continue;
+            }
+
+            if (ReshapeReview.FindAbortReason(draft, reshape, draft.ClockUnixMs) is { } abortReason)
             {
                 ReshapeSteps.Abort(draft, reshape, abortReason);
             }

@@ -28,11 +28,7 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
 
         foreach (var start in Reshapes)
         {
-            var originCount = start.Kind == ReshapeKind.Split ? 1 : 2;
-            var hasOrigins = !start.Origins.IsDefault && start.Origins.Length == originCount;
-            var hasEpochs = !start.Epochs.IsDefault && start.Epochs.Length == originCount;
-            var isWellFormed = Enum.IsDefined(start.Kind) && hasOrigins && hasEpochs;
-            if (!isWellFormed || start.Reason.Validate("reason", MaxReasonBytes) is not null)
+            if (!IsWellFormed(start))
             {
                 return InvariantText.Of(
                     $"a split names one shard and its epoch, a merge two, and the reason is text of at most {MaxReasonBytes} bytes");
@@ -43,9 +39,11 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
     }
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => !Reshapes.IsDefault && Reshapes.Any(start => start is { Reason.Code: not null })
-        ? FeatureLevels.CodedMessages
-        : FeatureLevels.First;
+    public override int GetRequiredFeatureLevel()
+    {
+        var hasCodedReason = !Reshapes.IsDefault && Reshapes.Any(start => start is { Reason.Code: not null });
+        return hasCodedReason ? FeatureLevels.CodedMessages : FeatureLevels.First;
+    }
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
@@ -73,10 +71,24 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
             }
         }
 
-        return startedCount == 0 && firstRejection is not null ? firstRejection : CommandOutcome.Accepted(startedCount);
+        if (startedCount == 0 && firstRejection is not null)
+        {
+            return firstRejection;
+        }
+
+        return CommandOutcome.Accepted(startedCount);
     }
 
-    // Shard ids must fit in 32 bits, because two protocol messages use 32-bit fields for them.
+    private static bool IsWellFormed(ReshapeStart start)
+    {
+        var originCount = start.Kind == ReshapeKind.Split ? 1 : 2;
+        var hasOrigins = !start.Origins.IsDefault && start.Origins.Length == originCount;
+        var hasEpochs = !start.Epochs.IsDefault && start.Epochs.Length == originCount;
+        return Enum.IsDefined(start.Kind) && hasOrigins && hasEpochs && HasValidReason(start);
+    }
+
+    private static bool HasValidReason(ReshapeStart start) => start.Reason.Validate("reason", MaxReasonBytes) is null;
+
     private static CodedMessage? FindExceededLimit(PlacementDraft draft, ReshapeStart start)
     {
         var successorCount = start.Kind == ReshapeKind.Split ? 2 : 1;
@@ -85,6 +97,7 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
             return MessageCode.TooManyShards.With(draft.ShardCount, draft.Settings.MaxShards);
         }
 
+        // Shard ids must fit in 32 bits, because two protocol messages use 32-bit fields for them.
         var lastShardId = draft.NextShardId + (uint)successorCount - 1;
         return lastShardId > uint.MaxValue ? MessageCode.ShardIdsUsedUp.With((ulong)uint.MaxValue) : null;
     }
