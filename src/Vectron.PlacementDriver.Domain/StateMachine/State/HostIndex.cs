@@ -37,12 +37,13 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
             return;
         }
 
-        MovingShards = SetMembership(MovingShards, shardId, after is { IsMoving: true });
-        MisreplicatedShards = SetMembership(MisreplicatedShards, shardId, IsMisreplicated(after));
-        NeverLedShards = SetMembership(NeverLedShards, shardId, HasNeverHadLeader(after));
+        MovingShards = AddOrRemove(MovingShards, shardId, after is { IsMoving: true });
+        MisreplicatedShards = AddOrRemove(MisreplicatedShards, shardId, IsMisreplicated(after));
+        NeverLedShards = AddOrRemove(NeverLedShards, shardId, HasNeverHadLeader(after));
         foreach (var hostId in before?.Hosts ?? [])
         {
-            if (after is null || !after.IsHost(hostId))
+            var isStillHost = after is not null && after.IsHost(hostId);
+            if (!isStillHost)
             {
                 UpdateWorker(hostId, shardId, isHost: false, after);
             }
@@ -70,21 +71,29 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
             return;
         }
 
-        var hungShardIds = isHost ? worker.GetHungShardIds() : worker.GetHungShardIds().Remove(shardId);
+        var hungShardIds = worker.GetHungShardIds();
+        if (!isHost)
+        {
+            hungShardIds = hungShardIds.Remove(shardId);
+        }
+
+        // LastShard is a deleted shard that keeps the worker's assignment list from being empty. From the level
+        // PromptDeletion on, hosting another shard does not clear LastShard, because the worker runs the deleted shard
+        // until it receives the new list.
+        var clearsLastShard = isHost && draft.FeatureLevel < FeatureLevels.PromptDeletion;
+        var hostsRetiringShard = isHost && shard is { Retiring: true };
+        var hostsMovingShard = isHost && shard is { IsMoving: true };
         var updated = worker with
         {
-            Shards = SetMembership(worker.Shards, shardId, isHost),
-            // LastShard is a deleted shard that keeps the worker's assignment list from being empty. Below the level
-            // PromptDeletion, it is cleared as soon as the worker hosts another shard. From that level on it is kept
-            // here, because the worker runs the deleted shard until it receives the new list.
-            LastShard = isHost && draft.FeatureLevel < FeatureLevels.PromptDeletion ? null : worker.LastShard,
+            Shards = AddOrRemove(worker.Shards, shardId, isHost),
+            LastShard = clearsLastShard ? null : worker.LastShard,
             HungShards = hungShardIds.IsEmpty ? null : hungShardIds,
-            RetiringShards = SetMembership(worker.RetiringShards, shardId, isHost && shard is { Retiring: true }),
-            MovingShards = SetMembership(worker.MovingShards, shardId, isHost && shard is { IsMoving: true }),
+            RetiringShards = AddOrRemove(worker.RetiringShards, shardId, hostsRetiringShard),
+            MovingShards = AddOrRemove(worker.MovingShards, shardId, hostsMovingShard),
         };
         draft.Put(updated);
     }
 
-    private static ImmutableSortedSet<ulong> SetMembership(ImmutableSortedSet<ulong> set, ulong id, bool isMember) =>
-        isMember ? set.Add(id) : set.Remove(id);
+    private static ImmutableSortedSet<ulong> AddOrRemove(ImmutableSortedSet<ulong> set, ulong id, bool belongsInSet) =>
+        belongsInSet ? set.Add(id) : set.Remove(id);
 }

@@ -2,13 +2,19 @@ using System.Collections;
 
 namespace Vectron.PlacementDriver.Domain;
 
-/// <summary>Changes a map.</summary>
+/// <summary>
+/// Changes a map. The map is a radix tree: each level uses some bits of an id to choose a slot. The slots of a leaf
+/// hold values, and all other slots hold nodes.
+/// </summary>
 public sealed partial class IdDictionary<T>
 {
     /// <summary>A mutable copy of a map; <see cref="ToImmutable"/> returns the result. Not thread-safe.</summary>
     public sealed class Builder : IEnumerable<KeyValuePair<ulong, T>>
     {
+        // The map that the builder started from, or that ToImmutable last returned.
         private IdDictionary<T> lastImmutable;
+
+        // The current tree; null if it is empty. It shares all unchanged nodes with lastImmutable.
         private Node? root;
 
         // An id is shifted right by this many bits to find its slot in the root.
@@ -18,7 +24,13 @@ public sealed partial class IdDictionary<T>
         // nodes of a returned map never change.
         private object owner = new();
 
-        internal Builder(IdDictionary<T> map) => (lastImmutable, root, shift, Count) = (map, map.root, map.shift, map.Count);
+        internal Builder(IdDictionary<T> map)
+        {
+            lastImmutable = map;
+            root = map.root;
+            shift = map.shift;
+            Count = map.Count;
+        }
 
         /// <summary>The number of values.</summary>
         public int Count { get; private set; }
@@ -37,27 +49,20 @@ public sealed partial class IdDictionary<T>
             set
             {
                 ArgumentNullException.ThrowIfNull(value);
-                while (!IsInRange(shift, id))
+                while (!IsTallEnough(shift, id))
                 {
                     AddLevel();
                 }
 
-                // Walk down to the id's leaf, and create or copy each node on the way so that it can be changed.
-                var node = root = EnsureOwned(root);
-                for (var levelShift = shift; levelShift > 0; levelShift -= BitsPerLevel)
+                var leaf = EnsureOwnedLeaf(id);
+                var slotIndex = GetSlotIndex(id, LeafShift);
+                if (leaf.Slots[slotIndex] is null)
                 {
-                    ref var slot = ref node.Slots[GetSlotIndex(id, levelShift)];
-                    node.UsedSlotCount += slot is null ? 1 : 0;
-                    var child = EnsureOwned((Node?)slot);
-                    slot = child;
-                    node = child;
+                    leaf.UsedSlotCount++;
+                    Count++;
                 }
 
-                ref var valueSlot = ref node.Slots[GetSlotIndex(id, LeafShift)];
-                var addedCount = valueSlot is null ? 1 : 0;
-                node.UsedSlotCount += addedCount;
-                Count += addedCount;
-                valueSlot = value;
+                leaf.Slots[slotIndex] = value;
             }
         }
 
@@ -90,19 +95,30 @@ public sealed partial class IdDictionary<T>
         }
 
         /// <summary>Removes everything.</summary>
-        public void Clear() => (root, shift, Count) = (null, 0, 0);
+        public void Clear()
+        {
+            root = null;
+            shift = LeafShift;
+            Count = 0;
+        }
 
         /// <summary>Returns the current map; the builder can still be used afterwards.</summary>
         public IdDictionary<T> ToImmutable()
         {
             // The first change after ToImmutable replaces the root, so the same root means that nothing has changed.
-            if (!ReferenceEquals(lastImmutable.root, root))
+            if (ReferenceEquals(lastImmutable.root, root))
             {
-                lastImmutable = root is null ? new IdDictionary<T>() : new IdDictionary<T>(root, shift, Count);
-                (root, shift) = (lastImmutable.root, lastImmutable.shift);
-                owner = new object();
+                return lastImmutable;
             }
 
+            if (root is null)
+            {
+                // An emptied tree starts again with one level.
+                shift = LeafShift;
+            }
+
+            lastImmutable = new IdDictionary<T>(root, shift, Count);
+            owner = new object();
             return lastImmutable;
         }
 
@@ -123,7 +139,29 @@ public sealed partial class IdDictionary<T>
             shift += BitsPerLevel;
         }
 
-        // Copies the node unless this builder already owns it. Owned nodes may be changed in place.
+        // Walks down to the id's leaf, and makes each node on the way changeable.
+        private Node EnsureOwnedLeaf(ulong id)
+        {
+            root = EnsureOwned(root);
+            var node = root;
+            for (var levelShift = shift; levelShift > LeafShift; levelShift -= BitsPerLevel)
+            {
+                var slotIndex = GetSlotIndex(id, levelShift);
+                var child = (Node?)node.Slots[slotIndex];
+                if (child is null)
+                {
+                    node.UsedSlotCount++;
+                }
+
+                var ownedChild = EnsureOwned(child);
+                node.Slots[slotIndex] = ownedChild;
+                node = ownedChild;
+            }
+
+            return node;
+        }
+
+        // Returns a node that this builder may change in place: a new node, the given node, or a copy.
         private Node EnsureOwned(Node? node)
         {
             if (node is null)
@@ -140,17 +178,27 @@ public sealed partial class IdDictionary<T>
         // Returns the node without the id, or null if the node becomes empty. The id must be present.
         private Node? RemoveFrom(Node node, int levelShift, ulong id)
         {
-            var slot = GetSlotIndex(id, levelShift);
-            var child =
-                levelShift == LeafShift ? null : RemoveFrom((Node)node.Slots[slot]!, levelShift - BitsPerLevel, id);
-            if (child is null && node.UsedSlotCount == 1)
+            var slotIndex = GetSlotIndex(id, levelShift);
+            Node? remainingChild = null;
+            if (levelShift != LeafShift)
+            {
+                var child = (Node)node.Slots[slotIndex]!;
+                remainingChild = RemoveFrom(child, levelShift - BitsPerLevel, id);
+            }
+
+            var emptiesSlot = remainingChild is null;
+            if (emptiesSlot && node.UsedSlotCount == 1)
             {
                 return null;
             }
 
             var ownedNode = EnsureOwned(node);
-            ownedNode.Slots[slot] = child;
-            ownedNode.UsedSlotCount -= child is null ? 1 : 0;
+            ownedNode.Slots[slotIndex] = remainingChild;
+            if (emptiesSlot)
+            {
+                ownedNode.UsedSlotCount--;
+            }
+
             return ownedNode;
         }
     }

@@ -2,7 +2,10 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Domain;
 
-/// <summary>Compares two maps.</summary>
+/// <summary>
+/// Compares two maps. Each map is a radix tree. A level's shift is the number of id bits that the levels below it use,
+/// so the root of a taller tree has a larger shift.
+/// </summary>
 public sealed partial class IdDictionary<T>
 {
     /// <summary>
@@ -12,7 +15,8 @@ public sealed partial class IdDictionary<T>
     public ImmutableArray<EntityChange<T>> FindChangesSince(IdDictionary<T> before)
     {
         List<EntityChange<T>>? changes = null;
-        Compare(before.root, root, Math.Max(shift, before.shift));
+        var tallerRootShift = Math.Max(shift, before.shift);
+        Compare(before.root, root, tallerRootShift);
         return changes is null ? [] : [.. changes];
 
         void Compare(Node? oldNode, Node? newNode, int levelShift)
@@ -24,32 +28,37 @@ public sealed partial class IdDictionary<T>
 
             for (var i = 0; i < SlotsPerNode; i++)
             {
-                var (oldSlot, newSlot) = (before.GetSlot(oldNode, levelShift, i), GetSlot(newNode, levelShift, i));
+                var oldSlot = before.GetSlot(oldNode, levelShift, i);
+                var newSlot = GetSlot(newNode, levelShift, i);
                 if (oldSlot == newSlot)
                 {
                     continue;
                 }
 
-                // The slots of a leaf (shift 0) hold values. All other slots hold nodes.
-                if (levelShift > 0)
+                // The slots of a leaf hold values. All other slots hold nodes.
+                if (levelShift > LeafShift)
                 {
                     Compare((Node?)oldSlot, (Node?)newSlot, levelShift - BitsPerLevel);
                 }
                 else
                 {
                     changes ??= [];
-                    changes.Add(new((T?)oldSlot, (T?)newSlot));
+                    changes.Add(new EntityChange<T>((T?)oldSlot, (T?)newSlot));
                 }
             }
         }
     }
 
-    // The comparison starts at the root level of the taller tree. At levels above its own root, the shorter tree acts
-    // as if it had a node whose first slot leads to that root, and whose other slots are empty.
-    private object? GetSlot(Node? node, int levelShift, int index) => (levelShift > shift, index) switch
+    private object? GetSlot(Node? node, int levelShift, int index)
     {
-        (false, _) => node?.Slots[index],
-        (true, 0) => node,
-        _ => null,
-    };
+        var isAboveRoot = levelShift > shift;
+        if (isAboveRoot)
+        {
+            // This tree is the shorter of the two, and the node is still its root. All its ids belong in the first slot
+            // of a higher level, so the root is passed down through that slot.
+            return index == 0 ? node : null;
+        }
+
+        return node?.Slots[index];
+    }
 }

@@ -16,9 +16,11 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
 {
     private const int BitsPerLevel = 5;
     private const int SlotsPerNode = 1 << BitsPerLevel;
+    private const int SlotIndexMask = SlotsPerNode - 1;
     private const int IdBits = 64;
     private const int LeafShift = 0;
 
+    // Null for an empty map. The slots of a leaf hold values, and all other slots hold nodes.
     private readonly Node? root;
 
     // An id is shifted right by this many bits to find its slot in the root. The value is 0 if the root is a leaf.
@@ -29,7 +31,12 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
     {
     }
 
-    private IdDictionary(Node? root, int shift, int count) => (this.root, this.shift, Count) = (root, shift, count);
+    private IdDictionary(Node? root, int shift, int count)
+    {
+        this.root = root;
+        this.shift = shift;
+        Count = count;
+    }
 
     /// <inheritdoc/>
     public int Count { get; }
@@ -50,7 +57,11 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
     public T? GetValueOrDefault(ulong id) => Find(root, shift, id);
 
     /// <inheritdoc/>
-    public bool TryGetValue(ulong key, [MaybeNullWhen(false)] out T value) => (value = GetValueOrDefault(key)) is not null;
+    public bool TryGetValue(ulong key, [MaybeNullWhen(false)] out T value)
+    {
+        value = GetValueOrDefault(key);
+        return value is not null;
+    }
 
     /// <inheritdoc/>
     public bool ContainsKey(ulong key) => GetValueOrDefault(key) is not null;
@@ -92,21 +103,31 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
 
     private static KeyNotFoundException CreateNotFoundException(ulong id) => new($"id {id} was not found");
 
-    private static int GetSlotIndex(ulong id, int shift) => (int)(id >> shift) & (SlotsPerNode - 1);
+    private static int GetSlotIndex(ulong id, int shift) => (int)(id >> shift) & SlotIndexMask;
 
     // Whether a tree whose root has this shift is tall enough to hold the id.
-    private static bool IsInRange(int shift, ulong id) => shift + BitsPerLevel >= IdBits || id >> (shift + BitsPerLevel) == 0;
+    private static bool IsTallEnough(int rootShift, ulong id)
+    {
+        var coveredBits = rootShift + BitsPerLevel;
+        if (coveredBits >= IdBits)
+        {
+            return true;
+        }
+
+        var uncoveredPartOfId = id >> coveredBits;
+        return uncoveredPartOfId == 0;
+    }
 
     private static T? Find(Node? root, int shift, ulong id)
     {
-        if (!IsInRange(shift, id))
+        if (!IsTallEnough(shift, id))
         {
             return null;
         }
 
         // Unsafe.As skips the type check, which would read the node's header and cost a second cache miss.
         var node = root;
-        for (var levelShift = shift; levelShift > 0 && node is not null; levelShift -= BitsPerLevel)
+        for (var levelShift = shift; levelShift > LeafShift && node is not null; levelShift -= BitsPerLevel)
         {
             node = Unsafe.As<Node?>(node.Slots[GetSlotIndex(id, levelShift)]);
         }
@@ -148,30 +169,34 @@ public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
     // Uses an explicit stack: nested iterators would pass each leaf up through every level.
     private static IEnumerable<(Node Leaf, ulong FirstId)> EnumerateLeaves(Node? root, int shift)
     {
-        // First is the lowest id that the node can hold. Next is the index of the node's next slot to visit.
-        var path = new Stack<(Node Node, int Shift, ulong First, int Next)>();
+        var path = new Stack<NodeVisit>();
         if (root is not null)
         {
-            path.Push((root, shift, 0, 0));
+            path.Push(new NodeVisit(root, shift, FirstId: 0, NextSlot: 0));
         }
 
-        while (path.TryPop(out var frame))
+        while (path.TryPop(out var visit))
         {
-            if (frame.Shift == LeafShift)
+            if (visit.Shift == LeafShift)
             {
-                yield return (frame.Node, frame.First);
+                yield return (visit.Node, visit.FirstId);
             }
-            else if (frame.Next < SlotsPerNode)
+            else if (visit.NextSlot < SlotsPerNode)
             {
-                path.Push(frame with { Next = frame.Next + 1 });
-                if (frame.Node.Slots[frame.Next] is { } child)
+                // Come back for the following slot after the child in this slot has been visited.
+                path.Push(visit with { NextSlot = visit.NextSlot + 1 });
+                if (visit.Node.Slots[visit.NextSlot] is { } child)
                 {
-                    var childFirstId = frame.First + ((ulong)frame.Next << frame.Shift);
-                    path.Push((Unsafe.As<Node>(child), frame.Shift - BitsPerLevel, childFirstId, 0));
+                    var childShift = visit.Shift - BitsPerLevel;
+                    var childFirstId = visit.FirstId + ((ulong)visit.NextSlot << visit.Shift);
+                    path.Push(new NodeVisit(Unsafe.As<Node>(child), childShift, childFirstId, NextSlot: 0));
                 }
             }
         }
     }
+
+    // FirstId is the lowest id that the node can hold.
+    private readonly record struct NodeVisit(Node Node, int Shift, ulong FirstId, int NextSlot);
 
     private sealed class Node(object owner)
     {

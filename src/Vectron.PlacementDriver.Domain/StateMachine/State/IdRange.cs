@@ -22,8 +22,15 @@ public readonly record struct IdRange(ulong First, ulong End)
     }
 
     /// <summary>Appends a range, or extends the last range if the two are adjacent.</summary>
-    internal static ImmutableArray<IdRange> Add(ImmutableArray<IdRange> ranges, ulong first, ulong end) =>
-        !ranges.IsEmpty && ranges[^1].End == first
-            ? ranges.SetItem(ranges.Length - 1, ranges[^1] with { End = end })
-            : ranges.Add(new IdRange(first, end));
+    internal static ImmutableArray<IdRange> Add(ImmutableArray<IdRange> ranges, ulong first, ulong end)
+    {
+        var continuesLastRange = !ranges.IsEmpty && ranges[^1].End == first;
+        if (continuesLastRange)
+        {
+            var extended = ranges[^1] with { End = end };
+            return ranges.SetItem(ranges.Length - 1, extended);
+        }
+
+        return ranges.Add(new IdRange(first, end));
+    }
 }

@@ -1,4 +1,3 @@
-using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.Shards;
 
@@ -11,7 +10,8 @@ internal sealed partial class PlacementDraft
     public void RaiseFeatureLevel(int level)
     {
         FeatureLevel = level;
-        hasChanges = shouldUpdateSearchOnlyWorkers = true;
+        hasChanges = true;
+        shouldUpdateSearchOnlyWorkers = true;
     }
 
     /// <summary>Marks the assignment lists of a shard's hosts as changed.</summary>
@@ -56,8 +56,8 @@ internal sealed partial class PlacementDraft
     /// <param name="nextShardId">The next shard's id. Any ids skipped to reach it are recorded.</param>
     /// <param name="assignmentsEpochMargin">By how much to raise the assignments epoch.</param>
     /// <param name="discardsLostShards">
-    /// Whether to discard shards that are running on workers but are unknown to this state. If true, no skipped ids are
-    /// recorded.
+    /// Whether to discard shards that are running on workers but are unknown to this state. If true, all skipped ids
+    /// are forgotten, so that those shards count as deleted.
     /// </param>
     public void LeaveFreeze(ulong nextWorkerId, ulong nextShardId, ulong assignmentsEpochMargin, bool discardsLostShards)
     {
@@ -69,8 +69,6 @@ internal sealed partial class PlacementDraft
         hasChanges = true;
         MarkAllListsChanged();
     }
-
-    private ulong FindCopySource(Shard shard) => SearchCopies.FindCopySource(this, shard);
 
     private void MarkAllListsChanged()
     {
@@ -94,10 +92,20 @@ internal sealed partial class PlacementDraft
             }
         }
 
-        AssignmentsEpoch += shouldRaiseAssignmentsEpoch ? 1UL : 0;
-        Revision += hasChanges ? 1 : 0;
+        if (shouldRaiseAssignmentsEpoch)
+        {
+            AssignmentsEpoch++;
+        }
+
+        if (hasChanges)
+        {
+            Revision++;
+        }
+
         workersWithChangedLists.Clear();
-        hasChanges = shouldRaiseAssignmentsEpoch = shouldUpdateSearchOnlyWorkers = false;
+        hasChanges = false;
+        shouldRaiseAssignmentsEpoch = false;
+        shouldUpdateSearchOnlyWorkers = false;
     }
 
     /// <summary>
@@ -111,11 +119,22 @@ internal sealed partial class PlacementDraft
             return false;
         }
 
-        // ToChanges compares the workers and shards, and ignores heartbeat data. The second test compares all the rest:
-        // with the initial clock, workers and shards put back, the result must equal the initial state.
+        // ToChanges covers the workers and shards, and ignores their heartbeat data.
         var result = ToSnapshot(initial.AppliedIndex);
-        return ToChanges(result) is { Count: 0 }
-            && (result with { ClockUnixMs = initial.ClockUnixMs, Workers = initial.Workers, Shards = initial.Shards }) == initial;
+        var changes = ToChanges(result);
+        if (changes is null || changes.Count > 0)
+        {
+            return false;
+        }
+
+        // Everything but the clock, the workers and the shards must be exactly as it was.
+        var restOfResult = result with
+        {
+            ClockUnixMs = initial.ClockUnixMs,
+            Workers = initial.Workers,
+            Shards = initial.Shards,
+        };
+        return restOfResult == initial;
     }
 
     /// <summary>

@@ -8,6 +8,7 @@ namespace Vectron.PlacementDriver.Domain;
 /// <summary>Receives a backup, and replaces the state with it.</summary>
 internal sealed partial class PlacementDraft
 {
+    // Set by ReplaceWith. ToChanges then lists no individual changes.
     private bool wasReplaced;
 
     /// <summary>The backup that is being received; null for none.</summary>
@@ -31,8 +32,9 @@ internal sealed partial class PlacementDraft
     /// <returns>The restore's id.</returns>
     public ulong BeginRestore(string reason)
     {
-        SetIncomingBackup(new IncomingBackup { Id = (ulong)NextRevision, Reason = reason, SinceUnixMs = ClockUnixMs });
-        return (ulong)NextRevision;
+        var restoreId = (ulong)NextRevision;
+        SetIncomingBackup(new IncomingBackup { Id = restoreId, Reason = reason, SinceUnixMs = ClockUnixMs });
+        return restoreId;
     }
 
     public void SetIncomingBackup(IncomingBackup? incoming)
@@ -46,8 +48,14 @@ internal sealed partial class PlacementDraft
     {
         SetIncomingBackup(null);
 
+        if (Freeze is null)
+        {
+            return;
+        }
+
         // The Seen* values are 0 unless a worker has reported an id or epoch that is newer than this state.
-        if (Freeze is { SeenWorkerId: 0, SeenShardId: 0, SeenShardEpoch: 0 } freeze && freeze.Reason.HasCode(MessageCode.BackupBeingRestored))
+        var hasSeenNothingNewer = Freeze is { SeenWorkerId: 0, SeenShardId: 0, SeenShardEpoch: 0 };
+        if (hasSeenNothingNewer && Freeze.Reason.HasCode(MessageCode.BackupBeingRestored))
         {
             Freeze = null;
             MarkAllListsChanged();
@@ -66,13 +74,15 @@ internal sealed partial class PlacementDraft
         Load(other);
         Freeze = null;
         IncomingBackup = null;
-        hasChanges = wasReplaced = true;
+        hasChanges = true;
+        wasReplaced = true;
     }
 
     // Loads every part of the state that a restore replaces.
     [MemberNotNull(
-        nameof(Settings), nameof(SettingsHistory), nameof(SearchOnlyWorkerIds), nameof(Reshapes), nameof(history), nameof(workers),
-        nameof(absentWorkers), nameof(workerIdsByRaftAddress), nameof(rerankers), nameof(rerankerIdsByGrpcAddress), nameof(collections), nameof(shards), nameof(hostIndex))]
+        nameof(Settings), nameof(SettingsHistory), nameof(SearchOnlyWorkerIds), nameof(Reshapes), nameof(history),
+        nameof(workers), nameof(absentWorkers), nameof(workerIdsByRaftAddress), nameof(rerankers),
+        nameof(rerankerIdsByGrpcAddress), nameof(collections), nameof(shards), nameof(hostIndex))]
     private void Load(PlacementSnapshot state)
     {
         Revision = state.Revision;

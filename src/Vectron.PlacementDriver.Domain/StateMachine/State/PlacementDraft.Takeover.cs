@@ -25,14 +25,16 @@ internal sealed partial class PlacementDraft
     }
 
     /// <summary>
-    /// Ends an import, and raises the id counters above all imported ids. Any ids skipped in this way are treated as
-    /// never assigned, rather than as deleted.
+    /// Ends an import, and raises the id counters above all imported ids, with a margin. The shard ids in the margin
+    /// are treated as never assigned, rather than as deleted.
     /// </summary>
     /// <param name="idMargin">How far to raise the id counters beyond the highest imported ids.</param>
     /// <param name="assignmentsEpochMargin">By how much to raise the assignments epoch.</param>
     public void RaiseCountersAfterImport(ulong idMargin, ulong assignmentsEpochMargin)
     {
         var highestShardId = shards.Count == 0 ? 0 : shards.Keys.Max();
+        var highestWorkerId = workers.Count == 0 ? 0 : workers.Keys.Max();
+        var highestRerankerId = rerankers.Count == 0 ? 0 : rerankers.Keys.Max();
 
         // The shard counter rises in two steps. The first step passes the ids that the other driver has used. An id in
         // this range that has no shard counts as deleted.
@@ -41,10 +43,10 @@ internal sealed partial class PlacementDraft
         // The second step adds the margin, and records the ids in the margin as skipped. The same call raises the
         // worker counter and the assignments epoch, and ends the import's freeze.
         LeaveFreeze(
-            nextWorkerId: (workers.Count == 0 ? 0 : workers.Keys.Max()) + 1 + idMargin,
+            nextWorkerId: highestWorkerId + 1 + idMargin,
             nextShardId: NextShardId + idMargin,
             assignmentsEpochMargin,
             discardsLostShards: false);
-        NextRerankerId = (rerankers.Count == 0 ? 0 : rerankers.Keys.Max()) + 1 + idMargin;
+        NextRerankerId = highestRerankerId + 1 + idMargin;
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
@@ -31,11 +32,21 @@ internal sealed partial class PlacementDraft : IPlacementState
     private ImmutableSortedDictionary<string, Collection>.Builder collections;
     private IdDictionary<Shard>.Builder shards;
     private HostIndex hostIndex;
-    private readonly SortedSet<string> touchedCollections = new(StringComparer.Ordinal);
-    private readonly SortedSet<ulong> workersWithChangedLists = [];
     private HistoryLedger history;
+
+    // The collections that any command of the log entry stored or removed. ToChanges compares only these.
+    private readonly SortedSet<string> touchedCollections = new(StringComparer.Ordinal);
+
+    // The workers whose assignment lists the current command changed. EndCommand gives those lists a new revision.
+    private readonly SortedSet<ulong> workersWithChangedLists = [];
+
+    // Whether the current command changed anything. EndCommand then raises the revision.
     private bool hasChanges;
+
+    // Whether workers must act on the current command's changes. EndCommand then raises the assignments epoch.
     private bool shouldRaiseAssignmentsEpoch;
+
+    // Whether EndCommand must also give the lists of all search-only workers a new revision.
     private bool shouldUpdateSearchOnlyWorkers;
 
     public PlacementDraft(PlacementSnapshot initial, long unixMs)
@@ -116,13 +127,24 @@ internal sealed partial class PlacementDraft : IPlacementState
     public AbsentWorker? FindAbsentWorker(ulong id) => absentWorkers.GetValueOrDefault(id);
 
     /// <summary>Finds the worker, listed or absent, that owns a Raft address.</summary>
-    public Worker? FindByRaftAddress(string raftAddress) =>
-        workerIdsByRaftAddress.TryGetValue(raftAddress, out var id) ? FindWorker(id) ?? absentWorkers[id].Worker : null;
+    public Worker? FindByRaftAddress(string raftAddress)
+    {
+        if (!workerIdsByRaftAddress.TryGetValue(raftAddress, out var id))
+        {
+            return null;
+        }
+
+        return FindWorker(id) ?? absentWorkers[id].Worker;
+    }
 
     /// <summary>Finds the retired worker that had this Raft address and data disk. Scans all workers.</summary>
-    public Worker? FindRetiredWorker(string raftAddress, string dataIncarnation) =>
-        workers.Values.Concat(absentWorkers.Values.Select(absent => absent.Worker)).FirstOrDefault(worker =>
+    public Worker? FindRetiredWorker(string raftAddress, string dataIncarnation)
+    {
+        var unlistedWorkers = absentWorkers.Values.Select(absent => absent.Worker);
+        var knownWorkers = workers.Values.Concat(unlistedWorkers);
+        return knownWorkers.FirstOrDefault(worker =>
             worker.IsRetired && worker.RaftAddress == raftAddress && worker.DataIncarnation == dataIncarnation);
+    }
 
     public Reranker? FindReranker(ulong id) => rerankers.GetValueOrDefault(id);
 
@@ -145,8 +167,12 @@ internal sealed partial class PlacementDraft : IPlacementState
     public long ChangeSettings(ClusterSettings settings, ImmutableArray<SettingChange> changes, string changedBy)
     {
         SetCluster(Identity, settings);
-        var retained = SettingsHistory.Count < UpdateSettings.MaxHistoryEntries ? SettingsHistory : SettingsHistory.RemoveAt(0);
-        SettingsHistory = retained.Add(new SettingsRevision(NextRevision, ClockUnixMs, changedBy, changes));
+        if (SettingsHistory.Count >= UpdateSettings.MaxHistoryEntries)
+        {
+            SettingsHistory = SettingsHistory.RemoveAt(0);
+        }
+
+        SettingsHistory = SettingsHistory.Add(new SettingsRevision(NextRevision, ClockUnixMs, changedBy, changes));
         return NextRevision;
     }
 
@@ -193,7 +219,8 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     public ulong AllocateWorkerId()
     {
-        while (ReservedWorkerIds?.Contains(NextWorkerId) == true)
+        var reservedIds = ReservedWorkerIds ?? [];
+        while (reservedIds.Contains(NextWorkerId))
         {
             NextWorkerId++;
         }
@@ -208,7 +235,9 @@ internal sealed partial class PlacementDraft : IPlacementState
     public void ReserveUnregisteredId(ulong id)
     {
         var reservedIds = ReservedWorkerIds ?? [];
-        if (id >= NextWorkerId && reservedIds.Length < MaxReservedIds && !reservedIds.Contains(id))
+        var couldBeAssigned = id >= NextWorkerId;
+        var hasRoom = reservedIds.Length < MaxReservedIds;
+        if (couldBeAssigned && hasRoom && !reservedIds.Contains(id))
         {
             ReservedWorkerIds = [.. reservedIds.Append(id).Order()];
             hasChanges = true;
@@ -241,10 +270,12 @@ internal sealed partial class PlacementDraft : IPlacementState
     public CodedMessage ToStoredForm(CodedMessage message) => message.ToFeatureLevel(FeatureLevel);
 
     /// <summary>Adds an event to the history. The message says what happened and why.</summary>
-    public void AddHistoryEntry(HistorySubject subject, CodedMessage message, ulong workerId = 0, ulong shardId = 0, string collection = "")
+    public void AddHistoryEntry(
+        HistorySubject subject, CodedMessage message, ulong workerId = 0, ulong shardId = 0, string collection = "")
     {
-        history = history.Add(
-            new HistoryEntry(NextRevision, ClockUnixMs, subject, workerId, shardId, collection, ToStoredForm(message)), Settings.HistoryKept);
+        var storedMessage = ToStoredForm(message);
+        var entry = new HistoryEntry(NextRevision, ClockUnixMs, subject, workerId, shardId, collection, storedMessage);
+        history = history.Add(entry, Settings.HistoryKept);
         hasChanges = true;
     }
 
@@ -268,7 +299,9 @@ internal sealed partial class PlacementDraft : IPlacementState
         // the shard's leader stays the same.
         if (before is not null && before.LeaderId == shard.LeaderId)
         {
-            shouldUpdateSearchOnlyWorkers |= FindCopySource(before) != FindCopySource(shard);
+            var oldSourceId = SearchCopies.FindCopySource(this, before);
+            var newSourceId = SearchCopies.FindCopySource(this, shard);
+            shouldUpdateSearchOnlyWorkers |= oldSourceId != newSourceId;
         }
 
         hostIndex.Update(shard.Id, before, shard);

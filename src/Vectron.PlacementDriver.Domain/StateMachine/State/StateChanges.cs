@@ -40,34 +40,58 @@ public sealed record StateChanges(long FromRevision, long Revision)
     /// The sorted names of the collections that may have changed. If null, all collections are compared, which is
     /// slower.
     /// </param>
-    public static StateChanges Between(PlacementSnapshot before, PlacementSnapshot after, IEnumerable<string>? touchedCollections = null) =>
+    public static StateChanges Between(
+        PlacementSnapshot before, PlacementSnapshot after, IEnumerable<string>? touchedCollections = null) =>
         new(before.Revision, after.Revision)
         {
             Workers = after.Workers.FindChangesSince(before.Workers),
             Shards = after.Shards.FindChangesSince(before.Shards),
-            Collections = touchedCollections is null
-                ? CompareAll(before.Collections, after.Collections)
-                : Compare(before.Collections, after.Collections, touchedCollections),
+            Collections = CompareCollections(before.Collections, after.Collections, touchedCollections),
             Peers = CompareAll(before.Peers, after.Peers),
-            Settings = before.Settings == after.Settings ? null : new(before.Settings, after.Settings),
+            Settings = CompareSettings(before.Settings, after.Settings),
         };
 
-    /// <summary>Leaves out the entities that are equal, or that differ <see cref="Worker.DiffersOnlyInHeartbeatData">only in heartbeat data</see>.</summary>
+    /// <summary>Leaves out the entities that are equal, and the workers that differ only in heartbeat data.</summary>
     internal StateChanges WithoutRoutineChanges() => this with
     {
-        Workers = Workers.RemoveAll(change => change is ({ } before, { } after) && before.DiffersOnlyInHeartbeatData(after)),
+        Workers = Workers.RemoveAll(IsOnlyHeartbeatData),
         Shards = Shards.RemoveAll(change => change.Before == change.After),
         Collections = Collections.RemoveAll(change => change.Before == change.After),
         Peers = Peers.RemoveAll(change => change.Before == change.After),
     };
 
-    private static ImmutableArray<EntityChange<Collection>> Compare(
-        ImmutableSortedDictionary<string, Collection> before, ImmutableSortedDictionary<string, Collection> after, IEnumerable<string> names) =>
-        before == after ? [] : [.. names
-            .Select(name => new EntityChange<Collection>(before.GetValueOrDefault(name), after.GetValueOrDefault(name)))
-            .Where(change => !ReferenceEquals(change.Before, change.After))];
+    private static bool IsOnlyHeartbeatData(EntityChange<Worker> change) =>
+        change is { Before: { } before, After: { } after } && before.DiffersOnlyInHeartbeatData(after);
 
-    private static ImmutableArray<EntityChange<T>> CompareAll<TKey, T>(ImmutableSortedDictionary<TKey, T> before, ImmutableSortedDictionary<TKey, T> after)
+    private static EntityChange<ClusterSettings>? CompareSettings(ClusterSettings before, ClusterSettings after) =>
+        before == after ? null : new EntityChange<ClusterSettings>(before, after);
+
+    private static ImmutableArray<EntityChange<Collection>> CompareCollections(
+        ImmutableSortedDictionary<string, Collection> before,
+        ImmutableSortedDictionary<string, Collection> after,
+        IEnumerable<string>? touchedNames)
+    {
+        if (touchedNames is null)
+        {
+            return CompareAll(before, after);
+        }
+
+        if (before == after)
+        {
+            return [];
+        }
+
+        var changes = ImmutableArray.CreateBuilder<EntityChange<Collection>>();
+        foreach (var name in touchedNames)
+        {
+            AddIfChanged(changes, before.GetValueOrDefault(name), after.GetValueOrDefault(name));
+        }
+
+        return changes.ToImmutable();
+    }
+
+    private static ImmutableArray<EntityChange<T>> CompareAll<TKey, T>(
+        ImmutableSortedDictionary<TKey, T> before, ImmutableSortedDictionary<TKey, T> after)
         where TKey : notnull
         where T : class
     {
@@ -77,29 +101,54 @@ public sealed record StateChanges(long FromRevision, long Revision)
         }
 
         var changes = ImmutableArray.CreateBuilder<EntityChange<T>>();
-        using var old = before.GetEnumerator();
-        using var current = after.GetEnumerator();
-        var (hasOld, hasCurrent) = (old.MoveNext(), current.MoveNext());
-        while (hasOld || hasCurrent)
-        {
-            // Both dictionaries are sorted, so take the entry with the lower key next. A negative order means a removed
-            // entry, a positive order means an added entry, and 0 means that both dictionaries have the key.
-            var order = (hasOld, hasCurrent) switch
-            {
-                (false, _) => 1,
-                (_, false) => -1,
-                _ => after.KeyComparer.Compare(old.Current.Key, current.Current.Key),
-            };
-            var change = new EntityChange<T>(order <= 0 ? old.Current.Value : null, order >= 0 ? current.Current.Value : null);
-            if (!ReferenceEquals(change.Before, change.After))
-            {
-                changes.Add(change);
-            }
+        using var oldEntries = before.GetEnumerator();
+        using var newEntries = after.GetEnumerator();
+        var hasOld = oldEntries.MoveNext();
+        var hasNew = newEntries.MoveNext();
 
-            hasOld = order <= 0 ? old.MoveNext() : hasOld;
-            hasCurrent = order >= 0 ? current.MoveNext() : hasCurrent;
+        // Both dictionaries are sorted, so the lower of two different keys is missing from the other dictionary.
+        while (hasOld && hasNew)
+        {
+            var order = after.KeyComparer.Compare(oldEntries.Current.Key, newEntries.Current.Key);
+            if (order < 0)
+            {
+                changes.Add(new EntityChange<T>(Before: oldEntries.Current.Value, After: null));
+                hasOld = oldEntries.MoveNext();
+            }
+            else if (order > 0)
+            {
+                changes.Add(new EntityChange<T>(Before: null, After: newEntries.Current.Value));
+                hasNew = newEntries.MoveNext();
+            }
+            else
+            {
+                AddIfChanged(changes, oldEntries.Current.Value, newEntries.Current.Value);
+                hasOld = oldEntries.MoveNext();
+                hasNew = newEntries.MoveNext();
+            }
+        }
+
+        while (hasOld)
+        {
+            changes.Add(new EntityChange<T>(Before: oldEntries.Current.Value, After: null));
+            hasOld = oldEntries.MoveNext();
+        }
+
+        while (hasNew)
+        {
+            changes.Add(new EntityChange<T>(Before: null, After: newEntries.Current.Value));
+            hasNew = newEntries.MoveNext();
         }
 
         return changes.ToImmutable();
+    }
+
+    private static void AddIfChanged<T>(ImmutableArray<EntityChange<T>>.Builder changes, T? before, T? after)
+        where T : class
+    {
+        if (!ReferenceEquals(before, after))
+        {
+            changes.Add(new EntityChange<T>(before, after));
+        }
     }
 }
