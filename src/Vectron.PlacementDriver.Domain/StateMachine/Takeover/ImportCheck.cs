@@ -5,12 +5,18 @@ using Vectron.PlacementDriver.Domain.Restoring;
 namespace Vectron.PlacementDriver.Domain.Takeover;
 
 /// <summary>Checks whether the state can accept a part of an import.</summary>
+/// <remarks>
+/// The first part replaces whatever an interrupted import left in the state. So only the later parts are compared with
+/// the state's workers, rerankers, collections and shards.
+/// </remarks>
 internal static class ImportCheck
 {
     /// <summary>Returns why the part is rejected, or null if it can be imported.</summary>
     public static CommandOutcome? FindRejection(PlacementDraft draft, ImportCluster part)
     {
-        var error = FindOrderError(draft, part) ?? FindConflict(draft, part);
+        var error = FindOrderError(draft, part)
+            ?? FindDuplicateWorkerOrReranker(draft, part)
+            ?? FindCollectionConflict(draft, part);
         if (error is not null)
         {
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, error);
@@ -25,7 +31,9 @@ internal static class ImportCheck
         var currentImport = draft.Freeze?.Import;
         if (part.Part > 0)
         {
-            var isNextPart = currentImport?.ImportId == part.ImportId && currentImport.NextPart == part.Part;
+            var isNextPart = currentImport is not null
+                && currentImport.ImportId == part.ImportId
+                && currentImport.NextPart == part.Part;
             return isNextPart ? null : MessageCode.ImportPartNotNext.With(part.Part);
         }
 
@@ -45,37 +53,51 @@ internal static class ImportCheck
             draft.WorkerCount, draft.CollectionCount, draft.NextWorkerId - 1, draft.NextShardId - 1);
     }
 
-    // The first part replaces any earlier import, so it is not compared with the existing state.
-    private static CodedMessage? FindConflict(PlacementDraft draft, ImportCluster part)
+    private static bool HasEarlierParts(ImportCluster part) => part.Part != 0;
+
+    private static CodedMessage? FindDuplicateWorkerOrReranker(PlacementDraft draft, ImportCluster part)
     {
-        var isFirstPart = part.Part == 0;
+        if (!HasEarlierParts(part))
+        {
+            return null;
+        }
+
         foreach (var worker in part.Workers)
         {
-            if (!isFirstPart && (draft.FindWorker(worker.Id) ?? draft.FindByRaftAddress(worker.RaftAddress)) is { } duplicate)
+            var duplicate = draft.FindWorker(worker.Id) ?? draft.FindByRaftAddress(worker.RaftAddress);
+            if (duplicate is not null)
             {
-                return MessageCode.ImportedWorkerTwice.With(worker.Id, worker.RaftAddress, duplicate.Id, duplicate.RaftAddress);
+                return MessageCode.ImportedWorkerTwice.With(
+                    worker.Id, worker.RaftAddress, duplicate.Id, duplicate.RaftAddress);
             }
         }
 
         foreach (var reranker in part.Rerankers)
         {
-            if (!isFirstPart && (draft.FindReranker(reranker.Id) ?? draft.FindReranker(reranker.GrpcAddress)) is { } duplicate)
+            var duplicate = draft.FindReranker(reranker.Id) ?? draft.FindReranker(reranker.GrpcAddress);
+            if (duplicate is not null)
             {
-                return MessageCode.ImportedRerankerTwice.With(reranker.Id, reranker.GrpcAddress, duplicate.Id, duplicate.GrpcAddress);
+                return MessageCode.ImportedRerankerTwice.With(
+                    reranker.Id, reranker.GrpcAddress, duplicate.Id, duplicate.GrpcAddress);
             }
         }
 
-        var workers = part.Workers.ToImmutableSortedDictionary(worker => worker.Id, worker => worker);
+        return null;
+    }
+
+    private static CodedMessage? FindCollectionConflict(PlacementDraft draft, ImportCluster part)
+    {
+        var workersOfPart = part.Workers.ToImmutableSortedDictionary(worker => worker.Id, worker => worker);
         foreach (var collection in part.Collections)
         {
-            if (!isFirstPart && draft.FindCollection(collection.Name) is not null)
+            if (HasEarlierParts(part) && draft.FindCollection(collection.Name) is not null)
             {
                 return MessageCode.ImportedCollectionTwice.With(collection.Name);
             }
 
             foreach (var shard in collection.Shards)
             {
-                if (FindConflict(draft, shard, isFirstPart, workers) is { } conflict)
+                if (FindShardConflict(draft, part, workersOfPart, shard) is { } conflict)
                 {
                     return conflict;
                 }
@@ -85,21 +107,20 @@ internal static class ImportCheck
         return null;
     }
 
-    private static CodedMessage? FindConflict(
-        PlacementDraft draft, ImportedShard shard, bool isFirstPart, ImmutableSortedDictionary<ulong, ImportedWorker> workers)
+    private static CodedMessage? FindShardConflict(
+        PlacementDraft draft,
+        ImportCluster part,
+        ImmutableSortedDictionary<ulong, ImportedWorker> workersOfPart,
+        ImportedShard shard)
     {
-        if (!isFirstPart && draft.FindShard(shard.Id) is { } duplicate)
+        if (HasEarlierParts(part) && draft.FindShard(shard.Id) is { } duplicate)
         {
             return MessageCode.ImportedShardTwice.With(shard.Id, duplicate.Collection);
         }
 
         foreach (var id in shard.Replicas)
         {
-            // The replica's worker comes either with this part, or from an earlier part that the draft already holds.
-            var canHoldReplica = workers.TryGetValue(id, out var worker)
-                ? worker is { SearchOnly: false, Healthy: true }
-                : !isFirstPart && draft.FindWorker(id) is { IsSearchOnly: false, Healthy: true };
-            if (!canHoldReplica)
+            if (!CanHoldReplica(draft, part, workersOfPart, id))
             {
                 return MessageCode.ImportedReplicaWithoutWorker.With(shard.Id, id);
             }
@@ -108,12 +129,32 @@ internal static class ImportCheck
         return null;
     }
 
+    private static bool CanHoldReplica(
+        PlacementDraft draft,
+        ImportCluster part,
+        ImmutableSortedDictionary<ulong, ImportedWorker> workersOfPart,
+        ulong workerId)
+    {
+        if (workersOfPart.TryGetValue(workerId, out var worker))
+        {
+            return worker is { SearchOnly: false, Healthy: true };
+        }
+
+        return HasEarlierParts(part) && draft.FindWorker(workerId) is { IsSearchOnly: false, Healthy: true };
+    }
+
     private static CodedMessage? FindExceededLimit(PlacementDraft draft, ImportCluster part)
     {
-        var isFirstPart = part.Part == 0;
-        var workerCount = part.Workers.Length + (isFirstPart ? 0 : draft.WorkerCount);
-        var collectionCount = part.Collections.Length + (isFirstPart ? 0 : draft.CollectionCount);
-        var shardCount = part.Collections.Sum(collection => collection.Shards.Length) + (isFirstPart ? 0 : draft.ShardCount);
+        var workerCount = part.Workers.Length;
+        var collectionCount = part.Collections.Length;
+        var shardCount = part.Collections.Sum(collection => collection.Shards.Length);
+        if (HasEarlierParts(part))
+        {
+            workerCount += draft.WorkerCount;
+            collectionCount += draft.CollectionCount;
+            shardCount += draft.ShardCount;
+        }
+
         var settings = draft.Settings;
         if (workerCount > settings.MaxWorkers)
         {

@@ -60,12 +60,20 @@ public sealed record ImportCluster(
     public override string? Validate() => ImportRule.Validate(this);
 
     /// <inheritdoc/>
-    public override int EstimateBytes() => base.EstimateBytes()
-        + (BytesPerItem * (Workers.Length + Rerankers.Length + Collections.Sum(collection => 1 + collection.Shards.Length)));
+    public override int EstimateBytes()
+    {
+        var shardCount = Collections.Sum(collection => collection.Shards.Length);
+        var itemCount = Workers.Length + Rerankers.Length + Collections.Length + shardCount;
+        return base.EstimateBytes() + (BytesPerItem * itemCount);
+    }
 
     /// <summary>Explains why a state cannot accept this part.</summary>
     /// <returns>The reason; null if the state can accept the part.</returns>
-    public string? FindObstacle(PlacementSnapshot state) => ImportCheck.FindRejection(new PlacementDraft(state, state.ClockUnixMs), this)?.Message;
+    public string? FindObstacle(PlacementSnapshot state)
+    {
+        var draft = new PlacementDraft(state, state.ClockUnixMs);
+        return ImportCheck.FindRejection(draft, this)?.Message;
+    }
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
@@ -84,9 +92,13 @@ public sealed record ImportCluster(
             draft.PutAndIndex(ToWorker(worker, draft.ClockUnixMs));
         }
 
-        foreach (var reranker in Rerankers.Where(each => !RestoreRule.IsRerankerIdTaken(draft, each.Id)))
+        foreach (var reranker in Rerankers)
         {
-            draft.Put(ToReranker(reranker, draft.ClockUnixMs));
+            // A reranker is dropped if this cluster has already given out its id. The reranker then registers again.
+            if (!RestoreRule.IsRerankerIdTaken(draft, reranker.Id))
+            {
+                draft.Put(ToReranker(reranker, draft.ClockUnixMs));
+            }
         }
 
         foreach (var collection in Collections)
@@ -94,18 +106,14 @@ public sealed record ImportCluster(
             AddCollection(draft, collection);
         }
 
-        if (Part + 1 == Parts)
+        var isLastPart = Part + 1 == Parts;
+        if (isLastPart)
         {
             Finish(draft);
         }
         else
         {
-            draft.SetFreeze(new ClusterFreeze
-            {
-                SinceUnixMs = draft.Freeze?.SinceUnixMs ?? draft.ClockUnixMs,
-                Reason = draft.ToStoredForm(MessageCode.ImportUnderWay.With(Source, Part + 1, Parts)),
-                Import = new ImportProgress(ImportId, Source, NextPart: Part + 1, Parts),
-            });
+            FreezeUntilNextPart(draft);
         }
 
         return CommandOutcome.Accepted();
@@ -137,10 +145,6 @@ public sealed record ImportCluster(
         var reason = draft.ToStoredForm(MessageCode.ShardImported.With(Source));
         foreach (var imported in collection.Shards)
         {
-            // From the level CopyReasons on, a shard has a record for each distrusted copy. At earlier levels it lists
-            // the trusted copies instead. If completeIds is null, all copies are trusted and nothing is stored.
-            var completeIds = draft.FeatureLevel >= FeatureLevels.CompleteCopies ? FindCompleteCopies(imported) : null;
-            var usesCopyRecords = draft.FeatureLevel >= FeatureLevels.CopyReasons;
             var shard = new Shard
             {
                 Id = imported.Id,
@@ -153,13 +157,10 @@ public sealed record ImportCluster(
                 Replicas = imported.Replicas,
                 BootstrapMembers = imported.Replicas,
                 Bootstrapped = true,
-                CopyRecords = usesCopyRecords && completeIds is { } ids ? RecordOthersAsLate(imported, ids) : null,
-                CompleteCopies = usesCopyRecords ? null : completeIds,
-                ProvenCopies =
-                    !usesCopyRecords && draft.FeatureLevel >= FeatureLevels.ProvenRemovals ? completeIds : null,
                 LeaderId = imported.LeaderId,
                 PlacementReason = reason,
             };
+            shard = WithTrustInCopies(shard, imported, draft.FeatureLevel);
             draft.Put(shard);
             draft.MarkListsChanged(shard, requiresAction: true);
         }
@@ -175,33 +176,55 @@ public sealed record ImportCluster(
         });
     }
 
-    // The other driver starts a shard at epoch 1, increments the epoch for each membership change, and lists new
-    // members last. A new member might hold no vectors, so only the original members count as complete. If a shard has
-    // a single replica, that replica always counts as complete. Returns null if all replicas are complete.
-    private static ImmutableArray<ulong>? FindCompleteCopies(ImportedShard shard)
+    // Stores which copies can be trusted, in the form that the feature level uses.
+    private static Shard WithTrustInCopies(Shard shard, ImportedShard imported, int featureLevel)
     {
-        if (shard.Epoch <= 1 || shard.Replicas.Length == 1)
+        if (featureLevel < FeatureLevels.CompleteCopies)
         {
-            return null;
+            return shard;
         }
 
-        var newMemberCount = (int)Math.Min(shard.Epoch - 1, (ulong)shard.Replicas.Length);
-        return [.. shard.Replicas.Take(shard.Replicas.Length - newMemberCount).Order()];
+        // The other driver starts a shard at epoch 1, and increments the epoch for each membership change.
+        var hasOnlyOriginalMembers = imported.Epoch <= 1;
+        if (hasOnlyOriginalMembers || imported.Replicas.Length == 1)
+        {
+            // All copies count as complete, which needs no record.
+            return shard;
+        }
+
+        // A member that was added later might hold no vectors, so only the original members count as complete.
+        var completeIds = FindOriginalMembers(imported);
+        if (featureLevel >= FeatureLevels.CopyReasons)
+        {
+            return shard with { CopyRecords = RecordOthersAsLate(imported, completeIds) };
+        }
+
+        if (featureLevel >= FeatureLevels.ProvenRemovals)
+        {
+            return shard with { CompleteCopies = completeIds, ProvenCopies = completeIds };
+        }
+
+        return shard with { CompleteCopies = completeIds };
     }
 
-    private static ImmutableArray<CopyRecord> RecordOthersAsLate(
-        ImportedShard shard, ImmutableArray<ulong> completeIds) =>
-        [.. shard.Replicas.Except(completeIds).Order().Select(id => new CopyRecord(id, CopyReason.Late, Revision: 0))];
+    // Each membership change may have added a member, and the other driver lists new members last.
+    private static ImmutableArray<ulong> FindOriginalMembers(ImportedShard shard)
+    {
+        var changeCount = shard.Epoch - 1;
+        var newMemberCount = (int)Math.Min(changeCount, (ulong)shard.Replicas.Length);
+        return [.. shard.Replicas.SkipLast(newMemberCount).Order()];
+    }
+
+    private static ImmutableArray<CopyRecord> RecordOthersAsLate(ImportedShard shard, ImmutableArray<ulong> completeIds)
+    {
+        var lateIds = shard.Replicas.Except(completeIds).Order();
+        return [.. lateIds.Select(id => new CopyRecord(id, CopyReason.Late, Revision: 0))];
+    }
 
     private void Finish(PlacementDraft draft)
     {
         draft.RaiseCountersAfterImport(IdAndEpochMargin, AssignmentsEpochMargin); // This also ends the freeze.
-
-        // Pause all scheduling. The stored reason tells the operator to resume it once all workers use this driver.
-        var pauses = Enum.GetValues<SchedulingKind>().Select(kind =>
-            draft.Pauses.FirstOrDefault(pause => pause.Kind == kind)
-            ?? new SchedulingPause(kind, draft.ClockUnixMs, draft.ToStoredForm(MessageCode.ImportedResumeLater.With(Source))));
-        draft.SetPauses([.. pauses]);
+        PauseAllScheduling(draft);
         draft.AddHistoryEntry(
             HistorySubject.Cluster,
             MessageCode.ClusterImported.With(
@@ -213,5 +236,32 @@ public sealed record ImportCluster(
                 IdAndEpochMargin,
                 draft.NextWorkerId,
                 draft.NextShardId));
+    }
+
+    private void PauseAllScheduling(PlacementDraft draft)
+    {
+        // The reason tells the operator to resume scheduling once all workers use this driver.
+        var reason = draft.ToStoredForm(MessageCode.ImportedResumeLater.With(Source));
+        var pauses = ImmutableArray.CreateBuilder<SchedulingPause>();
+        foreach (var kind in Enum.GetValues<SchedulingKind>())
+        {
+            var pause = draft.Pauses.FirstOrDefault(existing => existing.Kind == kind);
+            pause ??= new SchedulingPause(kind, draft.ClockUnixMs, reason);
+            pauses.Add(pause);
+        }
+
+        draft.SetPauses(pauses.ToImmutable());
+    }
+
+    private void FreezeUntilNextPart(PlacementDraft draft)
+    {
+        var frozenSinceUnixMs = draft.Freeze?.SinceUnixMs ?? draft.ClockUnixMs;
+        var receivedPartCount = Part + 1;
+        draft.SetFreeze(new ClusterFreeze
+        {
+            SinceUnixMs = frozenSinceUnixMs,
+            Reason = draft.ToStoredForm(MessageCode.ImportUnderWay.With(Source, receivedPartCount, Parts)),
+            Import = new ImportProgress(ImportId, Source, NextPart: Part + 1, Parts),
+        });
     }
 }

@@ -35,16 +35,16 @@ public static class ImportRule
         ?? TextRule.ValidateHex("import_id", part.ImportId, digits: 32)
         ?? TextRule.ValidateRequired("source", part.Source)
         ?? ValidatePartNumberAndSize(part)
-        ?? part.Workers.Select(Validate).FirstOrDefault(error => error is not null)
-        ?? part.Rerankers.Select(Validate).FirstOrDefault(error => error is not null)
-        ?? part.Collections.Select(Validate).FirstOrDefault(error => error is not null)
+        ?? FindFirstError(part.Workers, ValidateWorker)
+        ?? FindFirstError(part.Rerankers, ValidateReranker)
+        ?? FindFirstError(part.Collections, ValidateCollection)
         ?? FindDuplicate("worker id", part.Workers.Select(worker => worker.Id))
         ?? FindDuplicate("raft_address", part.Workers.Select(worker => worker.RaftAddress))
         ?? FindDuplicate("grpc_address", part.Workers.Select(worker => worker.GrpcAddress))
         ?? FindDuplicate("reranker id", part.Rerankers.Select(reranker => reranker.Id))
         ?? FindDuplicate("reranker grpc_address", part.Rerankers.Select(reranker => reranker.GrpcAddress))
         ?? FindDuplicate("collection", part.Collections.Select(collection => collection.Name))
-        ?? FindDuplicate("shard id", part.Collections.SelectMany(collection => collection.Shards).Select(shard => shard.Id));
+        ?? FindDuplicate("shard id", GetShardIds(part));
 
     private static string? ValidateLists(ImportCluster part)
     {
@@ -63,11 +63,11 @@ public static class ImportRule
 
     private static string? ValidatePartNumberAndSize(ImportCluster part)
     {
-        var itemCount = part.Workers.Length + part.Rerankers.Length
-            + part.Collections.Sum(collection => collection.Shards.IsDefault ? 0 : collection.Shards.Length);
-
-        // An import has 1 to MaxParts parts. They are numbered from 0, so Part must be less than Parts.
-        if (part.Parts is < 1 or > MaxParts || part.Part < 0 || part.Part >= part.Parts)
+        var shardCount = part.Collections.Sum(CountShards);
+        var itemCount = part.Workers.Length + part.Rerankers.Length + shardCount;
+        var isPartCountValid = part.Parts is >= 1 and <= MaxParts;
+        var isPartIndexValid = part.Part >= 0 && part.Part < part.Parts;
+        if (!isPartCountValid || !isPartIndexValid)
         {
             return InvariantText.Of(
                 $"part {part.Part} of {part.Parts} must be from 0 and below a number of parts from 1 to {MaxParts}");
@@ -82,15 +82,21 @@ public static class ImportRule
         return null;
     }
 
-    private static string? Validate(ImportedWorker worker) =>
+    private static int CountShards(ImportedCollection collection) =>
+        collection.Shards.IsDefault ? 0 : collection.Shards.Length;
+
+    private static string? FindFirstError<T>(ImmutableArray<T> items, Func<T, string?> validate) =>
+        items.Select(validate).FirstOrDefault(error => error is not null);
+
+    private static string? ValidateWorker(ImportedWorker worker) =>
         ValidateId("worker", worker.Id)
         ?? AddressRule.Validate("worker grpc_address", worker.GrpcAddress)
         ?? AddressRule.Validate("worker raft_address", worker.RaftAddress);
 
-    private static string? Validate(ImportedReranker reranker) =>
+    private static string? ValidateReranker(ImportedReranker reranker) =>
         ValidateId("reranker", reranker.Id) ?? AddressRule.Validate("reranker grpc_address", reranker.GrpcAddress);
 
-    private static string? Validate(ImportedCollection collection)
+    private static string? ValidateCollection(ImportedCollection collection)
     {
         var error = CollectionRule.ValidateCollectionName(collection.Name)
             ?? CollectionRule.ValidateDimension(collection.Dimension);
@@ -115,11 +121,11 @@ public static class ImportRule
             return $"collection {QuotedText.Of(collection.Name)} has no shards";
         }
 
-        return collection.Shards.Select(shard => Validate(shard, factor)).FirstOrDefault(found => found is not null)
+        return FindFirstError(collection.Shards, shard => ValidateShard(shard, factor))
             ?? ValidateKeyRanges(collection);
     }
 
-    private static string? Validate(ImportedShard shard, int replicationFactor)
+    private static string? ValidateShard(ImportedShard shard, int replicationFactor)
     {
         if (ValidateId("shard", shard.Id) is { } error)
         {
@@ -157,7 +163,8 @@ public static class ImportRule
         catch (ArgumentException exception)
         {
             // Omit the parameter name, which means nothing to the client that sent the import.
-            return $"key ranges of collection {QuotedText.Of(collection.Name)}: {exception.Message.Split(" (Parameter ")[0]}";
+            var problem = exception.Message.Split(" (Parameter ")[0];
+            return $"key ranges of collection {QuotedText.Of(collection.Name)}: {problem}";
         }
     }
 
@@ -165,10 +172,18 @@ public static class ImportRule
         ? null
         : InvariantText.Of($"{entityName} id {id} must be from 1 to {MaxId}");
 
-    private static string? FindDuplicate<T>(string fieldName, IEnumerable<T> values)
+    private static IEnumerable<ulong> GetShardIds(ImportCluster part) =>
+        part.Collections.SelectMany(collection => collection.Shards).Select(shard => shard.Id);
+
+    private static string? FindDuplicate(string fieldName, IEnumerable<ulong> ids) =>
+        FindDuplicate(fieldName, ids, Comparer<ulong>.Default);
+
+    private static string? FindDuplicate(string fieldName, IEnumerable<string> texts) =>
+        FindDuplicate(fieldName, texts, StringComparer.Ordinal);
+
+    private static string? FindDuplicate<T>(string fieldName, IEnumerable<T> values, IComparer<T> comparer)
     {
-        var seen = ImmutableSortedSet.CreateBuilder<T>(
-            typeof(T) == typeof(string) ? (IComparer<T>)StringComparer.Ordinal : Comparer<T>.Default);
+        var seen = ImmutableSortedSet.CreateBuilder(comparer);
         foreach (var value in values)
         {
             if (!seen.Add(value))

@@ -27,34 +27,40 @@ public sealed record RaiseFeatureLevel(int Level) : Command
     {
         if (Level > draft.FeatureLevel)
         {
-            // Some levels need the stored state to be converted. The command may pass several such levels at once.
-            if (draft.FeatureLevel < FeatureLevels.SearchCopies && Level >= FeatureLevels.SearchCopies)
-            {
-                SearchCopies.HandleUpgrade(draft);
-            }
-
-            if (draft.FeatureLevel < FeatureLevels.ProvenRemovals && Level >= FeatureLevels.ProvenRemovals)
-            {
-                // This conversion requires the draft to be at the level ProvenRemovals already.
-                draft.RaiseFeatureLevel(FeatureLevels.ProvenRemovals);
-                Level3Copies.HandleUpgrade(draft);
-            }
-
-            if (draft.FeatureLevel < FeatureLevels.CopyReasons && Level >= FeatureLevels.CopyReasons)
-            {
-                Level4Upgrade.ConvertToReasons(draft);
-            }
-
-            var previousLevel = draft.FeatureLevel;
-            draft.RaiseFeatureLevel(Level);
-            if (previousLevel < FeatureLevels.PromptDeletion && Level >= FeatureLevels.PromptDeletion)
-            {
-                ShardRetirement.HandleUpgrade(draft);
-            }
-
+            RaiseLevelAndConvertState(draft);
             draft.AddHistoryEntry(HistorySubject.Cluster, MessageCode.FeatureLevelRaised.With(Level));
         }
 
         return CommandOutcome.Accepted((ulong)draft.FeatureLevel);
+    }
+
+    // Some levels need the stored state to be converted. The command may pass several such levels at once.
+    private void RaiseLevelAndConvertState(PlacementDraft draft)
+    {
+        var previousLevel = draft.FeatureLevel;
+        bool IsNewlyReached(int level) => previousLevel < level && level <= Level;
+
+        if (IsNewlyReached(FeatureLevels.SearchCopies))
+        {
+            SearchCopies.HandleUpgrade(draft);
+        }
+
+        if (IsNewlyReached(FeatureLevels.ProvenRemovals))
+        {
+            // This conversion requires the draft to be at the level ProvenRemovals already.
+            draft.RaiseFeatureLevel(FeatureLevels.ProvenRemovals);
+            Level3Copies.HandleUpgrade(draft);
+        }
+
+        if (IsNewlyReached(FeatureLevels.CopyReasons))
+        {
+            Level4Upgrade.ConvertToReasons(draft);
+        }
+
+        draft.RaiseFeatureLevel(Level);
+        if (IsNewlyReached(FeatureLevels.PromptDeletion))
+        {
+            ShardRetirement.HandleUpgrade(draft);
+        }
     }
 }

@@ -16,10 +16,10 @@ public static class AddressRule
             return error;
         }
 
-        // Split returns the host and the port. The host must not be empty, and the port must be above 0.
-        return AddressParser.Split(value) is ({ Length: > 0 } host, > 0) && IsValidHost(host)
-            ? null
-            : $"{field} {QuotedText.Of(value)} must be host:port with a port from 1 to 65535";
+        // The port is 0 if it is missing or invalid.
+        var (host, port) = AddressParser.Split(value);
+        var isValid = host.Length > 0 && port > 0 && IsValidHost(host);
+        return isValid ? null : $"{field} {QuotedText.Of(value)} must be host:port with a port from 1 to 65535";
     }
 
     private static bool IsValidHost(ReadOnlySpan<char> host)
@@ -38,10 +38,9 @@ public static class AddressRule
 
         foreach (var character in host)
         {
-            var isAllowed = char.IsAsciiLetterOrDigit(character)
-                || character is '.' or '-' or '_'
-                || (isBracketed && character is ':' or '%');
-            if (!isAllowed)
+            var isNameCharacter = char.IsAsciiLetterOrDigit(character) || character is '.' or '-' or '_';
+            var isIPv6Separator = isBracketed && character is ':' or '%';
+            if (!isNameCharacter && !isIPv6Separator)
             {
                 return false;
             }
