@@ -38,7 +38,8 @@ internal static class BasicWorkers
     /// Whether a worker uses the extended protocol. The worker's stored reports are checked too, because a new cluster
     /// starts at a feature level that does not record <see cref="Worker.Protocol"/>.
     /// </summary>
-    public static bool IsExtended(Worker worker) => worker.Protocol == WorkerProtocol.Extended || HasReportedExtendedFields(worker);
+    public static bool IsExtended(Worker worker) =>
+        worker.Protocol == WorkerProtocol.Extended || HasStoredExtendedFields(worker);
 
     /// <summary>The shards that a basic worker runs.</summary>
     public static ImmutableArray<ulong> FindRunningShards(RecordHeartbeat heartbeat) =>
@@ -49,8 +50,12 @@ internal static class BasicWorkers
     /// basic worker that is or becomes the leader would never confirm it.
     /// </summary>
     /// <returns>Null when no basic worker can lead the shard.</returns>
-    public static CodedMessage? FindObstacle(IPlacementState state, Shard shard) =>
-        FindBasicHost(state, shard) is var id and not 0 ? MessageCode.BasicWorkerInShard.With(id, shard.Id) : null;
+    public static CodedMessage? FindObstacle(IPlacementState state, Shard shard)
+    {
+        var basicHostId = FindBasicHost(state, shard);
+        var hasBasicHost = basicHostId != 0;
+        return hasBasicHost ? MessageCode.BasicWorkerInShard.With(basicHostId, shard.Id) : null;
+    }
 
     /// <summary>
     /// Finds a basic worker that holds a replica of the shard or is joining it; 0 for none. Dead replicas are ignored.
@@ -74,16 +79,20 @@ internal static class BasicWorkers
         || !heartbeat.Progress.IsEmpty
         || !heartbeat.ShardLoads.IsEmpty
         || !heartbeat.Origins.IsEmpty
-        || HasExtendedFields(heartbeat.Load);
+        || HasExtendedMetrics(heartbeat.Load);
 
     // Checks the worker's registration and the values stored from its earlier heartbeats.
-    private static bool HasReportedExtendedFields(Worker worker) =>
-        worker.Resources is not (0, 0, 0)
-        || worker.Location is not ("", "", "")
+    private static bool HasStoredExtendedFields(Worker worker) =>
+        worker.Resources is not { CpuCores: 0, MemoryBytes: 0, DiskBytes: 0 }
+        || worker.Location is not { Rack: "", Zone: "", Region: "" }
         || worker.DataIncarnation.Length > 0
         || ReplicaIndexes.AreReported(worker)
-        || HasExtendedFields(worker.Load);
+        || HasExtendedMetrics(worker.Load);
 
-    private static bool HasExtendedFields(WorkerLoad load) =>
-        load is not { CpuMilliPercent: 0, MemoryMilliPercent: 0, DiskMilliPercent: 0, MilliQueriesPerSecond: 0, ActiveShards: 0 };
+    private static bool HasExtendedMetrics(WorkerLoad load) =>
+        load.CpuMilliPercent != 0
+        || load.MemoryMilliPercent != 0
+        || load.DiskMilliPercent != 0
+        || load.MilliQueriesPerSecond != 0
+        || load.ActiveShards != 0;
 }

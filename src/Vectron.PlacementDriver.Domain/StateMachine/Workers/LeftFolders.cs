@@ -41,7 +41,8 @@ public sealed record LeftFolders(ImmutableArray<LeftFolder> Folders, long UntilU
 
         foreach (var hostId in hostIds.Except(shard.ReleasedBy))
         {
-            if (draft.FindWorker(hostId) is not { IsRetired: false } worker)
+            var worker = draft.FindWorker(hostId);
+            if (worker is null || worker.IsRetired)
             {
                 continue;
             }
@@ -49,7 +50,9 @@ public sealed record LeftFolders(ImmutableArray<LeftFolder> Folders, long UntilU
             var folders = worker.LeftFolders?.Folders ?? [];
             if (folders.Length < MaxFolders)
             {
-                draft.Put(worker with { LeftFolders = new(folders.Add(new LeftFolder(shard.Id, shard.Collection)), UntilUnixMs: 0) });
+                var folder = new LeftFolder(shard.Id, shard.Collection);
+                var leftFolders = new LeftFolders(folders.Add(folder), UntilUnixMs: 0);
+                draft.Put(worker with { LeftFolders = leftFolders });
             }
         }
     }
@@ -62,7 +65,14 @@ public sealed record LeftFolders(ImmutableArray<LeftFolder> Folders, long UntilU
     {
         var running = new SortedSet<ulong>(runningShards);
         var folders = Folders.RemoveAll(folder => running.Contains(folder.ShardId));
-        var untilUnixMs = UntilUnixMs == 0 ? unixMs + KeptMs : UntilUnixMs;
-        return folders.IsEmpty || unixMs >= untilUnixMs ? null : new LeftFolders(folders, untilUnixMs);
+        if (folders.IsEmpty)
+        {
+            return null;
+        }
+
+        var hasJustReturned = UntilUnixMs == 0;
+        var untilUnixMs = hasJustReturned ? unixMs + KeptMs : UntilUnixMs;
+        var hasExpired = unixMs >= untilUnixMs;
+        return hasExpired ? null : new LeftFolders(folders, untilUnixMs);
     }
 }

@@ -10,13 +10,19 @@ public sealed partial record Worker
     public bool DiffersOnlyInHeartbeatData(Worker other) => CopyHeartbeatData(other) == other;
 
     /// <summary>
-    /// Copies the routine heartbeat data from another version of this worker, unless that version is older or from an
-    /// earlier registration.
+    /// Copies the routine heartbeat data from another version of this worker, unless that version is older or from a
+    /// different registration.
     /// </summary>
-    public Worker WithHeartbeatDataOf(Worker? other) =>
-        other is not null && other.RegisteredUnixMs == RegisteredUnixMs && other.LastHeartbeatUnixMs >= LastHeartbeatUnixMs
-            ? CopyHeartbeatData(other)
-            : this;
+    public Worker WithHeartbeatDataOf(Worker? other)
+    {
+        if (other is null || other.RegisteredUnixMs != RegisteredUnixMs)
+        {
+            return this;
+        }
+
+        var isOtherOlder = other.LastHeartbeatUnixMs < LastHeartbeatUnixMs;
+        return isOtherOlder ? this : CopyHeartbeatData(other);
+    }
 
     private Worker CopyHeartbeatData(Worker other) => this with
     {

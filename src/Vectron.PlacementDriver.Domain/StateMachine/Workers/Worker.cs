@@ -26,10 +26,16 @@ public sealed partial record Worker
     public ImmutableArray<string> Capabilities { get; init; } = [];
 
     /// <summary>The resources of the worker's machine.</summary>
-    public WorkerResources Resources { get; init; } = new(0, 0, 0);
+    public WorkerResources Resources { get; init; } = new(CpuCores: 0, MemoryBytes: 0, DiskBytes: 0);
 
     /// <summary>The worker's failure domains.</summary>
-    public WorkerLocation Location { get; init => field = value?.Deduplicate()!; } = new("", "", "");
+    public WorkerLocation Location
+    {
+        get;
+
+        // Workers at the same location share one instance, which makes scans faster.
+        init => field = value?.Deduplicate()!;
+    } = new(Rack: "", Zone: "", Region: "");
 
     /// <summary>The random id of the worker's data disk; empty if the worker did not report one.</summary>
     public string DataIncarnation { get; init; } = "";
@@ -266,7 +272,7 @@ public sealed partial record Worker
     public bool HasJustRestarted => EarlierIndexes is not null;
 
     /// <summary>Whether, at the given time, the worker gets no new replicas because it keeps restarting.</summary>
-    public bool IsUnstableAt(long unixMs) => LastReturn?.UnsteadyUntilUnixMs > unixMs;
+    public bool IsUnstableAt(long unixMs) => LastReturn is not null && unixMs < LastReturn.UnsteadyUntilUnixMs;
 
     /// <summary>How many vectors the worker's replica of a shard holds; null when not reported.</summary>
     public long? CountVectors(ulong shardId) => IShardKeyed.Find(ShardLoads.AsSpan(), shardId)?.Vectors;

@@ -20,13 +20,21 @@ public sealed record WorkerChange(long UnixMs)
     public WorkerLocation? FormerLocation { get; init; }
 
     /// <summary>Whether the moves that a worker's last change causes must still wait.</summary>
-    internal static bool HoldsMoves(IPlacementState state, Worker worker) => worker.LastChange?.GetHoldEndUnixMs(state) > state.ClockUnixMs;
+    internal static bool HoldsMoves(IPlacementState state, Worker worker) =>
+        worker.LastChange is { } change && state.ClockUnixMs < change.GetHoldEndUnixMs(state);
 
     /// <summary>
     /// A worker's settled location: its former location during the hold, and its current location otherwise.
     /// </summary>
-    internal static WorkerLocation GetSettledLocation(IPlacementState state, Worker worker) =>
-        HoldsMoves(state, worker) && worker.LastChange!.FormerLocation is { } formerLocation ? formerLocation : worker.Location;
+    internal static WorkerLocation GetSettledLocation(IPlacementState state, Worker worker)
+    {
+        if (!HoldsMoves(state, worker))
+        {
+            return worker.Location;
+        }
+
+        return worker.LastChange!.FormerLocation ?? worker.Location;
+    }
 
     /// <summary>Returns the worker at its settled location.</summary>
     internal static Worker AtSettledLocation(IPlacementState state, Worker worker) =>
@@ -35,26 +43,35 @@ public sealed record WorkerChange(long UnixMs)
     /// <summary>Records in the history what a registration changes, and returns the worker with that change.</summary>
     internal static Worker Record(PlacementDraft draft, Worker before, Worker after)
     {
+        if (draft.FeatureLevel < FeatureLevels.PatientPlanning || IsFirstDescription(draft, before))
+        {
+            return after;
+        }
+
         var isRelocated = before.Location != after.Location;
         var isResized = WorkerCapacity.Measure(before.Resources) != WorkerCapacity.Measure(after.Resources);
-        var hasChanged = isRelocated || isResized;
-        if (draft.FeatureLevel < FeatureLevels.PatientPlanning || IsFirstDescription(draft, before) || !hasChanged)
+        if (!isRelocated && !isResized)
         {
             return after;
         }
 
         if (isRelocated)
         {
-            draft.AddHistoryEntry(HistorySubject.Worker, MessageCode.WorkerRelocated.With(after.Id, Describe(before.Location), Describe(after.Location)), after.Id);
+            var message = MessageCode.WorkerRelocated.With(
+                after.Id, Describe(before.Location), Describe(after.Location));
+            draft.AddHistoryEntry(HistorySubject.Worker, message, after.Id);
         }
 
         if (isResized)
         {
-            draft.AddHistoryEntry(HistorySubject.Worker, MessageCode.WorkerResized.With(after.Id, Describe(before.Resources), Describe(after.Resources)), after.Id);
+            var message = MessageCode.WorkerResized.With(
+                after.Id, DescribeSize(before.Resources), DescribeSize(after.Resources));
+            draft.AddHistoryEntry(HistorySubject.Worker, message, after.Id);
         }
 
         // After several changes in a row, the former location is the location from before the first change.
-        var formerLocation = before.LastChange?.FindReportedLocation(draft) ?? before.Location;
+        var locationBeforeRecentChange = before.LastChange?.FindReportedLocation(draft);
+        var formerLocation = locationBeforeRecentChange ?? before.Location;
         var isAtFormerLocation = formerLocation == after.Location;
         var change = new WorkerChange(draft.ClockUnixMs)
         {
@@ -75,7 +92,8 @@ public sealed record WorkerChange(long UnixMs)
     };
 
     /// <summary>Names a location.</summary>
-    internal static CodedMessage Describe(WorkerLocation location) => MessageCode.LocationOfWorker.With(location.Region, location.Zone, location.Rack);
+    internal static CodedMessage Describe(WorkerLocation location) =>
+        MessageCode.LocationOfWorker.With(location.Region, location.Zone, location.Rack);
 
     /// <summary>When the moves that the change causes may start, by the cluster clock.</summary>
     internal long GetHoldEndUnixMs(IPlacementState state) => UnixMs + state.Settings.EffectiveDownAfterMs;
@@ -87,11 +105,19 @@ public sealed record WorkerChange(long UnixMs)
     internal WorkerLocation? FindReportedLocation(IPlacementState state) =>
         state.ClockUnixMs < GetHoldEndUnixMs(state) + ReportingPeriodMs ? FormerLocation : null;
 
-    // The first location and size that the driver learns do not count as a change. This applies to a new worker
-    // (RegisteredUnixMs is 0), and also to an imported worker, because an import records neither value.
-    private static bool IsFirstDescription(PlacementDraft draft, Worker before) => before.RegisteredUnixMs == 0
-        || (draft.FeatureLevel >= FeatureLevels.ImportedWorkers && IsAsImported(before));
+    // The first location and size that the driver learns do not count as a change.
+    private static bool IsFirstDescription(PlacementDraft draft, Worker before)
+    {
+        var isNewWorker = before.RegisteredUnixMs == 0;
+        if (isNewWorker)
+        {
+            return true;
+        }
 
-    private static CodedMessage Describe(WorkerResources resources) =>
-        MessageCode.SizeOfWorker.With(Wording.FormatBytes(resources.MemoryBytes), Wording.FormatBytes(resources.DiskBytes));
+        // An import records neither a location nor a size.
+        return draft.FeatureLevel >= FeatureLevels.ImportedWorkers && IsAsImported(before);
+    }
+
+    private static CodedMessage DescribeSize(WorkerResources resources) => MessageCode.SizeOfWorker.With(
+        Wording.FormatBytes(resources.MemoryBytes), Wording.FormatBytes(resources.DiskBytes));
 }

@@ -16,13 +16,14 @@ public sealed record WorkerLocation(string Rack, string Zone, string Region)
     internal WorkerLocation Deduplicate()
     {
         var hash = (KeyHash.Of(Rack) * 31) + (KeyHash.Of(Zone) * 7) + KeyHash.Of(Region);
-        ref var slot = ref SharedInstances[hash % (ulong)SharedInstances.Length];
-        if (slot is { } shared && shared == this)
+        var index = hash % (ulong)SharedInstances.Length;
+        var shared = SharedInstances[index];
+        if (shared is not null && shared.Equals(this))
         {
             return shared;
         }
 
-        slot = this;
+        SharedInstances[index] = this;
         return this;
     }
 }

@@ -42,10 +42,14 @@ public static class WorkerRule
             return $"{field} is required";
         }
 
-        var isValid = text[0] != '0'
-            && char.IsAsciiDigit(text[^1]) // ulong.TryParse accepts trailing NUL characters.
-            && ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out id);
-        return isValid ? null : $"{field} {QuotedText.Of(text)} must be a decimal number from 1 to {ulong.MaxValue}";
+        // ulong.TryParse alone would accept leading zeros and trailing NUL characters.
+        var hasValidEnds = text[0] != '0' && char.IsAsciiDigit(text[^1]);
+        if (hasValidEnds && ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out id))
+        {
+            return null;
+        }
+
+        return $"{field} {QuotedText.Of(text)} must be a decimal number from 1 to {ulong.MaxValue}";
     }
 
     /// <summary>The message for an unknown worker.</summary>
@@ -68,7 +72,8 @@ public static class WorkerRule
         foreach (var capability in capabilities)
         {
             // A null may come from another node's JSON, whose array elements the serializer does not check.
-            if (TextRule.ValidateRequired($"{subject} capability", capability ?? "") is { } error)
+            var name = capability ?? "";
+            if (TextRule.ValidateRequired($"{subject} capability", name) is { } error)
             {
                 return error;
             }

@@ -12,7 +12,7 @@ internal static class LeaderViews
     {
         var views = new List<ShardLeaderReport>(heartbeat.Leaders.Length + heartbeat.Memberships.Length);
         views.AddRange(heartbeat.Leaders.AsSpan());
-        views.Sort(Compare);
+        views.Sort(CompareByShardThenLeader);
         var explicitCount = views.Count;
         foreach (var membership in heartbeat.Memberships)
         {
@@ -24,14 +24,14 @@ internal static class LeaderViews
 
         if (views.Count > explicitCount)
         {
-            views.Sort(Compare);
+            views.Sort(CompareByShardThenLeader);
         }
 
         KeepLastOfEachShard(views);
         return views;
     }
 
-    private static int Compare(ShardLeaderReport left, ShardLeaderReport right)
+    private static int CompareByShardThenLeader(ShardLeaderReport left, ShardLeaderReport right)
     {
         var order = left.ShardId.CompareTo(right.ShardId);
         return order != 0 ? order : left.LeaderId.CompareTo(right.LeaderId);
@@ -40,7 +40,8 @@ internal static class LeaderViews
     // Binary search for the shard in the first sortedCount views.
     private static bool ContainsShard(List<ShardLeaderReport> views, int sortedCount, ulong shardId)
     {
-        var (low, end) = (0, sortedCount);
+        var low = 0;
+        var end = sortedCount;
         while (low < end)
         {
             var middle = (low + end) / 2;
@@ -49,7 +50,14 @@ internal static class LeaderViews
                 return true;
             }
 
-            (low, end) = views[middle].ShardId < shardId ? (middle + 1, end) : (low, middle);
+            if (views[middle].ShardId < shardId)
+            {
+                low = middle + 1;
+            }
+            else
+            {
+                end = middle;
+            }
         }
 
         return false;
@@ -57,15 +65,17 @@ internal static class LeaderViews
 
     private static void KeepLastOfEachShard(List<ShardLeaderReport> views)
     {
-        var kept = 0;
+        var keptCount = 0;
         for (var i = 0; i < views.Count; i++)
         {
-            if (i + 1 == views.Count || views[i + 1].ShardId != views[i].ShardId)
+            var isLastOfShard = i + 1 == views.Count || views[i + 1].ShardId != views[i].ShardId;
+            if (isLastOfShard)
             {
-                views[kept++] = views[i];
+                views[keptCount] = views[i];
+                keptCount++;
             }
         }
 
-        views.RemoveRange(kept, views.Count - kept);
+        views.RemoveRange(keptCount, views.Count - keptCount);
     }
 }

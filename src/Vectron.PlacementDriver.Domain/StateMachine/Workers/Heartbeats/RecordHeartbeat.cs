@@ -34,28 +34,37 @@ public sealed record RecordHeartbeat(
     public ImmutableArray<OriginReport> Origins { get; init; } = [];
 
     /// <inheritdoc/>
-    public override string? Validate() =>
-        RunningShards.IsDefault
-        || Leaders.IsDefault
-        || Progress.IsDefault
-        || Memberships.IsDefault
-        || ShardLoads.IsDefault
-        || Origins.IsDefault
-        || Memberships.Any(report => report.Members.IsDefault)
-            ? "a list of reports is missing"
-            : null;
+    public override string? Validate()
+    {
+        var isListMissing = RunningShards.IsDefault
+            || Leaders.IsDefault
+            || Progress.IsDefault
+            || Memberships.IsDefault
+            || ShardLoads.IsDefault
+            || Origins.IsDefault
+            || Memberships.Any(report => report.Members.IsDefault);
+        return isListMissing ? "a list of reports is missing" : null;
+    }
 
     /// <inheritdoc/>
     public override int EstimateBytes()
     {
         // The size of a 64-bit number and its JSON property name.
         const int BytesPerNumber = 36;
+        const int NumbersPerLeader = 2;
+        const int NumbersPerProgress = 3;
+        const int NumbersPerLoad = 3;
+        const int NumbersPerOrigin = 4;
+        const int NumbersBesidesMembers = 2;
 
-        // Each factor is the number of fields in that kind of report.
-        var numberCount = RunningShards.Length + (2 * Leaders.Length) + (3 * (Progress.Length + ShardLoads.Length)) + (4 * Origins.Length);
+        var numberCount = RunningShards.Length
+            + (NumbersPerLeader * Leaders.Length)
+            + (NumbersPerProgress * Progress.Length)
+            + (NumbersPerLoad * ShardLoads.Length)
+            + (NumbersPerOrigin * Origins.Length);
         foreach (var report in Memberships)
         {
-            numberCount += 2 + report.Members.Length;
+            numberCount += NumbersBesidesMembers + report.Members.Length;
         }
 
         return base.EstimateBytes() + (BytesPerNumber * numberCount);
@@ -66,51 +75,53 @@ public sealed record RecordHeartbeat(
     {
         // Evaluate may freeze the cluster. It runs first, because even a rejected heartbeat counts.
         var showsNewerState = FreezeEvidence.Evaluate(draft, this);
-        if (FindSender(draft) is not { } worker)
+        var worker = FindOrRelistSender(draft);
+        if (worker is null)
         {
-            return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerIdentity.ExplainHeartbeatRejection(draft, WorkerId));
+            var reason = WorkerIdentity.ExplainHeartbeatRejection(draft, WorkerId);
+            return CommandOutcome.Rejected(RejectionReason.NotFound, reason);
         }
 
+        var heartbeat = this;
         var protocol = BasicWorkers.DetectProtocol(draft, worker, this);
+        if (protocol == WorkerProtocol.Basic)
+        {
+            // A basic worker does not list its running shards, so they are derived from its leader reports.
+            heartbeat = this with { RunningShards = BasicWorkers.FindRunningShards(this) };
+        }
 
-        // A basic worker does not list its running shards, so they are derived from its leader reports.
-        var heartbeat = protocol == WorkerProtocol.Basic ? this with { RunningShards = BasicWorkers.FindRunningShards(this) } : this;
         heartbeat.Record(draft, worker, protocol, showsNewerState);
         return CommandOutcome.Accepted(WorkerId);
     }
 
-    private void Record(PlacementDraft draft, Worker worker, WorkerProtocol? protocol, bool showsNewerState)
+    // Returns null if the sender is unknown, removed or retired.
+    private Worker? FindOrRelistSender(PlacementDraft draft)
     {
-        var unassignedShardId = FindUnassignedShard(draft, worker);
-        var withholdsAssignments = unassignedShardId != 0 || showsNewerState;
-        if (withholdsAssignments != worker.AreAssignmentsWithheld)
+        if (draft.FindWorker(WorkerId) is { } worker)
+        {
+            return worker.IsRetired ? null : worker;
+        }
+
+        var absent = draft.FindAbsentWorker(WorkerId);
+        if (absent is null || absent.Removed)
+        {
+            return null;
+        }
+
+        // A forgotten worker is listed again at once, because it might never register again.
+        draft.PutAndIndex(absent.Worker);
+        return absent.Worker;
+    }
+
+    private void Record(PlacementDraft draft, Worker before, WorkerProtocol? protocol, bool showsNewerState)
+    {
+        var worker = CreateUpdatedWorker(draft, before, protocol, showsNewerState);
+        if (worker.AreAssignmentsWithheld != before.AreAssignmentsWithheld)
         {
             draft.MarkListChanged(worker.Id);
         }
 
-        RecordRecovery(draft, worker);
-        var before = worker;
-        worker = worker with
-        {
-            State = WorkerState.Ready,
-            Healthy = true,
-            Suspected = null,
-            Protocol = protocol,
-            UnheardSinceMaintenance = null,
-            LastReturn = WorkerRestartHistory.UpdateOnHeartbeat(draft, worker),
-            LastHeartbeatUnixMs = draft.ClockUnixMs,
-            Load = Load.Clamp(),
-            DiskWasFull = DiskSpaceDecider.ComputeDiskWasFull(draft, worker, Load.DiskMilliPercent) ? true : null,
-            ShardLoads = ReplicaLoads.Merge(worker, ShardLoads),
-            Indexes = draft.FeatureLevel >= FeatureLevels.CompleteCopies ? ReplicaIndexes.Merge(worker, Progress) : null,
-            StrangeShardId = unassignedShardId, // "Strange" means not assigned to this worker.
-            ShowsLaterState = showsNewerState ? true : null,
-            LeftFolders = worker.LeftFolders?.AfterHeartbeat(RunningShards, draft.ClockUnixMs),
-            DownSinceUnixMs = 0,
-            MaintenanceUntilUnixMs = draft.ClockUnixMs < worker.MaintenanceUntilUnixMs ? worker.MaintenanceUntilUnixMs : 0,
-            StoppedShards = RunningReplicas.FindStopped(RunningReplicas.ResetAfterSilence(draft, worker), RunningShards, draft.ClockUnixMs),
-            Copies = worker.IsSearchOnly ? FindRunningCopies(draft, worker) : worker.Copies,
-        };
+        RecordReturnFromSilence(draft, before);
         draft.Put(worker);
         CopyEvidence.ApplyHeartbeat(draft, before, this);
         SearchCopies.ApplyHeartbeat(draft, worker);
@@ -127,57 +138,57 @@ public sealed record RecordHeartbeat(
         ShardRetirement.ApplyHeartbeat(draft, worker, this);
     }
 
-    // If the sender was forgotten, add it back to the list of workers, because it might never register again.
-    private Worker? FindSender(PlacementDraft draft)
+    private Worker CreateUpdatedWorker(
+        PlacementDraft draft, Worker before, WorkerProtocol? protocol, bool showsNewerState)
     {
-        if (draft.FindWorker(WorkerId) is { } worker)
-        {
-            return worker.IsRetired ? null : worker;
-        }
+        var wasDiskFull = DiskSpaceDecider.ComputeDiskWasFull(draft, before, Load.DiskMilliPercent);
+        var tracksIndexes = draft.FeatureLevel >= FeatureLevels.CompleteCopies;
+        var staysInMaintenance = draft.ClockUnixMs < before.MaintenanceUntilUnixMs;
 
-        if (draft.FindAbsentWorker(WorkerId) is not { Removed: false, Worker: var forgotten })
+        // The worker's optional flags store false as null.
+        return before with
         {
-            return null;
-        }
-
-        draft.PutAndIndex(forgotten);
-        return forgotten;
+            State = WorkerState.Ready,
+            Healthy = true,
+            Suspected = null,
+            Protocol = protocol,
+            UnheardSinceMaintenance = null,
+            LastReturn = WorkerRestartHistory.UpdateOnHeartbeat(draft, before),
+            LastHeartbeatUnixMs = draft.ClockUnixMs,
+            Load = Load.Clamp(),
+            DiskWasFull = wasDiskFull ? true : null,
+            ShardLoads = ReplicaLoads.Merge(before, ShardLoads),
+            Indexes = tracksIndexes ? ReplicaIndexes.Merge(before, Progress) : null,
+            StrangeShardId = FindLowestStrangeShard(draft, before),
+            ShowsLaterState = showsNewerState ? true : null,
+            LeftFolders = before.LeftFolders?.AfterHeartbeat(RunningShards, draft.ClockUnixMs),
+            DownSinceUnixMs = 0,
+            MaintenanceUntilUnixMs = staysInMaintenance ? before.MaintenanceUntilUnixMs : 0,
+            StoppedShards = FindStoppedShards(draft, before),
+            Copies = before.IsSearchOnly ? FindRunningCopies(draft, before) : before.Copies,
+        };
     }
 
-    private static void RecordRecovery(PlacementDraft draft, Worker before)
+    // Finds the lowest id of a shard that the worker runs although it was never assigned to the worker; 0 for none.
+    private ulong FindLowestStrangeShard(PlacementDraft draft, Worker worker)
     {
-        if (!before.Healthy && before.State == WorkerState.Ready)
-        {
-            draft.AddHistoryEntry(
-                HistorySubject.Worker,
-                (before.IsDown ? MessageCode.WorkerBackFromDown : MessageCode.WorkerBack)
-                    .With(before.Id, (draft.ClockUnixMs - before.LastHeartbeatUnixMs) / 1000),
-                before.Id);
-        }
-    }
-
-    private ImmutableSortedSet<ulong> FindRunningCopies(PlacementDraft draft, Worker worker)
-    {
-        var running = RunningShards.Where(id => draft.FindShard(id) is not null).ToImmutableSortedSet();
-        return worker.Copies.SetEquals(running) ? worker.Copies : running;
-    }
-
-    // Finds a shard that this worker runs but that was never assigned to it. A search-only worker may run any existing
-    // shard. Shards that were deleted or moved away are ignored, because the worker just has not dropped them yet.
-    private ulong FindUnassignedShard(PlacementDraft draft, Worker worker)
-    {
-        ulong unassignedShardId = 0;
+        ulong? lowestId = null;
         foreach (var id in RunningShards)
         {
-            var isLowestSoFar = unassignedShardId == 0 || id < unassignedShardId;
-            if (!MayRun(draft, worker, id) && isLowestSoFar)
+            var isLowestSoFar = lowestId is null || id < lowestId.Value;
+            if (isLowestSoFar && !MayRun(draft, worker, id))
             {
-                // A result of 0 means "none", so the invalid shard id 0 is returned as 1.
-                unassignedShardId = Math.Max(id, 1);
+                lowestId = id;
             }
         }
 
-        return unassignedShardId;
+        if (lowestId is null)
+        {
+            return 0;
+        }
+
+        // A faulty worker may report the invalid shard id 0. That id is returned as 1, because 0 would mean "none".
+        return Math.Max(lowestId.Value, 1);
     }
 
     private static bool MayRun(PlacementDraft draft, Worker worker, ulong shardId)
@@ -193,15 +204,50 @@ public sealed record RecordHeartbeat(
             return false;
         }
 
-        return worker.IsSearchOnly
-            || IsShardDeleted(draft, shardId)
-            || draft.FindShard(shardId)?.IsFormerHost(worker.Id) == true;
+        if (worker.IsSearchOnly)
+        {
+            return true;
+        }
+
+        if (draft.FindShard(shardId) is { } shard)
+        {
+            // A worker may not yet have dropped a shard that moved away.
+            return shard.IsFormerHost(worker.Id);
+        }
+
+        // A worker may not yet have dropped a deleted shard. A shard whose id a restore skipped does not count as
+        // deleted, because it may hold data that was written after the backup was taken.
+        var wasDeleted = !IdRange.Contains(draft.SkippedShardIds, shardId);
+        return wasDeleted;
     }
 
-    // Restoring a backup skips a range of shard ids. A shard with an id in that range does not count as deleted,
-    // because it may hold data that was written after the backup was taken.
-    private static bool IsShardDeleted(PlacementDraft draft, ulong shardId) =>
-        draft.FindShard(shardId) is null && !IdRange.Contains(draft.SkippedShardIds, shardId);
+    private ImmutableArray<StoppedShard> FindStoppedShards(PlacementDraft draft, Worker before)
+    {
+        // After a long silence, the worker gets the full timeout to start its shards again.
+        var worker = RunningReplicas.ResetAfterSilence(draft, before);
+        return RunningReplicas.FindStopped(worker, RunningShards, draft.ClockUnixMs);
+    }
+
+    private ImmutableSortedSet<ulong> FindRunningCopies(PlacementDraft draft, Worker worker)
+    {
+        var running = RunningShards.Where(id => draft.FindShard(id) is not null).ToImmutableSortedSet();
+
+        // An unchanged set is kept, because Worker records compare their sets by reference.
+        return worker.Copies.SetEquals(running) ? worker.Copies : running;
+    }
+
+    private static void RecordReturnFromSilence(PlacementDraft draft, Worker before)
+    {
+        var wasSilent = !before.Healthy && before.State == WorkerState.Ready;
+        if (!wasSilent)
+        {
+            return;
+        }
+
+        var code = before.IsDown ? MessageCode.WorkerBackFromDown : MessageCode.WorkerBack;
+        var silentSeconds = (draft.ClockUnixMs - before.LastHeartbeatUnixMs) / 1000;
+        draft.AddHistoryEntry(HistorySubject.Worker, code.With(before.Id, silentSeconds), before.Id);
+    }
 
     private void RecordLeaderViews(PlacementDraft draft, Worker worker)
     {
@@ -214,8 +260,15 @@ public sealed record RecordHeartbeat(
             }
         }
 
-        // For each hosted shard that the heartbeat omits, record that the worker knows no leader (id 0). The views and
-        // the worker's shards are both sorted by shard id.
+        RecordNoLeaderForOmittedShards(draft, worker, views);
+    }
+
+    private static void RecordNoLeaderForOmittedShards(
+        PlacementDraft draft, Worker worker, List<ShardLeaderReport> views)
+    {
+        const ulong NoLeader = 0;
+
+        // The views and the worker's shards are both sorted by shard id.
         var viewIndex = 0;
         foreach (var id in worker.Shards)
         {
@@ -227,7 +280,7 @@ public sealed record RecordHeartbeat(
             var isUnreported = viewIndex == views.Count || views[viewIndex].ShardId != id;
             if (isUnreported && draft.FindShard(id) is { } shard)
             {
-                ShardLeadership.RecordView(draft, shard, worker.Id, 0);
+                ShardLeadership.RecordView(draft, shard, worker.Id, NoLeader);
             }
         }
     }

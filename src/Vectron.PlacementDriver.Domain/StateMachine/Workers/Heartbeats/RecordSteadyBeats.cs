@@ -16,10 +16,16 @@ public sealed record RecordSteadyBeats(
     long UnixMs, ImmutableArray<ulong> WorkerIds, ImmutableArray<long> AgesMs, ImmutableArray<WorkerLoadUpdate> Loads) : Command
 {
     /// <inheritdoc/>
-    public override string? Validate() =>
-        WorkerIds.IsDefault || AgesMs.IsDefault || Loads.IsDefault || WorkerIds.Length != AgesMs.Length
-            ? "each worker needs a heartbeat age, and the list of loads is required"
-            : null;
+    public override string? Validate()
+    {
+        var isListMissing = WorkerIds.IsDefault || AgesMs.IsDefault || Loads.IsDefault;
+        if (isListMissing || WorkerIds.Length != AgesMs.Length)
+        {
+            return "each worker needs a heartbeat age, and the list of loads is required";
+        }
+
+        return null;
+    }
 
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel() => FeatureLevels.SteadyHeartbeats;
@@ -34,6 +40,7 @@ public sealed record RecordSteadyBeats(
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
+        // The workers and the loads are both sorted by worker id, so one pass pairs them.
         var loadIndex = 0;
         for (var i = 0; i < WorkerIds.Length; i++)
         {
@@ -44,12 +51,24 @@ public sealed record RecordSteadyBeats(
             }
 
             var heartbeatUnixMs = Math.Min(UnixMs - AgesMs[i], draft.ClockUnixMs);
-            if (draft.FindWorker(id) is { IsServing: true } worker && heartbeatUnixMs >= worker.LastHeartbeatUnixMs)
+            if (draft.FindWorker(id) is not { IsServing: true } worker)
             {
-                var updated = worker with { LastHeartbeatUnixMs = heartbeatUnixMs };
-                var hasLoad = loadIndex < Loads.Length && Loads[loadIndex].WorkerId == id;
-                draft.Put(hasLoad ? Loads[loadIndex].ApplyTo(updated) : updated);
+                continue;
             }
+
+            if (heartbeatUnixMs < worker.LastHeartbeatUnixMs)
+            {
+                continue;
+            }
+
+            var updated = worker with { LastHeartbeatUnixMs = heartbeatUnixMs };
+            var hasLoad = loadIndex < Loads.Length && Loads[loadIndex].WorkerId == id;
+            if (hasLoad)
+            {
+                updated = Loads[loadIndex].ApplyTo(updated);
+            }
+
+            draft.Put(updated);
         }
 
         return CommandOutcome.Accepted();

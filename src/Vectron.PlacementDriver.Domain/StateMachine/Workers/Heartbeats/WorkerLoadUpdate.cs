@@ -14,8 +14,10 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
     // A rate or size counts as changed when it differs by at least a tenth, and by at least the minimum below.
     private const int RelativeChangeDivisor = 10;
     private const long MinVectorChange = 100;
-    private const long MinMilliQueriesPerSecondChange = 1_000;
+    private const long MinMilliQpsChange = 1_000;
     private const long MinByteChange = 64L << 20;
+
+    // A percentage counts as changed when it differs by at least these amounts.
     private const int MinMilliPercentChange = 1_000;
     private const int MinCpuMilliPercentChange = 10_000;
 
@@ -37,12 +39,13 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
     /// <returns>Null when nothing has to be written.</returns>
     public static WorkerLoadUpdate? Find(Worker stored, Worker latest, bool includeMinorChanges)
     {
-        var hasLoadChanged = stored.Load != latest.Load && (includeMinorChanges || IsSignificantChange(stored.Load, latest.Load));
-        var haveShardLoadsChanged = !stored.ShardLoads.AsSpan().SequenceEqual(latest.ShardLoads.AsSpan())
-            && (includeMinorChanges || IsSignificantChange(stored.ShardLoads, latest.ShardLoads));
-        var (before, after) = (stored.Indexes ?? [], latest.Indexes ?? []);
-        var haveIndexesChanged = !before.AsSpan().SequenceEqual(after.AsSpan()) && (includeMinorChanges || IsSignificantChange(before, after));
-        if (!hasLoadChanged && !haveShardLoadsChanged && !haveIndexesChanged)
+        var storedIndexes = stored.Indexes ?? [];
+        var latestIndexes = latest.Indexes ?? [];
+        var hasLoadChanged = HasLoadChanged(stored.Load, latest.Load, includeMinorChanges);
+        var haveShardLoadsChanged = HaveShardLoadsChanged(stored.ShardLoads, latest.ShardLoads, includeMinorChanges);
+        var haveIndexesChanged = HaveIndexesChanged(storedIndexes, latestIndexes, includeMinorChanges);
+        var hasAnyChange = hasLoadChanged || haveShardLoadsChanged || haveIndexesChanged;
+        if (!hasAnyChange)
         {
             return null;
         }
@@ -51,7 +54,7 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
         {
             Load = hasLoadChanged ? latest.Load : null,
             ShardLoads = haveShardLoadsChanged ? latest.ShardLoads : null,
-            Indexes = haveIndexesChanged ? after : null,
+            Indexes = haveIndexesChanged ? latestIndexes : null,
         };
     }
 
@@ -61,28 +64,70 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
         // The sizes of a worker load and of a 64-bit number, including their JSON property names.
         const int FixedBytes = 256;
         const int BytesPerNumber = 36;
+        const int NumbersPerShardLoad = 3;
+        const int NumbersPerIndex = 2;
 
-        // A shard load has 3 numbers, and an index has 2.
-        return FixedBytes + (BytesPerNumber * ((3 * (ShardLoads?.Length ?? 0)) + (2 * (Indexes?.Length ?? 0))));
+        var shardLoadCount = ShardLoads?.Length ?? 0;
+        var indexCount = Indexes?.Length ?? 0;
+        var numberCount = (NumbersPerShardLoad * shardLoadCount) + (NumbersPerIndex * indexCount);
+        return FixedBytes + (BytesPerNumber * numberCount);
     }
 
     /// <summary>Returns the worker with these loads applied. Skips shards that the worker no longer hosts.</summary>
-    internal Worker ApplyTo(Worker worker) => worker with
+    internal Worker ApplyTo(Worker worker)
     {
-        Load = Load ?? worker.Load,
-        ShardLoads = ShardLoads is { } loads ? loads.RemoveAll(load => !worker.Shards.Contains(load.ShardId)) : worker.ShardLoads,
-        Indexes = Indexes is { } indexes ? indexes.RemoveAll(index => !worker.Shards.Contains(index.ShardId)) : worker.Indexes,
-    };
+        var hostedLoads = ShardLoads?.RemoveAll(load => !worker.Shards.Contains(load.ShardId));
+        var hostedIndexes = Indexes?.RemoveAll(index => !worker.Shards.Contains(index.ShardId));
+        return worker with
+        {
+            Load = Load ?? worker.Load,
+            ShardLoads = hostedLoads ?? worker.ShardLoads,
+            Indexes = hostedIndexes ?? worker.Indexes,
+        };
+    }
 
-    private static bool IsSignificantChange(WorkerLoad before, WorkerLoad after) =>
-        DiffersSignificantly(before.VectorCount, after.VectorCount, MinVectorChange)
-        || DiffersSignificantly(before.MilliQueriesPerSecond, after.MilliQueriesPerSecond, MinMilliQueriesPerSecondChange)
-        || DiffersSignificantly(before.MemoryBytes, after.MemoryBytes, MinByteChange)
-        || Math.Abs(before.CpuMilliPercent - after.CpuMilliPercent) >= MinCpuMilliPercentChange
-        || Math.Abs(before.MemoryMilliPercent - after.MemoryMilliPercent) >= MinMilliPercentChange
-        || Math.Abs(before.DiskMilliPercent - after.DiskMilliPercent) >= MinMilliPercentChange;
+    private static bool HasLoadChanged(WorkerLoad before, WorkerLoad after, bool includeMinorChanges)
+    {
+        if (before == after)
+        {
+            return false;
+        }
 
-    private static bool IsSignificantChange(ImmutableArray<ShardLoad> before, ImmutableArray<ShardLoad> after)
+        return includeMinorChanges
+            || DiffersSignificantly(before.VectorCount, after.VectorCount, MinVectorChange)
+            || DiffersSignificantly(before.MilliQueriesPerSecond, after.MilliQueriesPerSecond, MinMilliQpsChange)
+            || DiffersSignificantly(before.MemoryBytes, after.MemoryBytes, MinByteChange)
+            || Math.Abs(before.CpuMilliPercent - after.CpuMilliPercent) >= MinCpuMilliPercentChange
+            || Math.Abs(before.MemoryMilliPercent - after.MemoryMilliPercent) >= MinMilliPercentChange
+            || Math.Abs(before.DiskMilliPercent - after.DiskMilliPercent) >= MinMilliPercentChange;
+    }
+
+    private static bool HaveShardLoadsChanged(
+        ImmutableArray<ShardLoad> before, ImmutableArray<ShardLoad> after, bool includeMinorChanges)
+    {
+        if (before.AsSpan().SequenceEqual(after.AsSpan()))
+        {
+            return false;
+        }
+
+        return includeMinorChanges || HasSignificantChange(before, after, IsSignificantLoadChange);
+    }
+
+    private static bool HaveIndexesChanged(
+        ImmutableArray<ReplicaIndex> before, ImmutableArray<ReplicaIndex> after, bool includeMinorChanges)
+    {
+        if (before.AsSpan().SequenceEqual(after.AsSpan()))
+        {
+            return false;
+        }
+
+        return includeMinorChanges || HasSignificantChange(before, after, IsSignificantIndexChange);
+    }
+
+    // Whether two lists, both sorted by shard id, have different shards or differ significantly for some shard.
+    private static bool HasSignificantChange<T>(
+        ImmutableArray<T> before, ImmutableArray<T> after, Func<T, T, bool> isSignificant)
+        where T : struct, IShardKeyed
     {
         if (before.Length != after.Length)
         {
@@ -91,9 +136,7 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
 
         for (var i = 0; i < after.Length; i++)
         {
-            if (before[i].ShardId != after[i].ShardId
-                || DiffersSignificantly(before[i].Vectors, after[i].Vectors, MinVectorChange)
-                || DiffersSignificantly(before[i].MilliQueriesPerSecond, after[i].MilliQueriesPerSecond, MinMilliQueriesPerSecondChange))
+            if (before[i].ShardId != after[i].ShardId || isSignificant(before[i], after[i]))
             {
                 return true;
             }
@@ -102,31 +145,29 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
         return false;
     }
 
-    // The stored indexes must not fall far behind, because they are used to estimate how many log entries a restarted
-    // worker missed. So a change is significant if the shards differ, or if an index has gone backwards, has advanced
-    // by half of the entries that a replica may miss, or has reached the point where log compaction starts.
-    private static bool IsSignificantChange(ImmutableArray<ReplicaIndex> before, ImmutableArray<ReplicaIndex> after)
+    private static bool IsSignificantLoadChange(ShardLoad before, ShardLoad after) =>
+        DiffersSignificantly(before.Vectors, after.Vectors, MinVectorChange)
+        || DiffersSignificantly(before.MilliQueriesPerSecond, after.MilliQueriesPerSecond, MinMilliQpsChange);
+
+    // A stored index must not fall far behind, because it is used to estimate how many log entries a restarted worker
+    // missed.
+    private static bool IsSignificantIndexChange(ReplicaIndex before, ReplicaIndex after)
     {
-        if (before.Length != after.Length)
+        if (after.Applied < before.Applied)
         {
             return true;
         }
 
-        for (var i = 0; i < after.Length; i++)
-        {
-            if (before[i].ShardId != after[i].ShardId
-                || after[i].Applied < before[i].Applied
-                || after[i].Applied - before[i].Applied >= CopyEvidence.MaxMissedEntries / 2
-                || IsBeforeCompaction(before[i]) != IsBeforeCompaction(after[i]))
-            {
-                return true;
-            }
-        }
-
-        return false;
+        var hasAdvancedFar = after.Applied - before.Applied >= CopyEvidence.MaxMissedEntries / 2;
+        var hasReachedCompaction = IsBeforeCompaction(before) && !IsBeforeCompaction(after);
+        return hasAdvancedFar || hasReachedCompaction;
     }
 
     private static bool IsBeforeCompaction(ReplicaIndex index) => index.Applied < CopyEvidence.CompactionStartIndex;
 
-    private static bool DiffersSignificantly(long before, long after, long minChange) => Math.Abs(after - before) >= Math.Max(minChange, before / RelativeChangeDivisor);
+    private static bool DiffersSignificantly(long before, long after, long minChange)
+    {
+        var threshold = Math.Max(minChange, before / RelativeChangeDivisor);
+        return Math.Abs(after - before) >= threshold;
+    }
 }

@@ -30,11 +30,9 @@ public sealed record DeclareDiskLost(ulong WorkerId) : Command
 
         if (!worker.IsRetired)
         {
-            WorkerIdentity.Retire(
-                draft,
-                // Clear the incarnation, so that the lost disk can never reclaim this id.
-                worker with { DataIncarnation = "" },
-                MessageCode.DiskDeclaredLost.With(WorkerId));
+            // Clear the incarnation, so that the lost disk can never reclaim this id.
+            var withoutDisk = worker with { DataIncarnation = "" };
+            WorkerIdentity.Retire(draft, withoutDisk, MessageCode.DiskDeclaredLost.With(WorkerId));
         }
 
         return CommandOutcome.Accepted(WorkerId);

@@ -30,9 +30,13 @@ public sealed record DrainWorker(ulong WorkerId) : Command
         if (DrainCheck.FindObstacle(draft, worker) is { } obstacle)
         {
             // A freeze alone does not prevent a drain. It only replaces the obstacle as the reason for the rejection.
-            return draft is { Freeze: { } freeze, FeatureLevel: >= FeatureLevels.CodedMessages }
-                ? freeze.Reject(MessageCode.WorkerNotDrained.With(WorkerId))
-                : CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle);
+            var mayNameFreeze = draft.FeatureLevel >= FeatureLevels.CodedMessages;
+            if (mayNameFreeze && draft.Freeze is { } freeze)
+            {
+                return freeze.Reject(MessageCode.WorkerNotDrained.With(WorkerId));
+            }
+
+            return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle);
         }
 
         draft.Put(worker with { DrainingSinceUnixMs = draft.ClockUnixMs });

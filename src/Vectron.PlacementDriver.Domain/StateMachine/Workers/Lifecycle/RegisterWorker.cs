@@ -34,18 +34,21 @@ public sealed record RegisterWorker(
     public override string? Validate() => WorkerRule.Validate(this);
 
     /// <inheritdoc/>
-    /// <remarks>Allows 3 bytes for each character.</remarks>
-    public override int EstimateBytes() => base.EstimateBytes()
-        + (3 * (Capabilities.Sum(capability => capability.Length) + GrpcAddress.Length + RaftAddress.Length + DataIncarnation.Length
-            + Location.Rack.Length + Location.Zone.Length + Location.Region.Length));
+    public override int EstimateBytes()
+    {
+        const int BytesPerCharacter = 3;
+        var capabilitiesLength = Capabilities.Sum(capability => capability.Length);
+        var addressesLength = GrpcAddress.Length + RaftAddress.Length;
+        var locationLength = Location.Rack.Length + Location.Zone.Length + Location.Region.Length;
+        var characterCount = capabilitiesLength + addressesLength + locationLength + DataIncarnation.Length;
+        return base.EstimateBytes() + (BytesPerCharacter * characterCount);
+    }
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         if (WorkerIdentity.FindKnownWorker(draft, this) is { } known)
         {
-            return FindConflict(known) is { } conflict
-                ? CommandOutcome.Rejected(RejectionReason.FailedPrecondition, conflict)
-                : AddOrUpdate(draft, known);
+            return RegisterKnownWorker(draft, known);
         }
 
         if (draft.Freeze is { } freeze)
@@ -61,43 +64,30 @@ public sealed record RegisterWorker(
         }
 
         // A new worker starts as a blank record. AddOrUpdate fills in the gRPC address and the other fields.
-        return AddOrUpdate(draft, new Worker { Id = draft.AllocateWorkerId(), GrpcAddress = "", RaftAddress = RaftAddress });
+        var blank = new Worker { Id = draft.AllocateWorkerId(), GrpcAddress = "", RaftAddress = RaftAddress };
+        return AddOrUpdate(draft, blank);
+    }
+
+    private CommandOutcome RegisterKnownWorker(PlacementDraft draft, Worker known)
+    {
+        var holdsReplicas = !known.Shards.IsEmpty;
+        if (holdsReplicas && Capabilities.Contains(WorkerCapability.SearchOnly))
+        {
+            return CommandOutcome.Rejected(
+                RejectionReason.FailedPrecondition,
+                MessageCode.WorkerCannotBecome.With(known.Id, known.Shards.Count, WorkerCapability.SearchOnly));
+        }
+
+        return AddOrUpdate(draft, known);
     }
 
     private CommandOutcome AddOrUpdate(PlacementDraft draft, Worker before)
     {
         WorkerIdentity.RetirePreviousOwner(draft, this, before);
 
-        // A worker that is still Joining has sent no heartbeat since its last registration, so it may be crash-looping.
-        // If it has replicas, it counts as silent: registering again does not reset its timeout.
-        var isSilent = draft.FeatureLevel >= FeatureLevels.FailingWorkers
-            && before is { State: WorkerState.Joining, Shards.IsEmpty: false };
-        var isNew = before.RegisteredUnixMs == 0;
-        var recordsJoinTime = isNew && draft.FeatureLevel >= FeatureLevels.PatientPlanning;
-        var worker = before with
-        {
-            GrpcAddress = GrpcAddress,
-            Capabilities = [.. Capabilities.Distinct().Order(StringComparer.Ordinal)],
-            Resources = Resources,
-            Location = Location,
-            DataIncarnation = DataIncarnation.Length == 0 ? before.DataIncarnation : DataIncarnation,
-            State = WorkerState.Joining,
-            RegisteredUnixMs = draft.ClockUnixMs,
-            LastHeartbeatUnixMs = isSilent ? before.LastHeartbeatUnixMs : draft.ClockUnixMs,
-            DownSinceUnixMs = isSilent ? before.DownSinceUnixMs : 0,
-            StoppedShards = RunningReplicas.GetStoppedAfterRestart(draft, before),
-            HungShards = null,
-            WasScrubbed = null,
-            ShardLoads = [],
-            // A restarted worker reports no applied log index until the next write, so its last indexes are kept: in
-            // EarlierIndexes below the level CopyReasons, and in Indexes from that level on.
-            EarlierIndexes = draft.FeatureLevel < FeatureLevels.CopyReasons ? Level4Evidence.GetIndexesBeforeRestart(draft, before) : null,
-            Indexes = draft.FeatureLevel < FeatureLevels.CopyReasons ? null : before.Indexes,
-            RetiredSinceUnixMs = 0,
-            LastReturn = WorkerRestartHistory.UpdateOnRegistration(draft, before),
-            JoinedUnixMs = recordsJoinTime ? draft.ClockUnixMs : before.JoinedUnixMs,
-        };
-        if (worker.HasFullSnapshots && !before.HasFullSnapshots && !before.Shards.IsEmpty)
+        var worker = CreateUpdatedWorker(draft, before);
+        var hasGainedFullSnapshots = worker.HasFullSnapshots && !before.HasFullSnapshots;
+        if (hasGainedFullSnapshots && !before.Shards.IsEmpty)
         {
             // The worker was upgraded. Its old process may have sent an empty snapshot to another member.
             CopyEvidence.HandleUpgrade(draft, before);
@@ -117,10 +107,51 @@ public sealed record RegisterWorker(
         return CommandOutcome.Accepted(worker.Id);
     }
 
+    private Worker CreateUpdatedWorker(PlacementDraft draft, Worker before)
+    {
+        // A worker that is still Joining has sent no heartbeat since its last registration, so it may be crash-looping.
+        // If it has replicas, it counts as silent: registering again does not reset its timeout.
+        var isJoiningWithReplicas = before.State == WorkerState.Joining && !before.Shards.IsEmpty;
+        var isSilent = isJoiningWithReplicas && draft.FeatureLevel >= FeatureLevels.FailingWorkers;
+        var recordsJoinTime = IsNew(before) && draft.FeatureLevel >= FeatureLevels.PatientPlanning;
+        var namesDisk = DataIncarnation.Length > 0;
+
+        // A restarted worker reports no applied log index until the next write, so its last indexes are kept.
+        var indexes = before.Indexes;
+        ImmutableArray<ReplicaIndex>? earlierIndexes = null;
+        if (draft.FeatureLevel < FeatureLevels.CopyReasons)
+        {
+            // These levels keep the last indexes in a separate property.
+            earlierIndexes = Level4Evidence.GetIndexesBeforeRestart(draft, before);
+            indexes = null;
+        }
+
+        return before with
+        {
+            GrpcAddress = GrpcAddress,
+            Capabilities = [.. Capabilities.Distinct().Order(StringComparer.Ordinal)],
+            Resources = Resources,
+            Location = Location,
+            DataIncarnation = namesDisk ? DataIncarnation : before.DataIncarnation,
+            State = WorkerState.Joining,
+            RegisteredUnixMs = draft.ClockUnixMs,
+            LastHeartbeatUnixMs = isSilent ? before.LastHeartbeatUnixMs : draft.ClockUnixMs,
+            DownSinceUnixMs = isSilent ? before.DownSinceUnixMs : 0,
+            StoppedShards = RunningReplicas.GetStoppedAfterRestart(draft, before),
+            HungShards = null,
+            WasScrubbed = null,
+            ShardLoads = [],
+            EarlierIndexes = earlierIndexes,
+            Indexes = indexes,
+            RetiredSinceUnixMs = 0,
+            LastReturn = WorkerRestartHistory.UpdateOnRegistration(draft, before),
+            JoinedUnixMs = recordsJoinTime ? draft.ClockUnixMs : before.JoinedUnixMs,
+        };
+    }
+
     private CodedMessage DescribeRegistration(PlacementDraft draft, Worker before, ulong id)
     {
-        var isNew = before.RegisteredUnixMs == 0;
-        if (isNew)
+        if (IsNew(before))
         {
             return MessageCode.WorkerRegistered.With(id, GrpcAddress, RaftAddress);
         }
@@ -136,8 +167,5 @@ public sealed record RegisterWorker(
             : MessageCode.WorkerRegisteredAgain.With(id, GrpcAddress, RaftAddress);
     }
 
-    // A worker that holds replicas cannot become search-only.
-    private CodedMessage? FindConflict(Worker known) => !known.Shards.IsEmpty && Capabilities.Contains(WorkerCapability.SearchOnly)
-        ? MessageCode.WorkerCannotBecome.With(known.Id, known.Shards.Count, WorkerCapability.SearchOnly)
-        : null;
+    private static bool IsNew(Worker worker) => worker.RegisteredUnixMs == 0;
 }

@@ -16,8 +16,7 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
 {
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        var worker = draft.FindWorker(WorkerId)
-            ?? (draft.FindAbsentWorker(WorkerId) is { Removed: false, Worker: var forgotten } ? forgotten : null);
+        var worker = draft.FindWorker(WorkerId) ?? FindForgottenWorker(draft);
         if (worker is null)
         {
             return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(WorkerId));
@@ -41,6 +40,9 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
         return CommandOutcome.Accepted(WorkerId);
     }
 
+    private Worker? FindForgottenWorker(PlacementDraft draft) =>
+        draft.FindAbsentWorker(WorkerId) is { Removed: false } forgotten ? forgotten.Worker : null;
+
     private static CodedMessage ExplainRemainingReplicas(PlacementDraft draft, Worker worker)
     {
         // The advice in the message depends on whether the worker is down, draining or neither.
@@ -56,8 +58,22 @@ public sealed record RemoveWorker(ulong WorkerId) : Command
 
     // Whether the worker's disk may hold a complete copy that is still needed. The driver does not replace such a
     // replica even if the worker is down, so the operator must not be told to wait for a replacement.
-    private static bool MayHoldNeededCopy(PlacementDraft draft, Worker worker) => worker.Shards.Any(id =>
-        draft.FindShard(id) is { Retiring: false } shard
-        && shard.Replicas.Contains(worker.Id)
-        && CopyRule.IsKeptWhileSilent(draft, shard, worker.Id));
+    private static bool MayHoldNeededCopy(PlacementDraft draft, Worker worker)
+    {
+        foreach (var id in worker.Shards)
+        {
+            var shard = draft.FindShard(id);
+            if (shard is null || shard.Retiring)
+            {
+                continue;
+            }
+
+            if (shard.Replicas.Contains(worker.Id) && CopyRule.IsKeptWhileSilent(draft, shard, worker.Id))
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 }

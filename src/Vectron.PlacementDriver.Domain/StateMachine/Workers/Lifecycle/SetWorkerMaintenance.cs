@@ -30,8 +30,9 @@ public sealed record SetWorkerMaintenance(ulong WorkerId, long UntilUnixMs) : Co
             return CommandOutcome.Rejected(RejectionReason.NotFound, WorkerRule.NotFound(WorkerId));
         }
 
+        var endsMaintenance = UntilUnixMs == 0;
         var isInRange = UntilUnixMs > draft.ClockUnixMs && UntilUnixMs - draft.ClockUnixMs <= MaxDurationMs;
-        if (UntilUnixMs != 0 && !isInRange)
+        if (!endsMaintenance && !isInRange)
         {
             return CommandOutcome.Rejected(
                 RejectionReason.InvalidArgument,
@@ -45,24 +46,45 @@ public sealed record SetWorkerMaintenance(ulong WorkerId, long UntilUnixMs) : Co
                 MessageCode.MaintenanceWithoutDisk.With(WorkerId));
         }
 
-        if (worker.MaintenanceUntilUnixMs != UntilUnixMs)
+        if (worker.MaintenanceUntilUnixMs == UntilUnixMs)
         {
-            draft.Put(worker with
-            {
-                MaintenanceUntilUnixMs = UntilUnixMs,
-                // A worker that enters maintenance is no longer down (0), so that it keeps its replicas.
-                DownSinceUnixMs = UntilUnixMs == 0 ? worker.DownSinceUnixMs : 0,
+            return CommandOutcome.Accepted(WorkerId);
+        }
 
-                // True from the end of maintenance until the worker's next heartbeat.
-                UnheardSinceMaintenance = UntilUnixMs == 0 && draft.FeatureLevel >= FeatureLevels.ReturnFromMaintenance ? true : null,
-            });
-            draft.AddHistoryEntry(HistorySubject.Worker, CreateHistoryMessage(draft.ClockUnixMs), WorkerId);
+        if (endsMaintenance)
+        {
+            EndMaintenance(draft, worker);
+        }
+        else
+        {
+            StartMaintenance(draft, worker);
         }
 
         return CommandOutcome.Accepted(WorkerId);
     }
 
-    private CodedMessage CreateHistoryMessage(long nowUnixMs) => UntilUnixMs == 0
-        ? MessageCode.MaintenanceEnded.With(WorkerId)
-        : MessageCode.MaintenanceBegun.With(WorkerId, (UntilUnixMs - nowUnixMs) / 1000);
+    private void EndMaintenance(PlacementDraft draft, Worker worker)
+    {
+        // The worker may still be offline, so it is flagged until its next heartbeat. The flag stores false as null.
+        var awaitsHeartbeat = draft.FeatureLevel >= FeatureLevels.ReturnFromMaintenance;
+        draft.Put(worker with
+        {
+            MaintenanceUntilUnixMs = 0,
+            UnheardSinceMaintenance = awaitsHeartbeat ? true : null,
+        });
+        draft.AddHistoryEntry(HistorySubject.Worker, MessageCode.MaintenanceEnded.With(WorkerId), WorkerId);
+    }
+
+    private void StartMaintenance(PlacementDraft draft, Worker worker)
+    {
+        draft.Put(worker with
+        {
+            MaintenanceUntilUnixMs = UntilUnixMs,
+            // The worker no longer counts as down, so that it keeps its replicas.
+            DownSinceUnixMs = 0,
+            UnheardSinceMaintenance = null,
+        });
+        var seconds = (UntilUnixMs - draft.ClockUnixMs) / 1000;
+        draft.AddHistoryEntry(HistorySubject.Worker, MessageCode.MaintenanceBegun.With(WorkerId, seconds), WorkerId);
+    }
 }

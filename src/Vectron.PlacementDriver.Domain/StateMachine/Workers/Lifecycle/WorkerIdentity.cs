@@ -70,13 +70,15 @@ internal static class WorkerIdentity
     /// </summary>
     public static void RetirePreviousOwner(PlacementDraft draft, RegisterWorker registration, Worker registeringWorker)
     {
-        if (draft.FindByRaftAddress(registration.RaftAddress) is { } previousOwner && previousOwner.Id != registeringWorker.Id)
+        var previousOwner = draft.FindByRaftAddress(registration.RaftAddress);
+        if (previousOwner is null || previousOwner.Id == registeringWorker.Id)
         {
-            Retire(
-                draft,
-                previousOwner,
-                MessageCode.OtherDiskAtAddress.With(previousOwner.RaftAddress, registration.DataIncarnation, previousOwner.DataIncarnation));
+            return;
         }
+
+        var reason = MessageCode.OtherDiskAtAddress.With(
+            previousOwner.RaftAddress, registration.DataIncarnation, previousOwner.DataIncarnation);
+        Retire(draft, previousOwner, reason);
     }
 
     /// <summary>Explains why a heartbeat with this id is refused.</summary>
@@ -94,6 +96,9 @@ internal static class WorkerIdentity
             : MessageCode.HeartbeatOfUnknown.With(id);
     }
 
-    private static bool HasDiskChanged(Worker known, string incarnation) =>
-        incarnation.Length > 0 && known.DataIncarnation.Length > 0 && incarnation != known.DataIncarnation;
+    private static bool HasDiskChanged(Worker known, string incarnation)
+    {
+        var areBothDisksNamed = incarnation.Length > 0 && known.DataIncarnation.Length > 0;
+        return areBothDisksNamed && incarnation != known.DataIncarnation;
+    }
 }

@@ -18,19 +18,25 @@ public sealed record ForgetWorkers(ImmutableArray<SilentWorker> Workers) : Comma
     {
         foreach (var silentWorker in Workers)
         {
-            // A different heartbeat time means that the worker has been heard from since the command was created.
-            if (draft.FindWorker(silentWorker.WorkerId) is { } worker
-                && worker.LastHeartbeatUnixMs == silentWorker.LastHeartbeatUnixMs
-                && LivenessCheck.CanBeForgotten(worker, draft.ClockUnixMs, draft.Settings))
+            if (draft.FindWorker(silentWorker.WorkerId) is not { } worker)
             {
-                draft.PutAbsent(new AbsentWorker(worker, draft.ClockUnixMs, Removed: worker.IsRetired));
-                draft.AddHistoryEntry(
-                    HistorySubject.Worker,
-                    (worker.IsRetired ? MessageCode.RetiredWorkerForgotten : MessageCode.WorkerForgotten).With(worker.Id),
-                    worker.Id);
+                continue;
+            }
+
+            var isStillSilent = worker.LastHeartbeatUnixMs == silentWorker.LastHeartbeatUnixMs;
+            if (isStillSilent && LivenessCheck.CanBeForgotten(worker, draft.ClockUnixMs, draft.Settings))
+            {
+                Forget(draft, worker);
             }
         }
 
         return CommandOutcome.Accepted();
+    }
+
+    private static void Forget(PlacementDraft draft, Worker worker)
+    {
+        draft.PutAbsent(new AbsentWorker(worker, draft.ClockUnixMs, Removed: worker.IsRetired));
+        var code = worker.IsRetired ? MessageCode.RetiredWorkerForgotten : MessageCode.WorkerForgotten;
+        draft.AddHistoryEntry(HistorySubject.Worker, code.With(worker.Id), worker.Id);
     }
 }

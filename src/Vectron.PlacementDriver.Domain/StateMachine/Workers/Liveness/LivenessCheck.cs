@@ -26,7 +26,12 @@ public static class LivenessCheck
     /// <inheritdoc cref="FindSilent"/>
     public static ImmutableArray<SilentWorker> FindSuspect(
         PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs) =>
-        Find(snapshot, nowUnixMs, listeningSinceUnixMs, snapshot.Settings.GetSuspectAfterMs(), worker => worker is { IsServing: true, IsSuspect: false });
+        Find(
+            snapshot,
+            nowUnixMs,
+            listeningSinceUnixMs,
+            snapshot.Settings.GetSuspectAfterMs(),
+            worker => worker is { IsServing: true, IsSuspect: false });
 
     /// <summary>
     /// Finds the workers whose last heartbeat is older than the down timeout, unless they are already down or in
@@ -65,14 +70,16 @@ public static class LivenessCheck
             return false;
         }
 
-        return worker.IsRetired || unixMs - worker.LastHeartbeatUnixMs >= settings.EffectiveForgottenAfterMs;
+        var silenceMs = unixMs - worker.LastHeartbeatUnixMs;
+        return worker.IsRetired || silenceMs >= settings.EffectiveForgottenAfterMs;
     }
 
     private static ImmutableArray<SilentWorker> Find(
         PlacementSnapshot snapshot, long nowUnixMs, long listeningSinceUnixMs, long timeoutMs, Func<Worker, bool> isCandidate)
     {
         var cutoffUnixMs = nowUnixMs - timeoutMs;
-        if (listeningSinceUnixMs > cutoffUnixMs)
+        var hasListenedLongEnough = listeningSinceUnixMs <= cutoffUnixMs;
+        if (!hasListenedLongEnough)
         {
             return [];
         }
@@ -81,7 +88,8 @@ public static class LivenessCheck
         foreach (var (id, worker) in snapshot.Workers)
         {
             // A retired worker counts as silent at once, because its heartbeats are rejected.
-            if ((worker.LastHeartbeatUnixMs <= cutoffUnixMs || worker.IsRetired) && isCandidate(worker))
+            var isSilent = worker.LastHeartbeatUnixMs <= cutoffUnixMs || worker.IsRetired;
+            if (isSilent && isCandidate(worker))
             {
                 silent ??= ImmutableArray.CreateBuilder<SilentWorker>();
                 silent.Add(new SilentWorker(id, worker.LastHeartbeatUnixMs));

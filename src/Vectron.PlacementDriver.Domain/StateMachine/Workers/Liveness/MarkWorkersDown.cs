@@ -18,10 +18,16 @@ public sealed record MarkWorkersDown(ImmutableArray<SilentWorker> Workers) : Com
     {
         foreach (var silentWorker in Workers)
         {
-            if (draft.FindWorker(silentWorker.WorkerId) is { IsDown: false } worker
-                && worker.LastHeartbeatUnixMs == silentWorker.LastHeartbeatUnixMs
-                && draft.ClockUnixMs - silentWorker.LastHeartbeatUnixMs >= draft.Settings.EffectiveDownAfterMs
-                && draft.ClockUnixMs >= worker.MaintenanceUntilUnixMs)
+            var worker = draft.FindWorker(silentWorker.WorkerId);
+            if (worker is null || worker.IsDown)
+            {
+                continue;
+            }
+
+            var isStillSilent = worker.LastHeartbeatUnixMs == silentWorker.LastHeartbeatUnixMs;
+            var hasTimedOut = draft.ClockUnixMs - worker.LastHeartbeatUnixMs >= draft.Settings.EffectiveDownAfterMs;
+            var isInMaintenance = draft.ClockUnixMs < worker.MaintenanceUntilUnixMs;
+            if (isStillSilent && hasTimedOut && !isInMaintenance)
             {
                 MarkDown(draft, worker);
             }
@@ -35,9 +41,9 @@ public sealed record MarkWorkersDown(ImmutableArray<SilentWorker> Workers) : Com
         var downWorker = worker with { Healthy = false, DownSinceUnixMs = draft.ClockUnixMs, MaintenanceUntilUnixMs = 0 };
         draft.Put(downWorker);
         ShardRetirement.HandleSilentWorker(draft, downWorker);
-        draft.AddHistoryEntry(
-            HistorySubject.Worker,
-            MessageCode.WorkerDown.With(worker.Id, (draft.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000, worker.Shards.Count),
-            worker.Id);
+
+        var silentSeconds = (draft.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000;
+        var message = MessageCode.WorkerDown.With(worker.Id, silentSeconds, worker.Shards.Count);
+        draft.AddHistoryEntry(HistorySubject.Worker, message, worker.Id);
     }
 }

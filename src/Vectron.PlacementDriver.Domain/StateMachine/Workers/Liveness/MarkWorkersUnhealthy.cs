@@ -18,20 +18,30 @@ public sealed record MarkWorkersUnhealthy(ImmutableArray<SilentWorker> Workers) 
     {
         foreach (var (workerId, lastHeartbeatUnixMs) in Workers)
         {
-            if (draft.FindWorker(workerId) is { Healthy: true } worker
-                && worker.LastHeartbeatUnixMs == lastHeartbeatUnixMs
-                && draft.ClockUnixMs - lastHeartbeatUnixMs >= draft.Settings.UnhealthyAfterMs)
+            if (draft.FindWorker(workerId) is not { Healthy: true } worker)
             {
-                var unhealthyWorker = worker with { Healthy = false };
-                draft.Put(unhealthyWorker);
-                ShardRetirement.HandleSilentWorker(draft, unhealthyWorker);
-                draft.AddHistoryEntry(
-                    HistorySubject.Worker,
-                    MessageCode.WorkerUnhealthy.With(workerId, (draft.ClockUnixMs - lastHeartbeatUnixMs) / 1000),
-                    workerId);
+                continue;
+            }
+
+            var isStillSilent = worker.LastHeartbeatUnixMs == lastHeartbeatUnixMs;
+            var hasTimedOut = draft.ClockUnixMs - worker.LastHeartbeatUnixMs >= draft.Settings.UnhealthyAfterMs;
+            if (isStillSilent && hasTimedOut)
+            {
+                MarkUnhealthy(draft, worker);
             }
         }
 
         return CommandOutcome.Accepted();
+    }
+
+    private static void MarkUnhealthy(PlacementDraft draft, Worker worker)
+    {
+        var unhealthyWorker = worker with { Healthy = false };
+        draft.Put(unhealthyWorker);
+        ShardRetirement.HandleSilentWorker(draft, unhealthyWorker);
+
+        var silentSeconds = (draft.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000;
+        var message = MessageCode.WorkerUnhealthy.With(worker.Id, silentSeconds);
+        draft.AddHistoryEntry(HistorySubject.Worker, message, worker.Id);
     }
 }

@@ -31,8 +31,13 @@ public sealed record WorkerRestartHistory(int Restarts, long UnsteadyUntilUnixMs
     /// <param name="before">The worker before the registration.</param>
     internal static WorkerRestartHistory? UpdateOnRegistration(IPlacementState state, Worker before)
     {
+        if (state.FeatureLevel < FeatureLevels.ReturningWorkers)
+        {
+            return before.LastReturn;
+        }
+
         // A second registration without a heartbeat in between may be a retry, so it does not count as a restart.
-        if (state.FeatureLevel < FeatureLevels.ReturningWorkers || before.State != WorkerState.Ready)
+        if (before.State != WorkerState.Ready)
         {
             return before.LastReturn;
         }
@@ -44,17 +49,9 @@ public sealed record WorkerRestartHistory(int Restarts, long UnsteadyUntilUnixMs
             return history;
         }
 
+        history ??= None;
         var uptimeMs = state.ClockUnixMs - before.RegisteredUnixMs;
-
-        // A restart after a long uptime starts a new count at 1. The cap keeps the count from overflowing.
-        var earlierRestarts = Math.Min(history?.Restarts ?? 0, int.MaxValue - 1);
-        var restarts = uptimeMs < RestartWindowMs ? earlierRestarts + 1 : 1;
-
-        // The worker must stay up much longer than it did last time before it counts as stable. Otherwise a
-        // crash-looping worker would count as stable just before each crash.
-        var requiredUptimeMs = Math.Max(2 * uptimeMs, Math.Min(state.Settings.EffectiveDownAfterMs, RestartWindowMs));
-        var unsteadyUntilUnixMs = restarts >= UnstableRestartThreshold ? state.ClockUnixMs + requiredUptimeMs : 0;
-        return (history ?? None) with { Restarts = restarts, UnsteadyUntilUnixMs = unsteadyUntilUnixMs };
+        return history.WithRestart(state, uptimeMs);
     }
 
     /// <summary>
@@ -65,18 +62,43 @@ public sealed record WorkerRestartHistory(int Restarts, long UnsteadyUntilUnixMs
     /// <param name="before">The worker before the heartbeat.</param>
     internal static WorkerRestartHistory? UpdateOnHeartbeat(IPlacementState state, Worker before)
     {
-        var silenceMs = state.ClockUnixMs - before.LastHeartbeatUnixMs;
-        var wasSilentWithReplicas =
-            !before.Healthy && !before.Shards.IsEmpty && silenceMs >= state.Settings.UnhealthyAfterMs;
-        if (state.FeatureLevel < FeatureLevels.ReturningWorkers || !wasSilentWithReplicas)
+        if (state.FeatureLevel < FeatureLevels.ReturningWorkers)
         {
             return before.LastReturn;
         }
 
-        return (before.LastReturn ?? None) with
+        var silenceMs = state.ClockUnixMs - before.LastHeartbeatUnixMs;
+        var wasSilent = !before.Healthy && silenceMs >= state.Settings.UnhealthyAfterMs;
+        var needsGracePeriod = wasSilent && !before.Shards.IsEmpty;
+        if (!needsGracePeriod)
         {
-            GraceUntilUnixMs = state.ClockUnixMs + Math.Min(silenceMs, state.Settings.EffectiveDownAfterMs),
+            return before.LastReturn;
+        }
+
+        var history = before.LastReturn ?? None;
+        var graceMs = Math.Min(silenceMs, state.Settings.EffectiveDownAfterMs);
+        return history with
+        {
+            GraceUntilUnixMs = state.ClockUnixMs + graceMs,
             SilentFromUnixMs = before.LastHeartbeatUnixMs,
         };
+    }
+
+    private WorkerRestartHistory WithRestart(IPlacementState state, long uptimeMs)
+    {
+        // The cap keeps the count from overflowing.
+        var earlierRestarts = Math.Min(Restarts, int.MaxValue - 1);
+        var isConsecutive = uptimeMs < RestartWindowMs;
+        var restarts = isConsecutive ? earlierRestarts + 1 : 1;
+        if (restarts < UnstableRestartThreshold)
+        {
+            return this with { Restarts = restarts, UnsteadyUntilUnixMs = 0 };
+        }
+
+        // The worker must stay up twice as long as it did last time before it counts as stable. Otherwise a
+        // crash-looping worker would count as stable just before each crash.
+        var minUptimeMs = Math.Min(state.Settings.EffectiveDownAfterMs, RestartWindowMs);
+        var requiredUptimeMs = Math.Max(2 * uptimeMs, minUptimeMs);
+        return this with { Restarts = restarts, UnsteadyUntilUnixMs = state.ClockUnixMs + requiredUptimeMs };
     }
 }

@@ -12,7 +12,8 @@ internal interface IShardKeyed
     static T? Find<T>(ReadOnlySpan<T> sortedItems, ulong shardId)
         where T : struct, IShardKeyed
     {
-        var (low, high) = (0, sortedItems.Length - 1);
+        var low = 0;
+        var high = sortedItems.Length - 1;
         while (low <= high)
         {
             var middle = (low + high) / 2;
@@ -22,7 +23,14 @@ internal interface IShardKeyed
                 return sortedItems[middle];
             }
 
-            (low, high) = id < shardId ? (middle + 1, high) : (low, middle - 1);
+            if (id < shardId)
+            {
+                low = middle + 1;
+            }
+            else
+            {
+                high = middle - 1;
+            }
         }
 
         return null;

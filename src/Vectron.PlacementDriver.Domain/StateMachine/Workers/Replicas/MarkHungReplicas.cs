@@ -19,8 +19,11 @@ namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 public sealed record MarkHungReplicas(ImmutableArray<HungReplicas> Workers) : Command
 {
     /// <inheritdoc/>
-    public override string? Validate() =>
-        Workers.IsDefault || Workers.Any(worker => worker.Shards.IsDefault) ? "a list is missing" : null;
+    public override string? Validate()
+    {
+        var isListMissing = Workers.IsDefault || Workers.Any(worker => worker.Shards.IsDefault);
+        return isListMissing ? "a list is missing" : null;
+    }
 
     /// <inheritdoc/>
     public override int GetRequiredFeatureLevel() => FeatureLevels.HungReplicas;
@@ -40,11 +43,7 @@ public sealed record MarkHungReplicas(ImmutableArray<HungReplicas> Workers) : Co
                 continue;
             }
 
-            draft.Put(worker with { HungShards = hung.IsEmpty ? null : hung });
-            draft.AddHistoryEntry(
-                HistorySubject.Worker,
-                hung.IsEmpty ? MessageCode.ReplicasServeAgain.With(workerId) : MessageCode.ReplicasHung.With(workerId, hung.Count, hung[0]),
-                workerId);
+            StoreHungShards(draft, worker, hung);
             if (draft.FeatureLevel < FeatureLevels.CopyReasons)
             {
                 Level4Evidence.HandleStalledReplicas(draft, worker, hung);
@@ -52,5 +51,19 @@ public sealed record MarkHungReplicas(ImmutableArray<HungReplicas> Workers) : Co
         }
 
         return CommandOutcome.Accepted();
+    }
+
+    private static void StoreHungShards(PlacementDraft draft, Worker worker, ImmutableSortedSet<ulong> hung)
+    {
+        if (hung.IsEmpty)
+        {
+            draft.Put(worker with { HungShards = null });
+            draft.AddHistoryEntry(HistorySubject.Worker, MessageCode.ReplicasServeAgain.With(worker.Id), worker.Id);
+            return;
+        }
+
+        draft.Put(worker with { HungShards = hung });
+        var message = MessageCode.ReplicasHung.With(worker.Id, hung.Count, hung[0]);
+        draft.AddHistoryEntry(HistorySubject.Worker, message, worker.Id);
     }
 }

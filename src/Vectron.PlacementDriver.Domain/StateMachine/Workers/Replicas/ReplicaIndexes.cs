@@ -24,23 +24,12 @@ internal static class ReplicaIndexes
         var merged = ImmutableArray.CreateBuilder<ReplicaIndex>(worker.Shards.Count);
 
         // The worker's shards, the known indexes and the reports are all sorted by shard id, so one pass is enough.
-        var (nextKnown, nextReport) = (0, 0);
+        var knownPosition = 0;
+        var reportPosition = 0;
         foreach (var id in worker.Shards)
         {
-            while (nextKnown < known.Length && known[nextKnown].ShardId < id)
-            {
-                nextKnown++;
-            }
-
-            while (nextReport < reports.Length && reports[nextReport].ShardId < id)
-            {
-                nextReport++;
-            }
-
-            var isKnown = nextKnown < known.Length && known[nextKnown].ShardId == id;
-            var knownIndex = isKnown ? known[nextKnown].Applied : 0;
-            var isReported = nextReport < reports.Length && reports[nextReport].ShardId == id;
-            var reportedIndex = isReported ? reports[nextReport].AppliedIndex : 0;
+            var knownIndex = SeekKnownIndex(known, id, ref knownPosition);
+            var reportedIndex = SeekReportedIndex(reports, id, ref reportPosition);
             var applied = reportedIndex > 0 ? reportedIndex : knownIndex;
             if (applied > 0)
             {
@@ -73,8 +62,10 @@ internal static class ReplicaIndexes
             return worker with { EarlierIndexes = null };
         }
 
-        var indexes = worker.Shards.Select(id => new ReplicaIndex(id, GetCurrentIndex(state, id)));
-        return worker with { EarlierIndexes = null, Indexes = [.. indexes.Where(index => index.Applied > 0)] };
+        var knownIndexes = worker.Shards
+            .Select(id => new ReplicaIndex(id, GetCurrentIndex(state, id)))
+            .Where(index => index.Applied > 0);
+        return worker with { EarlierIndexes = null, Indexes = [.. knownIndexes] };
     }
 
     /// <summary>
@@ -82,18 +73,29 @@ internal static class ReplicaIndexes
     /// shard for which the heartbeat names a leader but reports no index. Such a replica has applied no write since it
     /// started, so its stored index would otherwise stay behind until the next write.
     /// </summary>
-    public static Worker ResetUnreported(IPlacementState state, Worker worker, IEnumerable<ulong> shardIds, RecordHeartbeat heartbeat)
+    public static Worker ResetUnreported(
+        IPlacementState state, Worker worker, IEnumerable<ulong> shardIds, RecordHeartbeat heartbeat)
     {
-        var ids = new SortedSet<ulong>(shardIds);
-        ids.IntersectWith(heartbeat.Leaders.Where(report => report.LeaderId != 0).Select(report => report.ShardId));
-        ids.ExceptWith(heartbeat.Progress.Where(report => report.AppliedIndex != 0).Select(report => report.ShardId));
-        var reports = ids.Select(id => new ShardProgressReport(id, GetCurrentIndex(state, id), ShardEpoch: 0));
+        var idsWithLeader = heartbeat.Leaders.Where(report => report.LeaderId != 0).Select(report => report.ShardId);
+        var idsWithIndex = heartbeat.Progress
+            .Where(report => report.AppliedIndex != 0)
+            .Select(report => report.ShardId);
+        var idsToReset = new SortedSet<ulong>(shardIds);
+        idsToReset.IntersectWith(idsWithLeader);
+        idsToReset.ExceptWith(idsWithIndex);
+
+        // The current indexes are merged as if the worker had reported them.
+        var reports = idsToReset.Select(id => new ShardProgressReport(id, GetCurrentIndex(state, id), ShardEpoch: 0));
         return worker with { Indexes = Merge(worker, [.. reports]) };
     }
 
     /// <summary>Returns the applied index for one shard, or 0 if it is unknown.</summary>
-    public static ulong Find(ImmutableArray<ReplicaIndex>? indexes, ulong shardId) =>
-        IShardKeyed.Find(indexes.GetValueOrDefault().AsSpan(), shardId)?.Applied ?? 0;
+    public static ulong Find(ImmutableArray<ReplicaIndex>? indexes, ulong shardId)
+    {
+        var known = indexes ?? [];
+        var index = IShardKeyed.Find(known.AsSpan(), shardId);
+        return index?.Applied ?? 0;
+    }
 
     private static ImmutableArray<ShardProgressReport> SortByShard(ImmutableArray<ShardProgressReport> reported)
     {
@@ -106,6 +108,30 @@ internal static class ReplicaIndexes
         }
 
         return reported;
+    }
+
+    // Advances the position past all lower shard ids, and returns the shard's stored index; 0 for none.
+    private static ulong SeekKnownIndex(ImmutableArray<ReplicaIndex> known, ulong shardId, ref int position)
+    {
+        while (position < known.Length && known[position].ShardId < shardId)
+        {
+            position++;
+        }
+
+        var isKnown = position < known.Length && known[position].ShardId == shardId;
+        return isKnown ? known[position].Applied : 0;
+    }
+
+    // Advances the position past all lower shard ids, and returns the shard's reported index; 0 for none.
+    private static ulong SeekReportedIndex(ImmutableArray<ShardProgressReport> reports, ulong shardId, ref int position)
+    {
+        while (position < reports.Length && reports[position].ShardId < shardId)
+        {
+            position++;
+        }
+
+        var isReported = position < reports.Length && reports[position].ShardId == shardId;
+        return isReported ? reports[position].AppliedIndex : 0;
     }
 
     private static ulong GetCurrentIndex(IPlacementState state, ulong shardId) =>

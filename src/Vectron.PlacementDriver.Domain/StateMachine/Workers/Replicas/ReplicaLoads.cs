@@ -42,23 +42,32 @@ internal static class ReplicaLoads
                 merged.RemoveAt(merged.Count - 1);
             }
 
+            // The known loads are sorted by shard id too, so the search continues where it last stopped.
             while (knownIndex < known.Length && known[knownIndex].ShardId < report.ShardId)
             {
                 knownIndex++;
             }
 
+            var load = report.Clamp();
             var isKnown = knownIndex < known.Length && known[knownIndex].ShardId == report.ShardId;
-            merged.Add(isKnown ? Smooth(known[knownIndex], report.Clamp()) : report.Clamp());
+            if (isKnown)
+            {
+                load = Smooth(previous: known[knownIndex], current: load);
+            }
+
+            merged.Add(load);
         }
 
         var isUnchanged = merged.Count == known.Length && known.SequenceEqual(merged.ToArray());
         return isUnchanged ? worker.ShardLoads : merged.ToImmutable();
     }
 
-    private static ShardLoad Smooth(ShardLoad previous, ShardLoad current) => current with
+    private static ShardLoad Smooth(ShardLoad previous, ShardLoad current)
     {
-        MilliQueriesPerSecond = previous.MilliQueriesPerSecond + ((current.MilliQueriesPerSecond - previous.MilliQueriesPerSecond) / SmoothingDivisor),
-    };
+        var rateChange = current.MilliQueriesPerSecond - previous.MilliQueriesPerSecond;
+        var smoothedRate = previous.MilliQueriesPerSecond + (rateChange / SmoothingDivisor);
+        return current with { MilliQueriesPerSecond = smoothedRate };
+    }
 
     private static IEnumerable<ShardLoad> SortByShard(ImmutableArray<ShardLoad> reported)
     {

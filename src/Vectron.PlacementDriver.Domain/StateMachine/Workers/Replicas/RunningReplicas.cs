@@ -11,17 +11,36 @@ internal static class RunningReplicas
     /// gets the full timeout to start its shards again. Such a worker was not necessarily marked down: it may have been
     /// in maintenance, or the driver's leader may have been elected only recently.
     /// </summary>
-    public static Worker ResetAfterSilence(PlacementDraft draft, Worker worker) =>
-        draft.FeatureLevel >= FeatureLevels.FailingWorkers && draft.ClockUnixMs - worker.LastHeartbeatUnixMs >= draft.Settings.DownAfterMs
-            ? worker with { StoppedShards = [] }
-            : worker;
+    public static Worker ResetAfterSilence(PlacementDraft draft, Worker worker)
+    {
+        if (draft.FeatureLevel < FeatureLevels.FailingWorkers)
+        {
+            return worker;
+        }
+
+        var silenceMs = draft.ClockUnixMs - worker.LastHeartbeatUnixMs;
+        return silenceMs >= draft.Settings.DownAfterMs ? worker with { StoppedShards = [] } : worker;
+    }
 
     /// <summary>
     /// The stopped shards of a worker that registers again. They are remembered across restarts, so that the replicas
     /// of a crash-looping worker are eventually replaced.
     /// </summary>
-    public static ImmutableArray<StoppedShard> GetStoppedAfterRestart(PlacementDraft draft, Worker worker) =>
-        draft.FeatureLevel >= FeatureLevels.FailingWorkers && !worker.IsDown ? ResetAfterSilence(draft, worker).StoppedShards : [];
+    public static ImmutableArray<StoppedShard> GetStoppedAfterRestart(PlacementDraft draft, Worker worker)
+    {
+        if (draft.FeatureLevel < FeatureLevels.FailingWorkers)
+        {
+            return [];
+        }
+
+        if (worker.IsDown)
+        {
+            // A worker that was down gets the full timeout to start its shards again.
+            return [];
+        }
+
+        return ResetAfterSilence(draft, worker).StoppedShards;
+    }
 
     /// <summary>Counts the shards that the worker should host but did not run at its last heartbeat.</summary>
     public static int CountStoppedShards(Worker worker) => worker.StoppedShards.Length;
@@ -35,20 +54,15 @@ internal static class RunningReplicas
 
     /// <summary>Finds the shards that the worker should host but does not run.</summary>
     /// <param name="worker">The worker before the heartbeat.</param>
-    /// <param name="running">The shards that the worker reports as running.</param>
+    /// <param name="running">The shards that the worker reports as running, without duplicates.</param>
     /// <param name="unixMs">The time of the heartbeat, by the cluster clock.</param>
     /// <returns>The stopped shards, sorted by shard id; the existing array if nothing changed.</returns>
     public static ImmutableArray<StoppedShard> FindStopped(Worker worker, ImmutableArray<ulong> running, long unixMs)
     {
-        var runningAssignedCount = 0;
-        foreach (var id in running)
+        var runsAllAssignedShards = CountAssigned(worker, running) == worker.Shards.Count;
+        if (runsAllAssignedShards)
         {
-            runningAssignedCount += worker.Shards.Contains(id) ? 1 : 0;
-        }
-
-        if (runningAssignedCount == worker.Shards.Count)
-        {
-            // No shard is stopped. An existing empty array is kept, because workers compare their arrays by reference.
+            // An existing empty array is kept, because Worker records compare their arrays by reference.
             return worker.StoppedShards.IsEmpty ? worker.StoppedShards : [];
         }
 
@@ -58,14 +72,29 @@ internal static class RunningReplicas
         {
             if (!runningIds.Contains(id))
             {
-                // The stored time is 0 unless the shard was already stopped at the previous heartbeat.
-                var sinceUnixMs = worker.GetStoppedSinceUnixMs(id);
-                stopped.Add(new StoppedShard(id, sinceUnixMs == 0 ? unixMs : sinceUnixMs));
+                var storedSinceUnixMs = worker.GetStoppedSinceUnixMs(id);
+                var wasAlreadyStopped = storedSinceUnixMs != 0;
+                var sinceUnixMs = wasAlreadyStopped ? storedSinceUnixMs : unixMs;
+                stopped.Add(new StoppedShard(id, sinceUnixMs));
             }
         }
 
-        return stopped.Count == worker.StoppedShards.Length && worker.StoppedShards.AsSpan().SequenceEqual(stopped.ToArray())
-            ? worker.StoppedShards
-            : stopped.ToImmutable();
+        var known = worker.StoppedShards;
+        var isUnchanged = stopped.Count == known.Length && known.AsSpan().SequenceEqual(stopped.ToArray());
+        return isUnchanged ? known : stopped.ToImmutable();
+    }
+
+    private static int CountAssigned(Worker worker, ImmutableArray<ulong> shardIds)
+    {
+        var count = 0;
+        foreach (var id in shardIds)
+        {
+            if (worker.Shards.Contains(id))
+            {
+                count++;
+            }
+        }
+
+        return count;
     }
 }
