@@ -25,8 +25,11 @@ internal sealed class ClosedConnectionMonitor(IReplicationHost replication, Time
     // A failed report is repeated for long enough to outlast an election. After that, SuspectMonitor finds the worker.
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(10);
 
-    private readonly ConcurrentQueue<(SilentWorker Worker, long ClosedTimestamp)> closed = new();
-    private readonly List<(SilentWorker Worker, long ClosedTimestamp)> lastReport = [];
+    // The connections that await a report. ServeAsync adds them, and the scheduler's loop removes them.
+    private readonly ConcurrentQueue<ClosedConnection> closed = new();
+
+    // The connections in the last command, kept in case its proposal fails. Only the scheduler's loop uses this list.
+    private readonly List<ClosedConnection> lastReport = [];
 
     /// <summary>The number of closed connections that have not been reported yet.</summary>
     public int PendingCount => closed.Count;
@@ -37,9 +40,15 @@ internal sealed class ClosedConnectionMonitor(IReplicationHost replication, Time
         var heartbeats = new HeartbeatConnection();
         connection.Features.Set(heartbeats);
         await next(connection);
-        if (heartbeats.FindLostWorker() is { } worker && replication.NowUnixMs - worker.LastHeartbeatUnixMs < MaxSilenceMs)
+        if (heartbeats.FindLostWorker() is not { } worker)
         {
-            closed.Enqueue((worker, time.GetTimestamp()));
+            return;
+        }
+
+        var silenceMs = replication.NowUnixMs - worker.LastHeartbeatUnixMs;
+        if (silenceMs < MaxSilenceMs)
+        {
+            closed.Enqueue(new ClosedConnection(worker, time.GetTimestamp()));
         }
     }
 
@@ -48,13 +57,15 @@ internal sealed class ClosedConnectionMonitor(IReplicationHost replication, Time
     {
         lastReport.Clear();
         var state = replication.Current;
-        while (lastReport.Count < MarkWorkersSuspect.MaxWorkers
-            && closed.TryPeek(out var oldest)
-            && time.GetElapsedTime(oldest.ClosedTimestamp) >= GracePeriod)
+        while (lastReport.Count < MarkWorkersSuspect.MaxWorkers && closed.TryPeek(out var oldest))
         {
+            if (time.GetElapsedTime(oldest.ClosedTimestamp) < GracePeriod)
+            {
+                break;
+            }
+
             closed.TryDequeue(out _);
-            if (state.FeatureLevel >= FeatureLevels.SuspectWorkers
-                && MarkWorkersSuspect.WouldMark(state.FindWorker(oldest.Worker.WorkerId), oldest.Worker.LastHeartbeatUnixMs))
+            if (WouldBecomeSuspect(state, oldest.Worker))
             {
                 lastReport.Add(oldest);
             }
@@ -66,9 +77,18 @@ internal sealed class ClosedConnectionMonitor(IReplicationHost replication, Time
     /// <inheritdoc/>
     public void OnProposalFailed()
     {
-        foreach (var entry in lastReport.Where(entry => time.GetElapsedTime(entry.ClosedTimestamp) < RetryPeriod))
+        foreach (var connection in lastReport)
         {
-            closed.Enqueue(entry);
+            if (time.GetElapsedTime(connection.ClosedTimestamp) < RetryPeriod)
+            {
+                closed.Enqueue(connection);
+            }
         }
     }
+
+    private static bool WouldBecomeSuspect(PlacementSnapshot state, SilentWorker worker) =>
+        state.FeatureLevel >= FeatureLevels.SuspectWorkers
+        && MarkWorkersSuspect.WouldMark(state.FindWorker(worker.WorkerId), worker.LastHeartbeatUnixMs);
+
+    private readonly record struct ClosedConnection(SilentWorker Worker, long ClosedTimestamp);
 }

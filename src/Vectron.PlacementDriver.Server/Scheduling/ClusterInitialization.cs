@@ -9,7 +9,20 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 internal sealed class ClusterInitialization(IReplicationHost replication, PlacementDriverOptions options) : IScheduledTask
 {
     /// <inheritdoc/>
-    public Command? GetNextCommand() => replication.Status.Role == RaftRole.Leader && replication.Current.Identity is null
-        ? new InitializeCluster(new ClusterIdentity(options.ClusterId, Guid.NewGuid().ToString("N")), options.Seed)
-        : null;
+    public Command? GetNextCommand()
+    {
+        if (replication.Status.Role != RaftRole.Leader)
+        {
+            return null;
+        }
+
+        var isInitialized = replication.Current.Identity is not null;
+        if (isInitialized)
+        {
+            return null;
+        }
+
+        var identity = new ClusterIdentity(options.ClusterId, Uid: Guid.NewGuid().ToString("N"));
+        return new InitializeCluster(identity, options.Seed);
+    }
 }

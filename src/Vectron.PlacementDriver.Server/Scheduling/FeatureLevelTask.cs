@@ -14,6 +14,7 @@ internal sealed class FeatureLevelTask(IReplicationHost replication, PlacementDr
 {
     private static readonly TimeSpan QueryInterval = TimeSpan.FromSeconds(5);
 
+    // Asks the members for their levels in the background. It is null between queries.
     private Task<ImmutableArray<MemberReport>>? memberQuery;
     private long lastQueryTimestamp;
 
@@ -21,7 +22,9 @@ internal sealed class FeatureLevelTask(IReplicationHost replication, PlacementDr
     public Command? GetNextCommand()
     {
         var state = replication.Current;
-        if (state.Identity is null || state.FeatureLevel >= options.MaxFeatureLevel || replication.Role != RaftRole.Leader)
+        var isInitialized = state.Identity is not null;
+        var hasLevelToRaise = isInitialized && state.FeatureLevel < options.MaxFeatureLevel;
+        if (!hasLevelToRaise || replication.Role != RaftRole.Leader)
         {
             memberQuery = null;
             return null;
@@ -49,10 +52,13 @@ internal sealed class FeatureLevelTask(IReplicationHost replication, PlacementDr
         return level > state.FeatureLevel ? new RaiseFeatureLevel(level) : null;
     }
 
-    // The timestamp is 0 until the first query.
-    private bool IsQueryDue() => lastQueryTimestamp == 0 || time.GetElapsedTime(lastQueryTimestamp) >= QueryInterval;
+    private bool IsQueryDue()
+    {
+        var isFirstQuery = lastQueryTimestamp == 0;
+        return isFirstQuery || time.GetElapsedTime(lastQueryTimestamp) >= QueryInterval;
+    }
 
-    // A member that did not answer has level 0, which prevents a raise. An empty list also gives 0.
+    // A member that did not answer has level 0, which prevents a raise.
     private static int GetHighestCommonLevel(ImmutableArray<MemberReport> members) =>
-        members.Select(member => member.MaxFeatureLevel).DefaultIfEmpty().Min();
+        members.IsEmpty ? 0 : members.Min(member => member.MaxFeatureLevel);
 }

@@ -18,21 +18,19 @@ internal sealed partial class FreezeMonitor(IReplicationHost replication, TimePr
     /// <inheritdoc/>
     public Command? GetNextCommand()
     {
-        // Wait until the node is serving (WaitingFor is empty) and has replayed its log, because a freeze in the log
-        // may have ended long ago.
+        // Wait until the node is serving and has replayed its log, because a freeze in the log may have ended long ago.
         var status = replication.Status;
-        if (status.WaitingFor.Length > 0 || status.AppliedIndex < status.CommitIndex)
+        var isServing = status.WaitingFor.Length == 0;
+        var hasReplayedLog = status.AppliedIndex >= status.CommitIndex;
+        if (!isServing || !hasReplayedLog)
         {
             return null;
         }
 
-        if (replication.Current is { Freeze: not null } state)
+        var state = replication.Current;
+        if (state.Freeze is not null)
         {
-            if (!hasLoggedFreeze || time.GetElapsedTime(lastLogTimestamp) >= LogInterval)
-            {
-                Log.Frozen(logger, LostState.DescribeFreeze(state));
-                (hasLoggedFreeze, lastLogTimestamp) = (true, time.GetTimestamp());
-            }
+            LogFreezeIfDue(state);
         }
         else if (hasLoggedFreeze)
         {
@@ -41,6 +39,19 @@ internal sealed partial class FreezeMonitor(IReplicationHost replication, TimePr
         }
 
         return null;
+    }
+
+    private void LogFreezeIfDue(PlacementSnapshot state)
+    {
+        var hasLoggedRecently = hasLoggedFreeze && time.GetElapsedTime(lastLogTimestamp) < LogInterval;
+        if (hasLoggedRecently)
+        {
+            return;
+        }
+
+        Log.Frozen(logger, LostState.DescribeFreeze(state));
+        hasLoggedFreeze = true;
+        lastLogTimestamp = time.GetTimestamp();
     }
 
     private static partial class Log

@@ -36,8 +36,10 @@ internal sealed class HungReplicaMonitor : IScheduledTask
     private readonly ObservationPeriod observationPeriod;
     private readonly MembershipReportTimes reportTimes = new();
 
-    // The replicas that may be hung, each with its progress marker (see IsHung) and the time when it was first seen.
-    private readonly Dictionary<(ulong Worker, ulong Shard), (long ProgressMarker, long SinceUnixMs)> stalls = [];
+    // The replicas that may be hung, each with the point at which it stopped making progress.
+    private readonly Dictionary<ReplicaKey, Stall> stalls = [];
+
+    // The start of the observation period to which reportTimes and stalls belong.
     private long observationStartUnixMs;
     private ulong currentWorkerGroup;
 
@@ -51,130 +53,165 @@ internal sealed class HungReplicaMonitor : IScheduledTask
     /// <inheritdoc/>
     public Command? GetNextCommand()
     {
-        if (!observationPeriod.TryCheck(CheckInterval))
+        var isCheckDue = observationPeriod.TryBeginCheck(CheckInterval);
+        if (!isCheckDue)
         {
             return null;
         }
 
-        // A new observation period means that this node may have missed heartbeats, so its observations start over.
+        ForgetObservationsOfEarlierPeriod();
+        var state = replication.Current;
+        if (state.FeatureLevel < FeatureLevels.HungReplicas || state.Freeze is not null)
+        {
+            return null;
+        }
+
+        var observedMs = observationPeriod.NowUnixMs - observationStartUnixMs;
+        if (observedMs < LeaderStallMs)
+        {
+            return null;
+        }
+
+        currentWorkerGroup = (currentWorkerGroup + 1) % WorkerGroupCount;
+        var isNewRound = currentWorkerGroup == 0;
+        if (isNewRound)
+        {
+            ForgetUnassignedReplicas(state);
+        }
+
+        var changes = ObserveCurrentGroup(state);
+        return changes.IsEmpty ? null : new MarkHungReplicas(changes);
+    }
+
+    private void RecordReports(RecordHeartbeat heartbeat)
+    {
+        if (heartbeat.Memberships.IsDefault)
+        {
+            return;
+        }
+
+        foreach (var report in heartbeat.Memberships)
+        {
+            reportTimes.Record(heartbeat.WorkerId, report.ShardId, replication.NowUnixMs);
+        }
+    }
+
+    // A new observation period means that this node may have missed heartbeats, so its observations start over.
+    private void ForgetObservationsOfEarlierPeriod()
+    {
         if (observationStartUnixMs != observationPeriod.SinceUnixMs)
         {
             observationStartUnixMs = observationPeriod.SinceUnixMs;
             reportTimes.Restart(observationStartUnixMs);
             stalls.Clear();
         }
+    }
 
-        var state = replication.Current;
-        var hasObservedLongEnough = observationPeriod.NowUnixMs - observationStartUnixMs >= LeaderStallMs;
-        if (state.FeatureLevel < FeatureLevels.HungReplicas || state.Freeze is not null || !hasObservedLongEnough)
+    private void ForgetUnassignedReplicas(PlacementSnapshot state)
+    {
+        var unassigned = stalls.Keys.Where(replica => !IsAssigned(state, replica)).ToArray();
+        foreach (var replica in unassigned)
         {
-            return null;
+            stalls.Remove(replica);
         }
+    }
 
-        currentWorkerGroup = (currentWorkerGroup + 1) % WorkerGroupCount;
-        if (currentWorkerGroup == 0)
-        {
-            ForgetUnassignedReplicas(state);
-        }
+    private static bool IsAssigned(PlacementSnapshot state, ReplicaKey replica) =>
+        state.Workers.TryGetValue(replica.WorkerId, out var worker) && worker.Shards.Contains(replica.ShardId);
 
-        var findings = ImmutableArray.CreateBuilder<HungReplicas>();
+    // Returns an entry for each worker whose hung replicas differ from those that are marked in the state.
+    private ImmutableArray<HungReplicas> ObserveCurrentGroup(PlacementSnapshot state)
+    {
+        var changes = ImmutableArray.CreateBuilder<HungReplicas>();
         foreach (var worker in state.Workers.Values)
         {
-            if (worker.Id % WorkerGroupCount == currentWorkerGroup && worker is { Healthy: true, IsSearchOnly: false })
+            if (worker.Id % WorkerGroupCount != currentWorkerGroup)
             {
-                var hungShardIds = ImmutableArray.CreateRange(worker.Shards.Where(id => IsHung(state, worker, id)));
-                if (!hungShardIds.AsSpan().SequenceEqual([.. worker.GetHungShardIds()]))
-                {
-                    findings.Add(new HungReplicas(worker.Id, hungShardIds));
-                }
+                continue;
+            }
+
+            if (!worker.Healthy || worker.IsSearchOnly)
+            {
+                continue;
+            }
+
+            var hungShardIds = ObserveReplicas(state, worker);
+            if (!hungShardIds.SequenceEqual(worker.GetHungShardIds()))
+            {
+                changes.Add(new HungReplicas(worker.Id, [.. hungShardIds]));
             }
         }
 
-        return findings.Count == 0 ? null : new MarkHungReplicas(findings.ToImmutable());
+        return changes.ToImmutable();
     }
 
-    private void RecordReports(RecordHeartbeat heartbeat)
+    // Updates the stalls of a worker's replicas, and returns the shard ids of the hung replicas.
+    private List<ulong> ObserveReplicas(PlacementSnapshot state, Worker worker)
     {
-        if (!heartbeat.Memberships.IsDefault)
+        var hungShardIds = new List<ulong>();
+        foreach (var shardId in worker.Shards)
         {
-            foreach (var report in heartbeat.Memberships)
+            var shard = state.Shards[shardId];
+            if (shard.Retiring || !shard.Bootstrapped)
             {
-                reportTimes.Record(heartbeat.WorkerId, report.ShardId, replication.NowUnixMs);
+                continue;
+            }
+
+            var replica = new ReplicaKey(worker.Id, shardId);
+            var isMarkedHung = state.GetReplica(shard, worker).IsHung;
+            var isShardLeader = shard.LeaderId == worker.Id;
+            var stallPoint = isShardLeader
+                ? FindLastReportTimeIfOverdue(worker, shardId, isMarkedHung)
+                : (long?)ReplicaLag.FindLaggingIndex(state, shard, worker);
+            if (stallPoint is null)
+            {
+                // The replica is neither an overdue leader nor a lagging follower.
+                stalls.Remove(replica);
+                continue;
+            }
+
+            var stall = StartOrContinueStall(replica, stallPoint.Value);
+            var stalledMs = observationPeriod.NowUnixMs - stall.SinceUnixMs;
+            var limitMs = isShardLeader ? LeaderStallMs : FollowerStallMs;
+
+            // A marked replica stays hung while it is overdue or lagging, even if an earlier driver leader marked it.
+            if (stalledMs >= limitMs || isMarkedHung)
+            {
+                hungShardIds.Add(shardId);
             }
         }
+
+        return hungShardIds;
     }
 
-    private bool IsHung(PlacementSnapshot state, Worker worker, ulong shardId)
+    private long? FindLastReportTimeIfOverdue(Worker worker, ulong shardId, bool isMarkedHung)
     {
-        if (state.Shards[shardId] is not { Retiring: false, Bootstrapped: true } shard)
-        {
-            return false;
-        }
-
-        var isAlreadyHung = state.GetReplica(shard, worker).IsHung;
-        var stallMs = LeaderStallMs;
-
-        // A value that changes when the replica makes progress: a follower's applied index, or the time of a leader's
-        // last report. It is null if there is no reason to suspect the replica.
-        long? progressMarker;
-        if (shard.LeaderId != worker.Id)
-        {
-            progressMarker = (long?)ReplicaLag.FindLaggingIndex(state, shard, worker);
-            stallMs = FollowerStallMs;
-        }
-        else
-        {
-            progressMarker = FindLastReportIfOverdue(worker, shardId, isAlreadyHung);
-        }
-
-        if (IsStalled((worker.Id, shardId), progressMarker, stallMs))
-        {
-            return true;
-        }
-
-        // A replica stays marked as hung until it makes progress, even if an earlier driver leader marked it.
-        return isAlreadyHung && progressMarker is not null;
-    }
-
-    private long? FindLastReportIfOverdue(Worker worker, ulong shardId, bool isAlreadyHung)
-    {
+        // A worker's registration restarts the wait for its reports.
         var lastReportUnixMs = Math.Max(reportTimes.GetLastReportUnixMs(shardId), worker.RegisteredUnixMs);
         if (observationPeriod.NowUnixMs - lastReportUnixMs < ReportOverdueMs)
         {
             return null;
         }
 
-        // Some worker implementations never send membership reports, so check only workers that have sent one.
-        var isReportExpected = isAlreadyHung || reportTimes.HasReported(worker.Id);
+        // Some worker implementations never send membership reports, so a missing report alone proves nothing.
+        var isReportExpected = isMarkedHung || reportTimes.HasReported(worker.Id);
         return isReportExpected ? lastReportUnixMs : null;
     }
 
-    // Records a replica's progress marker, and returns whether the marker has been the same for stallMs.
-    private bool IsStalled((ulong Worker, ulong Shard) key, long? progressMarker, long stallMs)
+    private Stall StartOrContinueStall(ReplicaKey replica, long stallPoint)
     {
-        if (progressMarker is not { } currentMarker)
+        if (stalls.TryGetValue(replica, out var knownStall) && knownStall.Point == stallPoint)
         {
-            stalls.Remove(key);
-            return false;
+            return knownStall;
         }
 
-        if (!stalls.TryGetValue(key, out var stall) || stall.ProgressMarker != currentMarker)
-        {
-            stalls[key] = (currentMarker, observationPeriod.NowUnixMs);
-            return false;
-        }
-
-        return observationPeriod.NowUnixMs - stall.SinceUnixMs >= stallMs;
+        var newStall = new Stall(stallPoint, SinceUnixMs: observationPeriod.NowUnixMs);
+        stalls[replica] = newStall;
+        return newStall;
     }
 
-    private void ForgetUnassignedReplicas(PlacementSnapshot state)
-    {
-        foreach (var key in stalls.Keys.Where(key => !IsAssigned(state, key.Worker, key.Shard)).ToArray())
-        {
-            stalls.Remove(key);
-        }
-    }
+    private readonly record struct ReplicaKey(ulong WorkerId, ulong ShardId);
 
-    private static bool IsAssigned(PlacementSnapshot state, ulong workerId, ulong shardId) =>
-        state.Workers.TryGetValue(workerId, out var worker) && worker.Shards.Contains(shardId);
+    // Point changes with any progress: it is the time of a leader's last report, or a follower's applied index.
+    private readonly record struct Stall(long Point, long SinceUnixMs);
 }

@@ -12,24 +12,35 @@ internal sealed class LivenessMonitor(IReplicationHost replication, TimeProvider
     // timeout of half a minute.
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    private const int CommandKindCount = 4;
+    private static readonly CommandKind[] CommandKinds = Enum.GetValues<CommandKind>();
 
     private readonly ObservationPeriod observationPeriod = new(replication, time);
-    private int currentKind;
+    private int currentKindIndex;
+
+    private enum CommandKind
+    {
+        MarkWorkersUnhealthy,
+        MarkWorkersDown,
+        ForgetWorkers,
+        MarkRerankersSilent,
+    }
 
     /// <inheritdoc/>
-    public Command? GetNextCommand() => observationPeriod.TryCheck(CheckInterval)
-        ? FindNextCommand(replication.Current, observationPeriod.NowUnixMs, observationPeriod.SinceUnixMs)
-        : null;
-
-    // Each check yields at most one command. The kinds of command take turns, so that a flapping worker cannot delay
-    // the detection of a worker that is down.
-    private Command? FindNextCommand(PlacementSnapshot snapshot, long nowUnixMs, long observedSinceUnixMs)
+    public Command? GetNextCommand()
     {
-        for (var i = 0; i < CommandKindCount; i++)
+        var isCheckDue = observationPeriod.TryBeginCheck(CheckInterval);
+        if (!isCheckDue)
         {
-            currentKind = (currentKind + 1) % CommandKindCount;
-            if (FindCommandOfKind(currentKind, snapshot, nowUnixMs, observedSinceUnixMs) is { } command)
+            return null;
+        }
+
+        // Each check yields at most one command. The kinds of command take turns, so that a flapping worker cannot
+        // delay the detection of a worker that is down.
+        var snapshot = replication.Current;
+        for (var i = 0; i < CommandKinds.Length; i++)
+        {
+            currentKindIndex = (currentKindIndex + 1) % CommandKinds.Length;
+            if (FindCommand(CommandKinds[currentKindIndex], snapshot) is { } command)
             {
                 return command;
             }
@@ -38,19 +49,24 @@ internal sealed class LivenessMonitor(IReplicationHost replication, TimeProvider
         return null;
     }
 
-    private Command? FindCommandOfKind(int kind, PlacementSnapshot snapshot, long nowUnixMs, long observedSinceUnixMs)
+    private Command? FindCommand(CommandKind kind, PlacementSnapshot snapshot)
     {
+        var nowUnixMs = observationPeriod.NowUnixMs;
+        var observedSinceUnixMs = observationPeriod.SinceUnixMs;
         switch (kind)
         {
-            case 0:
-                var silent = replication.BufferedHeartbeats.FilterStillSilent(snapshot, LivenessCheck.FindSilent(snapshot, nowUnixMs, observedSinceUnixMs));
+            case CommandKind.MarkWorkersUnhealthy:
+                var seeminglySilent = LivenessCheck.FindSilent(snapshot, nowUnixMs, observedSinceUnixMs);
+                var silent = replication.BufferedHeartbeats.FilterStillSilent(snapshot, seeminglySilent);
                 return silent.IsEmpty ? null : new MarkWorkersUnhealthy(silent);
-            case 1:
-                var down = replication.BufferedHeartbeats.FilterStillSilent(snapshot, LivenessCheck.FindDown(snapshot, nowUnixMs, observedSinceUnixMs));
+            case CommandKind.MarkWorkersDown:
+                var seeminglyDown = LivenessCheck.FindDown(snapshot, nowUnixMs, observedSinceUnixMs);
+                var down = replication.BufferedHeartbeats.FilterStillSilent(snapshot, seeminglyDown);
                 return down.IsEmpty ? null : new MarkWorkersDown(down);
-            case 2:
+            case CommandKind.ForgetWorkers:
                 var forgettable = LivenessCheck.FindForgettable(snapshot, nowUnixMs, observedSinceUnixMs);
                 return forgettable.IsEmpty ? null : new ForgetWorkers(forgettable);
+            case CommandKind.MarkRerankersSilent:
             default:
                 var silentRerankers = RerankerLivenessCheck.FindSilent(snapshot, nowUnixMs, observedSinceUnixMs);
                 return silentRerankers.IsEmpty ? null : new MarkRerankersSilent(silentRerankers);

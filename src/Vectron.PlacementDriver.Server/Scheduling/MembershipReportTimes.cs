@@ -33,12 +33,15 @@ internal sealed class MembershipReportTimes
         lock (sync)
         {
             reporters.Add(workerId);
-            if (!pages.TryGetValue(shardId / PageSize, out var page))
+            var (pageNumber, slot) = Math.DivRem(shardId, PageSize);
+            if (!pages.TryGetValue(pageNumber, out var page))
             {
-                pages[shardId / PageSize] = page = new int[PageSize];
+                page = new int[PageSize];
+                pages[pageNumber] = page;
             }
 
-            page[shardId % PageSize] = (int)Math.Clamp((nowUnixMs - startUnixMs) / 1000, 0, int.MaxValue);
+            var secondsSinceStart = (nowUnixMs - startUnixMs) / TimeSpan.MillisecondsPerSecond;
+            page[slot] = (int)Math.Clamp(secondsSinceStart, 0, int.MaxValue);
         }
     }
 
@@ -56,7 +59,14 @@ internal sealed class MembershipReportTimes
     {
         lock (sync)
         {
-            return startUnixMs + (pages.TryGetValue(shardId / PageSize, out var page) ? page[shardId % PageSize] * 1000L : 0);
+            var (pageNumber, slot) = Math.DivRem(shardId, PageSize);
+            if (!pages.TryGetValue(pageNumber, out var page))
+            {
+                return startUnixMs;
+            }
+
+            var secondsSinceStart = page[slot];
+            return startUnixMs + (secondsSinceStart * TimeSpan.MillisecondsPerSecond);
         }
     }
 }

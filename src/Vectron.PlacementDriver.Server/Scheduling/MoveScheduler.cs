@@ -27,7 +27,7 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
     private long term;
     private long leaderSinceTimestamp;
     private long lastCheckTimestamp;
-    private long lastPlannedRevision = -1;
+    private long? lastPlannedRevision;
     private long loadsComputedTimestamp;
 
     /// <inheritdoc/>
@@ -40,22 +40,34 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
             return null;
         }
 
-        // A different term means that this node has just become the leader.
-        if (term != status.Term)
+        var hasJustBecomeLeader = term != status.Term;
+        if (hasJustBecomeLeader)
         {
-            (term, leaderSinceTimestamp, lastCheckTimestamp) = (status.Term, time.GetTimestamp(), time.GetTimestamp());
+            term = status.Term;
+            leaderSinceTimestamp = time.GetTimestamp();
+            lastCheckTimestamp = time.GetTimestamp();
             return null;
         }
 
         var snapshot = replication.Current;
-        if (snapshot.Freeze is not null
-            || time.GetElapsedTime(leaderSinceTimestamp) < TimeSpan.FromMilliseconds(snapshot.Settings.UnhealthyAfterMs)
-            || time.GetElapsedTime(lastCheckTimestamp) < CheckInterval)
+        if (snapshot.Freeze is not null || !IsCheckDue(snapshot))
         {
             return null;
         }
 
         lastCheckTimestamp = time.GetTimestamp();
+        return FindCommandForStuckShards(snapshot) ?? PlanIfStateChanged(snapshot);
+    }
+
+    private bool IsCheckDue(PlacementSnapshot snapshot)
+    {
+        var timeToNoticeSilentWorkers = TimeSpan.FromMilliseconds(snapshot.Settings.UnhealthyAfterMs);
+        var hasLedLongEnough = time.GetElapsedTime(leaderSinceTimestamp) >= timeToNoticeSilentWorkers;
+        return hasLedLongEnough && time.GetElapsedTime(lastCheckTimestamp) >= CheckInterval;
+    }
+
+    private Command? FindCommandForStuckShards(PlacementSnapshot snapshot)
+    {
         var now = replication.NowUnixMs;
         var overdueMoves = MoveTimeouts.FindShardsToReview(snapshot, now);
         if (!overdueMoves.IsEmpty)
@@ -76,10 +88,10 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
             return new ReplaceUnledShards(replaceableShards);
         }
 
-        return Plan(snapshot);
+        return null;
     }
 
-    private Command? Plan(PlacementSnapshot snapshot)
+    private Command? PlanIfStateChanged(PlacementSnapshot snapshot)
     {
         if (lastPlannedRevision == snapshot.Revision)
         {
@@ -87,18 +99,26 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
         }
 
         lastPlannedRevision = snapshot.Revision;
-        var loads = ComputeLoadsIfDue(snapshot);
-        var moves = MovePlanner.Plan(snapshot, loads ?? LoadMap.None);
-        if (!moves.IsEmpty)
+        var areLoadsDue = time.GetElapsedTime(loadsComputedTimestamp) >= LoadRefreshInterval;
+        if (!areLoadsDue)
         {
-            return new StartMoves(moves);
+            // Plan only moves. Balancing leaders by their count alone would undo the earlier balancing by load.
+            return PlanMoves(snapshot, LoadMap.None);
         }
 
-        if (loads is null)
-        {
-            return null;
-        }
+        loadsComputedTimestamp = time.GetTimestamp();
+        var loads = LoadMap.Of(snapshot);
+        return PlanMoves(snapshot, loads) ?? PlanReshapesOrLeaders(snapshot, loads);
+    }
 
+    private static StartMoves? PlanMoves(PlacementSnapshot snapshot, LoadMap loads)
+    {
+        var moves = MovePlanner.Plan(snapshot, loads);
+        return moves.IsEmpty ? null : new StartMoves(moves);
+    }
+
+    private static Command? PlanReshapesOrLeaders(PlacementSnapshot snapshot, LoadMap loads)
+    {
         var reshapes = ReshapePlanner.Plan(snapshot, loads);
         if (!reshapes.IsEmpty)
         {
@@ -107,18 +127,5 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
 
         var preferredLeaders = LeaderPlanner.Plan(snapshot, loads);
         return preferredLeaders.IsEmpty ? null : new PreferLeaders(preferredLeaders);
-    }
-
-    // Returns null if it is too early to recompute the loads. The caller then skips leader balancing, because balancing
-    // by leader count alone would undo the earlier load-based balancing.
-    private LoadMap? ComputeLoadsIfDue(PlacementSnapshot snapshot)
-    {
-        if (time.GetElapsedTime(loadsComputedTimestamp) < LoadRefreshInterval)
-        {
-            return null;
-        }
-
-        loadsComputedTimestamp = time.GetTimestamp();
-        return LoadMap.Of(snapshot);
     }
 }

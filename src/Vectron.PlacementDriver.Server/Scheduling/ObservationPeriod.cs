@@ -22,9 +22,12 @@ internal sealed class ObservationPeriod(IReplicationHost replication, TimeProvid
     /// <summary>When the current period began, in Unix milliseconds.</summary>
     public long SinceUnixMs { get; private set; }
 
-    /// <summary>Checks for a pause or a clock jump, at most once per <paramref name="interval"/>.</summary>
+    /// <summary>
+    /// Begins a monitor's periodic check by updating <see cref="NowUnixMs"/> and <see cref="SinceUnixMs"/>. A check is
+    /// due once per <paramref name="interval"/>, and at once in a new term.
+    /// </summary>
     /// <returns>False if this node is not the leader, or if the next check is not due yet.</returns>
-    public bool TryCheck(TimeSpan interval)
+    public bool TryBeginCheck(TimeSpan interval)
     {
         var status = replication.Status;
         if (status.Role != RaftRole.Leader)
@@ -34,26 +37,30 @@ internal sealed class ObservationPeriod(IReplicationHost replication, TimeProvid
         }
 
         var elapsed = time.GetElapsedTime(lastCheckTimestamp);
-        if (term == status.Term && elapsed < interval)
+        var isNewTerm = term != status.Term;
+        var isCheckDue = isNewTerm || elapsed >= interval;
+        if (!isCheckDue)
         {
             return false;
         }
 
         var now = replication.NowUnixMs;
-        var isNewTerm = term != status.Term;
         var wasPaused = elapsed > MaxCheckGap;
         if (isNewTerm || wasPaused || HasClockJumped(now, elapsed))
         {
             SinceUnixMs = now;
         }
 
-        (term, lastCheckTimestamp, NowUnixMs) = (status.Term, time.GetTimestamp(), now);
+        term = status.Term;
+        lastCheckTimestamp = time.GetTimestamp();
+        NowUnixMs = now;
         return true;
     }
 
     private bool HasClockJumped(long nowUnixMs, TimeSpan elapsed)
     {
         var elapsedOnClusterClock = TimeSpan.FromMilliseconds(nowUnixMs - NowUnixMs);
-        return (elapsedOnClusterClock - elapsed).Duration() > MaxClockDrift;
+        var absoluteDrift = (elapsedOnClusterClock - elapsed).Duration();
+        return absoluteDrift > MaxClockDrift;
     }
 }

@@ -24,7 +24,14 @@ internal sealed class PeerAnnouncement(IReplicationHost replication, PlacementDr
     public Command? GetNextCommand()
     {
         var state = replication.Current;
-        if (state.Identity is null || replication.Status.LeaderNodeId == 0)
+        var isClusterInitialized = state.Identity is not null;
+        if (!isClusterInitialized)
+        {
+            return null;
+        }
+
+        var hasLeader = replication.Status.LeaderNodeId != 0;
+        if (!hasLeader)
         {
             return null;
         }

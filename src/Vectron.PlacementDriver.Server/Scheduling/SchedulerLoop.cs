@@ -18,6 +18,8 @@ internal sealed partial class SchedulerLoop(
     // A new cluster serves nobody until these tasks have initialized it.
     private static readonly TimeSpan NewClusterPollInterval = TimeSpan.FromMilliseconds(20);
 
+    private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(500);
+
     // Keep this short. If a task backed off for longer, its ObservationPeriod would assume that this node had missed
     // heartbeats, and would begin a new period.
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(4);
@@ -43,7 +45,8 @@ internal sealed partial class SchedulerLoop(
             {
                 // Choose the interval before running the tasks. The round that initializes the cluster is then followed
                 // by the short interval, so that the next round raises the feature level soon.
-                var interval = replication.Current.Identity is null ? NewClusterPollInterval : PollInterval;
+                var isNewCluster = replication.Current.Identity is null;
+                var interval = isNewCluster ? NewClusterPollInterval : PollInterval;
                 await RunTasksAsync(stoppingToken);
                 await Task.Delay(interval, time, stoppingToken);
             }
@@ -56,7 +59,8 @@ internal sealed partial class SchedulerLoop(
 
     private async Task RunAsync(TaskState task, CancellationToken stoppingToken)
     {
-        if (task.Backoff > TimeSpan.Zero && time.GetElapsedTime(task.FailureTimestamp) < task.Backoff)
+        var didLastRunFail = task.Backoff > TimeSpan.Zero;
+        if (didLastRunFail && time.GetElapsedTime(task.FailureTimestamp) < task.Backoff)
         {
             return;
         }
@@ -69,23 +73,19 @@ internal sealed partial class SchedulerLoop(
             }
 
             task.Backoff = TimeSpan.Zero;
-            return;
         }
         catch (ReplicationException exception)
         {
-            Log.NotPossibleNow(logger, task.ScheduledTask.GetType().Name, exception.Message);
+            Log.NotPossibleNow(logger, task.Name, exception.Message);
+            RecordFailure(task);
         }
 #pragma warning disable CA1031 // A task that fails may succeed later, and must not stop the node's other work.
-        catch (Exception exception)
-            when (exception is not OperationCanceledException || !stoppingToken.IsCancellationRequested)
+        catch (Exception exception) when (!IsCausedByStop(exception, stoppingToken))
 #pragma warning restore CA1031
         {
-            Log.Failed(logger, exception, task.ScheduledTask.GetType().Name);
+            Log.Failed(logger, exception, task.Name);
+            RecordFailure(task);
         }
-
-        task.ScheduledTask.OnProposalFailed();
-        task.FailureTimestamp = time.GetTimestamp();
-        task.Backoff = TimeSpan.FromTicks(Math.Clamp(task.Backoff.Ticks * 2, PollInterval.Ticks * 2, MaxBackoff.Ticks));
     }
 
     private async Task ProposeAsync(Command command, CancellationToken stoppingToken)
@@ -94,21 +94,36 @@ internal sealed partial class SchedulerLoop(
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stoppingToken);
         var (outcome, _) = await replication.ProposeAsync(command, key: null, DateTime.MaxValue, linkedSource.Token);
 
-        // Log each outcome, except the success of the two commands that are proposed very often.
         if (!outcome.IsAccepted)
         {
             Log.Refused(logger, command.GetType().Name, outcome.Message);
+            return;
         }
-        else if (command is not (RecordSteadyBeats or MarkWorkersSuspect))
+
+        var isTooFrequentToLog = command is RecordSteadyBeats or MarkWorkersSuspect;
+        if (!isTooFrequentToLog)
         {
             Log.CarriedOut(logger, command.GetType().Name);
         }
     }
 
+    private void RecordFailure(TaskState task)
+    {
+        task.ScheduledTask.OnProposalFailed();
+        task.FailureTimestamp = time.GetTimestamp();
+        var doubledTicks = task.Backoff.Ticks * 2;
+        task.Backoff = TimeSpan.FromTicks(Math.Clamp(doubledTicks, MinBackoff.Ticks, MaxBackoff.Ticks));
+    }
+
+    private static bool IsCausedByStop(Exception exception, CancellationToken stoppingToken) =>
+        exception is OperationCanceledException && stoppingToken.IsCancellationRequested;
+
     /// <summary>A task and its backoff after a failure.</summary>
     private sealed class TaskState(IScheduledTask task)
     {
         public IScheduledTask ScheduledTask => task;
+
+        public string Name => task.GetType().Name;
 
         public TimeSpan Backoff { get; set; }
 

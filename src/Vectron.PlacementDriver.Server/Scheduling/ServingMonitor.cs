@@ -15,33 +15,52 @@ internal sealed partial class ServingMonitor(IReplicationHost replication, TimeP
     // Keeps the category name from earlier releases, because operators filter by it.
     private readonly ILogger logger = loggerFactory.CreateLogger("Vectron.PlacementDriver.Server.Scheduling.ServingWatch");
 
+    // When the current outage began; null while the node is serving.
     private long? outageStartTimestamp;
+
+    // When the current outage was last logged; null if it has not been logged.
     private long? lastLogTimestamp;
 
     /// <inheritdoc/>
     public Command? GetNextCommand()
     {
         var reason = replication.Status.WaitingFor;
-        if (reason.Length == 0)
+        var isServing = reason.Length == 0;
+        if (isServing)
         {
-            if (lastLogTimestamp is not null)
-            {
-                Log.Serves(logger, (long)time.GetElapsedTime(outageStartTimestamp!.Value).TotalSeconds);
-            }
-
-            (outageStartTimestamp, lastLogTimestamp) = (null, null);
-            return null;
+            EndOutage();
         }
-
-        outageStartTimestamp ??= time.GetTimestamp();
-        if (time.GetElapsedTime(outageStartTimestamp.Value) >= FirstLogDelay && !HasLoggedRecently())
+        else
         {
-            lastLogTimestamp = time.GetTimestamp();
-            Log.CannotServe(logger, (long)time.GetElapsedTime(outageStartTimestamp.Value).TotalSeconds, reason);
+            outageStartTimestamp ??= time.GetTimestamp();
+            LogOutageIfDue(reason);
         }
 
         return null;
     }
+
+    private void EndOutage()
+    {
+        var wasOutageLogged = lastLogTimestamp is not null;
+        if (wasOutageLogged)
+        {
+            Log.Serves(logger, (long)GetOutageDuration().TotalSeconds);
+        }
+
+        outageStartTimestamp = null;
+        lastLogTimestamp = null;
+    }
+
+    private void LogOutageIfDue(string reason)
+    {
+        if (GetOutageDuration() >= FirstLogDelay && !HasLoggedRecently())
+        {
+            lastLogTimestamp = time.GetTimestamp();
+            Log.CannotServe(logger, (long)GetOutageDuration().TotalSeconds, reason);
+        }
+    }
+
+    private TimeSpan GetOutageDuration() => time.GetElapsedTime(outageStartTimestamp!.Value);
 
     private bool HasLoggedRecently() => lastLogTimestamp is { } last && time.GetElapsedTime(last) < LogInterval;
 

@@ -15,10 +15,11 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
 
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
+    // Guards the queue, which requests read while the scheduler changes it. Only the scheduler uses the other fields.
     private readonly Lock sync = new();
-    private readonly Queue<(PlacementSnapshot State, long Bytes)> states = [];
+    private readonly Queue<ArchivedState> states = [];
     private PlacementSnapshot? lastArchived;
-    private long bytes;
+    private long totalBytes;
     private long lastCheckTimestamp;
 
     /// <summary>
@@ -43,15 +44,19 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
     /// <returns>Null when the revision is older than all archived states, or newer than the current state.</returns>
     public PlacementSnapshot? Find(PlacementSnapshot current, long revision)
     {
-        if (revision >= current.Revision)
+        if (revision > current.Revision)
         {
-            return revision == current.Revision ? current : null;
+            return null;
+        }
+
+        if (revision == current.Revision)
+        {
+            return current;
         }
 
         lock (sync)
         {
-            // If no state matches, the default tuple has a null State.
-            return states.LastOrDefault(archived => archived.State.Revision <= revision).State;
+            return states.LastOrDefault(archived => archived.State.Revision <= revision)?.State;
         }
     }
 
@@ -76,11 +81,13 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
         lock (sync)
         {
             // Archive the state without its idempotency keys. Nobody reads them here, and their memory is not counted.
-            states.Enqueue((state with { Idempotency = IdempotencyLedger.Empty }, addedBytes));
-            bytes += addedBytes;
+            var stateWithoutKeys = state with { Idempotency = IdempotencyLedger.Empty };
+            states.Enqueue(new ArchivedState(stateWithoutKeys, addedBytes));
+            totalBytes += addedBytes;
             while (HasTooManyStates(state))
             {
-                bytes -= states.Dequeue().Bytes;
+                var oldest = states.Dequeue();
+                totalBytes -= oldest.AddedBytes;
             }
         }
     }
@@ -92,10 +99,15 @@ internal sealed class StateArchive(IReplicationHost replication, TimeProvider ti
         && ReferenceEquals(before.History, after.History)
         && ReferenceEquals(before.MovingShards, after.MovingShards);
 
-    private bool HasTooManyStates(PlacementSnapshot current) => states.Count switch
+    private bool HasTooManyStates(PlacementSnapshot current)
     {
-        > MaxStates => true,
-        > MinStates => bytes > RetainedMemory.GetBudgetBytes(current),
-        _ => false,
-    };
+        if (states.Count <= MinStates)
+        {
+            return false;
+        }
+
+        return states.Count > MaxStates || totalBytes > RetainedMemory.GetBudgetBytes(current);
+    }
+
+    private sealed record ArchivedState(PlacementSnapshot State, long AddedBytes);
 }

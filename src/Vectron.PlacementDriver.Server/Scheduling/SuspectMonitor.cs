@@ -20,15 +20,18 @@ internal sealed class SuspectMonitor(IReplicationHost replication, TimeProvider 
     public Command? GetNextCommand()
     {
         var state = replication.Current;
-        if (!observationPeriod.TryCheck(CheckInterval) || state.FeatureLevel < FeatureLevels.SuspectWorkers)
+        var isCheckDue = observationPeriod.TryBeginCheck(CheckInterval);
+        if (!isCheckDue || state.FeatureLevel < FeatureLevels.SuspectWorkers)
         {
             return null;
         }
 
-        // Check each worker again with the time in the leader's heartbeat buffer. Steady heartbeats reach the log late,
-        // so the time in the state may be older than the timeout even for a live worker.
+        var candidates = LivenessCheck.FindSuspect(state, observationPeriod.NowUnixMs, observationPeriod.SinceUnixMs);
+
+        // Check each candidate again with the time in the leader's heartbeat buffer. Steady heartbeats reach the log
+        // late, so the time in the state may be older than the timeout even for a live worker.
         var cutoffUnixMs = observationPeriod.NowUnixMs - state.Settings.GetSuspectAfterMs();
-        var silent = LivenessCheck.FindSuspect(state, observationPeriod.NowUnixMs, observationPeriod.SinceUnixMs)
+        var silent = candidates
             .Select(replication.BufferedHeartbeats.WithLatestHeartbeat)
             .Where(worker => worker.LastHeartbeatUnixMs <= cutoffUnixMs)
             .Take(MarkWorkersSuspect.MaxWorkers)
