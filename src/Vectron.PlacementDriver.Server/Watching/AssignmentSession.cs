@@ -26,31 +26,37 @@ internal sealed class AssignmentSession(
     /// <exception cref="OperationCanceledException">The watch was cancelled.</exception>
     public async Task RunAsync(long? afterRevision, CancellationToken cancellationToken)
     {
-        const long noRevision = -1;
-        var sentRevision = afterRevision ?? noRevision;
-        var needsSnapshot = afterRevision is null;
+        var sentRevision = afterRevision;
+
+        // A confirmation is a periodic check that this node's state is up to date. Its result is null if it failed.
         var confirmation = confirmer.ConfirmAsync(cancellationToken);
         while (true)
         {
-            // A confirmation is a periodic check that this node's state is up to date; its result is null if it failed.
-            // Test for its completion before reading the feed, so that the feed has everything that was confirmed.
+            // Look at the confirmation before the feed, so that the feed has everything that was confirmed.
             var hasConfirmationEnded = confirmation.IsCompleted;
 
             // This session needs no past steps, only the latest state and the task that signals the next change.
             var lookup = feed.FindStepsAfter(feed.LatestState.Revision);
-            var worker = lookup.LatestState.Workers.GetValueOrDefault(workerId)
+            var state = lookup.LatestState;
+            var worker = state.Workers.GetValueOrDefault(workerId)
                 ?? throw RpcStatus.NotFound(WorkerRule.NotFound(workerId));
-            if (needsSnapshot || worker.AssignmentsRevision > sentRevision)
+            if (sentRevision is null)
             {
-                await output.WriteAsync(CreateListResponse(lookup.LatestState, worker, sentRevision, needsSnapshot), cancellationToken);
-                (sentRevision, needsSnapshot) = (lookup.LatestState.Revision, false);
+                await output.WriteAsync(CreateSnapshotResponse(state, worker), cancellationToken);
+                sentRevision = state.Revision;
+            }
+            else if (worker.AssignmentsRevision > sentRevision.Value)
+            {
+                await output.WriteAsync(CreateChangesResponse(state, worker, sentRevision.Value), cancellationToken);
+                sentRevision = state.Revision;
             }
             else if (hasConfirmationEnded)
             {
-                if (await confirmation is { } elapsed)
+                var confirmationDuration = await confirmation;
+                if (confirmationDuration is { } duration)
                 {
-                    await output.WriteAsync(CreateProgressResponse(lookup.LatestState, elapsed), cancellationToken);
-                    sentRevision = lookup.LatestState.Revision;
+                    await output.WriteAsync(CreateProgressResponse(state, duration), cancellationToken);
+                    sentRevision = state.Revision;
                 }
 
                 confirmation = confirmer.ConfirmAsync(cancellationToken);
@@ -62,35 +68,49 @@ internal sealed class AssignmentSession(
         }
     }
 
-    private WatchResponse CreateListResponse(PlacementSnapshot snapshot, Worker worker, long sentRevision, bool needsSnapshot)
+    private WatchResponse CreateSnapshotResponse(PlacementSnapshot state, Worker worker)
     {
-        // A list response has all the fields of a progress response, so start from a progress response.
-        var response = CreateProgressResponse(snapshot, TimeSpan.Zero);
         // Picture is the protocol's name for a full snapshot.
-        response.Step = needsSnapshot ? WatchStep.Picture : WatchStep.Changes;
+        var response = CreateResponse(WatchStep.Picture, state);
+        response.State = CreateListView(state, worker);
 
         // The snapshot of a list has only one part, which is both the first and the last.
-        (response.First, response.Last) = (needsSnapshot, needsSnapshot);
-        response.FromRevision = needsSnapshot ? 0 : sentRevision;
-        response.State = new StateView
-        {
-            Assignments = new AssignmentsView
-            {
-                WorkerId = workerId,
-                AssignmentsEpoch = snapshot.AssignmentsEpoch,
-                List = assignments.GetAssignmentsJson(snapshot, worker),
-            },
-        };
+        response.First = true;
+        response.Last = true;
         return response;
     }
 
-    private WatchResponse CreateProgressResponse(PlacementSnapshot snapshot, TimeSpan elapsed) => new()
+    private WatchResponse CreateChangesResponse(PlacementSnapshot state, Worker worker, long fromRevision)
     {
-        Step = WatchStep.Progress,
-        Revision = snapshot.Revision,
-        ClusterUid = snapshot.Identity?.Uid ?? "",
+        var response = CreateResponse(WatchStep.Changes, state);
+        response.State = CreateListView(state, worker);
+        response.FromRevision = fromRevision;
+        return response;
+    }
+
+    private WatchResponse CreateProgressResponse(PlacementSnapshot state, TimeSpan confirmationDuration)
+    {
+        var response = CreateResponse(WatchStep.Progress, state);
+        response.ConfirmationUs = (long)confirmationDuration.TotalMicroseconds;
+        return response;
+    }
+
+    private WatchResponse CreateResponse(WatchStep step, PlacementSnapshot state) => new()
+    {
+        Step = step,
+        Revision = state.Revision,
+        ClusterUid = state.Identity?.Uid ?? "",
         NodeId = nodeId,
-        ClockUnixMs = snapshot.ClockUnixMs,
-        ConfirmationUs = (long)elapsed.TotalMicroseconds,
+        ClockUnixMs = state.ClockUnixMs,
+    };
+
+    private StateView CreateListView(PlacementSnapshot state, Worker worker) => new()
+    {
+        Assignments = new AssignmentsView
+        {
+            WorkerId = workerId,
+            AssignmentsEpoch = state.AssignmentsEpoch,
+            List = assignments.GetAssignmentsJson(state, worker),
+        },
     };
 }

@@ -9,29 +9,40 @@ namespace Vectron.PlacementDriver.Server.Watching;
 /// </summary>
 internal static class RetainedMemory
 {
-    private const long MinBudgetBytes = 4 << 20;
-    private const int BudgetBytesPerRecord = 128;
+    private const long MinBudgetBytes = 4 * 1024 * 1024;
+    private const long BudgetBytesPerRecord = 128;
 
     // A record with its small arrays, and the tree nodes that lead to it.
-    private const int BytesPerRecord = 768;
+    private const long BytesPerRecord = 768;
+    private const long OverheadBytesPerState = BytesPerRecord;
 
     // Each version of a worker has its own arrays of indexes, loads and stopped shards.
-    private const int BytesPerReplica = 48;
+    private const long BytesPerReplica = 48;
 
     /// <summary>
     /// How many bytes the watch feed or the state archive may keep. The budget grows with the state, never with time.
     /// </summary>
-    public static long GetBudgetBytes(PlacementSnapshot state) => MinBudgetBytes + ((long)BudgetBytesPerRecord * (state.Workers.Count + state.Shards.Count));
+    public static long GetBudgetBytes(PlacementSnapshot state)
+    {
+        var recordCount = state.Workers.Count + state.Shards.Count;
+        return MinBudgetBytes + (BudgetBytesPerRecord * recordCount);
+    }
 
     /// <summary>The bytes of the records that a change has replaced.</summary>
     public static long Estimate(StateChanges changes)
     {
-        // Workers vary in size. Every other changed record has a fixed cost, and one record is added as overhead.
-        var otherRecordCount = 1 + changes.Count - changes.Workers.Length;
-        var workerBytes = changes.Workers.Sum(change => Estimate((change.Before ?? change.After)!));
-        return ((long)BytesPerRecord * otherRecordCount) + workerBytes;
+        var workerBytes = 0L;
+        foreach (var change in changes.Workers)
+        {
+            // A worker that was just added has no earlier version, so its new version is counted.
+            var worker = change.Before ?? change.After!;
+            workerBytes += EstimateWorker(worker);
+        }
+
+        var otherRecordCount = changes.Count - changes.Workers.Length;
+        return OverheadBytesPerState + workerBytes + (BytesPerRecord * otherRecordCount);
     }
 
     /// <summary>The bytes of one version of a worker.</summary>
-    public static long Estimate(Worker worker) => BytesPerRecord + ((long)BytesPerReplica * worker.Shards.Count);
+    public static long EstimateWorker(Worker worker) => BytesPerRecord + (BytesPerReplica * worker.Shards.Count);
 }

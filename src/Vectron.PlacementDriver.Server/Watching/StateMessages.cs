@@ -33,9 +33,13 @@ internal static class StateMessages
         view.Healthy = worker.Healthy;
         view.State = WorkerStateName.Of(worker);
         view.Health = HealthNames.Of(HealthOf.Worker(worker));
-        (view.Draining, view.InMaintenance, view.Suspect) = (worker.IsDraining, worker.IsInMaintenance, worker.IsSuspect);
+        view.Draining = worker.IsDraining;
+        view.InMaintenance = worker.IsInMaintenance;
+        view.Suspect = worker.IsSuspect;
         view.Capabilities.AddRange(worker.Capabilities);
-        (view.Rack, view.Zone, view.Region) = (worker.Location.Rack, worker.Location.Zone, worker.Location.Region);
+        view.Rack = worker.Location.Rack;
+        view.Zone = worker.Location.Zone;
+        view.Region = worker.Location.Region;
         view.CpuCores = worker.Resources.CpuCores;
         view.MemoryBytes = worker.Resources.MemoryBytes;
         view.DiskBytes = worker.Resources.DiskBytes;
@@ -81,6 +85,8 @@ internal static class StateMessages
     public static ShardView ToRouteView(ShardStatus route)
     {
         var view = CreateBaseView(route.Shard);
+        view.Epoch = route.Shard.RouteEpoch;
+        view.Replicas.AddRange(route.Shard.RouteReplicas);
         view.RouteWorkerIds.AddRange(route.Targets.Select(worker => worker.Id));
         return view;
     }
@@ -88,8 +94,9 @@ internal static class StateMessages
     /// <summary>Converts a shard, using its current epoch instead of the published epoch.</summary>
     public static ShardView Of(Shard shard)
     {
-        // Without Published, the RouteEpoch and RouteReplicas that CreateBaseView reads are the current values.
-        var view = CreateBaseView(shard with { Published = null });
+        var view = CreateBaseView(shard);
+        view.Epoch = shard.Epoch;
+        view.Replicas.AddRange(shard.Replicas);
         view.Bootstrapped = shard.Bootstrapped;
         view.Retiring = shard.Retiring;
         view.Forming = shard.IsForming;
@@ -119,9 +126,7 @@ internal static class StateMessages
         Collection = shard.Collection,
         KeyRangeStart = shard.Range.Start,
         KeyRangeEnd = shard.Range.End,
-        Epoch = shard.RouteEpoch,
         LeaderId = shard.LeaderId,
-        Replicas = { shard.RouteReplicas },
     };
 
     private static MoveView Of(ShardMove move) => new()

@@ -15,12 +15,18 @@ internal sealed class WatchFeed
     private const int MaxStepsPerLookup = 256;
 
     private readonly long? maxBytes;
+
+    // Guards the fields below. Watchers read them, and only Record and its helpers change them.
     private readonly Lock sync = new();
     private readonly LinkedList<WatchedStep> steps = [];
     private PlacementSnapshot latestState = PlacementSnapshot.Empty;
+
+    // Idle watchers wait for this signal. Each change of the steps completes the signal and installs a new signal.
     private TaskCompletionSource changeSignal = CreateSignal();
+
+    // The oldest revision from which a watcher can resume.
     private long oldestRevision;
-    private long bytes;
+    private long totalStepBytes;
 
     /// <summary>Subscribes to this node's state changes.</summary>
     /// <param name="replication">The source of the state changes.</param>
@@ -49,30 +55,49 @@ internal sealed class WatchFeed
     {
         lock (sync)
         {
-            // Find the last step that the watcher already has. Search backwards: most watchers are near the end.
-            var node = steps.Last;
-            while (node is not null && node.Value.Changes.Revision > revision)
+            var nextNode = FindFirstNodeAfter(revision);
+            if (!CanResumeFrom(revision, nextNode))
             {
-                node = node.Previous;
+                return new WatchLookup(NeedsSnapshot: true, Steps: [], latestState, changeSignal.Task);
             }
 
-            var next = node is null ? steps.First : node.Next;
-
-            // A watcher cannot resume from a revision that is too old or too new. Nor can it resume from a revision in
-            // the middle of a log entry, because no state was ever published at such a revision.
-            var isOutOfRange = revision < oldestRevision || revision > latestState.Revision;
-            var isWithinEntry = next is not null && next.Value.Changes.FromRevision < revision;
-            var needsSnapshot = isOutOfRange || isWithinEntry;
-            return new WatchLookup(needsSnapshot, needsSnapshot ? [] : GetStepsFrom(next), latestState, changeSignal.Task);
+            return new WatchLookup(NeedsSnapshot: false, GetStepsFrom(nextNode), latestState, changeSignal.Task);
         }
+    }
+
+    // Searches backwards, because most watchers are near the end.
+    private LinkedListNode<WatchedStep>? FindFirstNodeAfter(long revision)
+    {
+        for (var node = steps.Last; node is not null; node = node.Previous)
+        {
+            if (node.Value.Changes.Revision <= revision)
+            {
+                return node.Next;
+            }
+        }
+
+        return steps.First;
+    }
+
+    private bool CanResumeFrom(long revision, LinkedListNode<WatchedStep>? nextNode)
+    {
+        if (revision < oldestRevision || revision > latestState.Revision)
+        {
+            return false;
+        }
+
+        // A log entry can span several revisions. No state was ever published at a revision in the middle of an entry.
+        var isWithinEntry = nextNode is not null && nextNode.Value.Changes.FromRevision < revision;
+        return !isWithinEntry;
     }
 
     private static ImmutableArray<WatchedStep> GetStepsFrom(LinkedListNode<WatchedStep>? node)
     {
         var found = ImmutableArray.CreateBuilder<WatchedStep>();
-        for (; node is not null && found.Count < MaxStepsPerLookup; node = node.Next)
+        while (node is not null && found.Count < MaxStepsPerLookup)
         {
             found.Add(node.Value);
+            node = node.Next;
         }
 
         return found.ToImmutable();
@@ -80,40 +105,69 @@ internal sealed class WatchFeed
 
     private static TaskCompletionSource CreateSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    // This method is never called concurrently, so it may read latestState without the lock.
     private void Record(PlacementSnapshot snapshot, StateChanges? stateChanges)
     {
-        // Only this method sets the latest state, and it is never called concurrently.
-        var step = stateChanges is null ? null : new WatchedStep(stateChanges, RouteChanges.Find(latestState, snapshot, stateChanges));
-        TaskCompletionSource? signal = null;
+        if (stateChanges is null)
+        {
+            // The whole state was replaced, so the changes in between are not known.
+            RestartFrom(snapshot);
+            return;
+        }
+
+        var changedRoutes = RouteChanges.Find(latestState, snapshot, stateChanges);
+        var isVisibleToWatchers = stateChanges.Count > 0 || !changedRoutes.IsEmpty;
+        if (isVisibleToWatchers)
+        {
+            AppendStep(new WatchedStep(stateChanges, changedRoutes), snapshot);
+            return;
+        }
+
         lock (sync)
         {
-            if (step is null)
-            {
-                // The whole state was replaced: the changes in between are not known.
-                steps.Clear();
-                (bytes, oldestRevision) = (0, snapshot.Revision);
-                (signal, changeSignal) = (changeSignal, CreateSignal());
-            }
-            else if (step.Changes.Count > 0 || !step.ChangedRoutes.IsEmpty)
-            {
-                AppendStep(step, maxBytes ?? RetainedMemory.GetBudgetBytes(snapshot));
-                (signal, changeSignal) = (changeSignal, CreateSignal());
-            }
+            latestState = snapshot;
+        }
+    }
 
+    private void RestartFrom(PlacementSnapshot snapshot)
+    {
+        TaskCompletionSource awaitedSignal;
+        lock (sync)
+        {
+            steps.Clear();
+            totalStepBytes = 0;
+            oldestRevision = snapshot.Revision;
+            awaitedSignal = changeSignal;
+            changeSignal = CreateSignal();
             latestState = snapshot;
         }
 
-        signal?.SetResult();
+        awaitedSignal.SetResult();
     }
 
-    private void AppendStep(WatchedStep step, long budgetBytes)
+    private void AppendStep(WatchedStep step, PlacementSnapshot snapshot)
     {
-        steps.AddLast(step);
-        bytes += step.Bytes;
-        while (bytes > budgetBytes && steps.Count > 1)
+        TaskCompletionSource awaitedSignal;
+        lock (sync)
+        {
+            steps.AddLast(step);
+            totalStepBytes += step.Bytes;
+            DropStepsBeyondBudget(snapshot);
+            awaitedSignal = changeSignal;
+            changeSignal = CreateSignal();
+            latestState = snapshot;
+        }
+
+        awaitedSignal.SetResult();
+    }
+
+    private void DropStepsBeyondBudget(PlacementSnapshot snapshot)
+    {
+        var budgetBytes = maxBytes ?? RetainedMemory.GetBudgetBytes(snapshot);
+        while (totalStepBytes > budgetBytes && steps.Count > 1)
         {
             var oldest = steps.First!.Value;
-            bytes -= oldest.Bytes;
+            totalStepBytes -= oldest.Bytes;
             oldestRevision = oldest.Changes.Revision;
             steps.RemoveFirst();
         }

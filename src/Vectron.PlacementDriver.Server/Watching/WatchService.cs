@@ -45,10 +45,17 @@ internal sealed class WatchService(
         var intervalMs = request.ProgressIntervalMs == 0 ? DefaultIntervalMs : request.ProgressIntervalMs;
         var confirmer = new ProgressConfirmer(replication, time, TimeSpan.FromMilliseconds(intervalMs));
         var nodeId = replication.Status.NodeId;
-        var view = new WatchView(request.Kind, request.Collection, request.WorkerId) { Health = request.ShardHealth ? health : null };
-        return request.Kind == WatchKind.Assignments
-            ? new AssignmentSession(feed, assignments, request.WorkerId, confirmer, nodeId, output).RunAsync(resumeRevision, cancellationToken)
-            : new WatchSession(feed, view, confirmer, nodeId, output).RunAsync(resumeRevision, cancellationToken);
+        if (request.Kind == WatchKind.Assignments)
+        {
+            var assignmentSession = new AssignmentSession(
+                feed, assignments, request.WorkerId, confirmer, nodeId, output);
+            return assignmentSession.RunAsync(resumeRevision, cancellationToken);
+        }
+
+        var requestedHealth = request.ShardHealth ? health : null;
+        var view = new WatchView(request.Kind, request.Collection, request.WorkerId) { Health = requestedHealth };
+        var session = new WatchSession(feed, view, confirmer, nodeId, output);
+        return session.RunAsync(resumeRevision, cancellationToken);
     }
 
     private static long? FindResumeRevision(WatchRequest request, PlacementSnapshot snapshot)
@@ -61,12 +68,14 @@ internal sealed class WatchService(
     private static void ValidateRequest(WatchRequest request)
     {
         var validator = new RequestValidator();
+        var namesWorker = request.WorkerId != 0;
+        var namesCollection = request.Collection.Length > 0;
         switch (request.Kind)
         {
-            case WatchKind.Routes when request.WorkerId != 0:
+            case WatchKind.Routes when namesWorker:
                 validator.AddError($"worker_id {request.WorkerId} must be 0: routes are not filtered by worker");
                 break;
-            case WatchKind.Assignments when request.WorkerId == 0 || request.Collection.Length > 0:
+            case WatchKind.Assignments when !namesWorker || namesCollection:
                 validator.AddError(
                     "assignments are watched for one worker: "
                     + "worker_id must be at least 1, and collection must be empty");
@@ -80,7 +89,9 @@ internal sealed class WatchService(
 
         validator.AddError(TextRule.Validate("collection", request.Collection));
         validator.RequireNonNegative("after_revision", request.AfterRevision);
-        if (request.ProgressIntervalMs is not 0 and (< MinIntervalMs or > MaxIntervalMs))
+        var hasCustomInterval = request.ProgressIntervalMs != 0;
+        var isIntervalInRange = request.ProgressIntervalMs is >= MinIntervalMs and <= MaxIntervalMs;
+        if (hasCustomInterval && !isIntervalInRange)
         {
             validator.AddError(string.Create(
                 CultureInfo.InvariantCulture,

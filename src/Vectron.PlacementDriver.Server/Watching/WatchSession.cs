@@ -12,8 +12,13 @@ namespace Vectron.PlacementDriver.Server.Watching;
 internal sealed class WatchSession(
     WatchFeed feed, WatchView view, ProgressConfirmer confirmer, ulong nodeId, IServerStreamWriter<WatchResponse> output)
 {
-    // The last revision that was sent. The session may already have read later revisions that contained nothing for
-    // this watcher.
+    // This revision is older than any in the feed, so a watcher that starts from it first gets a snapshot.
+    private const long NoRevision = -1;
+
+    // How far this session has read the feed.
+    private long readRevision;
+
+    // The revision of the last message. It is behind readRevision if the later steps had nothing for this watcher.
     private long sentRevision;
 
     /// <summary>Streams the state and its changes until the watch is cancelled.</summary>
@@ -22,29 +27,30 @@ internal sealed class WatchSession(
     /// <exception cref="OperationCanceledException">The watch was cancelled.</exception>
     public async Task RunAsync(long? afterRevision, CancellationToken cancellationToken)
     {
-        // This revision is older than any in the feed, so a new watcher first gets a snapshot.
-        const long noRevision = -1;
-        var revision = sentRevision = afterRevision ?? noRevision;
+        readRevision = afterRevision ?? NoRevision;
+        sentRevision = readRevision;
+
+        // A confirmation is a periodic check that this node's state is up to date. Its result is null if it failed.
         var confirmation = confirmer.ConfirmAsync(cancellationToken);
         while (true)
         {
-            // A confirmation is a periodic check that this node's state is up to date; its result is null if it failed.
-            // Test for its completion before reading the feed, so that the feed has everything that was confirmed.
+            // Look at the confirmation before the feed, so that the feed has everything that was confirmed.
             var hasConfirmationEnded = confirmation.IsCompleted;
-            var lookup = feed.FindStepsAfter(revision);
+            var lookup = feed.FindStepsAfter(readRevision);
             if (lookup.NeedsSnapshot)
             {
-                revision = await SendSnapshotAsync(lookup.LatestState, cancellationToken);
+                await SendSnapshotAsync(lookup.LatestState, cancellationToken);
             }
             else if (!lookup.Steps.IsEmpty)
             {
-                revision = await SendChangesAsync(lookup.Steps, cancellationToken);
+                await SendChangesAsync(lookup.Steps, cancellationToken);
             }
             else if (hasConfirmationEnded)
             {
-                if (await confirmation is { } elapsed)
+                var confirmationDuration = await confirmation;
+                if (confirmationDuration is { } duration)
                 {
-                    revision = await SendProgressAsync(lookup.LatestState, elapsed, cancellationToken);
+                    await SendProgressAsync(lookup.LatestState, duration, cancellationToken);
                 }
 
                 confirmation = confirmer.ConfirmAsync(cancellationToken);
@@ -56,23 +62,24 @@ internal sealed class WatchSession(
         }
     }
 
-    private async Task<long> SendSnapshotAsync(PlacementSnapshot snapshot, CancellationToken cancellationToken)
+    private async Task SendSnapshotAsync(PlacementSnapshot snapshot, CancellationToken cancellationToken)
     {
-        // Each part is sent only once the next part is known, because the last part must be flagged.
-        WatchResponse? part = null;
+        // Each part is held back until the next part is known, because the last part must be flagged.
+        WatchResponse? heldPart = null;
         foreach (var state in view.GetSnapshotParts(snapshot))
         {
-            if (part is not null)
+            var isFirst = heldPart is null;
+            if (heldPart is not null)
             {
-                await output.WriteAsync(part, cancellationToken);
+                await output.WriteAsync(heldPart, cancellationToken);
             }
 
-            part = new WatchResponse
+            heldPart = new WatchResponse
             {
                 // A Picture message is one part of a full snapshot.
                 Step = WatchStep.Picture,
                 Revision = snapshot.Revision,
-                First = part is null,
+                First = isFirst,
                 ClusterUid = GetClusterUid(snapshot),
                 NodeId = nodeId,
                 ClockUnixMs = snapshot.ClockUnixMs,
@@ -80,49 +87,52 @@ internal sealed class WatchSession(
             };
         }
 
-        part!.Last = true;
-        await output.WriteAsync(part, cancellationToken);
-        return sentRevision = snapshot.Revision;
+        // Every snapshot has at least one part.
+        heldPart!.Last = true;
+        await output.WriteAsync(heldPart, cancellationToken);
+        readRevision = snapshot.Revision;
+        sentRevision = snapshot.Revision;
     }
 
-    private async Task<long> SendChangesAsync(ImmutableArray<WatchedStep> steps, CancellationToken cancellationToken)
+    private async Task SendChangesAsync(ImmutableArray<WatchedStep> steps, CancellationToken cancellationToken)
     {
         foreach (var step in steps)
         {
-            if (step.GetChangesFor(view) is { } state)
+            readRevision = step.Changes.Revision;
+            if (step.GetChangesFor(view) is not { } visibleChanges)
             {
-                await output.WriteAsync(
-                    new WatchResponse
-                    {
-                        Step = WatchStep.Changes,
-                        FromRevision = sentRevision,
-                        Revision = step.Changes.Revision,
-                        ClusterUid = GetClusterUid(feed.LatestState),
-                        NodeId = nodeId,
-                        State = state,
-                    },
-                    cancellationToken);
-                sentRevision = step.Changes.Revision;
+                continue;
             }
-        }
 
-        return steps[^1].Changes.Revision;
+            var response = new WatchResponse
+            {
+                Step = WatchStep.Changes,
+                FromRevision = sentRevision,
+                Revision = step.Changes.Revision,
+                ClusterUid = GetClusterUid(feed.LatestState),
+                NodeId = nodeId,
+                State = visibleChanges,
+            };
+            await output.WriteAsync(response, cancellationToken);
+            sentRevision = step.Changes.Revision;
+        }
     }
 
-    private async Task<long> SendProgressAsync(PlacementSnapshot snapshot, TimeSpan elapsed, CancellationToken cancellationToken)
+    private async Task SendProgressAsync(
+        PlacementSnapshot snapshot, TimeSpan confirmationDuration, CancellationToken cancellationToken)
     {
-        await output.WriteAsync(
-            new WatchResponse
-            {
-                Step = WatchStep.Progress,
-                Revision = snapshot.Revision,
-                ClusterUid = GetClusterUid(snapshot),
-                NodeId = nodeId,
-                ClockUnixMs = snapshot.ClockUnixMs,
-                ConfirmationUs = (long)elapsed.TotalMicroseconds,
-            },
-            cancellationToken);
-        return sentRevision = snapshot.Revision;
+        var response = new WatchResponse
+        {
+            Step = WatchStep.Progress,
+            Revision = snapshot.Revision,
+            ClusterUid = GetClusterUid(snapshot),
+            NodeId = nodeId,
+            ClockUnixMs = snapshot.ClockUnixMs,
+            ConfirmationUs = (long)confirmationDuration.TotalMicroseconds,
+        };
+        await output.WriteAsync(response, cancellationToken);
+        readRevision = snapshot.Revision;
+        sentRevision = snapshot.Revision;
     }
 
     private static string GetClusterUid(PlacementSnapshot snapshot) => snapshot.Identity?.Uid ?? "";

@@ -17,7 +17,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     private const int ObjectsPerPart = 2_000;
 
     /// <summary>Whether the view is limited to a collection or a worker.</summary>
-    public bool IsFiltered => Collection.Length > 0 || WorkerId != 0;
+    public bool IsFiltered => !ShowsAllCollections || !ShowsAllWorkers;
 
     /// <summary>
     /// Provides each shard's health; null if the watcher did not ask for it. Health is sent only in snapshots, and only
@@ -27,33 +27,36 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
 
     private bool IsFullView => Kind == WatchKind.Everything;
 
+    private bool ShowsAllCollections => Collection.Length == 0;
+
+    private bool ShowsAllWorkers => WorkerId == 0;
+
     /// <summary>Splits the visible state into one or more messages of bounded size.</summary>
     public IEnumerable<StateView> GetSnapshotParts(PlacementSnapshot snapshot)
     {
+        var workerViews = ToVisibleMessages(snapshot.Workers.Values, ToWorkerView);
+        foreach (var workers in workerViews.Chunk(ObjectsPerPart))
+        {
+            yield return new StateView { Workers = { workers } };
+        }
+
+        var collectionViews = ToVisibleMessages(snapshot.Collections.Values, ToCollectionView);
+        foreach (var collections in collectionViews.Chunk(ObjectsPerPart))
+        {
+            yield return new StateView { Collections = { collections } };
+        }
+
+        foreach (var shards in GetShardViews(snapshot).Chunk(ObjectsPerPart))
+        {
+            yield return new StateView { Shards = { shards } };
+        }
+
+        // The last part is returned even if it is empty, so that every snapshot has a part.
         var lastPart = new StateView();
         if (IsFullView)
         {
             lastPart.Nodes.AddRange(snapshot.Peers.Values.Select(StateMessages.Of));
             lastPart.Settings.Add(StateMessages.Of(snapshot.Settings));
-        }
-
-        foreach (var workers in ToMessages(snapshot.Workers.Values, ToView).Chunk(ObjectsPerPart))
-        {
-            yield return new StateView { Workers = { workers } };
-        }
-
-        foreach (var collections in ToMessages(snapshot.Collections.Values, ToView).Chunk(ObjectsPerPart))
-        {
-            yield return new StateView { Collections = { collections } };
-        }
-
-        var health = IsFullView && Health is not null ? Health.GetOrCreate(snapshot) : null;
-        var shardViews = IsFullView
-            ? ToMessages(snapshot.Shards.Values, shard => ToView(shard, health))
-            : ToMessages(snapshot.Shards.Values, shard => ToView(ShardRouter.GetRoute(snapshot, shard)));
-        foreach (var shards in shardViews.Chunk(ObjectsPerPart))
-        {
-            yield return new StateView { Shards = { shards } };
         }
 
         yield return lastPart;
@@ -62,60 +65,107 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     /// <summary>Returns a log entry's changes that are visible in this view; null if there are none.</summary>
     public StateView? GetChanges(WatchedStep step)
     {
-        var (changes, view) = (step.Changes, new StateView());
-        AddChanges([.. changes.Workers.Select(IgnoreHeartbeatFields)], ToView, view.Workers, worker => view.RemovedWorkerIds.Add(worker.Id));
-        AddChanges(changes.Collections, ToView, view.Collections, collection => view.RemovedCollections.Add(collection.Name));
-        if (!IsFullView)
+        var changes = step.Changes;
+        var view = new StateView();
+        var workerChanges = changes.Workers.Select(IgnoreHeartbeatFields).ToImmutableArray();
+        AddChanges(workerChanges, ToWorkerView, view.Workers, removed => view.RemovedWorkerIds.Add(removed.Id));
+        AddChanges(
+            changes.Collections,
+            ToCollectionView,
+            view.Collections,
+            removed => view.RemovedCollections.Add(removed.Name));
+        if (IsFullView)
         {
-            AddChanges(step.ChangedRoutes, ToView, view.Shards, route => view.RemovedShardIds.Add(route.Shard.Id));
+            AddChanges(changes.Shards, ToShardView, view.Shards, removed => view.RemovedShardIds.Add(removed.Id));
+            AddChanges(changes.Peers, StateMessages.Of, view.Nodes, removed => view.RemovedNodeIds.Add(removed.NodeId));
+            if (changes.Settings?.After is { } newSettings)
+            {
+                view.Settings.Add(StateMessages.Of(newSettings));
+            }
         }
         else
         {
-            AddChanges(changes.Shards, ToView, view.Shards, shard => view.RemovedShardIds.Add(shard.Id));
-            AddChanges(changes.Peers, StateMessages.Of, view.Nodes, peer => view.RemovedNodeIds.Add(peer.NodeId));
-            if (changes.Settings is { After: { } settings })
-            {
-                view.Settings.Add(StateMessages.Of(settings));
-            }
+            AddChanges(
+                step.ChangedRoutes, ToRouteView, view.Shards, removed => view.RemovedShardIds.Add(removed.Shard.Id));
         }
 
-        return view.CalculateSize() == 0 ? null : view;
+        var isEmpty = view.CalculateSize() == 0;
+        return isEmpty ? null : view;
+    }
+
+    // toMessage returns null for an object that this view does not show.
+    private static IEnumerable<TMessage> ToVisibleMessages<T, TMessage>(
+        IEnumerable<T> items, Func<T, TMessage?> toMessage)
+        where TMessage : class
+    {
+        foreach (var item in items)
+        {
+            if (toMessage(item) is { } message)
+            {
+                yield return message;
+            }
+        }
+    }
+
+    private IEnumerable<ShardView> GetShardViews(PlacementSnapshot snapshot)
+    {
+        var shards = snapshot.Shards.Values;
+        if (!IsFullView)
+        {
+            return ToVisibleMessages(shards, shard => ToRouteView(ShardRouter.GetRoute(snapshot, shard)));
+        }
+
+        if (Health is null)
+        {
+            return ToVisibleMessages(shards, ToShardView);
+        }
+
+        var evaluatedState = Health.GetOrCreate(snapshot);
+        return ToVisibleMessages(shards, shard => ToShardViewWithHealth(shard, evaluatedState));
     }
 
     // The heartbeat time and the load are sent along with other changes, but do not count as changes on their own.
-    private static EntityChange<Worker> IgnoreHeartbeatFields(EntityChange<Worker> change) => change is { Before: { } before, After: { } after }
-        ? new(before with { LastHeartbeatUnixMs = after.LastHeartbeatUnixMs, Load = after.Load }, after)
-        : change;
+    private static EntityChange<Worker> IgnoreHeartbeatFields(EntityChange<Worker> change)
+    {
+        var (before, after) = change;
+        if (before is null || after is null)
+        {
+            return change;
+        }
 
-    private static IEnumerable<TMessage> ToMessages<T, TMessage>(IEnumerable<T> items, Func<T, TMessage?> toMessage)
-        where TMessage : class =>
-        items.Select(toMessage).Where(message => message is not null)!;
+        var beforeWithNewHeartbeat = before with { LastHeartbeatUnixMs = after.LastHeartbeatUnixMs, Load = after.Load };
+        return new EntityChange<Worker>(beforeWithNewHeartbeat, after);
+    }
 
     // Compares the messages, not the objects, so that nothing is sent for a change that the watcher cannot see.
     private static void AddChanges<T, TMessage>(
-        ImmutableArray<EntityChange<T>> changes, Func<T, TMessage?> toMessage, ICollection<TMessage> view, Action<T> onRemoved)
+        ImmutableArray<EntityChange<T>> changes,
+        Func<T, TMessage?> toMessage,
+        ICollection<TMessage> changedMessages,
+        Action<T> onRemoved)
         where T : class
         where TMessage : class, IEquatable<TMessage>
     {
         foreach (var (before, after) in changes)
         {
-            var old = before is null ? null : toMessage(before);
-            var current = after is null ? null : toMessage(after);
-            if (current is not null && !current.Equals(old))
-            {
-                view.Add(current);
-            }
-            else if (current is null && old is not null)
+            var oldMessage = before is null ? null : toMessage(before);
+            var newMessage = after is null ? null : toMessage(after);
+            var hasLeftView = oldMessage is not null && newMessage is null;
+            if (hasLeftView)
             {
                 onRemoved(before!);
+            }
+            else if (newMessage is not null && !newMessage.Equals(oldMessage))
+            {
+                changedMessages.Add(newMessage);
             }
         }
     }
 
-    // Each ToView overload converts one kind of object, and returns null if this view does not show the object.
-    private WorkerView? ToView(Worker worker)
+    private WorkerView? ToWorkerView(Worker worker)
     {
-        if (WorkerId != 0 && worker.Id != WorkerId)
+        var isShown = ShowsAllWorkers || worker.Id == WorkerId;
+        if (!isShown)
         {
             return null;
         }
@@ -123,15 +173,15 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         return IsFullView ? StateMessages.Of(worker) : StateMessages.ToRouteView(worker);
     }
 
-    private CollectionView? ToView(Domain.Collections.Collection collection) =>
-        Collection.Length > 0 && collection.Name != Collection ? null : StateMessages.Of(collection);
+    private CollectionView? ToCollectionView(Domain.Collections.Collection collection) =>
+        ShowsCollection(collection.Name) ? StateMessages.Of(collection) : null;
 
-    private ShardView? ToView(Shard shard) => IsVisible(shard) ? StateMessages.Of(shard) : null;
+    private ShardView? ToShardView(Shard shard) => ShowsShard(shard) ? StateMessages.Of(shard) : null;
 
-    private ShardView? ToView(Shard shard, EvaluatedState? state)
+    private ShardView? ToShardViewWithHealth(Shard shard, EvaluatedState state)
     {
-        var view = ToView(shard);
-        if (view is not null && state is not null)
+        var view = ToShardView(shard);
+        if (view is not null)
         {
             view.Health = HealthDescription.Of(state, shard);
         }
@@ -139,16 +189,25 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         return view;
     }
 
-    private ShardView? ToView(ShardStatus route) =>
-        route.Shard is { Retiring: false, IsForming: false } && IsVisible(route.Shard) ? StateMessages.ToRouteView(route) : null;
-
-    private bool IsVisible(Shard shard)
+    private ShardView? ToRouteView(ShardStatus route)
     {
-        if (Collection.Length > 0 && shard.Collection != Collection)
+        if (route.Shard.Retiring || route.Shard.IsForming)
+        {
+            return null;
+        }
+
+        return ShowsShard(route.Shard) ? StateMessages.ToRouteView(route) : null;
+    }
+
+    private bool ShowsCollection(string name) => ShowsAllCollections || name == Collection;
+
+    private bool ShowsShard(Shard shard)
+    {
+        if (!ShowsCollection(shard.Collection))
         {
             return false;
         }
 
-        return WorkerId == 0 || shard.Replicas.Contains(WorkerId);
+        return ShowsAllWorkers || shard.Replicas.Contains(WorkerId);
     }
 }

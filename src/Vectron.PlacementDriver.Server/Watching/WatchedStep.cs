@@ -19,13 +19,11 @@ internal sealed class WatchedStep
     /// <param name="changedRoutes">The routes that the entry changed, see <see cref="RouteChanges"/>.</param>
     public WatchedStep(StateChanges changes, ImmutableArray<EntityChange<ShardStatus>> changedRoutes)
     {
-        (Changes, ChangedRoutes) = (changes, changedRoutes);
+        Changes = changes;
+        ChangedRoutes = changedRoutes;
         fullViewChanges = new(() => new WatchView(WatchKind.Everything).GetChanges(this));
         routeViewChanges = new(() => new WatchView(WatchKind.Routes).GetChanges(this));
-
-        // A route also keeps its workers alive, as they were at this step.
-        var routedWorkers = changedRoutes.SelectMany(change => (change.After ?? change.Before)!.Targets).DistinctBy(worker => worker.Id);
-        Bytes = RetainedMemory.Estimate(changes) + (BytesPerRoute * changedRoutes.Length) + routedWorkers.Sum(RetainedMemory.Estimate);
+        Bytes = RetainedMemory.Estimate(changes) + EstimateRouteBytes(changedRoutes);
     }
 
     /// <summary>What the entry changed.</summary>
@@ -44,4 +42,17 @@ internal sealed class WatchedStep
         { Kind: WatchKind.Routes } => routeViewChanges.Value,
         _ => fullViewChanges.Value,
     };
+
+    private static long EstimateRouteBytes(ImmutableArray<EntityChange<ShardStatus>> changedRoutes)
+    {
+        // A route also keeps its workers in memory, as they were at this step.
+        var workerBytes = changedRoutes
+            .SelectMany(change => GetNewestRoute(change).Targets)
+            .DistinctBy(worker => worker.Id)
+            .Sum(RetainedMemory.EstimateWorker);
+        return (BytesPerRoute * changedRoutes.Length) + workerBytes;
+    }
+
+    // A route that was removed has only its earlier version.
+    private static ShardStatus GetNewestRoute(EntityChange<ShardStatus> change) => change.After ?? change.Before!;
 }
