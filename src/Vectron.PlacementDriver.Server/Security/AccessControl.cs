@@ -12,9 +12,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 internal sealed class AccessControl(
     CallerAuthenticator authenticator, CallerRateLimiter rateLimits, RefusalLog refusalLog, AuditLog auditLog, SecurityMetrics metrics)
 {
-    // This method has nothing to do once the next handler has finished, so it is not async. That avoids the cost of an
-    // async state machine.
     /// <summary>Calls the next handler, or refuses the call.</summary>
+    /// <remarks>This method is not async, which saves the cost of a state machine on every call.</remarks>
     public Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
         if (context.GetEndpoint() is not { } endpoint)
@@ -29,13 +28,17 @@ internal sealed class AccessControl(
         }
 
         var rule = AccessPolicy.Of(endpoint);
-        if (!rateLimits.TryAcquire(result.Identity, context.Connection.RemoteIpAddress, rule is { AllowsAnonymous: true }))
+        var allowsAnonymous = rule is { AllowsAnonymous: true };
+        var callerAddress = context.Connection.RemoteIpAddress;
+        var isWithinRateLimit = rateLimits.TryAcquire(result.Identity, callerAddress, allowsAnonymous);
+        if (!isWithinRateLimit)
         {
-            var status = new Status(
-                StatusCode.ResourceExhausted,
-                $"{(object?)result.Identity ?? "an anonymous caller"} calls more often than this node allows: reduce the call rate");
-            metrics.RecordRefusal(status.StatusCode);
-            return RefusalResponse.WriteAsync(context, status);
+            return RefuseOverRateLimitAsync(context, result.Identity);
+        }
+
+        if (allowsAnonymous)
+        {
+            return next(context);
         }
 
         if (FindRefusal(context, endpoint, rule, result) is { } refusal)
@@ -47,6 +50,62 @@ internal sealed class AccessControl(
 
         return next(context);
     }
+
+    private Task RefuseOverRateLimitAsync(HttpContext context, Identity? caller)
+    {
+        var callerName = caller?.ToString() ?? "an anonymous caller";
+        var status = new Status(
+            StatusCode.ResourceExhausted, $"{callerName} calls more often than this node allows: reduce the call rate");
+        metrics.RecordRefusal(status.StatusCode);
+        return RefusalResponse.WriteAsync(context, status);
+    }
+
+    private static Status? FindRefusal(
+        HttpContext context, Endpoint endpoint, AccessRule? rule, AuthenticationResult result)
+    {
+        if (result.Identity is not { } identity)
+        {
+            return new Status(StatusCode.Unauthenticated, result.FailureReason);
+        }
+
+        if (rule is null)
+        {
+            // The framework's placeholder needs no rule: it only responds that the method is not implemented.
+            if (IsPlaceholderForUnknownMethods(context, endpoint))
+            {
+                return null;
+            }
+
+            return PermissionDenied($"{context.Request.Path} has no access policy, so all calls to it are denied");
+        }
+
+        if (rule.Allows(identity.Role))
+        {
+            return null;
+        }
+
+        var methodName = GetMethodName(context, endpoint);
+        var allowedRoles = Identity.FormatRoles(rule.Roles);
+        return PermissionDenied($"{identity} may not call {methodName}: that needs the role {allowedRoles}");
+    }
+
+    private static bool IsPlaceholderForUnknownMethods(HttpContext context, Endpoint endpoint)
+    {
+        var isHttpListener = context.Features.Get<ListenerFeature>() is { ListenerKind: ListenerKind.Http };
+        if (isHttpListener)
+        {
+            return false;
+        }
+
+        // On a gRPC listener, every other endpoint has a gRPC method.
+        return endpoint.Metadata.GetMetadata<GrpcMethodMetadata>() is null;
+    }
+
+    private static Status PermissionDenied(string detail) => new(StatusCode.PermissionDenied, detail);
+
+    // The registered name of the gRPC method, which may be spelled differently from the request path.
+    private static string GetMethodName(HttpContext context, Endpoint endpoint) =>
+        endpoint.Metadata.GetMetadata<GrpcMethodMetadata>()?.Method.FullName ?? context.Request.Path;
 
     // Only refusals of authenticated callers are audited, so that anonymous callers cannot flood the audit log.
     private void LogRefusal(HttpContext context, string methodName, AccessRule? rule, Identity? caller, Status refusal)
@@ -61,39 +120,4 @@ internal sealed class AccessControl(
             refusalLog.CallRefused(new IPEndPoint(address, context.Connection.RemotePort), methodName, refusal.Detail);
         }
     }
-
-    private static Status? FindRefusal(HttpContext context, Endpoint endpoint, AccessRule? rule, AuthenticationResult result)
-    {
-        if (rule is { AllowsAnonymous: true })
-        {
-            return null;
-        }
-
-        if (result.Identity is not { } identity)
-        {
-            return new Status(StatusCode.Unauthenticated, result.FailureReason);
-        }
-
-        if (rule is not null)
-        {
-            return rule.Allows(identity.Role)
-                ? null
-                : new Status(
-                    StatusCode.PermissionDenied,
-                    $"{identity} may not call {GetMethodName(context, endpoint)}: that needs the role {Identity.FormatRoles(rule.Roles)}");
-        }
-
-        // Let the framework's placeholder endpoints through: they only respond that the method is not implemented.
-        return IsPlaceholder(context, endpoint)
-            ? null
-            : new Status(StatusCode.PermissionDenied, $"{context.Request.Path} has no access policy, so all calls to it are denied");
-    }
-
-    // The registered name of the gRPC method, which may be spelled differently from the request path.
-    private static string GetMethodName(HttpContext context, Endpoint endpoint) =>
-        endpoint.Metadata.GetMetadata<GrpcMethodMetadata>()?.Method.FullName ?? context.Request.Path;
-
-    // On a gRPC listener, an endpoint without a gRPC method is the framework's placeholder for unknown methods.
-    private static bool IsPlaceholder(HttpContext context, Endpoint endpoint) =>
-        context.Features.Get<ListenerFeature>()?.ListenerKind != ListenerKind.Http && endpoint.Metadata.GetMetadata<GrpcMethodMetadata>() is null;
 }

@@ -144,9 +144,20 @@ internal static class AccessPolicy
     public static AccessRule? FindMethodRule(string method) => RulesByMethod.GetValueOrDefault(method);
 
     /// <summary>Finds the rule for an endpoint; null if the endpoint has no rule.</summary>
-    public static AccessRule? Of(Endpoint endpoint) => endpoint.Metadata.GetMetadata<GrpcMethodMetadata>() is { } call
-        ? FindMethodRule(call.Method.FullName)
-        : RulesByPath.GetValueOrDefault((endpoint as RouteEndpoint)?.RoutePattern.RawText ?? "");
+    public static AccessRule? Of(Endpoint endpoint)
+    {
+        if (endpoint.Metadata.GetMetadata<GrpcMethodMetadata>() is { } call)
+        {
+            return FindMethodRule(call.Method.FullName);
+        }
+
+        if (endpoint is RouteEndpoint { RoutePattern.RawText: { } path })
+        {
+            return RulesByPath.GetValueOrDefault(path);
+        }
+
+        return null;
+    }
 
     private static IEnumerable<KeyValuePair<string, AccessRule>> CreateServiceRules(string serviceName, (string Method, AccessRule Rule)[] methods) =>
         methods.Select(method => KeyValuePair.Create($"/{serviceName}/{method.Method}", method.Rule));

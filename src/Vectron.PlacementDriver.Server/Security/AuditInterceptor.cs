@@ -46,6 +46,10 @@ internal sealed class AuditInterceptor(AuditLog auditLog)
 
     private static bool IsAudited(IMethod method) => AccessPolicy.FindMethodRule(method.FullName) is { IsAudited: true };
 
-    private void Audit(IMessage request, ServerCallContext context) =>
-        auditLog.Ended(CallerAuthenticator.GetIdentity(context), context, request, context.Status.StatusCode, context.Status.Detail ?? "");
+    private void Audit(IMessage request, ServerCallContext context)
+    {
+        var caller = CallerAuthenticator.GetIdentity(context);
+        var detail = context.Status.Detail ?? "";
+        auditLog.Ended(caller, context, request, context.Status.StatusCode, detail);
+    }
 }

@@ -27,7 +27,8 @@ internal sealed partial class AuditLog(ILoggerFactory loggerFactory)
             requestText = requestText[..MaxRequestLength] + "…";
         }
 
-        Log.Ended(logger, caller?.ToString() ?? AnonymousCaller, call.Peer, call.Method, requestText, outcome, detail);
+        var callerName = caller?.ToString() ?? AnonymousCaller;
+        Log.Ended(logger, callerName, call.Peer, call.Method, requestText, outcome, detail);
     }
 
     /// <summary>Logs a call that was refused before its request was read.</summary>

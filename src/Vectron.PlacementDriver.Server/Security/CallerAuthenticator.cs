@@ -19,8 +19,11 @@ internal sealed class CallerAuthenticator(Credentials credentials, TimeProvider 
     public static Identity? GetIdentity(ServerCallContext call) => call.GetHttpContext().Features.Get<Identity>();
 
     /// <summary>Whether TLS is on and the caller is not authenticated.</summary>
-    public static bool IsUnauthenticated(HttpContext context) =>
-        context.Features.Get<CallerFeature>() is not null && context.Features.Get<Identity>() is null;
+    public static bool IsUnauthenticated(HttpContext context)
+    {
+        var usesTls = context.Features.Get<CallerFeature>() is not null;
+        return usesTls && context.Features.Get<Identity>() is null;
+    }
 
     /// <summary>Identifies the caller.</summary>
     public AuthenticationResult Authenticate(HttpContext context)
@@ -36,15 +39,23 @@ internal sealed class CallerAuthenticator(Credentials credentials, TimeProvider 
         var authorization = context.Request.Headers.Authorization;
         if (authorization.Count > 0)
         {
-            return ReadToken(authorization.ToString()) is { } token ? credentials.Current.Tokens.Authenticate(token) : MalformedHeaderResult;
+            var token = ReadToken(authorization.ToString());
+            return token is null ? MalformedHeaderResult : credentials.Current.Tokens.Authenticate(token);
         }
 
+        return AuthenticateByCertificate(connection);
+    }
+
+    private AuthenticationResult AuthenticateByCertificate(CallerFeature? connection)
+    {
         if (connection is null)
         {
             return AuthenticationResult.Anonymous;
         }
 
-        if (connection.AuthenticationResult.Identity is { } identity && connection.NotAfter < time.GetUtcNow())
+        // The certificate was checked during the handshake, but it may have expired since then.
+        var identity = connection.AuthenticationResult.Identity;
+        if (identity is not null && connection.NotAfter < time.GetUtcNow())
         {
             return AuthenticationResult.Failure(
                 $"the certificate of {identity} has expired: renew it and connect again");
@@ -60,15 +71,20 @@ internal sealed class CallerAuthenticator(Credentials credentials, TimeProvider 
             return authorization[BearerPrefix.Length..].Trim();
         }
 
-        if (!authorization.StartsWith(BasicPrefix, StringComparison.OrdinalIgnoreCase))
+        // Some browsers and scrapers support only Basic authentication. They send the token as the password.
+        if (authorization.StartsWith(BasicPrefix, StringComparison.OrdinalIgnoreCase))
         {
-            return null;
+            return ReadBasicPassword(authorization[BasicPrefix.Length..].Trim());
         }
 
-        // Some browsers and scrapers support only Basic authentication (RFC 7617). They send "user:password" in Base64,
-        // with the token as the password.
-        var bytes = new byte[authorization.Length];
-        if (!Convert.TryFromBase64String(authorization[BasicPrefix.Length..].Trim(), bytes, out var length))
+        return null;
+    }
+
+    // Basic authentication sends "user:password" in Base64 (RFC 7617).
+    private static string? ReadBasicPassword(string base64)
+    {
+        var bytes = new byte[base64.Length];
+        if (!Convert.TryFromBase64String(base64, bytes, out var length))
         {
             return null;
         }

@@ -7,17 +7,13 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// <summary>Limits the call rate of each identity with a token bucket that holds one second's worth of calls.</summary>
 internal sealed class CallerRateLimiter : IDisposable
 {
+    private const int MaxRefillsPerSecond = 10;
+
+    // Has a bucket for each key. The key is the caller's Identity, or is made from an anonymous caller's address.
     private readonly PartitionedRateLimiter<object> limiter;
 
-    public CallerRateLimiter(PlacementDriverOptions options) => limiter = PartitionedRateLimiter.Create<object, object>(
-        caller => caller switch
-        {
-            // Never limit other nodes: slowing down Raft would make the whole cluster unavailable.
-            Identity { Role: Role.Peer } => RateLimitPartition.GetNoLimiter(caller),
-            Identity { Role: Role.Gateway or Role.Operator } => CreateBucket(caller, options.GatewayRateLimit),
-            // Workers and anonymous callers.
-            _ => CreateBucket(caller, options.WorkerRateLimit),
-        });
+    public CallerRateLimiter(PlacementDriverOptions options) =>
+        limiter = PartitionedRateLimiter.Create<object, object>(key => ChooseBucket(key, options));
 
     /// <summary>Takes a token from the caller's bucket; false if the caller is over its limit.</summary>
     /// <param name="identity">
@@ -27,7 +23,8 @@ internal sealed class CallerRateLimiter : IDisposable
     /// <param name="allowsAnonymous">Whether the call allows anonymous access.</param>
     public bool TryAcquire(Identity? identity, IPAddress? address, bool allowsAnonymous)
     {
-        using var lease = limiter.AttemptAcquire(GetBucketKey(identity, address ?? IPAddress.None, allowsAnonymous));
+        address ??= IPAddress.None;
+        using var lease = limiter.AttemptAcquire(GetBucketKey(identity, address, allowsAnonymous));
         return lease.IsAcquired;
     }
 
@@ -41,20 +38,35 @@ internal sealed class CallerRateLimiter : IDisposable
             return identity;
         }
 
+        // Calls that allow anonymous access, such as health checks, have a separate bucket. Otherwise, calls that are
+        // refused for lack of valid credentials could use up the address's limit, and the health checks would fail.
         return allowsAnonymous ? new AnonymousEndpointKey(address) : address;
     }
 
-    // A bucket gets a tenth of its tokens every 100 ms. Below ten calls per second, it gets one token at a time.
-    private static RateLimitPartition<object> CreateBucket(object caller, int callsPerSecond) =>
-        RateLimitPartition.GetTokenBucketLimiter(caller, _ => new TokenBucketRateLimiterOptions
+    private static RateLimitPartition<object> ChooseBucket(object key, PlacementDriverOptions options) => key switch
+    {
+        // Never limit other nodes: slowing down Raft would make the whole cluster unavailable.
+        Identity { Role: Role.Peer } => RateLimitPartition.GetNoLimiter(key),
+        Identity { Role: Role.Gateway or Role.Operator } => CreateBucket(key, options.GatewayRateLimit),
+        // Anonymous callers have the same limit as workers.
+        _ => CreateBucket(key, options.WorkerRateLimit),
+    };
+
+    private static RateLimitPartition<object> CreateBucket(object key, int callsPerSecond) =>
+        RateLimitPartition.GetTokenBucketLimiter(key, _ => CreateBucketOptions(callsPerSecond));
+
+    private static TokenBucketRateLimiterOptions CreateBucketOptions(int callsPerSecond)
+    {
+        // Each refill must add at least one token, so a low rate has fewer refills.
+        var refillsPerSecond = Math.Min(callsPerSecond, MaxRefillsPerSecond);
+        return new TokenBucketRateLimiterOptions
         {
             TokenLimit = callsPerSecond,
-            TokensPerPeriod = Math.Max(1, callsPerSecond / 10),
-            ReplenishmentPeriod = callsPerSecond < 10 ? TimeSpan.FromSeconds(1.0 / callsPerSecond) : TimeSpan.FromMilliseconds(100),
+            TokensPerPeriod = callsPerSecond / refillsPerSecond,
+            ReplenishmentPeriod = TimeSpan.FromSeconds(1.0 / refillsPerSecond),
             AutoReplenishment = true,
-        });
+        };
+    }
 
-    // Each address has a separate bucket for calls that allow anonymous access, such as health checks. Otherwise, calls
-    // that are refused for lack of valid credentials could use up the limit, and the health checks would fail.
     private sealed record AnonymousEndpointKey(IPAddress Address);
 }

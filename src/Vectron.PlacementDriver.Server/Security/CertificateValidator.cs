@@ -33,14 +33,23 @@ internal static class CertificateValidator
         chain.ChainPolicy.ExtraStore.AddRange(trustedAuthorities.Intermediates);
         chain.ChainPolicy.ExtraStore.AddRange(presentedChain ?? []);
         chain.ChainPolicy.ApplicationPolicy.Add(purpose);
-        return chain.Build(certificate)
-            ? ReadIdentity(certificate, clusterId) with { NotAfter = chain.ChainElements.Min(element => element.Certificate.NotAfter) }
-            : AuthenticationResult.Failure($"{Describe(certificate)} {ExplainFailure(chain, certificate)}");
+        var isChainValid = chain.Build(certificate);
+        if (!isChainValid)
+        {
+            return Reject(certificate, ExplainFailure(chain, certificate));
+        }
+
+        var result = ReadIdentity(certificate, clusterId);
+        var earliestExpiry = chain.ChainElements.Min(element => element.Certificate.NotAfter);
+        return result with { NotAfter = earliestExpiry };
     }
 
     /// <summary>Describes a certificate for messages.</summary>
     public static string Describe(X509Certificate2 certificate) =>
         $"the certificate {QuotedText.Of(certificate.Subject)} (serial {certificate.SerialNumber})";
+
+    private static AuthenticationResult Reject(X509Certificate2 certificate, string problem) =>
+        AuthenticationResult.Failure($"{Describe(certificate)} {problem}");
 
     private static AuthenticationResult ReadIdentity(X509Certificate2 certificate, ulong clusterId)
     {
@@ -48,31 +57,41 @@ internal static class CertificateValidator
             .Where(uri => uri.StartsWith(Identity.Scheme, StringComparison.Ordinal)).ToList();
         if (identityUris.Count != 1)
         {
-            return AuthenticationResult.Failure(
-                $"{Describe(certificate)} has {identityUris.Count} subject alternative names of the form {Identity.FormatDescription}, but must have exactly one");
+            return Reject(
+                certificate,
+                $"has {identityUris.Count} subject alternative names of the form {Identity.FormatDescription}, "
+                + "but must have exactly one");
         }
 
-        if (!Identity.TryParse(identityUris[0], out var certificateClusterId, out var identity))
+        var identityUri = identityUris[0];
+        if (!Identity.TryParse(identityUri, out var certificateClusterId, out var identity))
         {
-            return AuthenticationResult.Failure($"{Describe(certificate)} is for {QuotedText.Of(identityUris[0])}, which is not of the form {Identity.FormatDescription}");
+            return Reject(
+                certificate,
+                $"is for {QuotedText.Of(identityUri)}, which is not of the form {Identity.FormatDescription}");
         }
 
-        return certificateClusterId == clusterId
-            ? AuthenticationResult.Success(identity)
-            : AuthenticationResult.Failure($"{Describe(certificate)} is for {identityUris[0]} in cluster {certificateClusterId}, but this is cluster {clusterId}");
+        if (certificateClusterId != clusterId)
+        {
+            return Reject(
+                certificate,
+                $"is for {identityUri} in cluster {certificateClusterId}, but this is cluster {clusterId}");
+        }
+
+        return AuthenticationResult.Success(identity);
     }
 
     private static string ExplainFailure(X509Chain chain, X509Certificate2 certificate)
     {
-        var flags = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, status) => all | status.Status);
-        if (flags.HasFlag(X509ChainStatusFlags.UntrustedRoot))
+        if (HasProblem(chain, X509ChainStatusFlags.UntrustedRoot))
         {
             return "is not signed by an authority that this cluster trusts";
         }
 
-        if (flags.HasFlag(X509ChainStatusFlags.PartialChain))
+        if (HasProblem(chain, X509ChainStatusFlags.PartialChain))
         {
-            return $"is not signed by an authority that this cluster trusts: its issuer {QuotedText.Of(chain.ChainElements[^1].Certificate.Issuer)} is unknown. "
+            var missingIssuer = QuotedText.Of(chain.ChainElements[^1].Certificate.Issuer);
+            return $"is not signed by an authority that this cluster trusts: its issuer {missingIssuer} is unknown. "
                 + "If that is an intermediate authority, append its certificate to the certificate's file";
         }
 
@@ -85,10 +104,17 @@ internal static class CertificateValidator
             return string.Create(CultureInfo.InvariantCulture, $"{prefix}is valid from {start:u} to {end:u} only");
         }
 
-        return flags.HasFlag(X509ChainStatusFlags.NotValidForUsage)
-            ? "may not be used for this side of a TLS connection (extended key usage)"
-            : $"is not accepted: {string.Join("; ", chain.ChainStatus.Select(status => status.StatusInformation.Trim()))}";
+        if (HasProblem(chain, X509ChainStatusFlags.NotValidForUsage))
+        {
+            return "may not be used for this side of a TLS connection (extended key usage)";
+        }
+
+        var problems = chain.ChainStatus.Select(status => status.StatusInformation.Trim());
+        return $"is not accepted: {string.Join("; ", problems)}";
     }
+
+    private static bool HasProblem(X509Chain chain, X509ChainStatusFlags problem) =>
+        chain.ChainStatus.Any(status => status.Status.HasFlag(problem));
 
     private static bool IsOutsideValidityPeriod(X509ChainElement element) =>
         element.ChainElementStatus.Any(status => status.Status == X509ChainStatusFlags.NotTimeValid);

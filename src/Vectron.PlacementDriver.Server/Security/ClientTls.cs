@@ -29,7 +29,12 @@ internal static class ClientTls
                 EnabledSslProtocols = TlsConnector.Protocols,
                 CertificateChainPolicy = TlsConnector.CreateOfflinePolicy(),
                 ClientCertificateContext = certificate,
-                RemoteCertificateValidationCallback = (_, presented, chain, _) => ValidateNodeCertificate(presented, chain, trustedAuthorities, clusterId),
+                RemoteCertificateValidationCallback = (_, presented, chain, _) =>
+                {
+                    // An exception, unlike a result of false, tells the user why the certificate is refused.
+                    RequireNodeCertificate(presented, chain, trustedAuthorities, clusterId);
+                    return true;
+                },
             };
         }
 
@@ -37,7 +42,8 @@ internal static class ClientTls
     }
 
     /// <summary>Prefixes an address with https if TLS is configured, and with http otherwise.</summary>
-    public static string BuildUrl(string? authoritiesFile, string address) => $"{(authoritiesFile is null ? "http" : "https")}://{address}";
+    public static string BuildUrl(string? authoritiesFile, string address) =>
+        authoritiesFile is null ? $"http://{address}" : $"https://{address}";
 
     /// <summary>Reads a token from a file and trims it; null if no file is given.</summary>
     /// <exception cref="CredentialException">The file cannot be read or is empty.</exception>
@@ -61,16 +67,28 @@ internal static class ClientTls
         }
     }
 
-    private static bool ValidateNodeCertificate(X509Certificate? certificate, X509Chain? chain, TrustedAuthorities trustedAuthorities, ulong clusterId)
+    private static void RequireNodeCertificate(
+        X509Certificate? certificate, X509Chain? chain, TrustedAuthorities trustedAuthorities, ulong clusterId)
     {
-        var result = certificate is X509Certificate2 presented
-            ? CertificateValidator.Validate(presented, chain?.ChainPolicy.ExtraStore, trustedAuthorities, clusterId, CertificateValidator.ServerAuthentication)
-            : AuthenticationResult.Failure("it presents no certificate");
-        return result.Identity switch
+        if (certificate is not X509Certificate2 presented)
         {
-            { Role: Role.Peer } => true,
-            { } other => throw new AuthenticationException($"the server is not a node of this cluster: its certificate is for {other}"),
-            null => throw new AuthenticationException($"the server is not a node of this cluster: {result.FailureReason}"),
-        };
+            throw CreateNotANodeException("it presents no certificate");
+        }
+
+        var presentedChain = chain?.ChainPolicy.ExtraStore;
+        var result = CertificateValidator.Validate(
+            presented, presentedChain, trustedAuthorities, clusterId, CertificateValidator.ServerAuthentication);
+        if (result.Identity is null)
+        {
+            throw CreateNotANodeException(result.FailureReason);
+        }
+
+        if (result.Identity.Role != Role.Peer)
+        {
+            throw CreateNotANodeException($"its certificate is for {result.Identity}");
+        }
     }
+
+    private static AuthenticationException CreateNotANodeException(string reason) =>
+        new($"the server is not a node of this cluster: {reason}");
 }

@@ -27,8 +27,10 @@ internal sealed class ConnectionExpiryMonitor(TimeProvider time)
         {
             // If a client connects with a certificate that is about to expire, it has evidently not renewed it yet. So
             // do not ask that client to reconnect early.
-            var hasTimeToRenew = notAfter - time.GetUtcNow() > 2 * Margin;
-            await WaitUntilAsync(hasTimeToRenew ? notAfter - Margin : notAfter, connection.ConnectionClosed);
+            var timeLeft = notAfter - time.GetUtcNow();
+            var hasTimeToRenew = timeLeft > 2 * Margin;
+            var reconnectTime = hasTimeToRenew ? notAfter - Margin : notAfter;
+            await WaitUntilAsync(reconnectTime, connection.ConnectionClosed);
             connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
             await WaitUntilAsync(notAfter + Margin, connection.ConnectionClosed);
             connection.Abort(new ConnectionAbortedException("the client's certificate has expired"));
@@ -45,8 +47,9 @@ internal sealed class ConnectionExpiryMonitor(TimeProvider time)
         while (remaining > TimeSpan.Zero)
         {
             // Round up, because timers count whole milliseconds. A delay of less than a millisecond would end at once.
-            var delay = remaining < MaxTimerDelay ? TimeSpan.FromMilliseconds(Math.Ceiling(remaining.TotalMilliseconds)) : MaxTimerDelay;
-            await Task.Delay(delay, time, cancellationToken);
+            var remainingMs = Math.Ceiling(remaining.TotalMilliseconds);
+            var delayMs = Math.Min(remainingMs, MaxTimerDelay.TotalMilliseconds);
+            await Task.Delay(TimeSpan.FromMilliseconds(delayMs), time, cancellationToken);
             remaining = deadline - time.GetUtcNow();
         }
     }

@@ -11,55 +11,32 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
     private static readonly TimeSpan ExpiryWarningThreshold = TimeSpan.FromDays(7);
     private static readonly TimeSpan WarningInterval = TimeSpan.FromHours(1);
 
+    private long? lastWarningTimestamp;
+    private bool wasExpiredAtLastWarning;
+
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var timer = new PeriodicTimer(PollInterval, time);
-        long? lastWarningTimestamp = null;
-        var wasExpiredAtLastWarning = false;
         do
         {
             RefreshCredentials();
-            var timeLeft = credentials.Current.Tls.CertificateExpiry - time.GetUtcNow();
-            if (timeLeft >= ExpiryWarningThreshold)
-            {
-                continue;
-            }
-
-            var isExpired = timeLeft < TimeSpan.Zero;
-            if (isExpired != wasExpiredAtLastWarning || IsWarningDue(lastWarningTimestamp))
-            {
-                lastWarningTimestamp = time.GetTimestamp();
-                wasExpiredAtLastWarning = isExpired;
-                LogExpiry(timeLeft);
-            }
+            WarnOfExpiryIfDue();
         }
         while (await timer.WaitForNextTickAsync(stoppingToken));
-    }
-
-    private bool IsWarningDue(long? lastWarningTimestamp) =>
-        lastWarningTimestamp is not { } last || time.GetElapsedTime(last) >= WarningInterval;
-
-    private void LogExpiry(TimeSpan timeLeft)
-    {
-        if (timeLeft < TimeSpan.Zero)
-        {
-            Log.HasExpired(logger, credentials.Current.Tls.CertificateExpiry);
-        }
-        else
-        {
-            Log.Expires(logger, timeLeft.TotalHours);
-        }
     }
 
     private void RefreshCredentials()
     {
         try
         {
-            if (credentials.Refresh())
+            var wereReloaded = credentials.Refresh();
+            if (wereReloaded)
             {
                 var current = credentials.Current;
-                Log.Reloaded(logger, current.Tls.Certificate.SerialNumber, current.Tls.Certificate.NotAfter.ToUniversalTime(), current.Tokens.Count);
+                var certificate = current.Tls.Certificate;
+                var notAfter = certificate.NotAfter.ToUniversalTime();
+                Log.Reloaded(logger, certificate.SerialNumber, notAfter, current.Tokens.Count);
             }
         }
         catch (CredentialException exception)
@@ -67,6 +44,36 @@ internal sealed partial class CredentialReload(Credentials credentials, TimeProv
             Log.NotReloaded(logger, exception.Message);
         }
     }
+
+    private void WarnOfExpiryIfDue()
+    {
+        var expiry = credentials.Current.Tls.CertificateExpiry;
+        var timeLeft = expiry - time.GetUtcNow();
+        if (timeLeft >= ExpiryWarningThreshold)
+        {
+            return;
+        }
+
+        var isExpired = timeLeft < TimeSpan.Zero;
+        var wouldRepeatLastWarning = isExpired == wasExpiredAtLastWarning;
+        if (wouldRepeatLastWarning && HasWarnedRecently())
+        {
+            return;
+        }
+
+        lastWarningTimestamp = time.GetTimestamp();
+        wasExpiredAtLastWarning = isExpired;
+        if (isExpired)
+        {
+            Log.HasExpired(logger, expiry);
+        }
+        else
+        {
+            Log.Expires(logger, timeLeft.TotalHours);
+        }
+    }
+
+    private bool HasWarnedRecently() => lastWarningTimestamp is { } last && time.GetElapsedTime(last) < WarningInterval;
 
     private static partial class Log
     {

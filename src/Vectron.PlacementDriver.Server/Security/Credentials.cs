@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using System.Text;
 using Vectron.PlacementDriver.Server.Settings;
 
 namespace Vectron.PlacementDriver.Server.Security;
@@ -17,6 +16,8 @@ internal sealed class Credentials
     private readonly string advertisedHost;
     private readonly bool hasPeers;
     private volatile CredentialSet current;
+
+    // Identifies the contents of the files at the last attempt to load them, even if that attempt failed.
     private string lastFingerprint;
 
     private Credentials(TlsFiles files, PlacementDriverOptions options)
@@ -66,25 +67,56 @@ internal sealed class Credentials
     private CredentialSet Load(TlsMaterial? previous)
     {
         var tls = TlsMaterial.Load(files);
-        var result = CertificateValidator.Validate(tls.Certificate, [.. tls.Context.IntermediateCertificates], tls.Authorities, clusterId, CertificateValidator.ServerAuthentication);
-        var expected = new Identity(Role.Peer, $"{nodeId}");
-        if (result.Identity != expected)
-        {
-            throw new CredentialException(result.Identity is null
-                ? $"{files.Certificate} cannot be used: {result.FailureReason}"
-                : $"{files.Certificate} is for {result.Identity}, but must be for {Identity.Scheme}{clusterId}/{expected}");
-        }
-
-        if (ValidateUsage(tls, previous) is { } error)
+        RequireOwnIdentity(tls);
+        if (FindUsageError(tls, previous) is { } error)
         {
             throw new CredentialException($"{files.Certificate} cannot be used: {error}");
         }
 
-        return new CredentialSet(tls, tokenFile is null ? TokenList.Empty : TokenList.Parse(tokenFile, ReadTokens()));
+        return new CredentialSet(tls, LoadTokens());
     }
 
-    // In a one-node cluster, the node calls no other nodes, so a server-only certificate is enough. But a renewed
-    // certificate must allow everything that the previous one allowed, because nodes may have been added since startup.
+    private void RequireOwnIdentity(TlsMaterial tls)
+    {
+        var result = ValidateCertificate(tls, CertificateValidator.ServerAuthentication);
+        if (result.Identity is null)
+        {
+            throw new CredentialException($"{files.Certificate} cannot be used: {result.FailureReason}");
+        }
+
+        var expected = new Identity(Role.Peer, $"{nodeId}");
+        if (result.Identity != expected)
+        {
+            var expectedUri = $"{Identity.Scheme}{clusterId}/{expected}";
+            throw new CredentialException(
+                $"{files.Certificate} is for {result.Identity}, but must be for {expectedUri}");
+        }
+    }
+
+    private AuthenticationResult ValidateCertificate(TlsMaterial tls, Oid purpose) => CertificateValidator.Validate(
+        tls.Certificate, [.. tls.Context.IntermediateCertificates], tls.Authorities, clusterId, purpose);
+
+    // Returns why this node cannot use the certificate; null if it can.
+    private string? FindUsageError(TlsMaterial tls, TlsMaterial? previous)
+    {
+        var asClient = ValidateCertificate(tls, CertificateValidator.ClientAuthentication);
+        var allowsClientUsage = asClient.Identity is not null;
+        if (!allowsClientUsage && NeedsClientUsage(previous))
+        {
+            return $"{asClient.FailureReason}; a node also calls other nodes, "
+                + "so its certificate needs both serverAuth and clientAuth";
+        }
+
+        var wasHostCovered = previous is not null && CoversAdvertisedHost(previous);
+        if (wasHostCovered && !CoversAdvertisedHost(tls))
+        {
+            return $"it does not cover the host {advertisedHost}, "
+                + "which is advertised to clients and is covered by the current certificate";
+        }
+
+        return TrialHandshake.FindError(tls) is { } failure ? $"a TLS handshake with it fails: {failure}" : null;
+    }
+
     private bool NeedsClientUsage(TlsMaterial? previous)
     {
         if (hasPeers)
@@ -92,46 +124,33 @@ internal sealed class Credentials
             return true;
         }
 
-        var didPreviousAllowClientUsage = previous is not null && ValidateClientUsage(previous) is null;
-        return didPreviousAllowClientUsage;
-    }
-
-    // Returns why this node cannot use the certificate; null if it can.
-    private string? ValidateUsage(TlsMaterial tls, TlsMaterial? previous)
-    {
-        if (ValidateClientUsage(tls) is { } error && NeedsClientUsage(previous))
+        // A node that starts alone calls no other nodes, so a server-only certificate is enough.
+        if (previous is null)
         {
-            return $"{error}; a node also calls other nodes, so its certificate needs both serverAuth and clientAuth";
+            return false;
         }
 
-        if (previous is not null && CoversAdvertisedHost(previous) && !CoversAdvertisedHost(tls))
+        // Nodes may have been added since startup, so a renewal must not take client usage away.
+        var previousAsClient = ValidateCertificate(previous, CertificateValidator.ClientAuthentication);
+        return previousAsClient.Identity is not null;
+    }
+
+    private bool CoversAdvertisedHost(TlsMaterial tls)
+    {
+        var isValidHost = Uri.CheckHostName(advertisedHost) != UriHostNameType.Unknown;
+        return isValidHost && tls.Certificate.MatchesHostname(advertisedHost);
+    }
+
+    private TokenList LoadTokens()
+    {
+        if (tokenFile is null)
         {
-            return $"it does not cover the host {advertisedHost}, which is advertised to clients and is covered by the current certificate";
+            return TokenList.Empty;
         }
 
-        return TrialHandshake.FindError(tls) is { } failure ? $"a TLS handshake with it fails: {failure}" : null;
-    }
-
-    // Returns why the certificate is not valid for a TLS client; null if it is valid.
-    private string? ValidateClientUsage(TlsMaterial tls)
-    {
-        var result = CertificateValidator.Validate(
-            tls.Certificate,
-            [.. tls.Context.IntermediateCertificates],
-            tls.Authorities,
-            clusterId,
-            CertificateValidator.ClientAuthentication);
-        return result.Identity is null ? result.FailureReason : null;
-    }
-
-    private bool CoversAdvertisedHost(TlsMaterial tls) =>
-        Uri.CheckHostName(advertisedHost) != UriHostNameType.Unknown && tls.Certificate.MatchesHostname(advertisedHost);
-
-    private string ReadTokens()
-    {
         try
         {
-            return File.ReadAllText(tokenFile!);
+            return TokenList.Parse(tokenFile, File.ReadAllText(tokenFile));
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
@@ -143,19 +162,24 @@ internal sealed class Credentials
     // symbolic link or restored from a backup.
     private string ComputeFingerprint()
     {
-        var text = new StringBuilder();
-        foreach (var path in new[] { files.Certificate, files.Key, files.Authorities, tokenFile })
+        List<string> paths = [files.Certificate, files.Key, files.Authorities];
+        if (tokenFile is not null)
         {
-            try
-            {
-                text.Append(path is null ? "" : Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path)))).Append(' ');
-            }
-            catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
-            {
-                text.Append("unreadable ");
-            }
+            paths.Add(tokenFile);
         }
 
-        return text.ToString();
+        return string.Join(' ', paths.Select(HashFile));
+    }
+
+    private static string HashFile(string path)
+    {
+        try
+        {
+            return Convert.ToHexString(SHA256.HashData(File.ReadAllBytes(path)));
+        }
+        catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
+        {
+            return "unreadable";
+        }
     }
 }

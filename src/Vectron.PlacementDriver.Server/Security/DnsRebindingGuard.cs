@@ -13,9 +13,7 @@ internal static class DnsRebindingGuard
     /// <summary>Calls the next handler, or refuses the request.</summary>
     public static Task InvokeAsync(HttpContext context, RequestDelegate next)
     {
-        // A request without a host is harmless: it cannot come from a browser, which always sends the Host header.
-        var host = context.Request.Host.Host;
-        if (host.Length == 0 || host.TrimEnd('.').Equals("localhost", StringComparison.OrdinalIgnoreCase) || IPAddress.TryParse(host, out _))
+        if (IsAllowedHost(context.Request.Host.Host))
         {
             return next(context);
         }
@@ -24,5 +22,17 @@ internal static class DnsRebindingGuard
         context.Response.ContentType = "text/plain; charset=utf-8";
         return context.Response.WriteAsync(
             "without TLS, a node on loopback answers only requests that are addressed to localhost or an IP address\n");
+    }
+
+    private static bool IsAllowedHost(string host)
+    {
+        // A request without a host is harmless: it cannot come from a browser, which always sends the Host header.
+        if (host.Length == 0)
+        {
+            return true;
+        }
+
+        var isLocalhost = host.TrimEnd('.').Equals("localhost", StringComparison.OrdinalIgnoreCase);
+        return isLocalhost || IPAddress.TryParse(host, out _);
     }
 }

@@ -24,7 +24,8 @@ internal static class ExactMethodPathMiddleware
             context, new Status(StatusCode.Unimplemented, $"unknown method: the path must be exactly {call.Method.FullName}"));
     }
 
-    // Compares the raw target, because Request.Path is decoded and omits the query string.
+    // Request.Path is decoded and omits the query string, so the raw target must match too.
     private static bool IsExactPath(HttpContext context, string name) =>
-        context.Request.Path.Value == name && context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget == name;
+        context.Request.Path.Value == name
+        && context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget == name;
 }

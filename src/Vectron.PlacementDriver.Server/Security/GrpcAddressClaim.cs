@@ -15,25 +15,26 @@ internal static class GrpcAddressClaim
 {
     /// <summary>Finds another worker that has a better claim to the address; null if there is none.</summary>
     /// <param name="state">The cluster's state.</param>
-    /// <param name="caller">The identity of the registering worker.</param>
+    /// <param name="caller">The identity of the registering worker, whose name is its Raft address.</param>
     /// <param name="address">The gRPC address that the worker registers.</param>
     public static Worker? FindOwner(PlacementSnapshot state, Identity caller, string address)
     {
         var callerHasSameHost = HasSameHost(caller.Name, address);
         foreach (var worker in state.Workers.Values)
         {
-            var isRival = worker.GrpcAddress.Equals(address, StringComparison.OrdinalIgnoreCase)
-                && worker.RaftAddress != caller.Name
-                && !worker.IsRetired;
-            if (!isRival)
+            if (!IsRival(worker, caller, address))
             {
                 continue;
             }
 
             var rivalHasSameHost = HasSameHost(worker.RaftAddress, address);
+            if (rivalHasSameHost && !callerHasSameHost)
+            {
+                return worker;
+            }
+
             var isTie = rivalHasSameHost == callerHasSameHost;
-            var rivalWins = isTie ? IsAlive(worker) : rivalHasSameHost;
-            if (rivalWins)
+            if (isTie && IsAlive(worker))
             {
                 return worker;
             }
@@ -42,9 +43,32 @@ internal static class GrpcAddressClaim
         return null;
     }
 
-    // A joining worker counts as alive: it has just registered, and has not sent a heartbeat yet.
-    private static bool IsAlive(Worker worker) => !worker.IsDown && (worker.Healthy || worker.State == WorkerState.Joining);
+    private static bool HasSameHost(string raftAddress, string grpcAddress)
+    {
+        var raftHost = AddressParser.Split(raftAddress).Host;
+        var grpcHost = AddressParser.Split(grpcAddress).Host;
+        return raftHost.Equals(grpcHost, StringComparison.OrdinalIgnoreCase);
+    }
 
-    private static bool HasSameHost(string raftAddress, string address) =>
-        AddressParser.Split(raftAddress).Host.Equals(AddressParser.Split(address).Host, StringComparison.OrdinalIgnoreCase);
+    private static bool IsRival(Worker worker, Identity caller, string grpcAddress)
+    {
+        if (!worker.GrpcAddress.Equals(grpcAddress, StringComparison.OrdinalIgnoreCase))
+        {
+            return false;
+        }
+
+        var isAnotherWorker = worker.RaftAddress != caller.Name;
+        return isAnotherWorker && !worker.IsRetired;
+    }
+
+    private static bool IsAlive(Worker worker)
+    {
+        if (worker.IsDown)
+        {
+            return false;
+        }
+
+        // A joining worker counts as alive: it has just registered, and has not sent a heartbeat yet.
+        return worker.Healthy || worker.State == WorkerState.Joining;
+    }
 }

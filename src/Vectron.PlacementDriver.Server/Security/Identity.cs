@@ -36,19 +36,27 @@ internal sealed record Identity(Role Role, string Name)
         }
 
         var parts = uri[Scheme.Length..].Split('/');
-        return parts.Length == 3
-            && ulong.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out clusterId)
-            && TryParse(parts[1], parts[2], out identity);
+        if (parts is not [var clusterIdText, var role, var name])
+        {
+            return false;
+        }
+
+        return ulong.TryParse(clusterIdText, NumberStyles.None, CultureInfo.InvariantCulture, out clusterId)
+            && TryParseRoleAndName(role, name, out identity);
     }
 
     /// <summary>Parses a role and a name.</summary>
-    public static bool TryParse(string role, string name, [NotNullWhen(true)] out Identity? identity)
+    public static bool TryParseRoleAndName(string role, string name, [NotNullWhen(true)] out Identity? identity)
     {
-        var parsedRole = Array.Find(Roles, known => FormatRoles(known) == role);
-        var isValidName = name.Length is > 0 and <= MaxNameLength
-            && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.' or '_' or ':' or '[' or ']' or '@');
-        identity = parsedRole != Role.None && isValidName ? new Identity(parsedRole, name) : null;
-        return identity is not null;
+        var parsedRole = Roles.FirstOrDefault(known => FormatRoles(known) == role, defaultValue: Role.None);
+        if (parsedRole == Role.None || !IsValidName(name))
+        {
+            identity = null;
+            return false;
+        }
+
+        identity = new Identity(parsedRole, name);
+        return true;
     }
 
     /// <summary>Formats one or several roles in lower case.</summary>
@@ -56,4 +64,13 @@ internal sealed record Identity(Role Role, string Name)
 
     /// <inheritdoc/>
     public override string ToString() => $"{FormatRoles(Role)}/{Name}";
+
+    private static bool IsValidName(string name)
+    {
+        var hasValidLength = name.Length is > 0 and <= MaxNameLength;
+        return hasValidLength && name.All(IsNameCharacter);
+    }
+
+    private static bool IsNameCharacter(char character) =>
+        char.IsAsciiLetterOrDigit(character) || character is '-' or '.' or '_' or ':' or '[' or ']' or '@';
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Vectron.PlacementDriver.Shared;
@@ -16,26 +17,37 @@ internal sealed class PeerTls(Credentials credentials, RefusalLog refusalLog)
     /// <summary>Configures a handler to accept only the certificate of one node.</summary>
     /// <param name="handler">A handler that has not sent a request yet.</param>
     /// <param name="nodeId">The node to connect to.</param>
-    public void ConfigureHandler(SocketsHttpHandler handler, ulong nodeId) => TlsConnector.Attach(handler, async (stream, options, cancellationToken) =>
+    public void ConfigureHandler(SocketsHttpHandler handler, ulong nodeId) => TlsConnector.Attach(
+        handler, (stream, options, cancellationToken) => HandshakeAsync(stream, options, nodeId, cancellationToken));
+
+    private async Task HandshakeAsync(
+        SslStream stream, SslClientAuthenticationOptions options, ulong nodeId, CancellationToken cancellationToken)
     {
         var tls = credentials.Current.Tls;
         var result = AuthenticationResult.Failure("it presents no certificate");
         options.ClientCertificateContext = tls.Context;
 
-        // Refuse a certificate only after the handshake, before any data is sent. Otherwise the other side would never
-        // receive our certificate, and so could not log what is wrong.
+        // The callback accepts any certificate, and only records the result of its validation. If the handshake failed
+        // here, the other side would never receive our certificate, and so could not log what is wrong.
         options.RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
         {
             if (certificate is X509Certificate2 presented)
             {
-                result = CertificateValidator.Validate(presented, chain?.ChainPolicy.ExtraStore, tls.Authorities, credentials.ClusterId, CertificateValidator.ServerAuthentication);
+                result = CertificateValidator.Validate(
+                    presented,
+                    presentedChain: chain?.ChainPolicy.ExtraStore,
+                    tls.Authorities,
+                    credentials.ClusterId,
+                    CertificateValidator.ServerAuthentication);
             }
 
             return certificate is not null;
         };
         await stream.AuthenticateAsClientAsync(options, cancellationToken);
+
+        // A wrong certificate is refused now, before any data is sent.
         RequireNode(result, nodeId);
-    });
+    }
 
     private void RequireNode(AuthenticationResult result, ulong nodeId)
     {
@@ -45,7 +57,9 @@ internal sealed class PeerTls(Credentials credentials, RefusalLog refusalLog)
             return;
         }
 
-        var reason = result.Identity is { } other ? $"its certificate is for {other}, not for {expected}" : result.FailureReason;
+        var reason = result.Identity is null
+            ? result.FailureReason
+            : $"its certificate is for {result.Identity}, not for {expected}";
         refusalLog.NodeRefused(nodeId, reason);
         throw new AuthenticationException($"node {nodeId} was refused: {reason}");
     }

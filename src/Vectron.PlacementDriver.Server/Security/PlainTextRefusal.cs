@@ -12,6 +12,8 @@ namespace Vectron.PlacementDriver.Server.Security;
 internal static class PlainTextRefusal
 {
     private const int Http2PrefaceLength = 24;
+
+    // An HTTP/2 frame starts with the payload's length (three bytes, big-endian), its type, flags and a stream id.
     private const int FrameHeaderLength = 9;
     private const int LengthLowByteOffset = 2;
     private const int FrameTypeOffset = 3;
@@ -37,29 +39,24 @@ internal static class PlainTextRefusal
     /// <param name="next">The next handler, which starts the TLS handshake.</param>
     public static async Task InvokeAsync(ConnectionContext connection, TimeSpan timeLimit, Action onRefused, ConnectionDelegate next)
     {
-        bool isPlainText;
-        using (var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed))
+        try
         {
+            using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed);
             timeoutSource.CancelAfter(timeLimit);
-            try
+            if (await BeginsWithPlainTextAsync(connection.Transport.Input, timeoutSource.Token))
             {
-                isPlainText = await BeginsWithPlainTextAsync(connection.Transport.Input, timeoutSource.Token);
-                if (isPlainText)
-                {
-                    onRefused();
-                    await WriteErrorResponseAsync(connection, timeoutSource.Token);
-                }
+                onRefused();
+                await WriteErrorResponseAsync(connection, timeoutSource.Token);
+                return;
             }
-            catch (Exception e) when (e is OperationCanceledException or IOException)
-            {
-                return; // The client disconnected or took too long.
-            }
+        }
+        catch (Exception e) when (e is OperationCanceledException or IOException)
+        {
+            // The client disconnected or took too long.
+            return;
         }
 
-        if (!isPlainText)
-        {
-            await next(connection);
-        }
+        await next(connection);
     }
 
     // A TLS record starts with a control character. A plain-text request starts with an upper-case method name.
@@ -67,17 +64,18 @@ internal static class PlainTextRefusal
     {
         var read = await input.ReadAsync(cancellationToken);
         var isPlainText = !read.Buffer.IsEmpty && char.IsAsciiLetterUpper((char)read.Buffer.FirstSpan[0]);
+
+        // Consume nothing, so that the next reader gets the same bytes.
         input.AdvanceTo(read.Buffer.Start);
         return isPlainText;
     }
 
     private static async Task WriteErrorResponseAsync(ConnectionContext connection, CancellationToken cancellationToken)
     {
-        var (input, output) = (connection.Transport.Input, connection.Transport.Output);
+        var input = connection.Transport.Input;
+        var output = connection.Transport.Output;
         var read = await input.ReadAtLeastAsync(PrefaceStart.Length, cancellationToken);
-        var isHttp2 = read.Buffer.Length >= PrefaceStart.Length
-            && read.Buffer.Slice(0, PrefaceStart.Length).ToArray().SequenceEqual(PrefaceStart);
-        if (isHttp2)
+        if (BeginsWithHttp2Preface(read.Buffer))
         {
             input.AdvanceTo(read.Buffer.Start);
             _ = await output.WriteAsync(Http2Settings, cancellationToken);
@@ -93,7 +91,43 @@ internal static class PlainTextRefusal
         await output.CompleteAsync();
 
         // Closing a connection with unread input would discard the response.
-        read = await input.ReadAsync(cancellationToken);
+        await DiscardInputAsync(input, cancellationToken);
+    }
+
+    private static bool BeginsWithHttp2Preface(ReadOnlySequence<byte> buffer) =>
+        new SequenceReader<byte>(buffer).IsNext(PrefaceStart);
+
+    // Waits for the client's first request. A client that receives GOAWAY before sending a request does not report the
+    // reason in that frame to its caller.
+    private static async Task SkipToRequestAsync(PipeReader input, CancellationToken cancellationToken)
+    {
+        // The preface precedes the first frame header. The previous frame's payload precedes each later header.
+        var headerStart = Http2PrefaceLength;
+        while (true)
+        {
+            var headerEnd = headerStart + FrameHeaderLength;
+            var read = await input.ReadAtLeastAsync(headerEnd, cancellationToken);
+            if (read.Buffer.Length < headerEnd)
+            {
+                throw new IOException("the client disconnected");
+            }
+
+            var header = read.Buffer.Slice(headerStart, FrameHeaderLength).ToArray();
+            input.AdvanceTo(read.Buffer.GetPosition(headerEnd));
+            if (header[FrameTypeOffset] == HeadersFrameType)
+            {
+                return;
+            }
+
+            headerStart = ReadPayloadLength(header);
+        }
+    }
+
+    private static int ReadPayloadLength(byte[] header) => (header[0] << 16) | (header[1] << 8) | header[2];
+
+    private static async Task DiscardInputAsync(PipeReader input, CancellationToken cancellationToken)
+    {
+        var read = await input.ReadAsync(cancellationToken);
         while (!read.IsCompleted)
         {
             input.AdvanceTo(read.Buffer.End);
@@ -101,40 +135,20 @@ internal static class PlainTextRefusal
         }
     }
 
-    // Waits for the client's first request. A client that receives GOAWAY before sending a request does not report the
-    // reason in that frame to its caller.
-    private static async Task SkipToRequestAsync(PipeReader input, CancellationToken cancellationToken)
-    {
-        var bytesToSkip = Http2PrefaceLength;
-        while (true)
-        {
-            var buffer = (await input.ReadAtLeastAsync(bytesToSkip + FrameHeaderLength, cancellationToken)).Buffer;
-            if (buffer.Length < bytesToSkip + FrameHeaderLength)
-            {
-                throw new IOException("the client disconnected");
-            }
-
-            var header = buffer.Slice(bytesToSkip, FrameHeaderLength).ToArray();
-            input.AdvanceTo(buffer.GetPosition(bytesToSkip + FrameHeaderLength));
-            if (header[FrameTypeOffset] == HeadersFrameType)
-            {
-                return;
-            }
-
-            // The first three bytes of the header are the length of the frame's payload.
-            bytesToSkip = BinaryPrimitives.ReadInt32BigEndian(header) >>> 8;
-        }
-    }
-
     // The payload has the last stream id (four bytes, here 0), the error code (four bytes) and the reason. See RFC
     // 9113, section 6.8.
     private static byte[] CreateGoAwayFrame(ReadOnlySpan<byte> reason)
     {
-        var frame = new byte[FrameHeaderLength + 8 + reason.Length];
-        frame[LengthLowByteOffset] = (byte)(8 + reason.Length);
+        const int errorCodeOffset = 4;
+        const int reasonOffset = 8;
+        var payloadLength = reasonOffset + reason.Length;
+        var frame = new byte[FrameHeaderLength + payloadLength];
+        frame[LengthLowByteOffset] = (byte)payloadLength;
         frame[FrameTypeOffset] = GoAwayFrameType;
-        BinaryPrimitives.WriteInt32BigEndian(frame.AsSpan(FrameHeaderLength + 4), InadequateSecurityErrorCode);
-        reason.CopyTo(frame.AsSpan(FrameHeaderLength + 8));
+
+        var payload = frame.AsSpan(FrameHeaderLength);
+        BinaryPrimitives.WriteInt32BigEndian(payload[errorCodeOffset..], InadequateSecurityErrorCode);
+        reason.CopyTo(payload[reasonOffset..]);
         return frame;
     }
 }

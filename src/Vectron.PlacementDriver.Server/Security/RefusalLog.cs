@@ -18,15 +18,20 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
 
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
 
+    // Guards sources and windowTimer.
     private readonly Lock sync = new();
+
+    // What each source has logged in the current window.
     private readonly Dictionary<string, Source> sources = new(StringComparer.Ordinal);
+
+    // Ends the current window. It is null until a refusal starts a window.
     private ITimer? windowTimer;
 
     /// <summary>Logs that a connection to the Raft listener was refused.</summary>
     public void PeerRefused(EndPoint? from, string reason)
     {
         var address = FormatAddress(from);
-        if (ShouldLog(address, reason))
+        if (TryReserveLine(address, reason))
         {
             Log.PeerRefused(logger, address, reason);
         }
@@ -35,7 +40,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     /// <summary>Logs that this node connected to another node, but rejected the certificate it received.</summary>
     public void NodeRefused(ulong nodeId, string reason)
     {
-        if (ShouldLog($"node {nodeId}", reason, isSubjectToMaxSources: false))
+        if (TryReserveLine($"node {nodeId}", reason, isSubjectToMaxSources: false))
         {
             Log.NodeRefused(logger, nodeId, reason);
         }
@@ -46,7 +51,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     {
         var address = FormatAddress(from);
         var name = method.Length <= MaxMethodLength ? method : method[..MaxMethodLength] + "…";
-        if (ShouldLog(address, $"{name} {reason}"))
+        if (TryReserveLine(address, $"{name} {reason}"))
         {
             Log.CallRefused(logger, name, address, reason);
         }
@@ -56,7 +61,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void Flood(EndPoint? from)
     {
         var address = FormatAddress(from);
-        if (ShouldLog($"{address} floods", entryKey: ""))
+        if (TryMarkEventLogged($"{address} floods"))
         {
             Log.Flood(logger, address);
         }
@@ -69,7 +74,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void Tarpit(EndPoint? from)
     {
         var address = FormatAddress(from);
-        if (ShouldLog($"{address} waits", entryKey: ""))
+        if (TryMarkEventLogged($"{address} waits"))
         {
             Log.Tarpit(logger, address);
         }
@@ -79,7 +84,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void Handshake(EndPoint? from, ListenerKind kind)
     {
         var address = FormatAddress(from);
-        if (ShouldLog($"{address} {kind} handshake", entryKey: ""))
+        if (TryMarkEventLogged($"{address} {kind} handshake"))
         {
             Log.Handshake(logger, address, GetFlagName(kind));
         }
@@ -89,7 +94,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void PlainText(EndPoint? from, ListenerKind kind)
     {
         var address = FormatAddress(from);
-        if (ShouldLog($"{address} {kind} plain text", entryKey: ""))
+        if (TryMarkEventLogged($"{address} {kind} plain text"))
         {
             Log.PlainText(logger, address, GetFlagName(kind));
         }
@@ -98,7 +103,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     /// <summary>Logs that a connection was closed because too many connections are open.</summary>
     public void TooMany(int limit)
     {
-        if (ShouldLog("too many connections", entryKey: "", isSubjectToMaxSources: false))
+        if (TryMarkEventLogged("too many connections", isSubjectToMaxSources: false))
         {
             Log.TooMany(logger, limit);
         }
@@ -107,28 +112,47 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     /// <inheritdoc/>
     public void Dispose() => windowTimer?.Dispose();
 
-    private static string GetFlagName(ListenerKind kind) =>
-        kind switch { ListenerKind.Clients => "grpc-addr", ListenerKind.Peers => "raft-addr", _ => "http-addr" };
+    private static string GetFlagName(ListenerKind kind) => kind switch
+    {
+        ListenerKind.Clients => "grpc-addr",
+        ListenerKind.Peers => "raft-addr",
+        _ => "http-addr",
+    };
 
     // Omits the port, which changes with every attempt.
-    private static string FormatAddress(EndPoint? from) => (from as IPEndPoint)?.Address.ToString() ?? "an unknown address";
+    private static string FormatAddress(EndPoint? from) =>
+        from is IPEndPoint endPoint ? endPoint.Address.ToString() : "an unknown address";
 
-    // Allows each entryKey once per source and minute. Beyond MaxSources, new sources share the source OtherAddresses.
-    // A message that makes up its own source name, such as "ADDRESS floods", does not use up the address's lines.
-    private bool ShouldLog(string from, string entryKey, bool isSubjectToMaxSources = true)
+    // Treats an event, such as "ADDRESS floods", as a source with one line. The address's own lines are not used up.
+    private bool TryMarkEventLogged(string eventName, bool isSubjectToMaxSources = true) =>
+        TryReserveLine(sourceName: eventName, entryKey: "", isSubjectToMaxSources);
+
+    // Returns false if the source has already logged this entry in the current window, or has no lines left.
+    private bool TryReserveLine(string sourceName, string entryKey, bool isSubjectToMaxSources = true)
     {
         lock (sync)
         {
             windowTimer ??= time.CreateTimer(_ => EndWindow(), state: null, Window, Timeout.InfiniteTimeSpan);
-            var getsOwnSource = sources.ContainsKey(from) || !isSubjectToMaxSources || sources.Count < MaxSources;
-            var key = getsOwnSource ? from : OtherAddresses;
-            if (!sources.TryGetValue(key, out var source))
+            var hasRoomForSource = sources.ContainsKey(sourceName) || sources.Count < MaxSources;
+            if (isSubjectToMaxSources && !hasRoomForSource)
             {
-                sources[key] = source = new Source();
+                // All sources beyond MaxSources share the lines of one source.
+                return GetOrAddSource(OtherAddresses).TryReserveLine($"{sourceName} {entryKey}");
             }
 
-            return source.ShouldLog(key == OtherAddresses ? $"{from} {entryKey}" : entryKey);
+            return GetOrAddSource(sourceName).TryReserveLine(entryKey);
         }
+    }
+
+    private Source GetOrAddSource(string name)
+    {
+        if (!sources.TryGetValue(name, out var source))
+        {
+            source = new Source();
+            sources[name] = source;
+        }
+
+        return source;
     }
 
     private void EndWindow()
@@ -154,7 +178,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
 
         public long SuppressedCount { get; private set; }
 
-        public bool ShouldLog(string entryKey)
+        public bool TryReserveLine(string entryKey)
         {
             if (loggedKeys.Contains(entryKey))
             {
@@ -163,7 +187,8 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
 
             if (loggedKeys.Count < MaxLinesPerSource)
             {
-                return loggedKeys.Add(entryKey);
+                loggedKeys.Add(entryKey);
+                return true;
             }
 
             SuppressedCount++;

@@ -7,22 +7,24 @@ namespace Vectron.PlacementDriver.Server.Security;
 internal static class RefusalResponse
 {
     /// <summary>Writes the complete response.</summary>
-    public static Task WriteAsync(HttpContext context, Status status) =>
-        context.Features.Get<ListenerFeature>()?.ListenerKind == ListenerKind.Http ? WriteHttpAsync(context.Response, status) : WriteGrpcAsync(context.Response, status);
+    public static Task WriteAsync(HttpContext context, Status status)
+    {
+        if (context.Features.Get<ListenerFeature>() is { ListenerKind: ListenerKind.Http })
+        {
+            return WriteHttpAsync(context.Response, status);
+        }
+
+        WriteGrpc(context.Response, EncodedStatus.Of(status));
+        return Task.CompletedTask;
+    }
 
     /// <summary>Writes a gRPC Trailers-Only response, which has a status and no body.</summary>
-    public static void Write(HttpResponse response, EncodedStatus status)
+    public static void WriteGrpc(HttpResponse response, EncodedStatus status)
     {
         response.StatusCode = StatusCodes.Status200OK;
         response.ContentType = "application/grpc";
         response.Headers["grpc-status"] = status.Code;
         response.Headers["grpc-message"] = status.Message;
-    }
-
-    private static Task WriteGrpcAsync(HttpResponse response, Status status)
-    {
-        Write(response, EncodedStatus.Of(status));
-        return Task.CompletedTask;
     }
 
     private static Task WriteHttpAsync(HttpResponse response, Status status)

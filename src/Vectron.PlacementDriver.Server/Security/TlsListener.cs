@@ -20,10 +20,12 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
     private static readonly TimeSpan GracePeriod = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(1);
 
+    private readonly ConnectionExpiryMonitor expiryMonitor = new(time);
+
     /// <summary>Enables TLS on a listener.</summary>
     public void Configure(ListenOptions listener)
     {
-        listener.Use(next => connection => PlainTextRefusal.InvokeAsync(connection, HandshakeTimeout, () => refusalLog.PlainText(connection.RemoteEndPoint, kind), next));
+        listener.Use(next => connection => RefusePlainTextAsync(connection, next));
         listener.UseHttps(new TlsHandshakeCallbackOptions
         {
             HandshakeTimeout = HandshakeTimeout,
@@ -32,14 +34,19 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
         listener.Use(next => connection => ServeAsync(connection, next));
     }
 
+    private Task RefusePlainTextAsync(ConnectionContext connection, ConnectionDelegate next) =>
+        PlainTextRefusal.InvokeAsync(
+            connection, HandshakeTimeout, onRefused: () => refusalLog.PlainText(connection.RemoteEndPoint, kind), next);
+
     private async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         var caller = connection.Features.Get<CallerFeature>();
+        var clientExpiry = FindClientCertificateExpiry(caller);
+        if (clientExpiry is not null)
+        {
+            _ = expiryMonitor.MonitorAsync(connection, clientExpiry.Value);
+        }
 
-        // A client's connection ends when the client's certificate expires. Connections between nodes are exempt.
-        var canExpire = kind != ListenerKind.Peers && caller?.AuthenticationResult.Identity is not null;
-        var expiry = canExpire ? new ConnectionExpiryMonitor(time) : null;
-        _ = expiry?.MonitorAsync(connection, caller!.NotAfter);
         _ = AbortWhenSupersededAsync(connection);
         await next(connection);
         if (kind == ListenerKind.Http)
@@ -51,11 +58,24 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
         // Kestrel would close the socket right after sending GOAWAY. A call that the client is just starting would then
         // fail, instead of moving to a new connection.
         var hasNodeRenewed = caller is { Credentials.Superseded.IsCompleted: true };
-        if (hasNodeRenewed || expiry?.IsExpiring(caller!.NotAfter) == true)
+        var mustClientRenew = clientExpiry is not null && expiryMonitor.IsExpiring(clientExpiry.Value);
+        if (hasNodeRenewed || mustClientRenew)
         {
             await Task.Delay(LingerTime, time, connection.ConnectionClosed)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    // A client's connection ends when the client's certificate expires. Returns null if the connection has no such end.
+    private DateTimeOffset? FindClientCertificateExpiry(CallerFeature? caller)
+    {
+        if (kind == ListenerKind.Peers || caller is null)
+        {
+            return null;
+        }
+
+        var hasValidCertificate = caller.AuthenticationResult.Identity is not null;
+        return hasValidCertificate ? caller.NotAfter : null;
     }
 
     // After the credentials change, a connection closes gracefully at its next call (see CallerAuthenticator). An
@@ -89,34 +109,58 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
             AllowTlsResume = false,
             AllowRenegotiation = false,
             RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
-                AuthenticateClient(connection, certificate as X509Certificate2, chain, credentialSet),
+            {
+                var result = ValidateClientCertificate(certificate, chain, credentialSet);
+                StoreCaller(connection, result, credentialSet);
+                if (kind == ListenerKind.Peers)
+                {
+                    return TryAcceptNode(connection, result);
+                }
+
+                return true;
+            },
         };
     }
 
-    private bool AuthenticateClient(ConnectionContext connection, X509Certificate2? certificate, X509Chain? chain, CredentialSet credentialSet)
+    private AuthenticationResult ValidateClientCertificate(
+        X509Certificate? certificate, X509Chain? chain, CredentialSet credentialSet)
     {
-        var result = certificate is null
-            ? AuthenticationResult.Anonymous
-            : CertificateValidator.Validate(certificate, chain?.ChainPolicy.ExtraStore, credentialSet.Tls.Authorities, credentials.ClusterId, CertificateValidator.ClientAuthentication);
+        if (certificate is not X509Certificate2 presented)
+        {
+            return AuthenticationResult.Anonymous;
+        }
 
+        return CertificateValidator.Validate(
+            presented,
+            presentedChain: chain?.ChainPolicy.ExtraStore,
+            credentialSet.Tls.Authorities,
+            credentials.ClusterId,
+            CertificateValidator.ClientAuthentication);
+    }
+
+    private void StoreCaller(ConnectionContext connection, AuthenticationResult result, CredentialSet credentialSet)
+    {
         // A connection between nodes stays usable after its certificate has expired. Otherwise a missed renewal could
         // leave the cluster without a majority.
         var notAfter = kind == ListenerKind.Peers ? DateTimeOffset.MaxValue : result.NotAfter;
         connection.Features.Set(new CallerFeature(result, credentialSet, notAfter));
-        if (kind != ListenerKind.Peers)
+    }
+
+    private bool TryAcceptNode(ConnectionContext connection, AuthenticationResult result)
+    {
+        if (result.Identity is not { } identity)
         {
-            return true;
+            refusalLog.PeerRefused(connection.RemoteEndPoint, result.FailureReason);
+            return false;
         }
 
-        if (result.Identity is { Role: Role.Peer } node && ulong.TryParse(node.Name, out var nodeId))
+        if (identity.Role == Role.Peer && ulong.TryParse(identity.Name, out var nodeId))
         {
             connection.Features.Set(new AuthenticatedNode(nodeId));
             return true;
         }
 
-        refusalLog.PeerRefused(
-            connection.RemoteEndPoint,
-            result.Identity is { } other ? $"{other} is not a node of this cluster" : result.FailureReason);
+        refusalLog.PeerRefused(connection.RemoteEndPoint, $"{identity} is not a node of this cluster");
         return false;
     }
 }

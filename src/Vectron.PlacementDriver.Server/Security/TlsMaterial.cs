@@ -12,7 +12,9 @@ internal sealed class TlsMaterial
     {
         Context = context;
         Authorities = authorities;
-        CertificateExpiry = FindChainExpiry(Certificate, [.. context.IntermediateCertificates, .. authorities.Intermediates, .. authorities.Roots]);
+        X509Certificate2Collection issuers =
+            [.. context.IntermediateCertificates, .. authorities.Intermediates, .. authorities.Roots];
+        CertificateExpiry = FindChainExpiry(Certificate, issuers);
     }
 
     /// <summary>The node's certificate, with its private key.</summary>
@@ -44,32 +46,46 @@ internal sealed class TlsMaterial
     public static SslStreamCertificateContext ReadContext(string certificatePath, string keyPath, X509Certificate2Collection otherIssuers)
     {
         // The file's first entry is the certificate itself; the rest are its issuers.
-        X509Certificate2Collection issuers = [.. TrustedAuthorities.ReadCertificates(certificatePath).Skip(1), .. otherIssuers];
+        var issuersInFile = TrustedAuthorities.ReadCertificates(certificatePath).Skip(1);
+        X509Certificate2Collection issuers = [.. issuersInFile, .. otherIssuers];
+        var certificate = ReadCertificateWithKey(certificatePath, keyPath);
 
         // Build the chain offline, so that a URL in a certificate cannot trigger a download.
-        return SslStreamCertificateContext.Create(ReadCertificateWithKey(certificatePath, keyPath), issuers, offline: true);
+        return SslStreamCertificateContext.Create(certificate, issuers, offline: true);
     }
 
-    // Follows the chain of issuers and returns its earliest expiry. If a renewed issuer is listed twice, its
-    // certificate with the later expiry counts. The steps are limited, because a root is its own issuer.
+    // Follows the chain of issuers and returns its earliest expiry.
     private static DateTimeOffset FindChainExpiry(X509Certificate2 certificate, X509Certificate2Collection issuers)
     {
-        var (expiry, current) = (certificate.NotAfter, certificate);
+        var earliestExpiry = certificate.NotAfter;
+        var current = certificate;
+
+        // The steps are limited, because a root is its own issuer.
         for (var step = 0; step < issuers.Count; step++)
         {
-            var parent = issuers
-                .Where(issuer => issuer.SubjectName.RawData.AsSpan().SequenceEqual(current.IssuerName.RawData))
-                .MaxBy(issuer => issuer.NotAfter);
-            if (parent is null)
+            if (FindIssuer(current, issuers) is not { } issuer)
             {
                 break;
             }
 
-            expiry = parent.NotAfter < expiry ? parent.NotAfter : expiry;
-            current = parent;
+            if (issuer.NotAfter < earliestExpiry)
+            {
+                earliestExpiry = issuer.NotAfter;
+            }
+
+            current = issuer;
         }
 
-        return new DateTimeOffset(expiry);
+        return new DateTimeOffset(earliestExpiry);
+    }
+
+    // If a renewed issuer is listed twice, its certificate with the later expiry counts.
+    private static X509Certificate2? FindIssuer(X509Certificate2 certificate, X509Certificate2Collection issuers)
+    {
+        var issuerName = certificate.IssuerName.RawData;
+        return issuers
+            .Where(issuer => issuer.SubjectName.RawData.SequenceEqual(issuerName))
+            .MaxBy(issuer => issuer.NotAfter);
     }
 
     private static X509Certificate2 ReadCertificateWithKey(string certificatePath, string keyPath)

@@ -16,7 +16,9 @@ namespace Vectron.PlacementDriver.Server.Security;
 internal sealed class TokenList
 {
     /// <summary>A list that accepts no tokens.</summary>
-    public static readonly TokenList Empty = new(FrozenDictionary<string, Identity>.Empty);
+    public static readonly TokenList Empty = new(FrozenDictionary<string, AuthenticationResult>.Empty);
+
+    private const int HexDigitsPerHash = SHA256.HashSizeInBytes * 2;
 
     // Longer tokens are rejected without being hashed.
     private const int MaxTokenLength = 4_096;
@@ -31,8 +33,8 @@ internal sealed class TokenList
 
     private readonly FrozenDictionary<string, AuthenticationResult> resultsByHash;
 
-    private TokenList(FrozenDictionary<string, Identity> identities) =>
-        resultsByHash = identities.ToFrozenDictionary(token => token.Key, token => AuthenticationResult.Success(token.Value), StringComparer.Ordinal);
+    private TokenList(FrozenDictionary<string, AuthenticationResult> resultsByHash) =>
+        this.resultsByHash = resultsByHash;
 
     /// <summary>The number of tokens.</summary>
     public int Count => resultsByHash.Count;
@@ -43,7 +45,7 @@ internal sealed class TokenList
     /// <exception cref="CredentialException">A line is malformed, or a token is given twice.</exception>
     public static TokenList Parse(string path, string text)
     {
-        var identities = new Dictionary<string, Identity>(StringComparer.Ordinal);
+        var resultsByHash = new Dictionary<string, AuthenticationResult>(StringComparer.Ordinal);
         var lineNumber = 0;
         foreach (var line in text.Split('\n', StringSplitOptions.TrimEntries))
         {
@@ -60,19 +62,20 @@ internal sealed class TokenList
             }
 
             var (identity, hash) = entry;
-            if (EmptyTokenHashes.Contains(hash.ToUpperInvariant()))
+            if (EmptyTokenHashes.Contains(hash))
             {
                 throw new CredentialException(
                     $"{path} line {lineNumber} has the hash of an empty token for {identity}: create the token again and store its hash");
             }
 
-            if (!identities.TryAdd(hash.ToUpperInvariant(), identity))
+            var isNewToken = resultsByHash.TryAdd(hash, AuthenticationResult.Success(identity));
+            if (!isNewToken)
             {
                 throw new CredentialException($"{path} line {lineNumber} repeats the token of another line");
             }
         }
 
-        return new TokenList(identities.ToFrozenDictionary(StringComparer.Ordinal));
+        return new TokenList(resultsByHash.ToFrozenDictionary(StringComparer.Ordinal));
     }
 
     /// <summary>Finds the identity that a token belongs to.</summary>
@@ -91,7 +94,7 @@ internal sealed class TokenList
         return resultsByHash.TryGetValue(ComputeHash(token), out var known) ? known : UnknownTokenResult;
     }
 
-    // Returns null if the line is malformed.
+    // Returns null if the line is malformed. The hash is returned in upper case, as ComputeHash writes it.
     private static (Identity Identity, string Hash)? ParseLine(string line)
     {
         var fields = line.Split((char[])[' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
@@ -100,13 +103,19 @@ internal sealed class TokenList
             return null;
         }
 
-        if (!Identity.TryParse(role.ToLowerInvariant(), name, out var identity) || identity.Role == Role.Peer)
+        if (!Identity.TryParseRoleAndName(role.ToLowerInvariant(), name, out var identity))
         {
             return null;
         }
 
-        var isSha256 = hash.Length == SHA256.HashSizeInBytes * 2 && hash.All(char.IsAsciiHexDigit);
-        return isSha256 ? (identity, hash) : null;
+        // Nodes identify themselves only with certificates.
+        if (identity.Role == Role.Peer)
+        {
+            return null;
+        }
+
+        var isSha256 = hash.Length == HexDigitsPerHash && hash.All(char.IsAsciiHexDigit);
+        return isSha256 ? (identity, hash.ToUpperInvariant()) : null;
     }
 
     private static string ComputeHash(string token) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(token)));

@@ -18,31 +18,38 @@ internal static class TrialHandshake
     // The pipes run their readers inline, so the whole handshake runs on the caller's thread.
     private static async Task<string?> RunHandshakeAsync(TlsMaterial tls)
     {
-        // A threshold of 0 means that a writer never pauses.
-        var inlineOptions = new PipeOptions(readerScheduler: PipeScheduler.Inline, pauseWriterThreshold: 0, useSynchronizationContext: false);
-        var (toServer, toClient) = (new Pipe(inlineOptions), new Pipe(inlineOptions));
+        const long neverPause = 0;
+        var inlineOptions = new PipeOptions(
+            readerScheduler: PipeScheduler.Inline, pauseWriterThreshold: neverPause, useSynchronizationContext: false);
+        var toServer = new Pipe(inlineOptions);
+        var toClient = new Pipe(inlineOptions);
         using var server = new SslStream(new DuplexPipeStream(toServer.Reader, toClient.Writer));
         using var client = new SslStream(new DuplexPipeStream(toClient.Reader, toServer.Writer));
-        var errors = await Task.WhenAll(
-            RunSideAsync(toClient, () => server.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
-            {
-                ServerCertificateContext = tls.Context,
-                EnabledSslProtocols = TlsConnector.Protocols,
-                ClientCertificateRequired = true,
-                AllowTlsResume = false,
-                CertificateChainPolicy = TlsConnector.CreateOfflinePolicy(),
-                RemoteCertificateValidationCallback = (_, certificate, _, _) => tls.Certificate.Equals(certificate),
-            })),
-            RunSideAsync(toServer, () => client.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
-            {
-                EnabledSslProtocols = TlsConnector.Protocols,
-                ClientCertificateContext = tls.Context,
-                AllowTlsResume = false,
-                CertificateChainPolicy = TlsConnector.CreateOfflinePolicy(),
-                RemoteCertificateValidationCallback = (_, certificate, _, _) => tls.Certificate.Equals(certificate),
-            }))).ConfigureAwait(false);
-        return errors[0] ?? errors[1];
+
+        var serverSide = RunSideAsync(toClient, () => server.AuthenticateAsServerAsync(CreateServerOptions(tls)));
+        var clientSide = RunSideAsync(toServer, () => client.AuthenticateAsClientAsync(CreateClientOptions(tls)));
+        var errors = await Task.WhenAll(serverSide, clientSide).ConfigureAwait(false);
+        return errors.FirstOrDefault(error => error is not null);
     }
+
+    private static SslServerAuthenticationOptions CreateServerOptions(TlsMaterial tls) => new()
+    {
+        ServerCertificateContext = tls.Context,
+        EnabledSslProtocols = TlsConnector.Protocols,
+        ClientCertificateRequired = true,
+        AllowTlsResume = false,
+        CertificateChainPolicy = TlsConnector.CreateOfflinePolicy(),
+        RemoteCertificateValidationCallback = (_, certificate, _, _) => tls.Certificate.Equals(certificate),
+    };
+
+    private static SslClientAuthenticationOptions CreateClientOptions(TlsMaterial tls) => new()
+    {
+        EnabledSslProtocols = TlsConnector.Protocols,
+        ClientCertificateContext = tls.Context,
+        AllowTlsResume = false,
+        CertificateChainPolicy = TlsConnector.CreateOfflinePolicy(),
+        RemoteCertificateValidationCallback = (_, certificate, _, _) => tls.Certificate.Equals(certificate),
+    };
 
     // A side that fails closes its pipe, so that the other side does not wait forever.
     private static async Task<string?> RunSideAsync(Pipe output, Func<Task> handshake)

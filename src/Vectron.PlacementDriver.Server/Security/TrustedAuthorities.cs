@@ -25,9 +25,13 @@ internal sealed class TrustedAuthorities
     {
         var all = ReadCertificates(path);
         X509Certificate2Collection roots = [.. all.Where(IsSelfIssued)];
-        return roots.Count > 0
-            ? new TrustedAuthorities(roots, [.. all.Where(authority => !IsSelfIssued(authority))])
-            : throw new CredentialException($"{path} holds no self-signed certificate: a root authority is required");
+        if (roots.Count == 0)
+        {
+            throw new CredentialException($"{path} holds no self-signed certificate: a root authority is required");
+        }
+
+        X509Certificate2Collection intermediates = [.. all.Where(authority => !IsSelfIssued(authority))];
+        return new TrustedAuthorities(roots, intermediates);
     }
 
     /// <summary>Reads the certificates in a PEM file. The result is never empty.</summary>
@@ -44,7 +48,12 @@ internal sealed class TrustedAuthorities
             throw new CredentialException($"{path} cannot be read: {exception.Message}", exception);
         }
 
-        return certificates.Count > 0 ? certificates : throw new CredentialException($"{path} holds no certificate in PEM form");
+        if (certificates.Count == 0)
+        {
+            throw new CredentialException($"{path} holds no certificate in PEM form");
+        }
+
+        return certificates;
     }
 
     private static bool IsSelfIssued(X509Certificate2 certificate) =>

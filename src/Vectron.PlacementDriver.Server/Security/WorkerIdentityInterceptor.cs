@@ -17,51 +17,64 @@ internal sealed class WorkerIdentityInterceptor(IReplicationHost replication)
     /// <summary>Wraps a unary method.</summary>
     public UnaryServerMethod<TRequest, TResponse> Intercept<TRequest, TResponse>(UnaryServerMethod<TRequest, TResponse> next)
         where TRequest : class
-        where TResponse : class => async (request, context) =>
+        where TResponse : class
     {
-        await EnsureOwnRequestAsync(request, context);
-        return await next(request, context);
-    };
-
-    private async ValueTask EnsureOwnRequestAsync(object request, ServerCallContext context)
-    {
-        if (CallerAuthenticator.GetIdentity(context) is { Role: Role.Worker } caller)
+        return async (request, context) =>
         {
-            switch (request)
+            if (CallerAuthenticator.GetIdentity(context) is { Role: Role.Worker } caller)
             {
-                case RegisterWorkerRequest register:
-                    EnsureOwnAddress(caller, register.RaftAddress, "raft_address");
-                    await EnsureAddressIsUnclaimedAsync(caller, register.GrpcAddress, context);
-                    break;
-                case RegisterRerankerRequest register:
-                    EnsureOwnAddress(caller, register.GrpcAddress, "grpc_address");
-                    break;
-                case HeartbeatRequest heartbeat when TryParseId(heartbeat.WorkerId, out var id):
-                    EnsureOwnAddress(caller, await GetAddressAsync(FindWorkerAddress, id, context), $"worker '{id}' at");
-                    break;
-                case RerankerHeartbeatRequest heartbeat when TryParseId(heartbeat.RerankerId, out var id):
-                    EnsureOwnAddress(caller, await GetAddressAsync(FindRerankerAddress, id, context), $"reranker '{id}' at");
-                    break;
+                await EnsureOwnRequestAsync(caller, request, context);
             }
+
+            return await next(request, context);
+        };
+    }
+
+    private async ValueTask EnsureOwnRequestAsync(Identity caller, object request, ServerCallContext context)
+    {
+        switch (request)
+        {
+            case RegisterWorkerRequest register:
+                EnsureOwnAddress(caller, register.RaftAddress, addressLabel: "raft_address");
+                await EnsureAddressIsUnclaimedAsync(caller, register.GrpcAddress, context);
+                break;
+            case RegisterRerankerRequest register:
+                EnsureOwnAddress(caller, register.GrpcAddress, addressLabel: "grpc_address");
+                break;
+            case HeartbeatRequest heartbeat when TryParseId(heartbeat.WorkerId, out var id):
+                var workerAddress = await LookUpAddressAsync(FindWorkerAddress, id, context);
+                EnsureOwnAddress(caller, workerAddress, addressLabel: $"worker '{id}' at");
+                break;
+            case RerankerHeartbeatRequest heartbeat when TryParseId(heartbeat.RerankerId, out var id):
+                var rerankerAddress = await LookUpAddressAsync(FindRerankerAddress, id, context);
+                EnsureOwnAddress(caller, rerankerAddress, addressLabel: $"reranker '{id}' at");
+                break;
         }
     }
 
     private static bool TryParseId(string id, out ulong value) =>
         ulong.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out value);
 
-    // Let empty values and unknown ids through: the service rejects them with a better message.
-    private static void EnsureOwnAddress(Identity caller, string address, string subject)
+    private static void EnsureOwnAddress(Identity caller, string? address, string addressLabel)
     {
-        if (address.Length > 0 && address != caller.Name)
+        if (string.IsNullOrEmpty(address))
         {
+            // The request has an empty address or an unknown id. The service rejects both with a better message.
+            return;
+        }
+
+        if (address != caller.Name)
+        {
+            var subject = $"{addressLabel} {QuotedText.Of(address)}";
             throw new RpcException(new Status(
-                StatusCode.PermissionDenied, $"{caller} may not act for {subject} {QuotedText.Of(address)}: a worker may act only for itself"));
+                StatusCode.PermissionDenied, $"{caller} may not act for {subject}: a worker may act only for itself"));
         }
     }
 
     private async ValueTask EnsureAddressIsUnclaimedAsync(Identity caller, string address, ServerCallContext context)
     {
-        if (GrpcAddressClaim.FindOwner(await ReadLatestStateAsync(context), caller, address) is { } owner)
+        var state = await ReadLatestStateAsync(context);
+        if (GrpcAddressClaim.FindOwner(state, caller, address) is { } owner)
         {
             throw new RpcException(new Status(
                 StatusCode.PermissionDenied,
@@ -83,12 +96,18 @@ internal sealed class WorkerIdentityInterceptor(IReplicationHost replication)
     private static string? FindRerankerAddress(PlacementSnapshot snapshot, ulong id) =>
         snapshot.Rerankers.TryGetValue(id, out var reranker) ? reranker.GrpcAddress : null;
 
-    private async ValueTask<string> GetAddressAsync(
+    private async ValueTask<string?> LookUpAddressAsync(
         Func<PlacementSnapshot, ulong, string?> findAddress, ulong id, ServerCallContext context)
     {
-        // An id's address never changes, so the local state is good enough. A linearizable read is needed only if
-        // the local state does not contain the id.
-        return findAddress(replication.Current, id) ?? findAddress(await ReadLatestStateAsync(context), id) ?? "";
+        // An id's address never changes, so the local state is good enough.
+        if (findAddress(replication.Current, id) is { } address)
+        {
+            return address;
+        }
+
+        // This node may not have applied the registration yet.
+        var latestState = await ReadLatestStateAsync(context);
+        return findAddress(latestState, id);
     }
 
     private ValueTask<PlacementSnapshot> ReadLatestStateAsync(ServerCallContext context) => replication.ReadAsync(context.Deadline, context.CancellationToken);

@@ -34,14 +34,21 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
 
     private static readonly TimeSpan Window = TimeSpan.FromMilliseconds(50);
 
+    // Held by the thread that ends a measurement window.
     private readonly Lock sync = new();
+
+    // Any call changes these counters, without the lock.
     private int inFlight;
     private int finishedInWindow;
     private long refusedCount;
-    private long refusedCountAtWindowStart;
+
+    // Any call reads these fields, but only the holder of the lock changes them.
     private volatile int limit = NoLimit;
-    private volatile EncodedStatus refusal = EncodedStatus.Of(Status.DefaultSuccess); // Replaced by UpdateLimit.
+    private volatile EncodedStatus refusal = EncodedStatus.Of(Status.DefaultSuccess); // Unused until a limit is set.
     private long windowStartTimestamp = time.GetTimestamp();
+
+    // Only the holder of the lock uses these measurements.
+    private long refusedCountAtWindowStart;
     private TimeSpan overloadDuration;
     private TimeSpan timeWithoutRefusals;
     private double completionsPerSecond;
@@ -56,13 +63,13 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
     public bool IsShedding => limit != NoLimit;
 
     /// <summary>
-    /// Returns the status with which to refuse a new call, or null if the call is admitted. Bulk calls can be retried
-    /// later, so they are refused as soon as the number of calls in flight reaches half the limit.
+    /// Returns null if a new call is admitted. Otherwise counts a refusal and returns its status. Bulk calls can be
+    /// retried later, so they are refused as soon as the number of calls in flight reaches half the limit.
     /// </summary>
     public EncodedStatus? FindRefusal(bool isBulk)
     {
-        var currentLimit = limit;
-        if (Volatile.Read(ref inFlight) < (isBulk ? currentLimit / 2 : currentLimit))
+        var limitForCall = isBulk ? limit / 2 : limit;
+        if (Volatile.Read(ref inFlight) < limitForCall)
         {
             return null;
         }
@@ -82,16 +89,25 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
     {
         Interlocked.Decrement(ref inFlight);
         Interlocked.Increment(ref finishedInWindow);
-        if (time.GetElapsedTime(Volatile.Read(ref windowStartTimestamp), timestamp) >= Window && sync.TryEnter())
+        var windowLength = time.GetElapsedTime(Volatile.Read(ref windowStartTimestamp), timestamp);
+        if (windowLength < Window)
         {
-            try
-            {
-                EndWindow(timestamp);
-            }
-            finally
-            {
-                sync.Exit();
-            }
+            return;
+        }
+
+        if (!sync.TryEnter())
+        {
+            // Another thread is already ending the window.
+            return;
+        }
+
+        try
+        {
+            EndWindow(timestamp);
+        }
+        finally
+        {
+            sync.Exit();
         }
     }
 
@@ -107,7 +123,8 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
         }
 
         Volatile.Write(ref windowStartTimestamp, timestamp);
-        var measuredRate = Interlocked.Exchange(ref finishedInWindow, 0) / windowLength.TotalSeconds;
+        var finishedCount = Interlocked.Exchange(ref finishedInWindow, 0);
+        var measuredRate = finishedCount / windowLength.TotalSeconds;
         var refusedInWindow = RefusedCount - refusedCountAtWindowStart;
         refusedCountAtWindowStart += refusedInWindow;
         if (windowLength > Window * MaxIdleWindows)
@@ -117,39 +134,52 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
         }
         else if (IsShedding)
         {
-            completionsPerSecond += SmoothingFactor * (measuredRate - completionsPerSecond);
-            timeWithoutRefusals = refusedInWindow > 0 ? TimeSpan.Zero : timeWithoutRefusals + windowLength;
-            if (timeWithoutRefusals >= ReactionTime)
-            {
-                StopShedding();
-            }
-            else
-            {
-                UpdateLimit();
-            }
+            AdjustOrStopShedding(measuredRate, windowLength, hadRefusals: refusedInWindow > 0);
         }
         else
         {
-            var waiting = Volatile.Read(ref inFlight);
-            var isOverloaded = waiting > Math.Max(MinLimit, measuredRate * TargetWait.TotalSeconds);
-            overloadDuration = isOverloaded ? overloadDuration + windowLength : TimeSpan.Zero;
-            if (overloadDuration >= ReactionTime)
-            {
-                completionsPerSecond = measuredRate;
-                UpdateLimit();
-            }
+            StartSheddingIfOverloadLasts(measuredRate, windowLength);
+        }
+    }
+
+    private void AdjustOrStopShedding(double measuredRate, TimeSpan windowLength, bool hadRefusals)
+    {
+        // The rate is an exponential moving average.
+        completionsPerSecond += SmoothingFactor * (measuredRate - completionsPerSecond);
+        timeWithoutRefusals = hadRefusals ? TimeSpan.Zero : timeWithoutRefusals + windowLength;
+        if (timeWithoutRefusals >= ReactionTime)
+        {
+            StopShedding();
+        }
+        else
+        {
+            UpdateLimit();
+        }
+    }
+
+    private void StartSheddingIfOverloadLasts(double measuredRate, TimeSpan windowLength)
+    {
+        var callsPerTargetWait = measuredRate * TargetWait.TotalSeconds;
+        var isOverloaded = Volatile.Read(ref inFlight) > Math.Max(MinLimit, callsPerTargetWait);
+        overloadDuration = isOverloaded ? overloadDuration + windowLength : TimeSpan.Zero;
+        if (overloadDuration >= ReactionTime)
+        {
+            completionsPerSecond = measuredRate;
+            UpdateLimit();
         }
     }
 
     private void StopShedding()
     {
         limit = NoLimit;
-        overloadDuration = timeWithoutRefusals = TimeSpan.Zero;
+        overloadDuration = TimeSpan.Zero;
+        timeWithoutRefusals = TimeSpan.Zero;
     }
 
     private void UpdateLimit()
     {
-        var newLimit = Math.Max(MinLimit, (int)(completionsPerSecond * TargetWait.TotalSeconds));
+        var callsPerTargetWait = (int)(completionsPerSecond * TargetWait.TotalSeconds);
+        var newLimit = Math.Max(MinLimit, callsPerTargetWait);
         refusal = EncodedStatus.Of(new Status(
             StatusCode.ResourceExhausted,
             $"{newLimit} {callKind} are in progress and this node completes {completionsPerSecond:F0} per second, "

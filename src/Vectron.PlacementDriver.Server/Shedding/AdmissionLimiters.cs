@@ -11,28 +11,33 @@ namespace Vectron.PlacementDriver.Server.Shedding;
 /// </summary>
 internal sealed class AdmissionLimiters
 {
+    private readonly AdmissionLimiter reads;
+    private readonly AdmissionLimiter writes;
     private readonly FrozenDictionary<string, AdmissionRule> rules;
 
     public AdmissionLimiters(TimeProvider time)
     {
-        var (reads, writes) = (new AdmissionLimiter("reads", time), new AdmissionLimiter("writes", time));
+        reads = new AdmissionLimiter("reads", time);
+        writes = new AdmissionLimiter("writes", time);
         All = [reads, writes];
-        rules = PlacementService.Descriptor.Methods.ToFrozenDictionary(
-            method => $"/{PlacementService.Descriptor.FullName}/{method.Name}", method => CreateRule(method.Name, reads, writes));
+
+        var service = PlacementService.Descriptor;
+        rules = service.Methods.ToFrozenDictionary(
+            method => $"/{service.FullName}/{method.Name}", method => CreateRule(method.Name));
     }
 
     /// <summary>The limiters.</summary>
     public ImmutableArray<AdmissionLimiter> All { get; }
 
     /// <summary>Whether any limiter is currently shedding load.</summary>
-    public bool IsShedding => All[0].IsShedding || All[1].IsShedding;
+    public bool IsShedding => reads.IsShedding || writes.IsShedding;
 
     /// <summary>Finds the rule for a path such as "/package.Service/Method"; null if there is none.</summary>
     public AdmissionRule? FindRule(string path) => rules.GetValueOrDefault(path);
 
     // Bulk calls are those that can safely be retried later. Heartbeats are not bulk calls, because a worker whose
     // heartbeats are refused would be declared down.
-    private static AdmissionRule CreateRule(string method, AdmissionLimiter reads, AdmissionLimiter writes) => method switch
+    private AdmissionRule CreateRule(string method) => method switch
     {
         nameof(PlacementService.PlacementServiceBase.CreateCollection)
             or nameof(PlacementService.PlacementServiceBase.DeleteCollection)

@@ -17,7 +17,7 @@ internal sealed class LoadSheddingMiddleware
         this.limiters = limiters;
         meters.Create(ServerMetrics.MeterName).CreateObservableCounter(
             "vectron.pd.rpc.shed",
-            () => limiters.All.Select(static limiter => new Measurement<long>(limiter.RefusedCount, new KeyValuePair<string, object?>("what", limiter.CallKind))),
+            () => limiters.All.Select(MeasureRefusals),
             "{call}",
             "Calls refused because they would have waited too long, by kind: reads or writes.");
     }
@@ -37,7 +37,13 @@ internal sealed class LoadSheddingMiddleware
             return next(context);
         }
 
-        RefusalResponse.Write(context.Response, refusal);
+        RefusalResponse.WriteGrpc(context.Response, refusal);
         return Task.CompletedTask;
+    }
+
+    private static Measurement<long> MeasureRefusals(AdmissionLimiter limiter)
+    {
+        var kindTag = new KeyValuePair<string, object?>("what", limiter.CallKind);
+        return new Measurement<long>(limiter.RefusedCount, kindTag);
     }
 }
