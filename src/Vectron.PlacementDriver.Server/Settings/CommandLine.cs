@@ -23,6 +23,7 @@ internal sealed record CommandLine
     private const string HelpFlag = "help";
     private const string ShortHelpFlag = "h";
     private const string VersionFlag = "version";
+    private const string EndOfFlags = "--";
 
     private CommandLine()
     {
@@ -50,79 +51,89 @@ internal sealed record CommandLine
     /// </param>
     public static CommandLine Parse(IReadOnlyList<string> args, bool takesOperands = false)
     {
-        var values = ImmutableDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        var isHelpRequested = false;
-        var isVersionRequested = false;
-        var i = 0;
-        for (; i < args.Count; i++)
+        var commandLine = new CommandLine();
+        var remaining = new Queue<string>(args);
+        while (PeekFlag(remaining) is { } flag)
         {
-            if (!TryParseFlag(args[i], out var flag, out var value))
+            remaining.Dequeue();
+            commandLine = flag.Name switch
             {
-                // Skip the argument "--", which marks the end of the flags.
-                i += args[i] == "--" ? 1 : 0;
-                if (takesOperands || i == args.Count)
-                {
-                    break;
-                }
-
-                return new CommandLine { Error = $"unexpected argument {SettingErrors.Quote(args[i])}: settings must be given as flags" };
-            }
-
-            if (flag is HelpFlag or ShortHelpFlag or VersionFlag)
+                HelpFlag or ShortHelpFlag => commandLine with { IsHelpRequested = true },
+                VersionFlag => commandLine with { IsVersionRequested = true },
+                _ => commandLine.WithSetting(flag, remaining),
+            };
+            if (commandLine.Error is not null)
             {
-                isHelpRequested |= flag != VersionFlag;
-                isVersionRequested |= flag == VersionFlag;
-                continue;
+                return commandLine;
             }
-
-            if (NodeSettings.Find(flag) is not { } setting)
-            {
-                var hint = Spelling.FindSetting(flag) is { } suggestion ? $" (did you mean -{suggestion.Flag}?)" : "";
-                return new CommandLine { Error = $"unknown flag -{flag}{hint}" };
-            }
-
-            if (value is null && setting.IsSwitch)
-            {
-                value = "true";
-            }
-            else if (value is null && i + 1 < args.Count)
-            {
-                value = args[++i];
-            }
-
-            if (value is null)
-            {
-                return new CommandLine { Error = $"flag -{flag} needs a value" };
-            }
-
-            values[flag] = value;
         }
 
-        return new CommandLine
+        if (remaining.TryPeek(out var next) && next == EndOfFlags)
         {
-            Values = values.ToImmutable(),
-            Operands = [.. args.Skip(i)],
-            IsHelpRequested = isHelpRequested,
-            IsVersionRequested = isVersionRequested,
-        };
+            remaining.Dequeue();
+        }
+
+        if (remaining.Count > 0 && !takesOperands)
+        {
+            var argument = SettingErrors.Quote(remaining.Peek());
+            return Invalid($"unexpected argument {argument}: settings must be given as flags");
+        }
+
+        return commandLine with { Operands = [.. remaining] };
     }
 
-    private static bool TryParseFlag(string arg, out string flag, out string? value)
+    // Returns null if there is no next argument, or if the next argument is not a flag.
+    private static Flag? PeekFlag(Queue<string> remaining)
     {
-        flag = arg switch
+        if (!remaining.TryPeek(out var argument) || !argument.StartsWith('-'))
         {
-            ['-', '-', ..] => arg[2..],
-            ['-', ..] => arg[1..],
-            _ => "",
-        };
-        value = null;
-        var equalsIndex = flag.IndexOf('=', StringComparison.Ordinal);
-        if (equalsIndex >= 0)
-        {
-            value = flag[(equalsIndex + 1)..];
-            flag = flag[..equalsIndex];
+            return null;
         }
 
-        return flag.Length > 0 && flag[0] != '-';
+        var dashCount = argument.StartsWith("--", StringComparison.Ordinal) ? 2 : 1;
+        var nameAndValue = argument[dashCount..].Split('=', count: 2);
+        var name = nameAndValue[0];
+        if (name.Length == 0 || name.StartsWith('-'))
+        {
+            return null;
+        }
+
+        var inlineValue = nameAndValue.Length == 2 ? nameAndValue[1] : null;
+        return new Flag(name, inlineValue);
     }
+
+    // Consumes the next argument if that argument is the flag's value.
+    private CommandLine WithSetting(Flag flag, Queue<string> remaining)
+    {
+        if (NodeSettings.Find(flag.Name) is not { } setting)
+        {
+            var suggestion = Spelling.FindSetting(flag.Name);
+            var hint = suggestion is null ? "" : $" (did you mean -{suggestion.Flag}?)";
+            return Invalid($"unknown flag -{flag.Name}{hint}");
+        }
+
+        if (flag.InlineValue is not null)
+        {
+            return WithValue(flag, flag.InlineValue);
+        }
+
+        if (setting.IsSwitch)
+        {
+            return WithValue(flag, "true");
+        }
+
+        if (remaining.Count == 0)
+        {
+            return Invalid($"flag -{flag.Name} needs a value");
+        }
+
+        return WithValue(flag, remaining.Dequeue());
+    }
+
+    private CommandLine WithValue(Flag flag, string value) => this with { Values = Values.SetItem(flag.Name, value) };
+
+    private static CommandLine Invalid(string error) => new() { Error = error };
+
+    // InlineValue is the text after "="; null if the argument has no "=".
+    private sealed record Flag(string Name, string? InlineValue);
 }

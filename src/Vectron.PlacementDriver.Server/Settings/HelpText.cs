@@ -30,18 +30,31 @@ internal static class HelpText
             """);
         foreach (var setting in NodeSettings.All)
         {
-            var defaultSuffix = setting.Default.Length == 0 || setting.IsSwitch ? "" : $" (default {setting.Default})";
-            var goVariableLine = setting.GoVariableName is null ? "" : $"      Fallback variable, from the Go driver: {setting.GoVariableName}\n";
-            text.Append($"  -{setting.Flag}\n      {setting.Description}{defaultSuffix}\n      {setting.Variable}, {setting.Key}\n{goVariableLine}");
+            AppendSetting(text, setting);
         }
 
-        text.Append("  -version\n      Print the version and exit.\n  -help\n      Print this and exit.\n\nExit codes:\n");
+        text.Append("  -version\n      Print the version and exit.\n");
+        text.Append("  -help\n      Print this and exit.\n");
+        text.Append("\nExit codes:\n");
         foreach (var (code, meaning) in ExitCodes)
         {
             text.Append($"  {(int)code,-4} {meaning}\n");
         }
 
         return text.ToString();
+    }
+
+    private static void AppendSetting(StringBuilder text, Setting setting)
+    {
+        var showsDefault = setting.Default.Length > 0 && !setting.IsSwitch;
+        var defaultSuffix = showsDefault ? $" (default {setting.Default})" : "";
+        text.Append($"  -{setting.Flag}\n");
+        text.Append($"      {setting.Description}{defaultSuffix}\n");
+        text.Append($"      {setting.Variable}, {setting.Key}\n");
+        if (setting.GoVariableName is not null)
+        {
+            text.Append($"      Fallback variable, from the Go driver: {setting.GoVariableName}\n");
+        }
     }
 
     private static readonly (ServerExitCode Code, string Meaning)[] ExitCodes =

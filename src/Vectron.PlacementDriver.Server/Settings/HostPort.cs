@@ -21,6 +21,8 @@ internal sealed record HostPort(string Host, int Port)
     /// <summary>Whether only this machine can reach the address.</summary>
     public bool IsLoopback => ParseIpAddress() is { } address ? IPAddress.IsLoopback(address) : Host == "localhost";
 
+    private bool HasHostName => ParseIpAddress() is null;
+
     /// <summary>Parses a <see cref="PeerAddress"/>, or a port on all interfaces, as in <c>:6001</c>.</summary>
     public static bool TryParse(string text, [NotNullWhen(true)] out HostPort? result)
     {
@@ -31,8 +33,9 @@ internal sealed record HostPort(string Host, int Port)
         }
 
         var (host, port) = AddressParser.Split(text);
-        result = host is "" && port > 0 ? new HostPort("", port) : null;
-        return result is not null;
+        var isPortOnly = host.Length == 0 && port > 0;
+        result = isPortOnly ? new HostPort(Host: "", port) : null;
+        return isPortOnly;
     }
 
     /// <summary>Whether listeners on these two addresses could conflict.</summary>
@@ -49,7 +52,7 @@ internal sealed record HostPort(string Host, int Port)
         }
 
         // A host name may resolve to any address.
-        return ParseIpAddress() is null || other.ParseIpAddress() is null;
+        return HasHostName || other.HasHostName;
     }
 
     /// <inheritdoc/>

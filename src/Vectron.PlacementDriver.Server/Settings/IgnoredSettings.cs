@@ -18,22 +18,22 @@ internal static partial class IgnoredSettings
     /// <summary>Returns a warning for each variable that seems meant for this program but is not a setting.</summary>
     public static IEnumerable<string> FindInEnvironment(IReadOnlyDictionary<string, string> variables)
     {
-        var known = NodeSettings.All.SelectMany(setting => new[] { setting.Variable, setting.GoVariableName }).Concat(OtherProgramsVariables).ToHashSet();
         foreach (var (name, value) in variables.OrderBy(variable => variable.Key, StringComparer.Ordinal))
         {
-            if (known.Contains(name) || IsKubernetesServiceVariable(name, value))
+            if (IsKnownVariable(name) || IsKubernetesServiceVariable(name, value))
             {
                 continue;
             }
 
             // The value is left out, because it may be a secret.
+            var warning = $"variable {SettingErrors.Quote(name)} is not a setting and is ignored";
             if (FindIntendedSetting(name) is { } suggestion)
             {
-                yield return $"variable {SettingErrors.Quote(name)} is not a setting and is ignored; did you mean {suggestion.Variable}?";
+                yield return $"{warning}; did you mean {suggestion.Variable}?";
             }
             else if (name.StartsWith(NodeSettings.VariablePrefix, StringComparison.OrdinalIgnoreCase))
             {
-                yield return $"variable {SettingErrors.Quote(name)} is not a setting and is ignored; 'vectron-placementdriver -help' lists every setting";
+                yield return $"{warning}; 'vectron-placementdriver -help' lists every setting";
             }
         }
     }
@@ -53,15 +53,27 @@ internal static partial class IgnoredSettings
             }
             else if (!string.IsNullOrEmpty(entry.Value))
             {
+                // The settings section holds a single value, such as a string.
                 yield return $"{warning}: it must be an object with a key for each setting";
             }
         }
 
         var section = file.GetSection(NodeSettings.Section);
-        foreach (var setting in NodeSettings.All.Where(setting => section.GetSection(setting.Key).GetChildren().Any()))
+        foreach (var setting in NodeSettings.All)
         {
-            yield return $"{NodeSettings.Section}:{setting.Key} in appsettings.json is ignored: it must be a single value, in the same format as the flag -{setting.Flag}";
+            var holdsListOrObject = section.GetSection(setting.Key).GetChildren().Any();
+            if (holdsListOrObject)
+            {
+                yield return $"{NodeSettings.Section}:{setting.Key} in appsettings.json is ignored: "
+                    + $"it must be a single value, in the same format as the flag -{setting.Flag}";
+            }
         }
+    }
+
+    private static bool IsKnownVariable(string name)
+    {
+        var isSetting = NodeSettings.All.Any(setting => name == setting.Variable || name == setting.GoVariableName);
+        return isSetting || OtherProgramsVariables.Contains(name);
     }
 
     private static string AddAdvice(string warning, string key)
@@ -82,9 +94,16 @@ internal static partial class IgnoredSettings
     private static Setting? FindIntendedSetting(string name)
     {
         var normalizedName = Spelling.Normalized(name);
-        return Array.Find(Prefixes, prefix => normalizedName.StartsWith(prefix, StringComparison.Ordinal)) is { } matchedPrefix
-            ? Spelling.FindSetting(normalizedName[matchedPrefix.Length..])
-            : NodeSettings.All.FirstOrDefault(setting => Spelling.IsClose(name, setting.Variable));
+        foreach (var prefix in Prefixes)
+        {
+            if (normalizedName.StartsWith(prefix, StringComparison.Ordinal))
+            {
+                return Spelling.FindSetting(normalizedName[prefix.Length..]);
+            }
+        }
+
+        // The prefix itself may be misspelt.
+        return NodeSettings.All.FirstOrDefault(setting => Spelling.IsClose(name, setting.Variable));
     }
 
     // Kubernetes sets variables for every service in the namespace. For a service named vectron-pd, they look like this
@@ -96,6 +115,7 @@ internal static partial class IgnoredSettings
         return ServiceLinkRegex().IsMatch(name) || isPortUrl;
     }
 
+    // Matches endings such as _SERVICE_HOST, _SERVICE_PORT_GRPC, _PORT_6001_TCP and _PORT_6001_TCP_ADDR.
     [GeneratedRegex(@"_SERVICE_(HOST|PORT(_\w+)?)$|_PORT_[0-9]+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?$")]
     private static partial Regex ServiceLinkRegex();
 }

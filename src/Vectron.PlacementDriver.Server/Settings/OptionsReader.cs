@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Settings;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
@@ -18,16 +19,9 @@ internal static class OptionsReader
         var grpc = reader.ReadAddress(NodeSettings.GrpcAddr);
         var raft = reader.ReadAddress(NodeSettings.RaftAddr);
         var nodeId = reader.ReadId(NodeSettings.NodeId);
-        var members = reader.ReadMembers(NodeSettings.InitialMembers);
-        var usesDefaultMembers = !values[NodeSettings.InitialMembers].IsExplicit
-            && !values[NodeSettings.AdvertiseRaftAddr].IsExplicit;
-        var isRaftAddressValid = raft.Port != 0;
-        if (usesDefaultMembers && isRaftAddressValid)
-        {
-            // By default this node is the only member, on the port of -raft-addr.
-            members = [.. members.Select(member => member with { RaftAddress = member.RaftAddress with { Port = raft.Port } })];
-        }
-
+        var members = ReadInitialMembers(reader, values, raft);
+        var ownMember = members.FirstOrDefault(member => member.NodeId == nodeId);
+        var defaultRaftAdvertised = ownMember?.RaftAddress ?? raft;
         var options = new PlacementDriverOptions
         {
             GrpcListen = grpc,
@@ -35,9 +29,7 @@ internal static class OptionsReader
             HttpListen = reader.ReadAddressOrNone(NodeSettings.HttpAddr),
             HttpIsOptional = !values[NodeSettings.HttpAddr].IsExplicit,
             GrpcAdvertised = reader.ReadOptionalAddress(NodeSettings.AdvertiseGrpcAddr) ?? grpc,
-            RaftAdvertised = reader.ReadOptionalAddress(NodeSettings.AdvertiseRaftAddr)
-                ?? members.FirstOrDefault(member => member.NodeId == nodeId)?.RaftAddress
-                ?? raft,
+            RaftAdvertised = reader.ReadOptionalAddress(NodeSettings.AdvertiseRaftAddr) ?? defaultRaftAdvertised,
             NodeId = nodeId,
             ClusterId = reader.ReadId(NodeSettings.ClusterId),
             InitialMembers = members,
@@ -58,29 +50,49 @@ internal static class OptionsReader
             MaxStreams = reader.ReadInt(NodeSettings.MaxStreams, 10, 100_000),
             WorkerRateLimit = reader.ReadInt(NodeSettings.WorkerRateLimit, 1, 10_000_000),
             GatewayRateLimit = reader.ReadInt(NodeSettings.GatewayRateLimit, 1, 10_000_000),
-            ShutdownTimeout = reader.ReadDuration(NodeSettings.ShutdownTimeout, Milliseconds(100), Seconds(3_600)),
+            ShutdownTimeout = reader.ReadDuration(NodeSettings.ShutdownTimeout, Milliseconds(100), Hours(1)),
             FirstRoutesWait = reader.ReadDuration(NodeSettings.FirstRoutesWait, TimeSpan.Zero, Seconds(60)),
-            StaleRoutes = reader.ReadDuration(NodeSettings.StaleRoutes, TimeSpan.Zero, Seconds(2_592_000)),
+            StaleRoutes = reader.ReadDuration(NodeSettings.StaleRoutes, TimeSpan.Zero, Days(30)),
             BackupDirectory = reader.ReadOptionalPath(NodeSettings.BackupDir),
-            BackupInterval = reader.ReadDuration(NodeSettings.BackupInterval, Seconds(1), Seconds(2_592_000)),
+            BackupInterval = reader.ReadDuration(NodeSettings.BackupInterval, Seconds(1), Days(30)),
             BackupKeep = reader.ReadInt(NodeSettings.BackupKeep, 2, 10_000),
 
             // The settings that a new cluster starts with. An existing cluster ignores them.
             Seed = ReadInitialClusterSettings(reader),
         };
-        new SettingsValidator(values, errors).Validate(options, reader.ReadBool(NodeSettings.Insecure));
+        var isInsecure = reader.ReadBool(NodeSettings.Insecure);
+        new SettingsValidator(values, errors).Validate(options, isInsecure);
         return options;
+    }
+
+    private static ImmutableArray<Member> ReadInitialMembers(SettingReader reader, SettingValues values, HostPort raft)
+    {
+        var members = reader.ReadMembers(NodeSettings.InitialMembers);
+        if (values[NodeSettings.InitialMembers].IsExplicit || values[NodeSettings.AdvertiseRaftAddr].IsExplicit)
+        {
+            return members;
+        }
+
+        var isRaftAddressValid = raft.Port != 0;
+        if (!isRaftAddressValid)
+        {
+            return members;
+        }
+
+        // By default this node is the only member, on the port of -raft-addr.
+        var onlyMember = members.Single();
+        var address = onlyMember.RaftAddress with { Port = raft.Port };
+        return [new Member(onlyMember.NodeId, address)];
     }
 
     private static ClusterSettings ReadInitialClusterSettings(SettingReader reader) => new()
     {
-        ShardsPerCollection = reader.ReadIntFromGoDriverEnvironmentVariable(NodeSettings.ShardsPerCollection, 1, MaxShardsPerCollection)
-            ?? reader.ReadInt(NodeSettings.ShardsPerCollection, 1, MaxShardsPerCollection),
-        ReplicationFactor = reader.ReadIntFromGoDriverEnvironmentVariable(NodeSettings.ReplicationFactor, 1, MaxReplicationFactor, mustBeOdd: true)
-            ?? reader.ReadInt(NodeSettings.ReplicationFactor, 1, MaxReplicationFactor),
-        UnhealthyAfterMs = (long)reader.ReadDuration(NodeSettings.UnhealthyAfter, Seconds(1), Seconds(3_600)).TotalMilliseconds,
-        DownAfterMs = (long)reader.ReadDuration(NodeSettings.DownAfter, Seconds(1), Seconds(86_400)).TotalMilliseconds,
-        ForgottenAfterMs = (long)reader.ReadDuration(NodeSettings.ForgottenAfter, Seconds(1), Seconds(2_592_000)).TotalMilliseconds,
+        ShardsPerCollection = reader.ReadIntOrGoVariable(NodeSettings.ShardsPerCollection, 1, MaxShardsPerCollection),
+        ReplicationFactor = reader.ReadIntOrGoVariable(
+            NodeSettings.ReplicationFactor, 1, MaxReplicationFactor, mustGoValueBeOdd: true),
+        UnhealthyAfterMs = reader.ReadDurationMs(NodeSettings.UnhealthyAfter, Seconds(1), Hours(1)),
+        DownAfterMs = reader.ReadDurationMs(NodeSettings.DownAfter, Seconds(1), Days(1)),
+        ForgottenAfterMs = reader.ReadDurationMs(NodeSettings.ForgottenAfter, Seconds(1), Days(30)),
         MaxWorkers = reader.ReadInt(NodeSettings.MaxWorkers, 1, 30_000),
         MaxCollections = reader.ReadInt(NodeSettings.MaxCollections, 1, 20_000),
         MaxShards = reader.ReadInt(NodeSettings.MaxShards, 1, 1_000_000),
@@ -89,4 +101,8 @@ internal static class OptionsReader
     private static TimeSpan Milliseconds(int count) => TimeSpan.FromMilliseconds(count);
 
     private static TimeSpan Seconds(int count) => TimeSpan.FromSeconds(count);
+
+    private static TimeSpan Hours(int count) => TimeSpan.FromHours(count);
+
+    private static TimeSpan Days(int count) => TimeSpan.FromDays(count);
 }

@@ -20,6 +20,7 @@ internal sealed record Setting(string Flag, string Default, string Description, 
     public string? GoVariableName { get; init; }
 
     /// <summary>The key in the appsettings section <c>PlacementDriver</c>, for example <c>GrpcAddr</c>.</summary>
-    public string Key { get; } =
-        string.Concat(Flag.Split('-').Select(part => char.ToUpperInvariant(part[0]) + part[1..]));
+    public string Key { get; } = string.Concat(Flag.Split('-').Select(Capitalize));
+
+    private static string Capitalize(string word) => char.ToUpperInvariant(word[0]) + word[1..];
 }

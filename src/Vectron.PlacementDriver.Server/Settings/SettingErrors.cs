@@ -35,32 +35,34 @@ internal sealed class SettingErrors
     /// </summary>
     public static string Quote(string value)
     {
-        var text = new StringBuilder("\"");
-        foreach (var rune in value.EnumerateRunes())
-        {
-            _ = rune.Value switch
-            {
-                '"' or '\\' => text.Append('\\').Append((char)rune.Value),
-                '\r' => text.Append("\\r"),
-                '\n' => text.Append("\\n"),
-                '\t' => text.Append("\\t"),
-                ' ' => text.Append(' '),
-                _ when IsInvisible(rune) => text.Append(CultureInfo.InvariantCulture, $"\\u{rune.Value:x4}"),
-                _ => text.Append(rune.ToString()),
-            };
-        }
-
-        return text.Append('"').ToString();
+        var escaped = string.Concat(value.EnumerateRunes().Select(Escape));
+        return $"\"{escaped}\"";
     }
 
-    private static bool IsInvisible(Rune rune) => Rune.GetUnicodeCategory(rune) is UnicodeCategory.Control or UnicodeCategory.Format
-        or UnicodeCategory.SpaceSeparator or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
+    private static string Escape(Rune rune) => rune.Value switch
+    {
+        '"' or '\\' => $@"\{rune}",
+        '\r' => @"\r",
+        '\n' => @"\n",
+        '\t' => @"\t",
+        // The plain space is the only invisible character that is kept.
+        ' ' => " ",
+        _ when IsInvisible(rune) => @"\u" + rune.Value.ToString("x4", CultureInfo.InvariantCulture),
+        _ => rune.ToString(),
+    };
+
+    private static bool IsInvisible(Rune rune) => Rune.GetUnicodeCategory(rune)
+        is UnicodeCategory.Control
+        or UnicodeCategory.Format
+        or UnicodeCategory.SpaceSeparator
+        or UnicodeCategory.LineSeparator
+        or UnicodeCategory.ParagraphSeparator;
 
     /// <summary>Returns one message that lists each invalid setting, its value and the rule that it violates.</summary>
     public override string ToString()
     {
-        var text = new StringBuilder();
-        text.Append(lines.Count == 1 ? "a setting is wrong:" : $"{lines.Count} settings are wrong:");
+        var heading = lines.Count == 1 ? "a setting is wrong:" : $"{lines.Count} settings are wrong:";
+        var text = new StringBuilder(heading);
         foreach (var line in lines)
         {
             text.Append("\n  ").Append(line);

@@ -28,8 +28,8 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
     /// <summary>Reads an integer within the given range.</summary>
     public int ReadInt(Setting setting, int min, int max)
     {
-        if (int.TryParse(GetText(setting), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            && number >= min && number <= max)
+        var isNumber = int.TryParse(GetText(setting), NumberStyles.None, CultureInfo.InvariantCulture, out var number);
+        if (isNumber && number >= min && number <= max)
         {
             return number;
         }
@@ -39,29 +39,30 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
     }
 
     /// <summary>
-    /// Reads a setting from the environment variable that the original Go driver uses. Returns null if the setting was
-    /// given explicitly, or if the variable is unset or invalid. An invalid value causes only a warning, because the
-    /// Go driver also starts with such a value.
+    /// Reads an integer within the given range. If the setting was not given explicitly, a valid value in the original
+    /// Go driver's environment variable replaces the default.
     /// </summary>
-    public int? ReadIntFromGoDriverEnvironmentVariable(Setting setting, int min, int max, bool mustBeOdd = false)
+    public int ReadIntOrGoVariable(Setting setting, int min, int max, bool mustGoValueBeOdd = false)
     {
         if (values.FindGoValue(setting) is not { } text)
         {
-            return null;
+            return ReadInt(setting, min, max);
         }
 
         var isNumber = int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number);
         var isInRange = number >= min && number <= max;
-        var hasWrongParity = mustBeOdd && number % 2 == 0;
+        var hasWrongParity = mustGoValueBeOdd && int.IsEvenInteger(number);
         if (isNumber && isInRange && !hasWrongParity)
         {
             return number;
         }
 
+        // An invalid value causes only a warning, because the Go driver also starts with such a value.
+        var expected = mustGoValueBeOdd ? "an odd number" : "a whole number";
         errors.Warnings.Add(
-            $"{setting.GoVariableName} = {SettingErrors.Quote(text)} is ignored: it must be {(mustBeOdd ? "an odd" : "a whole")} number " +
+            $"{setting.GoVariableName} = {SettingErrors.Quote(text)} is ignored: it must be {expected} " +
             $"from {min} to {max}; a new cluster uses {setting.Default}");
-        return null;
+        return ReadInt(setting, min, max);
     }
 
     /// <summary>Reads a duration within the given range.</summary>
@@ -76,6 +77,10 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
             values[setting], $"must be a duration from {Format(min)} to {Format(max)} ({DurationFormatDescription})");
         return min;
     }
+
+    /// <summary>Reads a duration within the given range, and returns it in whole milliseconds.</summary>
+    public long ReadDurationMs(Setting setting, TimeSpan min, TimeSpan max) =>
+        (long)ReadDuration(setting, min, max).TotalMilliseconds;
 
     /// <summary>Reads a Boolean, accepting the same values as Go's strconv.ParseBool.</summary>
     public bool ReadBool(Setting setting)
@@ -97,11 +102,12 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
         where T : struct, Enum
     {
         var names = Enum.GetNames<T>();
-        var index = Array.FindIndex(
-            names, name => string.Equals(name, GetText(setting), StringComparison.OrdinalIgnoreCase));
-        if (index >= 0)
+        foreach (var name in names)
         {
-            return Enum.Parse<T>(names[index]);
+            if (name.Equals(GetText(setting), StringComparison.OrdinalIgnoreCase))
+            {
+                return Enum.Parse<T>(name);
+            }
         }
 
         errors.Add(values[setting], $"must be one of {string.Join(", ", names).ToLowerInvariant()}");
@@ -134,7 +140,7 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
             return null;
         }
 
-        if (Uri.TryCreate(GetText(setting), UriKind.Absolute, out var url) && url.Scheme is "http" or "https" && url.Host.Length > 0)
+        if (Uri.TryCreate(GetText(setting), UriKind.Absolute, out var url) && IsHttpUrl(url))
         {
             return url;
         }
@@ -178,9 +184,10 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
             return null;
         }
 
+        var allFlags = string.Join(", ", tlsSettings.Select(setting => "-" + setting.Flag));
         foreach (var setting in missing)
         {
-            errors.Add(values[setting], $"must also be set: TLS needs {string.Join(", ", tlsSettings.Select(tlsSetting => "-" + tlsSetting.Flag))}");
+            errors.Add(values[setting], $"must also be set: TLS needs {allFlags}");
         }
 
         return null;
@@ -207,7 +214,17 @@ internal sealed class SettingReader(SettingValues values, SettingErrors errors)
 
     // Trims values from files and the environment, where editors leave spaces and Windows line endings. Flag values are
     // not trimmed.
-    private string GetText(Setting setting) => values[setting] is { Source: SettingSource.CommandLine } flag ? flag.Text : values[setting].Text.Trim();
+    private string GetText(Setting setting)
+    {
+        var value = values[setting];
+        return value.Source == SettingSource.CommandLine ? value.Text : value.Text.Trim();
+    }
+
+    private static bool IsHttpUrl(Uri url)
+    {
+        var hasHttpScheme = url.Scheme is "http" or "https";
+        return hasHttpScheme && url.Host.Length > 0;
+    }
 
     private static string Format(TimeSpan duration) => duration.TotalSeconds >= 1
         ? string.Create(CultureInfo.InvariantCulture, $"{duration.TotalSeconds}s")

@@ -48,9 +48,10 @@ internal sealed class SettingValues
     {
         var values = NodeSettings.All.ToImmutableDictionary(setting => setting, ReadValue);
 
-        var known = NodeSettings.All.Select(setting => setting.Key).ToHashSet(StringComparer.OrdinalIgnoreCase);
-        return new SettingValues(
-            values, getVariable, [.. section.GetChildren().Select(child => child.Key).Where(key => !known.Contains(key))]);
+        var knownKeys = NodeSettings.All.Select(setting => setting.Key).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        var givenKeys = section.GetChildren().Select(child => child.Key);
+        var unknownKeys = givenKeys.Where(key => !knownKeys.Contains(key)).ToImmutableArray();
+        return new SettingValues(values, getVariable, unknownKeys);
 
         RawSettingValue ReadValue(Setting setting)
         {

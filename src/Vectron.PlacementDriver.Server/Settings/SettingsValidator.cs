@@ -15,46 +15,13 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
 
         CheckListeners(options, isInsecure);
         CheckSecurity(options);
-        CheckAdvertisedAddresses(options);
+        CheckAdvertisedGrpcAddress(options);
+        CheckAdvertisedRaftAddress(options);
         CheckMembers(options);
         CheckReachability(options);
         CheckTimings(options);
         CheckInitialClusterSettings(options);
         CheckBackups(options);
-    }
-
-    private void CheckBackups(PlacementDriverOptions options)
-    {
-        var hasSchedule = values[NodeSettings.BackupInterval].IsExplicit || values[NodeSettings.BackupKeep].IsExplicit;
-        if (options.BackupDirectory is null && hasSchedule)
-        {
-            errors.Warnings.Add("no backups are taken, because -backup-dir is not set");
-        }
-    }
-
-    private void CheckInitialClusterSettings(PlacementDriverOptions options)
-    {
-        if (options.Seed.ReplicationFactor % 2 == 0)
-        {
-            AddError(NodeSettings.ReplicationFactor, "must be odd: an even number of replicas needs a larger majority than the odd number below it, but tolerates only the same number of failures");
-        }
-
-        // These settings apply only to a new cluster. Skip the check for an existing node, so that it can always
-        // restart with its old flags.
-        if (!Directory.Exists(options.NodeDirectory))
-        {
-            CheckTimeoutOrder(NodeSettings.UnhealthyAfter, options.Seed.UnhealthyAfterMs, NodeSettings.DownAfter, options.Seed.DownAfterMs);
-            CheckTimeoutOrder(NodeSettings.DownAfter, options.Seed.DownAfterMs, NodeSettings.ForgottenAfter, options.Seed.ForgottenAfterMs);
-        }
-    }
-
-    private void CheckTimeoutOrder(Setting shorter, long shorterMs, Setting longer, long longerMs)
-    {
-        // Report only explicit values: a default that is shorter than the preceding timeout is harmless.
-        if (longerMs < shorterMs && values[longer].IsExplicit)
-        {
-            AddError(longer, $"must be at least -{shorter.Flag} = {SettingErrors.Quote(values[shorter].Text)}");
-        }
     }
 
     private void CheckListeners(PlacementDriverOptions options, bool isInsecure)
@@ -69,22 +36,34 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
             listeners.Add((NodeSettings.HttpAddr, http));
         }
 
+        var isLimitedToLoopback = options.Tls is null && !isInsecure;
         for (var i = 0; i < listeners.Count; i++)
         {
             var (setting, address) = listeners[i];
-            if (!address.IsLoopback && options.Tls is null && !isInsecure)
+            if (isLimitedToLoopback && !address.IsLoopback)
             {
                 AddError(setting, "accepts plain text from other machines: turn on TLS (-tls-cert, -tls-key and -tls-ca), use localhost, or set -insecure if the network is trusted");
             }
 
-            if (IsPlaceholder(address))
+            if (!IsAlreadyReportedInvalid(address))
             {
-                continue;
+                CheckPortClashes(setting, address, earlierListeners: listeners.Take(i));
             }
+        }
+    }
 
-            foreach (var (other, _) in listeners.Take(i).Where(earlier => earlier.Address.Overlaps(address)))
+    // SettingReader reports an address that it cannot read, and replaces it with a placeholder on port 0.
+    private static bool IsAlreadyReportedInvalid(HostPort address) => address.Port == 0;
+
+    private void CheckPortClashes(
+        Setting setting, HostPort address, IEnumerable<(Setting Setting, HostPort Address)> earlierListeners)
+    {
+        foreach (var (otherSetting, otherAddress) in earlierListeners)
+        {
+            if (otherAddress.Overlaps(address))
             {
-                AddError(setting, $"clashes with -{other.Flag} = \"{values[other].Text}\": each needs a port of its own");
+                var otherFlag = $"-{otherSetting.Flag} = \"{values[otherSetting].Text}\"";
+                AddError(setting, $"clashes with {otherFlag}: each needs a port of its own");
             }
         }
     }
@@ -97,25 +76,34 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         }
     }
 
-    private void CheckAdvertisedAddresses(PlacementDriverOptions options)
+    private void CheckAdvertisedGrpcAddress(PlacementDriverOptions options)
     {
         if (options.GrpcAdvertised.IsWildcard)
         {
-            var given = values[NodeSettings.AdvertiseGrpcAddr];
+            var isAdvertisedAddressSet = values[NodeSettings.AdvertiseGrpcAddr].Text.Length > 0;
+            var wrongSetting = isAdvertisedAddressSet ? NodeSettings.AdvertiseGrpcAddr : NodeSettings.GrpcAddr;
             AddError(
-                given.Text.Length > 0 ? NodeSettings.AdvertiseGrpcAddr : NodeSettings.GrpcAddr,
+                wrongSetting,
                 "is a wildcard, which clients cannot dial: set the address for clients with -advertise-grpc-addr");
         }
+    }
 
-        var advertised = values[NodeSettings.AdvertiseRaftAddr];
-        if (options.RaftAdvertised.IsWildcard && advertised.Text.Length > 0)
+    private void CheckAdvertisedRaftAddress(PlacementDriverOptions options)
+    {
+        var isAdvertisedAddressSet = values[NodeSettings.AdvertiseRaftAddr].Text.Length > 0;
+        if (isAdvertisedAddressSet && options.RaftAdvertised.IsWildcard)
         {
             AddError(NodeSettings.AdvertiseRaftAddr, "is a wildcard, which other nodes cannot dial");
             return;
         }
 
         var entry = FindOwnMember(options);
-        if (entry is not null && entry.RaftAddress != options.RaftAdvertised && !IsPlaceholder(options.RaftAdvertised))
+        if (entry is null || IsAlreadyReportedInvalid(options.RaftAdvertised))
+        {
+            return;
+        }
+
+        if (entry.RaftAddress != options.RaftAdvertised)
         {
             AddError(
                 NodeSettings.AdvertiseRaftAddr,
@@ -128,7 +116,12 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         var members = options.InitialMembers;
 
         // The list is empty only if no entry could be read, and those errors have already been reported.
-        if (members.Length is not (0 or 1 or 3 or 5))
+        if (members.IsEmpty)
+        {
+            return;
+        }
+
+        if (members.Length is not (1 or 3 or 5))
         {
             AddError(
                 NodeSettings.InitialMembers,
@@ -150,7 +143,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
             AddError(NodeSettings.InitialMembers, $"\"{wildcard}\" is a wildcard, which other nodes cannot dial");
         }
 
-        if (members.Length > 0 && FindOwnMember(options) is null)
+        if (FindOwnMember(options) is null)
         {
             AddError(NodeSettings.NodeId, $"is not in -initial-members, whose node ids are: {FormatIds(members)}");
         }
@@ -158,12 +151,14 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
 
     private void CheckReachability(PlacementDriverOptions options)
     {
-        if (FindOwnMember(options) is not { } entry || IsPlaceholder(options.RaftListen))
+        var entry = FindOwnMember(options);
+        if (entry is null || IsAlreadyReportedInvalid(options.RaftListen))
         {
             return;
         }
 
-        if (entry.RaftAddress.Port != options.RaftListen.Port && !values[NodeSettings.AdvertiseRaftAddr].IsExplicit)
+        var listensOnAnotherPort = entry.RaftAddress.Port != options.RaftListen.Port;
+        if (listensOnAnotherPort && !values[NodeSettings.AdvertiseRaftAddr].IsExplicit)
         {
             AddError(
                 NodeSettings.RaftAddr,
@@ -180,7 +175,8 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
             AddError(NodeSettings.RaftAddr, $"is reachable only from this machine, but the other nodes dial {entry.RaftAddress}");
         }
 
-        if (entry.RaftAddress.IsLoopback && options.InitialMembers.Any(member => !member.RaftAddress.IsLoopback))
+        var hasRemoteMember = options.InitialMembers.Any(member => !member.RaftAddress.IsLoopback);
+        if (entry.RaftAddress.IsLoopback && hasRemoteMember)
         {
             AddError(NodeSettings.InitialMembers, $"\"{entry}\" is a loopback address, which nodes on other machines cannot reach");
         }
@@ -203,8 +199,45 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         }
     }
 
-    // An address that could not be read has port 0, and its error has already been reported.
-    private static bool IsPlaceholder(HostPort address) => address.Port == 0;
+    private void CheckInitialClusterSettings(PlacementDriverOptions options)
+    {
+        var seed = options.Seed;
+        if (seed.ReplicationFactor % 2 == 0)
+        {
+            AddError(
+                NodeSettings.ReplicationFactor,
+                "must be odd: an even number of replicas needs a larger majority than the odd number below it, "
+                + "but tolerates only the same number of failures");
+        }
+
+        // The timeouts apply only to a new cluster. An existing node must be able to restart with its old flags.
+        var isExistingNode = Directory.Exists(options.NodeDirectory);
+        if (isExistingNode)
+        {
+            return;
+        }
+
+        CheckTimeoutOrder(NodeSettings.UnhealthyAfter, seed.UnhealthyAfterMs, NodeSettings.DownAfter, seed.DownAfterMs);
+        CheckTimeoutOrder(NodeSettings.DownAfter, seed.DownAfterMs, NodeSettings.ForgottenAfter, seed.ForgottenAfterMs);
+    }
+
+    private void CheckTimeoutOrder(Setting earlier, long earlierMs, Setting later, long laterMs)
+    {
+        // Report only explicit values: a default that is shorter than the preceding timeout is harmless.
+        if (laterMs < earlierMs && values[later].IsExplicit)
+        {
+            AddError(later, $"must be at least -{earlier.Flag} = {SettingErrors.Quote(values[earlier].Text)}");
+        }
+    }
+
+    private void CheckBackups(PlacementDriverOptions options)
+    {
+        var hasSchedule = values[NodeSettings.BackupInterval].IsExplicit || values[NodeSettings.BackupKeep].IsExplicit;
+        if (options.BackupDirectory is null && hasSchedule)
+        {
+            errors.Warnings.Add("no backups are taken, because -backup-dir is not set");
+        }
+    }
 
     private static Member? FindOwnMember(PlacementDriverOptions options) =>
         options.InitialMembers.FirstOrDefault(member => member.NodeId == options.NodeId);

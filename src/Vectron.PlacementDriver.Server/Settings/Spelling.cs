@@ -7,6 +7,9 @@ internal static class Spelling
     // at least this many letters.
     private const int MinPrefixLength = 6;
 
+    // A shorter name may have only one typing mistake.
+    private const int MinLengthForTwoEdits = 7;
+
     /// <summary>
     /// Finds the setting whose flag is closest to a name; null if none is close. For an environment variable, pass
     /// the name without its prefix (such as <c>VECTRON_PD_</c>).
@@ -14,24 +17,29 @@ internal static class Spelling
     public static Setting? FindSetting(string name)
     {
         var given = Normalized(name);
-        var candidates = NodeSettings.All.Select(setting => (Setting: setting, Normalized: Normalized(setting.Flag)))
-            .Where(known => IsClose(given, known.Normalized) || IsEitherPrefixOfOther(given, known.Normalized));
-        return candidates.OrderBy(known => GetEditDistance(given, known.Normalized)).Select(known => known.Setting).FirstOrDefault();
+        return NodeSettings.All
+            .Where(setting => IsCandidate(given, Normalized(setting.Flag)))
+            .MinBy(setting => GetEditDistance(given, Normalized(setting.Flag)));
     }
 
     /// <summary>Whether two names differ by no more than a typing mistake or two.</summary>
     public static bool IsClose(string given, string known)
     {
-        var (first, second) = (Normalized(given), Normalized(known));
-        var maxEdits = second.Length < 7 ? 1 : 2;
-        return Math.Abs(first.Length - second.Length) <= maxEdits && GetEditDistance(first, second) <= maxEdits;
+        var normalizedGiven = Normalized(given);
+        var normalizedKnown = Normalized(known);
+        var maxEdits = normalizedKnown.Length >= MinLengthForTwoEdits ? 2 : 1;
+        var lengthDifference = Math.Abs(normalizedGiven.Length - normalizedKnown.Length);
+        return lengthDifference <= maxEdits && GetEditDistance(normalizedGiven, normalizedKnown) <= maxEdits;
     }
 
     /// <summary>Returns only the letters and digits of a name, in upper case.</summary>
     public static string Normalized(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToUpperInvariant();
 
-    private static bool IsEitherPrefixOfOther(string first, string second) => Math.Min(first.Length, second.Length) >= MinPrefixLength
-        && (first.StartsWith(second, StringComparison.Ordinal) || second.StartsWith(first, StringComparison.Ordinal));
+    private static bool IsCandidate(string given, string known) =>
+        IsClose(given, known) || HasLongPrefix(given, prefix: known) || HasLongPrefix(known, prefix: given);
+
+    private static bool HasLongPrefix(string name, string prefix) =>
+        prefix.Length >= MinPrefixLength && name.StartsWith(prefix, StringComparison.Ordinal);
 
     // The edit distance, in which swapping two neighbouring letters counts as one edit.
     private static int GetEditDistance(string first, string second)
@@ -44,22 +52,34 @@ internal static class Spelling
             {
                 if (i == 0 || j == 0)
                 {
-                    edits[i, j] = i + j;
+                    // One prefix is empty, so each letter of the other prefix needs an edit.
+                    edits[i, j] = Math.Max(i, j);
                     continue;
                 }
 
                 var byInsertingOrDeleting = Math.Min(edits[i - 1, j], edits[i, j - 1]) + 1;
-                var byReplacing = edits[i - 1, j - 1] + (first[i - 1] == second[j - 1] ? 0 : 1);
+                var replacementCost = first[i - 1] == second[j - 1] ? 0 : 1;
+                var byReplacing = edits[i - 1, j - 1] + replacementCost;
                 edits[i, j] = Math.Min(byInsertingOrDeleting, byReplacing);
 
-                var areSwapped = i > 1 && j > 1 && first[i - 1] == second[j - 2] && first[i - 2] == second[j - 1];
-                if (areSwapped)
+                if (AreLastTwoLettersSwapped(first.AsSpan(..i), second.AsSpan(..j)))
                 {
-                    edits[i, j] = Math.Min(edits[i, j], edits[i - 2, j - 2] + 1);
+                    var bySwapping = edits[i - 2, j - 2] + 1;
+                    edits[i, j] = Math.Min(edits[i, j], bySwapping);
                 }
             }
         }
 
         return edits[first.Length, second.Length];
+    }
+
+    private static bool AreLastTwoLettersSwapped(ReadOnlySpan<char> first, ReadOnlySpan<char> second)
+    {
+        if (first.Length < 2 || second.Length < 2)
+        {
+            return false;
+        }
+
+        return first[^1] == second[^2] && first[^2] == second[^1];
     }
 }
