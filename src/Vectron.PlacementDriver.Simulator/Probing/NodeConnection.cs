@@ -11,38 +11,23 @@ namespace Vectron.PlacementDriver.Simulator.Probing;
 /// <param name="onConnected">Called for each new TCP connection.</param>
 internal sealed class NodeConnection(string address, Action onConnected) : IDisposable
 {
-    private readonly GrpcChannel channel = GrpcChannel.ForAddress(
-        address.Contains("://", StringComparison.Ordinal) ? address : $"http://{address}",
-        new GrpcChannelOptions
-        {
-            DisposeHttpClient = true,
-            HttpHandler = new SocketsHttpHandler
-            {
-                ConnectCallback = async (context, cancellationToken) =>
-                {
-                    var stream = await Dialer.DialAsync(context, cancellationToken);
-                    onConnected();
-                    return stream;
-                },
-                KeepAlivePingDelay = TimeSpan.FromSeconds(20),
-                KeepAlivePingTimeout = TimeSpan.FromSeconds(5),
-                KeepAlivePingPolicy = HttpKeepAlivePingPolicy.Always,
-                PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
-                UseProxy = false,
-            },
-        });
+    private readonly GrpcChannel channel = CreateChannel(address, onConnected);
 
     public string Address => address;
 
     /// <summary>Sends a call once.</summary>
+    /// <returns>The response, and whether it came from a node without a leader.</returns>
     /// <exception cref="RpcException">The call failed.</exception>
     public async Task<(IMessage Response, bool IsStale)> CallAsync(string method, IMessage request, DateTime? deadline, CancellationToken cancellationToken)
     {
         try
         {
             var options = new CallOptions(deadline: deadline, cancellationToken: cancellationToken);
-            using var call = channel.CreateCallInvoker().AsyncUnaryCall(PlacementMethod.Find(method)!.Rpc, null, options, request);
-            return (await call.ResponseAsync, call.GetTrailers().Get("vectron-stale") is not null);
+            var rpc = PlacementMethod.Find(method)!.Rpc;
+            using var call = channel.CreateCallInvoker().AsyncUnaryCall(rpc, host: null, options, request);
+            var response = await call.ResponseAsync;
+            var isStale = call.GetTrailers().Get("vectron-stale") is not null;
+            return (response, isStale);
         }
         catch (RpcException)
         {
@@ -51,8 +36,9 @@ internal sealed class NodeConnection(string address, Action onConnected) : IDisp
         }
     }
 
-    /// <summary>Whether a call succeeds.</summary>
-    public async Task<bool> AnswersAsync(string method, IMessage request, DateTime deadline, CancellationToken cancellationToken)
+    /// <summary>Sends a call once, and returns whether it succeeded.</summary>
+    public async Task<bool> TryCallAsync(
+        string method, IMessage request, DateTime deadline, CancellationToken cancellationToken)
     {
         try
         {
@@ -67,4 +53,24 @@ internal sealed class NodeConnection(string address, Action onConnected) : IDisp
 
     /// <inheritdoc/>
     public void Dispose() => channel.Dispose();
+
+    private static GrpcChannel CreateChannel(string address, Action onConnected)
+    {
+        var url = address.Contains("://", StringComparison.Ordinal) ? address : $"http://{address}";
+        var handler = new SocketsHttpHandler
+        {
+            ConnectCallback = async (context, cancellationToken) =>
+            {
+                var stream = await Dialer.DialAsync(context, cancellationToken);
+                onConnected();
+                return stream;
+            },
+            KeepAlivePingDelay = TimeSpan.FromSeconds(20),
+            KeepAlivePingTimeout = TimeSpan.FromSeconds(5),
+            KeepAlivePingPolicy = HttpKeepAlivePingPolicy.Always,
+            PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
+            UseProxy = false,
+        };
+        return GrpcChannel.ForAddress(url, new GrpcChannelOptions { DisposeHttpClient = true, HttpHandler = handler });
+    }
 }

@@ -25,10 +25,17 @@ public sealed class ProbingClient : IDisposable
     private readonly TimeProvider time;
     private readonly SemaphoreSlim probeLock = new(1);
     private readonly ConcurrentDictionary<string, NodeConnection> connections = new(StringComparer.Ordinal);
+
+    // The node that gets the calls. GetNodeAsync sets the field under probeLock, and Disconnect clears it.
     private NodeConnection? current;
     private int connectionCount;
 
-    private ProbingClient(IEnumerable<string> addresses, bool isWorker, TimeProvider time) => (this.addresses, this.isWorker, this.time) = ([.. addresses], isWorker, time);
+    private ProbingClient(IEnumerable<string> addresses, bool isWorker, TimeProvider time)
+    {
+        this.addresses = [.. addresses];
+        this.isWorker = isWorker;
+        this.time = time;
+    }
 
     /// <summary>The number of TCP connections opened so far.</summary>
     public int ConnectionCount => Volatile.Read(ref connectionCount);
@@ -84,8 +91,12 @@ public sealed class ProbingClient : IDisposable
         probeLock.Dispose();
     }
 
-    private static bool ShouldRepeat(IMessage request, StatusCode status) =>
-        status is StatusCode.Unavailable or StatusCode.Internal || request is HeartbeatRequest or RegisterWorkerRequest;
+    private static bool ShouldRepeat(IMessage request, StatusCode status)
+    {
+        var isAlwaysRepeated = request is HeartbeatRequest or RegisterWorkerRequest;
+        var isNodeFailure = status is StatusCode.Unavailable or StatusCode.Internal;
+        return isAlwaysRepeated || isNodeFailure;
+    }
 
     private async Task<NodeConnection> GetNodeAsync(bool shouldProbe, CancellationToken cancellationToken)
     {
@@ -109,12 +120,14 @@ public sealed class ProbingClient : IDisposable
 
     private async Task<NodeConnection> ProbeAsync(CancellationToken cancellationToken)
     {
-        // A worker without a current node has just started. All its probes then share one deadline.
-        DateTime? startDeadline = isWorker && current is null ? GetDeadline(WorkerStartTimeout) : null;
+        var isStartingWorker = isWorker && current is null;
+        DateTime? sharedDeadline = isStartingWorker ? GetDeadline(WorkerStartTimeout) : null;
         foreach (var address in addresses)
         {
-            var deadline = startDeadline ?? GetDeadline(SilentAddressTimeout);
-            var node = isWorker ? await ProbeAsWorkerAsync(address, deadline, cancellationToken) : await ProbeAsGatewayAsync(address, deadline, cancellationToken);
+            var deadline = sharedDeadline ?? GetDeadline(SilentAddressTimeout);
+            var node = isWorker
+                ? await ProbeAsWorkerAsync(address, deadline, cancellationToken)
+                : await ProbeAsGatewayAsync(address, deadline, cancellationToken);
             if (node is not null)
             {
                 return node;
@@ -127,7 +140,9 @@ public sealed class ProbingClient : IDisposable
     private async Task<NodeConnection?> ProbeAsGatewayAsync(string address, DateTime deadline, CancellationToken cancellationToken)
     {
         var node = connections.GetOrAdd(address, Connect);
-        return await node.AnswersAsync("ListCollections", new ListCollectionsRequest(), deadline, cancellationToken) ? node : null;
+        var request = new ListCollectionsRequest();
+        var hasPassed = await node.TryCallAsync("ListCollections", request, deadline, cancellationToken);
+        return hasPassed ? node : null;
     }
 
     private async Task<NodeConnection?> ProbeAsWorkerAsync(string address, DateTime deadline, CancellationToken cancellationToken)
@@ -135,19 +150,21 @@ public sealed class ProbingClient : IDisposable
         var node = Connect(address);
         try
         {
-            if (!await node.AnswersAsync("ListWorkers", new ListWorkersRequest(), deadline, cancellationToken))
+            if (!await node.TryCallAsync("ListWorkers", new ListWorkersRequest(), deadline, cancellationToken))
             {
                 return null;
             }
 
             // A worker keeps only the connection that passed the probe.
             Disconnect();
-            return connections[address] = node;
+            connections[address] = node;
+            return node;
         }
         finally
         {
             // Close the new connection if its probe failed or was cancelled.
-            if (connections.GetValueOrDefault(address) != node)
+            var isKept = connections.GetValueOrDefault(address) == node;
+            if (!isKept)
             {
                 node.Dispose();
             }

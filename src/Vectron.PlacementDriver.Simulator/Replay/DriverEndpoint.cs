@@ -19,19 +19,17 @@ internal sealed class DriverEndpoint : IDisposable
     {
         Address = address;
         this.time = time;
-        channel = GrpcChannel.ForAddress(
-            address.Contains("://", StringComparison.Ordinal) ? address : $"http://{address}",
-            new GrpcChannelOptions
-            {
-                // Ignore HTTP_PROXY, which is meant for external traffic.
-                HttpHandler = new SocketsHttpHandler
-                {
-                    ConnectCallback = Dialer.DialAsync,
-                    EnableMultipleHttp2Connections = true,
-                    UseProxy = false,
-                },
-                DisposeHttpClient = true,
-            });
+        var url = address.Contains("://", StringComparison.Ordinal) ? address : $"http://{address}";
+        var handler = new SocketsHttpHandler
+        {
+            ConnectCallback = Dialer.DialAsync,
+            EnableMultipleHttp2Connections = true,
+
+            // Ignore HTTP_PROXY, which is meant for external traffic.
+            UseProxy = false,
+        };
+        var channelOptions = new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true };
+        channel = GrpcChannel.ForAddress(url, channelOptions);
         invoker = channel.CreateCallInvoker();
     }
 
@@ -47,7 +45,7 @@ internal sealed class DriverEndpoint : IDisposable
         var options = new CallOptions(deadline: deadline, cancellationToken: cancellationToken);
         try
         {
-            using var call = invoker.AsyncUnaryCall(method.Rpc, null, options, request);
+            using var call = invoker.AsyncUnaryCall(method.Rpc, host: null, options, request);
             return (await call.ResponseAsync, Status.DefaultSuccess);
         }
         catch (RpcException failure)

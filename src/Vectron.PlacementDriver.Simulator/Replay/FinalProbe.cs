@@ -20,14 +20,16 @@ internal sealed class FinalProbe(ReplayOptions options, ReplayCaller caller, Con
         var unavailableNodes = ImmutableArray.CreateBuilder<string>();
         foreach (var endpoint in caller.Endpoints)
         {
-            var firstExchange = await CallAndCheckAsync(endpoint, "ListCollections", new ListCollectionsRequest(), cancellationToken);
-            if (ReplayCaller.IsRetryable(firstExchange.Status))
+            var request = new ListCollectionsRequest();
+            var firstExchange = await CallAndCheckAsync(endpoint, "ListCollections", request, cancellationToken);
+            var isUnavailable = ReplayCaller.IsRetryable(firstExchange.Status);
+            if (isUnavailable)
             {
                 unavailableNodes.Add(endpoint.Address);
                 continue;
             }
 
-            await ProbeAsync(endpoint, cancellationToken);
+            await CheckWorkersAndRoutesAsync(endpoint, cancellationToken);
         }
 
         if (unavailableNodes.Count == caller.Endpoints.Length)
@@ -39,7 +41,7 @@ internal sealed class FinalProbe(ReplayOptions options, ReplayCaller caller, Con
         return unavailableNodes.ToImmutable();
     }
 
-    private async Task ProbeAsync(DriverEndpoint endpoint, CancellationToken cancellationToken)
+    private async Task CheckWorkersAndRoutesAsync(DriverEndpoint endpoint, CancellationToken cancellationToken)
     {
         await CallAndCheckAsync(endpoint, "ListWorkers", new ListWorkersRequest(), cancellationToken);
         foreach (var collection in inspector.Cluster.Collections.Values.ToArray())

@@ -9,8 +9,9 @@ internal static class NodeStateCheck
     /// <summary>Returns the differences between the nodes that answered. Nodes that are down are ignored.</summary>
     public static IEnumerable<ContractBreach> FindBreaches(ImmutableArray<NodeState> states)
     {
-        var reachableStates = states.Where(state => state.Problem.Length == 0).ToArray();
-        if (reachableStates.Select(state => state.Index).Distinct().Count() > 1)
+        var reachableStates = states.Where(state => state.WasRead).ToArray();
+        var distinctIndexes = reachableStates.Select(state => state.Index).Distinct();
+        if (distinctIndexes.Count() > 1)
         {
             yield return new ContractBreach(
                 "state-index",
@@ -21,7 +22,8 @@ internal static class NodeStateCheck
 
         foreach (var sameIndex in reachableStates.GroupBy(state => state.Index))
         {
-            if (sameIndex.Select(state => state.StateHash).Distinct(StringComparer.Ordinal).Count() > 1)
+            var distinctHashes = sameIndex.Select(state => state.StateHash).Distinct(StringComparer.Ordinal);
+            if (distinctHashes.Count() > 1)
             {
                 yield return new ContractBreach(
                     "state-hash",

@@ -22,9 +22,10 @@ internal sealed class NodeStateReader(HttpClient http, TimeProvider time)
         var startTimestamp = time.GetTimestamp();
         while (true)
         {
-            var states = await Task.WhenAll(addresses.Select(address => ReadAsync(address, cancellationToken)));
-            var indexes = states.Where(state => state.Problem.Length == 0).Select(state => state.Index).Distinct();
-            if (indexes.Count() <= 1 || time.GetElapsedTime(startTimestamp) > ConvergenceTimeout)
+            var states = await Task.WhenAll(addresses.Select(address => ReadNodeAsync(address, cancellationToken)));
+            var distinctIndexes = states.Where(state => state.WasRead).Select(state => state.Index).Distinct();
+            var haveConverged = distinctIndexes.Count() <= 1;
+            if (haveConverged || time.GetElapsedTime(startTimestamp) > ConvergenceTimeout)
             {
                 return [.. states];
             }
@@ -33,25 +34,25 @@ internal sealed class NodeStateReader(HttpClient http, TimeProvider time)
         }
     }
 
-    private async Task<NodeState> ReadAsync(string address, CancellationToken cancellationToken)
+    private async Task<NodeState> ReadNodeAsync(string address, CancellationToken cancellationToken)
     {
         try
         {
             var text = await http.GetStringAsync(new Uri($"http://{address}/debug/state"), cancellationToken);
             using var document = JsonDocument.Parse(text);
-            return new NodeState(
-                address,
-                document.RootElement.GetProperty("stateIndex").GetInt64(),
-                document.RootElement.GetProperty("stateHash").GetString() ?? "");
+            var index = document.RootElement.GetProperty("stateIndex").GetInt64();
+            var stateHash = document.RootElement.GetProperty("stateHash").GetString() ?? "";
+            return new NodeState(address, index, stateHash);
         }
         catch (Exception failure) when (failure is HttpRequestException or JsonException or KeyNotFoundException
             or InvalidOperationException or FormatException)
         {
-            return new NodeState(address, 0, "", failure.Message);
+            return NodeState.Unreadable(address, failure.Message);
         }
         catch (TaskCanceledException failure) when (!cancellationToken.IsCancellationRequested)
         {
-            return new NodeState(address, 0, "", failure.Message);
+            // The HTTP request timed out.
+            return NodeState.Unreadable(address, failure.Message);
         }
     }
 }

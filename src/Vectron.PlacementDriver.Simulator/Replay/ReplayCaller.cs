@@ -24,7 +24,8 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
     public TimeSpan Elapsed => time.GetElapsedTime(startTimestamp);
 
     /// <summary>
-    /// Sends a call to the current node. Retries on the other nodes until a node answers or the timeout expires.
+    /// Sends a call to the node that <see cref="ReplayOptions.Route"/> selects. Retries on the other nodes until a node
+    /// answers or the timeout expires.
     /// </summary>
     public async Task<Exchange> CallAsync(
         string source,
@@ -33,9 +34,10 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
         IMessage? recordedResponse,
         CancellationToken cancellationToken)
     {
-        if (options.Route != ReplayRoute.First)
+        var switchesForEachCall = options.Route != ReplayRoute.First;
+        if (switchesForEachCall)
         {
-            nodeIndex = (nodeIndex + 1) % Endpoints.Length;
+            SwitchToNextNode();
         }
 
         var deadline = Elapsed + options.RetryTimeout;
@@ -49,8 +51,9 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
             }
 
             Counts.AddRetry();
-            nodeIndex = (nodeIndex + 1) % Endpoints.Length;
-            if (attempt % Endpoints.Length == 0)
+            SwitchToNextNode();
+            var isEndOfRound = attempt % Endpoints.Length == 0;
+            if (isEndOfRound)
             {
                 await Task.Delay(PauseBetweenRounds, time, cancellationToken);
             }
@@ -91,4 +94,6 @@ internal sealed class ReplayCaller(ReplayOptions options, TimeProvider time) : I
             endpoint.Dispose();
         }
     }
+
+    private void SwitchToNextNode() => nodeIndex = (nodeIndex + 1) % Endpoints.Length;
 }

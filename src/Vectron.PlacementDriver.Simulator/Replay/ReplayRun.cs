@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Google.Protobuf;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Simulator.Contract;
@@ -26,7 +27,8 @@ internal sealed class ReplayRun(ReplayOptions options, TimeProvider time)
         await EnsureDriverIsEmptyAsync(caller, cancellationToken);
         for (var i = 0; i < calls.Length; i++)
         {
-            await WaitUntilDueAsync(calls[i].At - calls[0].At, caller, cancellationToken);
+            var recordedOffset = calls[i].At - calls[0].At;
+            await WaitUntilDueAsync(recordedOffset, caller, cancellationToken);
             await PlayAsync(calls[i], caller, cancellationToken);
             progress?.Report(i + 1);
         }
@@ -48,24 +50,29 @@ internal sealed class ReplayRun(ReplayOptions options, TimeProvider time)
     {
         var workers = await QueryAsync<ListWorkersResponse>("ListWorkers", new ListWorkersRequest());
         var collections = await QueryAsync<ListCollectionsResponse>("ListCollections", new ListCollectionsRequest());
-        if (workers?.Workers.Count > 0 || collections?.Collections.Count > 0)
+        var workerCount = workers?.Workers.Count ?? 0;
+        var collectionCount = collections?.Collections.Count ?? 0;
+        if (workerCount > 0 || collectionCount > 0)
         {
             throw new DriverNotEmptyException(
-                $"the driver already has {Plural.Of(workers?.Workers.Count ?? 0, "worker")} and "
-                + $"{Plural.Of(collections?.Collections.Count ?? 0, "collection")}; a replay needs an empty driver");
+                $"the driver already has {Plural.Of(workerCount, "worker")} and "
+                + $"{Plural.Of(collectionCount, "collection")}; a replay needs an empty driver");
         }
 
-        async Task<T?> QueryAsync<T>(string method, Google.Protobuf.IMessage request)
+        // Returns null if the call failed.
+        async Task<T?> QueryAsync<T>(string methodName, IMessage request)
             where T : class
         {
+            var method = PlacementMethod.Find(methodName)!;
             var exchange = await caller
-                .CallAsync("before the replay", PlacementMethod.Find(method)!, request, null, cancellationToken);
+                .CallAsync("before the replay", method, request, recordedResponse: null, cancellationToken);
             return exchange.Response as T;
         }
     }
 
     private async Task WaitUntilDueAsync(TimeSpan recordedOffset, ReplayCaller caller, CancellationToken cancellationToken)
     {
+        // Without a speed, the replay makes no pauses.
         if (options.Speed is not { } speed)
         {
             return;
@@ -84,8 +91,13 @@ internal sealed class ReplayRun(ReplayOptions options, TimeProvider time)
         var source = $"line {call.Line}, {call.Client}";
         var exchange = await caller.CallAsync(source, call.Method, request, call.Response, cancellationToken);
         inspector.Inspect(exchange);
-        workerIds.AddMapping(call.Response as RegisterWorkerResponse, exchange.Response as RegisterWorkerResponse);
-        if (options.Route != ReplayRoute.Each || !call.Method.IsReadOnly)
+        if (call.Response is RegisterWorkerResponse recorded && exchange.Response is RegisterWorkerResponse current)
+        {
+            workerIds.AddMapping(recorded, current);
+        }
+
+        var goesToEveryNode = options.Route == ReplayRoute.Each && call.Method.IsReadOnly;
+        if (!goesToEveryNode)
         {
             return;
         }

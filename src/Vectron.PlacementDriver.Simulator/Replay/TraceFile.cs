@@ -29,25 +29,24 @@ internal static class TraceFile
                 line++;
                 if (text.Length > 0)
                 {
-                    calls.Add(EnsureChronological(ReadCall(path, line, text), calls, path));
+                    var call = ReadCall(path, line, text);
+                    EnsureChronological(path, call, previous: calls.LastOrDefault());
+                    calls.Add(call);
                 }
             }
 
-            return calls.Count > 0
-                ? calls.ToImmutable()
-                : throw new TraceFormatException($"{path} contains no recorded calls");
+            if (calls.Count == 0)
+            {
+                throw new TraceFormatException($"{path} contains no recorded calls");
+            }
+
+            return calls.ToImmutable();
         }
         catch (Exception failure) when (failure is IOException or InvalidDataException or UnauthorizedAccessException)
         {
             throw new TraceFormatException($"{path}, after line {line}: {failure.Message}", failure);
         }
     }
-
-    private static TraceCall EnsureChronological(TraceCall call, ImmutableArray<TraceCall>.Builder earlierCalls, string path) =>
-        earlierCalls.Count == 0 || earlierCalls[^1].At <= call.At
-            ? call
-            : throw new TraceFormatException(
-                $"{path}, line {call.Line}: the timestamp {call.At.TotalMilliseconds} ms is earlier than that of the previous line");
 
     private static TraceCall ReadCall(string path, int line, string text)
     {
@@ -58,20 +57,35 @@ internal static class TraceFile
             var name = root.GetProperty("method").GetString() ?? "";
             var method = PlacementMethod.Find(name)
                 ?? throw new TraceFormatException($"{path}, line {line}: unknown method '{name}'");
-            return new TraceCall(
-                line,
-                TimeSpan.FromMilliseconds(root.GetProperty("ms").GetInt64()),
-                root.GetProperty("client").GetString() ?? "",
-                method,
-                method.ParseRequest(root.GetProperty("request").GetRawText()),
-                root.TryGetProperty("response", out var response) && response.ValueKind == JsonValueKind.Object
-                    ? method.ParseResponse(response.GetRawText())
-                    : null);
+            var at = TimeSpan.FromMilliseconds(root.GetProperty("ms").GetInt64());
+            var client = root.GetProperty("client").GetString() ?? "";
+            var request = method.ParseRequest(root.GetProperty("request").GetRawText());
+            return new TraceCall(line, at, client, method, request, ReadResponse(root, method));
         }
         catch (Exception parseError) when (parseError is JsonException or KeyNotFoundException or InvalidOperationException
             or FormatException or InvalidProtocolBufferException or InvalidJsonException or OverflowException)
         {
             throw new TraceFormatException($"{path}, line {line}: {parseError.Message}", parseError);
+        }
+    }
+
+    private static IMessage? ReadResponse(JsonElement root, PlacementMethod method)
+    {
+        if (!root.TryGetProperty("response", out var response))
+        {
+            return null;
+        }
+
+        return response.ValueKind == JsonValueKind.Object ? method.ParseResponse(response.GetRawText()) : null;
+    }
+
+    private static void EnsureChronological(string path, TraceCall call, TraceCall? previous)
+    {
+        if (previous is not null && call.At < previous.At)
+        {
+            throw new TraceFormatException(
+                $"{path}, line {call.Line}: the timestamp {call.At.TotalMilliseconds} ms "
+                + "is earlier than that of the previous line");
         }
     }
 }

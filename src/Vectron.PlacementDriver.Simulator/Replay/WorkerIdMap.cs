@@ -24,7 +24,7 @@ internal sealed class WorkerIdMap
     /// <summary>Returns a recorded request with its worker ids translated. The original is not modified.</summary>
     public IMessage Translate(IMessage recorded) => recorded switch
     {
-        HeartbeatRequest heartbeat => Translate(heartbeat.Clone()),
+        HeartbeatRequest heartbeat => TranslateHeartbeat(heartbeat),
         DrainWorkerRequest drain => new DrainWorkerRequest(drain) { WorkerId = Map(drain.WorkerId) },
         RemoveWorkerRequest remove => new RemoveWorkerRequest(remove) { WorkerId = Map(remove.WorkerId) },
         _ => recorded,
@@ -33,8 +33,9 @@ internal sealed class WorkerIdMap
     private static bool TryParse(string? text, out ulong id) =>
         ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out id);
 
-    private HeartbeatRequest Translate(HeartbeatRequest heartbeat)
+    private HeartbeatRequest TranslateHeartbeat(HeartbeatRequest recorded)
     {
+        var heartbeat = recorded.Clone();
         heartbeat.WorkerId = Map(heartbeat.WorkerId);
         foreach (var leader in heartbeat.ShardLeaderInfo)
         {
@@ -58,7 +59,7 @@ internal sealed class WorkerIdMap
         return heartbeat;
     }
 
-    private ulong Map(ulong recorded) => currentByRecorded.GetValueOrDefault(recorded, recorded);
+    private ulong Map(ulong recorded) => currentByRecorded.GetValueOrDefault(recorded, defaultValue: recorded);
 
     private string Map(string recorded) =>
         TryParse(recorded, out var id) ? Map(id).ToString(CultureInfo.InvariantCulture) : recorded;
