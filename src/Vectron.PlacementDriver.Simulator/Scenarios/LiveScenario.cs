@@ -26,7 +26,8 @@ internal static class LiveScenario
         Action<string> log,
         CancellationToken cancellationToken)
     {
-        await using var client = new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = addresses }, time);
+        var clientOptions = new PlacementDriverClientOptions { Addresses = addresses };
+        await using var client = new PlacementDriverClient(clientOptions, time);
         await EnsureDriverIsEmptyAsync(client, cancellationToken);
         var driver = new RemoteDriver(client, log);
         var timeline = new Timeline(time.GetUtcNow());
@@ -43,7 +44,8 @@ internal static class LiveScenario
         int workerCount;
         try
         {
-            workerCount = (await client.ListWorkersAsync(new ListWorkersRequest(), cancellationToken: cancellationToken)).Value.Workers.Count;
+            var answer = await client.ListWorkersAsync(new ListWorkersRequest(), cancellationToken: cancellationToken);
+            workerCount = answer.Value.Workers.Count;
         }
         catch (Exception e) when (e is PlacementDriverException or OperationCanceledException)
         {
@@ -69,10 +71,11 @@ internal static class LiveScenario
         var loggedCount = 0;
         while (run.Report is null)
         {
-            var wait = (timeline.NextEventTime ?? MaxWait) - time.GetElapsedTime(startTimestamp);
-            if (wait > TimeSpan.Zero && !driver.PendingCallbacks.TryPeek(out _))
+            var wakeUpAt = timeline.NextEventTime ?? MaxWait;
+            var wait = wakeUpAt - time.GetElapsedTime(startTimestamp);
+            if (wait > TimeSpan.Zero && !HasPendingResponse(driver))
             {
-                await WaitAsync(driver, wait, time, cancellationToken);
+                await WaitForEventOrResponseAsync(driver, wait, time, cancellationToken);
             }
 
             timeline.RunUntil(time.GetElapsedTime(startTimestamp));
@@ -81,9 +84,10 @@ internal static class LiveScenario
                 handleResponse();
             }
 
-            for (; loggedCount < run.Cluster.EventLog.Count; loggedCount++)
+            while (loggedCount < run.Cluster.EventLog.Count)
             {
                 log(run.Cluster.EventLog[loggedCount]);
+                loggedCount++;
             }
 
             if (cancellationToken.IsCancellationRequested)
@@ -93,8 +97,9 @@ internal static class LiveScenario
         }
     }
 
-    // Waits until the next event is due or a response has arrived.
-    private static async Task WaitAsync(
+    private static bool HasPendingResponse(RemoteDriver driver) => driver.PendingCallbacks.TryPeek(out _);
+
+    private static async Task WaitForEventOrResponseAsync(
         RemoteDriver driver, TimeSpan wait, TimeProvider time, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(wait, time);

@@ -15,9 +15,21 @@ internal static class MinimumMoves
     /// <param name="usableWorkers">The workers that may hold replicas at the end.</param>
     public static int Compute(ImmutableSortedDictionary<int, int> initialReplicaCounts, ImmutableSortedSet<int> usableWorkers)
     {
-        var replicasToReplace = initialReplicaCounts.Where(worker => !usableWorkers.Contains(worker.Key)).Sum(worker => worker.Value);
-        var evenShare = usableWorkers.IsEmpty ? 0 : initialReplicaCounts.Values.Sum() / usableWorkers.Count;
-        var shortfall = usableWorkers.Sum(number => Math.Max(0, evenShare - initialReplicaCounts.GetValueOrDefault(number)));
+        var unusableWorkers = initialReplicaCounts.Keys.Except(usableWorkers);
+        var replicasToReplace = unusableWorkers.Sum(number => initialReplicaCounts[number]);
+        if (usableWorkers.IsEmpty)
+        {
+            return replicasToReplace;
+        }
+
+        var evenShare = initialReplicaCounts.Values.Sum() / usableWorkers.Count;
+        var shortfall = 0;
+        foreach (var number in usableWorkers)
+        {
+            var replicaCount = initialReplicaCounts.GetValueOrDefault(number);
+            shortfall += Math.Max(0, evenShare - replicaCount);
+        }
+
         return Math.Max(replicasToReplace, shortfall);
     }
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Google.Protobuf;
-using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Simulator.Cluster;
 
@@ -13,10 +12,13 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 /// </summary>
 /// <param name="cluster">The cluster.</param>
 /// <param name="step">Specifies the workers and how long each one is down.</param>
-/// <param name="sendWithRetry">Sends a request, and retries until the callback accepts the response.</param>
+/// <param name="sendUntilOk">Repeats a request until it succeeds, and then passes the result to the callback.</param>
 /// <param name="getStartupTime">How long a worker takes to start.</param>
 internal sealed class RollingRestart(
-    SimulatedCluster cluster, ScenarioStep step, Action<IMessage, Func<DriverCallResult, bool>> sendWithRetry, Func<WorkerProcess, TimeSpan> getStartupTime)
+    SimulatedCluster cluster,
+    ScenarioStep step,
+    Action<IMessage, Action<DriverCallResult>> sendUntilOk,
+    Func<WorkerProcess, TimeSpan> getStartupTime)
 {
     private static readonly TimeSpan MaintenanceMargin = TimeSpan.FromMinutes(10);
 
@@ -32,34 +34,45 @@ internal sealed class RollingRestart(
     /// <summary>Continues with the next worker.</summary>
     public void RestartNextWorker()
     {
-        IsDone = !pendingWorkers.TryDequeue(out var number);
-        if (!IsDone)
+        if (!pendingWorkers.TryDequeue(out var number))
         {
-            StartMaintenance(cluster.GetProcess(number));
+            IsDone = true;
+            return;
         }
+
+        StartMaintenance(cluster.GetProcess(number));
     }
 
-    private void StartMaintenance(WorkerProcess process) => SetMaintenance(
-        process,
-        (cluster.Timeline.GetUtcNow() + step.For + MaintenanceMargin).ToUnixTimeMilliseconds(),
-        () => cluster.Timeline.Schedule(CachedRoutes.TimeToLive + RoutesInFlight, () => RestartIfApproved(process)));
+    private void StartMaintenance(WorkerProcess process)
+    {
+        var until = cluster.Timeline.GetUtcNow() + step.For + MaintenanceMargin;
+        SetMaintenance(process, until.ToUnixTimeMilliseconds(), onAccepted: () => WaitForRoutesToExpire(process));
+    }
 
-    private void RestartIfApproved(WorkerProcess process) => sendWithRetry(
-        new CanStopRequest { WorkerIds = { process.Id.ToString(CultureInfo.InvariantCulture) } },
-        result =>
+    private void WaitForRoutesToExpire(WorkerProcess process) =>
+        cluster.Timeline.Schedule(CachedRoutes.TimeToLive + RoutesInFlight, () => AskToStop(process));
+
+    private void AskToStop(WorkerProcess process)
+    {
+        var request = new CanStopRequest { WorkerIds = { process.Id.ToString(CultureInfo.InvariantCulture) } };
+        sendUntilOk(request, result =>
         {
-            if (result.Response is CanStopResponse { CanStop: true, ShardsRouted: 0, ShardsLosingQuorumWithMaintenance: 0 })
+            if (IsSafeToStop(result.Response))
             {
                 Restart(process);
             }
-            else if (result.Status == StatusCode.OK)
+            else
             {
                 cluster.Log($"worker {process.Id} may not stop yet");
                 StartMaintenance(process);
             }
-
-            return result.Status == StatusCode.OK;
         });
+    }
+
+    // Besides the driver's approval, no route may name the worker, and every shard must keep its quorum even if the
+    // other workers in maintenance stop too.
+    private static bool IsSafeToStop(IMessage? response) =>
+        response is CanStopResponse { CanStop: true, ShardsRouted: 0, ShardsLosingQuorumWithMaintenance: 0 };
 
     private void Restart(WorkerProcess process)
     {
@@ -70,19 +83,17 @@ internal sealed class RollingRestart(
             process.Start(getStartupTime(process));
 
             // An end time of 0 ends the maintenance.
-            SetMaintenance(process, untilUnixMs: 0, RestartNextWorker);
+            SetMaintenance(process, untilUnixMs: 0, onAccepted: RestartNextWorker);
         });
     }
 
-    private void SetMaintenance(WorkerProcess process, long untilUnixMs, Action onAccepted) => sendWithRetry(
-        new SetMaintenanceRequest { WorkerId = process.Id.ToString(CultureInfo.InvariantCulture), UntilUnixMs = untilUnixMs },
-        result =>
+    private void SetMaintenance(WorkerProcess process, long untilUnixMs, Action onAccepted)
+    {
+        var request = new SetMaintenanceRequest
         {
-            if (result.Status == StatusCode.OK)
-            {
-                onAccepted();
-            }
-
-            return result.Status == StatusCode.OK;
-        });
+            WorkerId = process.Id.ToString(CultureInfo.InvariantCulture),
+            UntilUnixMs = untilUnixMs,
+        };
+        sendUntilOk(request, _ => onAccepted());
+    }
 }

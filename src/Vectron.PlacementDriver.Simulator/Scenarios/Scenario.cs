@@ -9,6 +9,9 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 /// <summary>A scenario for a cluster: its setup, what happens to it, and how it must end.</summary>
 internal sealed record Scenario
 {
+    private const int FirstGrpcPort = 6201;
+    private const long BytesPerMebibyte = 1024 * 1024;
+
     /// <summary>A description of the scenario.</summary>
     public string About { get; init; } = "";
 
@@ -95,8 +98,7 @@ internal sealed record Scenario
     public ScenarioEndState End { get; init; } = new();
 
     /// <summary>When the last step ends, on the same time scale as <see cref="ScenarioStep.At"/>.</summary>
-    public TimeSpan LastStepEnd => Steps.Select(step => step.At + (step.Every * (step.Times - 1)) + step.For)
-        .DefaultIfEmpty().Max();
+    public TimeSpan LastStepEnd => Steps.Select(GetEndTime).DefaultIfEmpty(TimeSpan.Zero).Max();
 
     /// <summary>The prefix of all names in a run, so that runs against the same driver do not collide.</summary>
     public string NamePrefix => string.Create(CultureInfo.InvariantCulture, $"scenario-{Seed}");
@@ -109,20 +111,30 @@ internal sealed record Scenario
     /// <summary>Returns the profile of one of the scenario's workers.</summary>
     /// <param name="number">The worker's 1-based number.</param>
     /// <param name="addressChanges">The number of times its gRPC address has changed.</param>
-    public WorkerProfile GetWorkerProfile(int number, int addressChanges = 0) => new(
-        string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}-worker-{number}.simulated:{6201 + addressChanges}"),
-        string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}-worker-{number}.simulated:7201"))
+    public WorkerProfile GetWorkerProfile(int number, int addressChanges = 0)
     {
-        Kind = number > Workers + Spare ? WorkerKind.Today : Kind,
-        IsSearchOnly = number > Workers + Spare,
-        SupportsSplits = CanSplit && number <= Workers + Spare,
-        Zone = Zones.IsEmpty ? "" : Zones[(number - 1) % Zones.Length],
-        ReportsDiskId = ReportsDiskIds,
-        OpenTime = OpenTime,
+        var host = string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}-worker-{number}.simulated");
+        var grpcAddress = string.Create(CultureInfo.InvariantCulture, $"{host}:{FirstGrpcPort + addressChanges}");
+        var isSearchOnly = number > Workers + Spare;
+        var kind = isSearchOnly ? WorkerKind.Today : Kind;
+        var zone = Zones.IsEmpty ? "" : Zones[(number - 1) % Zones.Length];
+
         // Current Vectron workers report their process's memory, so the sizes vary: 12 to 14 MiB.
-        MemoryBytes = (Kind == WorkerKind.Today ? 12L + (number % 3) : 13L) << 20,
-        ReportsMembershipLate = (number + Seed) % 2 == 0,
-    };
+        var memoryMebibytes = Kind == WorkerKind.Today ? 12 + (number % 3) : 13;
+        return new WorkerProfile(grpcAddress, RaftAddress: $"{host}:7201")
+        {
+            Kind = kind,
+            IsSearchOnly = isSearchOnly,
+            SupportsSplits = CanSplit && !isSearchOnly,
+            Zone = zone,
+            ReportsDiskId = ReportsDiskIds,
+            OpenTime = OpenTime,
+            MemoryBytes = memoryMebibytes * BytesPerMebibyte,
+
+            // Every second worker reports late. The seed chooses between the odd and the even numbers.
+            ReportsMembershipLate = int.IsEvenInteger(number + Seed),
+        };
+    }
 
     /// <summary>Returns the numbers of the workers that a step selects.</summary>
     /// <exception cref="FormatException">The scenario has no such workers.</exception>
@@ -130,4 +142,10 @@ internal sealed record Scenario
 
     /// <summary>The network quality between workers and driver when the scenario runs in virtual time.</summary>
     public NetworkQuality VirtualTimeNetworkQuality => new(TimeSpan.FromMilliseconds(200), LossPerMille);
+
+    private static TimeSpan GetEndTime(ScenarioStep step)
+    {
+        var lastRepetitionAt = step.At + (step.Every * (step.Times - 1));
+        return lastRepetitionAt + step.For;
+    }
 }

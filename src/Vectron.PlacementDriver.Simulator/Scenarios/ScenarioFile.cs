@@ -55,41 +55,55 @@ internal static class ScenarioFile
         EnsureInRange("batch_size", scenario.BatchSize, 1, MaxVectors);
         EnsureInRange("loss_per_mille", scenario.LossPerMille, 0, 900);
         EnsureInRange("end.replicas", scenario.End.Replicas, 1, 7);
-        EnsureInRange("end.refusals", scenario.End.Refusals ?? 0, 0, int.MaxValue);
+        if (scenario.End.Refusals is { } refusals)
+        {
+            EnsureInRange("end.refusals", refusals, 0, int.MaxValue);
+        }
+
         EnsureInRange("end.spread", scenario.End.Spread, 0, int.MaxValue);
-        if (scenario.SpecificationOnly && (scenario.ReportsDiskIds || scenario.CanSplit))
+        var needsNewerWorkers = scenario.ReportsDiskIds || scenario.CanSplit;
+        if (scenario.SpecificationOnly && needsNewerWorkers)
         {
             throw new FormatException("specification_only is true, so names_disks and can_split must be false");
         }
 
         foreach (var step in scenario.Steps)
         {
-            EnsureInRange("times", step.Times, 1, MaxStepRepetitions);
-            var needsCollection = step.Do is StepKind.Create or StepKind.Delete or StepKind.SetFactor;
-            var hasCollection = step.Collection.Length > 0;
-            if (needsCollection != hasCollection)
-            {
-                throw new FormatException($"{step}: collection is '{step.Collection}', but it is required for create, delete and set_factor steps and not allowed for other steps");
-            }
+            ValidateStep(scenario, step);
+        }
+    }
 
-            if (step is { Do: StepKind.SetFactor, Value: not (1 or 3 or 5 or 7) })
-            {
-                throw new FormatException($"{step}: value is {step.Value}, must be 1, 3, 5 or 7");
-            }
+    private static void ValidateStep(Scenario scenario, ScenarioStep step)
+    {
+        EnsureInRange("times", step.Times, 1, MaxStepRepetitions);
+        var needsCollection = step.Do is StepKind.Create or StepKind.Delete or StepKind.SetFactor;
+        var hasCollection = step.Collection.Length > 0;
+        if (needsCollection != hasCollection)
+        {
+            throw new FormatException($"{step}: collection is '{step.Collection}', "
+                + "but it is required for create, delete and set_factor steps and not allowed for other steps");
+        }
 
-            var needsSetting = step.Do == StepKind.Set;
-            var hasSetting = step.Setting.Length > 0;
-            if (needsSetting != hasSetting)
-            {
-                throw new FormatException($"{step}: setting is '{step.Setting}', but it is required for set steps and not allowed for other steps");
-            }
+        var isValidFactor = step.Value is 1 or 3 or 5 or 7;
+        if (step.Do == StepKind.SetFactor && !isValidFactor)
+        {
+            throw new FormatException($"{step}: value is {step.Value}, must be 1, 3, 5 or 7");
+        }
 
-            var affectsWholeCluster = step.Do is StepKind.Rebalance or StepKind.Set or StepKind.Driver;
-            if (!needsCollection && !affectsWholeCluster)
-            {
-                // This call throws if the selection is invalid.
-                scenario.SelectWorkers(step.Workers);
-            }
+        var needsSetting = step.Do == StepKind.Set;
+        var hasSetting = step.Setting.Length > 0;
+        if (needsSetting != hasSetting)
+        {
+            throw new FormatException($"{step}: setting is '{step.Setting}', "
+                + "but it is required for set steps and not allowed for other steps");
+        }
+
+        var affectsWholeCluster = step.Do is StepKind.Rebalance or StepKind.Set or StepKind.Driver;
+        var needsWorkers = !needsCollection && !affectsWholeCluster;
+        if (needsWorkers)
+        {
+            // This call throws if the selection is invalid.
+            scenario.SelectWorkers(step.Workers);
         }
     }
 

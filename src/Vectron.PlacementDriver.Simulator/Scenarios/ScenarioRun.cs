@@ -13,16 +13,23 @@ internal sealed class ScenarioRun
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StartupRetryDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan StartupTimeout = TimeSpan.FromMinutes(10);
 
     private readonly Scenario scenario;
     private readonly Timeline timeline;
     private readonly ClusterCheck clusterCheck;
     private readonly StepPlayer stepPlayer;
-    private ImmutableSortedDictionary<int, int> initialReplicas = ImmutableSortedDictionary<int, int>.Empty;
-    private TimeSpan? readyAt;
-    private TimeSpan? healedAt;
+
+    // PlaySteps sets these three fields once, when the cluster is ready and the steps begin.
+    private TimeSpan readyAt;
+    private ImmutableSortedDictionary<int, int> initialReplicasByWorker = ImmutableSortedDictionary<int, int>.Empty;
     private int membersAddedBeforeSteps;
+
+    // When the current quiet time began: a time without problems or new moves. Null while the cluster has problems.
+    private TimeSpan? healedAt;
+
+    // The count of added members at healedAt. A higher count shows a new move. UpdateQuietTime sets both fields.
     private int membersAddedWhenHealed;
 
     /// <summary>Creates a run and schedules its start on the timeline.</summary>
@@ -42,22 +49,25 @@ internal sealed class ScenarioRun
     /// <summary>The result; null until the end.</summary>
     public ScenarioReport? Report { get; private set; }
 
-    /// <summary>Fails the run because a safety rule was violated.</summary>
-    public void Fail(string reason) => Finish([reason], null, isPermanentFailure: true);
+    /// <summary>Ends the run with a permanent failure, such as a violated safety rule.</summary>
+    public void Fail(string reason) => Finish([reason], result: null, isPermanentFailure: true);
 
     // The workers that are started when the run begins.
     private IEnumerable<WorkerProcess> InitialWorkers =>
         Cluster.Processes.Where(process => process.Number <= scenario.Workers || process.Worker.Profile.IsSearchOnly);
 
-    private TimeSpan StepsEndAt => (readyAt ?? TimeSpan.Zero) + scenario.LastStepEnd;
+    private bool IsFinished => Report is not null;
+
+    private TimeSpan StepsEndAt => readyAt + scenario.LastStepEnd;
 
     private void Begin()
     {
         Cluster.Log(string.Create(CultureInfo.InvariantCulture, $"workers to start: {scenario.Workers}"));
+        var workerCount = scenario.Workers + scenario.SearchOnly;
         foreach (var process in InitialWorkers)
         {
             // Stagger the starts over one heartbeat interval, so that the heartbeats are not in sync.
-            process.Start(HeartbeatInterval * process.Number / (scenario.Workers + scenario.SearchOnly));
+            process.Start(HeartbeatInterval * process.Number / workerCount);
         }
 
         WaitForWorkers();
@@ -79,29 +89,49 @@ internal sealed class ScenarioRun
         WaitForCollections();
     }
 
-    // The steps may begin before the replicas are balanced, so this check allows any spread.
-    private void WaitForCollections() => clusterCheck.Run(scenario.End with { Spread = int.MaxValue }, result =>
+    private void WaitForCollections()
     {
-        if (Cluster.Collections.Count < scenario.Collections || !result.Problems.IsEmpty)
+        // The steps may begin before the replicas are balanced, so this check allows any spread.
+        var readyState = scenario.End with { Spread = int.MaxValue };
+        clusterCheck.Run(readyState, result =>
         {
-            RetryStartup(WaitForCollections, result);
+            var areAllCreated = Cluster.Collections.Count >= scenario.Collections;
+            if (areAllCreated && result.Problems.IsEmpty)
+            {
+                Cluster.Groups.BatchSize = scenario.BatchSize;
+                FillCollections(new Queue<string>(Cluster.Collections), onCompleted: () => PlaySteps(result));
+            }
+            else
+            {
+                RetryStartup(WaitForCollections, result);
+            }
+        });
+    }
+
+    private void RetryStartup(Action retry, ClusterCheckResult? result = null)
+    {
+        if (timeline.Elapsed > StartupTimeout)
+        {
+            var problems = result?.Problems ?? [];
+            Finish([.. problems, "the initial workers and collections never became ready"], result);
+        }
+        else if (!IsFinished)
+        {
+            timeline.Schedule(StartupRetryDelay, retry);
+        }
+    }
+
+    // Writes the initial vectors to one collection after the other.
+    private void FillCollections(Queue<string> remaining, Action onCompleted)
+    {
+        if (remaining.Count == 0 || scenario.Vectors == 0)
+        {
+            onCompleted();
             return;
         }
 
-        Cluster.Groups.BatchSize = scenario.BatchSize;
-        FillCollections([.. Cluster.Collections], 0, () => PlaySteps(result));
-    });
-
-    private void FillCollections(ImmutableArray<string> collections, int index, Action onCompleted)
-    {
-        if (index == collections.Length || scenario.Vectors == 0)
-        {
-            onCompleted();
-        }
-        else
-        {
-            Cluster.Gateway.Fill(collections[index], scenario.Vectors, () => FillCollections(collections, index + 1, onCompleted));
-        }
+        var collection = remaining.Dequeue();
+        Cluster.Gateway.Fill(collection, scenario.Vectors, () => FillCollections(remaining, onCompleted));
     }
 
     private void PlaySteps(ClusterCheckResult result)
@@ -109,7 +139,7 @@ internal sealed class ScenarioRun
         // Only the initial vectors are batched. Each later write gets its own log entry.
         Cluster.Groups.BatchSize = 1;
         readyAt = timeline.Elapsed;
-        initialReplicas = result.ReplicaCountsByWorker;
+        initialReplicasByWorker = result.ReplicaCountsByWorker;
         membersAddedBeforeSteps = Cluster.Tally.AddedMembers;
         Cluster.Log(string.Create(CultureInfo.InvariantCulture, $"shards ready: {result.ShardCount}"));
         foreach (var step in scenario.Steps)
@@ -124,21 +154,9 @@ internal sealed class ScenarioRun
         Poll();
     }
 
-    private void RetryStartup(Action action, ClusterCheckResult? result = null)
-    {
-        if (timeline.Elapsed > StartupTimeout)
-        {
-            Finish([.. result?.Problems ?? [], "the initial workers and collections never became ready"], result);
-        }
-        else if (Report is null)
-        {
-            timeline.Schedule(TimeSpan.FromSeconds(1), () => action());
-        }
-    }
-
     private void Poll()
     {
-        if (Report is not null)
+        if (IsFinished)
         {
             return;
         }
@@ -158,6 +176,42 @@ internal sealed class ScenarioRun
         clusterCheck.Run(scenario.End, EvaluateCheckResult);
     }
 
+    private string? FindSafetyViolation()
+    {
+        if (Cluster.Tally.UnsafeDeletions > 0)
+        {
+            return "a worker deleted data that was still needed";
+        }
+
+        if (Cluster.Tally.DoubleBootstraps > 0)
+        {
+            return "the driver told a worker to bootstrap a shard group a second time or with the wrong members";
+        }
+
+        if (Cluster.Gateway.Requests.GetCount(RequestOutcome.WrongAnswer) > 0)
+        {
+            return "a written vector was not found on the worker that the driver routed to";
+        }
+
+        if (Cluster.Problems.Count > 0)
+        {
+            return "the driver gave a worker an invalid instruction";
+        }
+
+        if (Cluster.Inspector.BreachCount > 0)
+        {
+            return "the driver broke its contract";
+        }
+
+        if (Cluster.Groups.ShardsWithDataLoss is [var shardId, ..])
+        {
+            return string.Create(
+                CultureInfo.InvariantCulture, $"shard {shardId} has lost vectors: no member of its group holds them");
+        }
+
+        return null;
+    }
+
     private void EvaluateCheckResult(ClusterCheckResult result)
     {
         var problem = FindShardCountProblem(result) ?? stepPlayer.UnfinishedAction;
@@ -166,29 +220,54 @@ internal sealed class ScenarioRun
             result = result with { Problems = result.Problems.Add(problem) };
         }
 
-        // The cluster must stay healed for the scenario's quiet time. A problem or a new move restarts that time.
-        if (!result.Problems.IsEmpty || Cluster.Tally.AddedMembers != membersAddedWhenHealed)
+        UpdateQuietTime(hasProblems: !result.Problems.IsEmpty);
+        var isQuietLongEnough = healedAt is { } since && timeline.Elapsed - since >= scenario.End.Quiet;
+        if (isQuietLongEnough)
         {
-            healedAt = null;
+            VerifyDataAndFinish(missedGoals: [], result);
+            return;
         }
 
-        if (result.Problems.IsEmpty && healedAt is null)
+        var deadline = StepsEndAt + scenario.End.Within;
+        if (timeline.Elapsed > deadline)
+        {
+            var missedGoals = result.Problems.IsEmpty ? ["replicas kept moving"] : result.Problems;
+            VerifyDataAndFinish(missedGoals, result);
+            return;
+        }
+
+        timeline.Schedule(PollInterval, Poll);
+    }
+
+    private string? FindShardCountProblem(ClusterCheckResult result)
+    {
+        var end = scenario.End;
+        var hasTooFew = end.LeastShards is { } least && result.ShardCount < least;
+        var hasTooMany = end.MostShards is { } most && result.ShardCount > most;
+        if (hasTooFew || hasTooMany)
+        {
+            return string.Create(
+                CultureInfo.InvariantCulture,
+                $"the shard count is {result.ShardCount}, expected {end.LeastShards} to {end.MostShards}");
+        }
+
+        return null;
+    }
+
+    private void UpdateQuietTime(bool hasProblems)
+    {
+        if (hasProblems)
+        {
+            healedAt = null;
+            return;
+        }
+
+        var hasJustHealed = healedAt is null;
+        var hasNewMove = Cluster.Tally.AddedMembers != membersAddedWhenHealed;
+        if (hasJustHealed || hasNewMove)
         {
             healedAt = timeline.Elapsed;
             membersAddedWhenHealed = Cluster.Tally.AddedMembers;
-        }
-
-        if (healedAt is { } since && timeline.Elapsed - since >= scenario.End.Quiet)
-        {
-            VerifyDataAndFinish([], result);
-        }
-        else if (timeline.Elapsed > StepsEndAt + scenario.End.Within)
-        {
-            VerifyDataAndFinish(result.Problems.IsEmpty ? ["replicas kept moving"] : result.Problems, result);
-        }
-        else
-        {
-            timeline.Schedule(PollInterval, Poll);
         }
     }
 
@@ -208,27 +287,9 @@ internal sealed class ScenarioRun
             Finish(missedGoals.Add(loss), result, isPermanentFailure: true);
         });
 
-    // A limit that the scenario does not set is null, and a comparison with null is false.
-    private string? FindShardCountProblem(ClusterCheckResult result) =>
-        result.ShardCount < scenario.End.LeastShards || result.ShardCount > scenario.End.MostShards
-            ? string.Create(CultureInfo.InvariantCulture, $"the shard count is {result.ShardCount}, expected {scenario.End.LeastShards} to {scenario.End.MostShards}")
-            : null;
-
-    private string? FindSafetyViolation() => Cluster switch
-    {
-        { Tally.UnsafeDeletions: > 0 } => "a worker deleted data that was still needed",
-        { Tally.DoubleBootstraps: > 0 } => "the driver told a worker to bootstrap a shard group a second time or with the wrong members",
-        _ when Cluster.Gateway.Requests.GetCount(RequestOutcome.WrongAnswer) > 0 => "a written vector was not found on the worker that the driver routed to",
-        { Problems.Count: > 0 } => "the driver gave a worker an invalid instruction",
-        { Inspector.BreachCount: > 0 } => "the driver broke its contract",
-        { Groups.ShardsWithDataLoss: [var firstShardId, ..] } => string.Create(
-            CultureInfo.InvariantCulture, $"shard {firstShardId} has lost vectors: no member of its group holds them"),
-        _ => null,
-    };
-
     private void Finish(ImmutableArray<string> missedGoals, ClusterCheckResult? result, bool isPermanentFailure = false)
     {
-        if (Report is not null)
+        if (IsFinished)
         {
             return;
         }
@@ -240,25 +301,24 @@ internal sealed class ScenarioRun
                 CultureInfo.InvariantCulture, $"replicas added: {moves}, expected at most {maxMoves}"));
         }
 
-        if (missedGoals.IsEmpty && scenario.End.Refusals is { } refusals && Cluster.RefusalCount != refusals)
+        if (missedGoals.IsEmpty && FindRefusalCountProblem() is { } problem)
         {
-            missedGoals = [string.Create(
-                CultureInfo.InvariantCulture,
-                $"drain requests that the driver refused: {Cluster.RefusalCount}, expected {refusals}")];
+            missedGoals = [problem];
         }
 
+        var timeToHeal = missedGoals.IsEmpty ? GetTimeToHeal() : null;
+        var usableWorkers = Cluster.Processes.Where(process => process.IsUsable).Select(process => process.Number);
         Report = new ScenarioReport
         {
             Scenario = scenario,
             MissedGoals = missedGoals,
             IsPermanentFailure = isPermanentFailure,
             Duration = timeline.Elapsed,
-            ReadyAt = readyAt ?? TimeSpan.Zero,
-            TimeToHeal = missedGoals.IsEmpty ? GetTimeToHeal() : null,
+            ReadyAt = readyAt,
+            TimeToHeal = timeToHeal,
             Shards = result?.ShardCount ?? 0,
             Moves = moves,
-            MinimumMoves = MinimumMoves.Compute(
-                initialReplicas, [.. Cluster.Processes.Where(process => process.IsUsable).Select(process => process.Number)]),
+            MinimumMoves = MinimumMoves.Compute(initialReplicasByWorker, [.. usableWorkers]),
             Tally = Cluster.Tally,
             Requests = Cluster.Gateway.Requests,
             FirstWrites = Cluster.Gateway.FirstWrites,
@@ -270,6 +330,26 @@ internal sealed class ScenarioRun
         };
     }
 
-    private TimeSpan? GetTimeToHeal() =>
-        healedAt is { } since ? TimeSpan.FromTicks(Math.Max(0, (since - StepsEndAt).Ticks)) : null;
+    private string? FindRefusalCountProblem()
+    {
+        var expected = scenario.End.Refusals;
+        if (expected is null || Cluster.RefusalCount == expected.Value)
+        {
+            return null;
+        }
+
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"drain requests that the driver refused: {Cluster.RefusalCount}, expected {expected}");
+    }
+
+    private TimeSpan? GetTimeToHeal()
+    {
+        if (healedAt is not { } healedTime)
+        {
+            return null;
+        }
+
+        return healedTime > StepsEndAt ? healedTime - StepsEndAt : TimeSpan.Zero;
+    }
 }

@@ -12,57 +12,55 @@ internal static class ScenarioSchema
     private const int MaxShownLength = 60;
 
     /// <exception cref="FormatException">A field is invalid. The message gives its path, its value and the expected value.</exception>
-    public static void Check(JsonElement root) => Check(root, typeof(Scenario), "$");
+    public static void Check(JsonElement root) => CheckValue(root, typeof(Scenario), "$");
 
-    private static void Check(JsonElement value, Type type, string path)
+    private static void CheckValue(JsonElement value, Type type, string path)
     {
-        var info = ScenarioJson.Options.GetTypeInfo(type);
-        switch (info.Kind, value.ValueKind)
+        var expected = ScenarioJson.Options.GetTypeInfo(type);
+        if (!HasExpectedType(value, expected, path))
         {
-            case (JsonTypeInfoKind.Object, JsonValueKind.Object):
-                CheckFields(value, [.. info.Properties.Where(field => field.Set is not null)], path);
-                break;
-            case (JsonTypeInfoKind.Enumerable, JsonValueKind.Array):
-                foreach (var (index, item) in value.EnumerateArray().Index())
-                {
-                    Check(item, info.ElementType!, $"{path}[{index}]");
-                }
+            var text = value.GetRawText().ReplaceLineEndings(" ");
+            var shown = text.Length > MaxShownLength ? text[..MaxShownLength] + "..." : text;
+            throw new FormatException($"{path} is {shown}, must be {DescribeExpectedValue(expected)}");
+        }
 
-                break;
-
-            // The kind None stands for a single value, such as a number, a string or a duration.
-            case (JsonTypeInfoKind.None, _) when CanDeserialize(value, type, path):
-                break;
-            default:
-                var text = value.GetRawText().ReplaceLineEndings(" ");
-                var shown = text.Length > MaxShownLength ? text[..MaxShownLength] + "..." : text;
-                throw new FormatException($"{path} is {shown}, must be {DescribeExpectedValue(info)}");
+        if (expected.Kind == JsonTypeInfoKind.Object)
+        {
+            var settableFields = expected.Properties.Where(field => field.Set is not null).ToArray();
+            CheckGivenFields(value, settableFields, path);
+            CheckRequiredFields(value, settableFields, path);
+        }
+        else if (expected.Kind == JsonTypeInfoKind.Enumerable)
+        {
+            foreach (var (index, item) in value.EnumerateArray().Index())
+            {
+                CheckValue(item, expected.ElementType!, $"{path}[{index}]");
+            }
         }
     }
 
-    private static void CheckFields(JsonElement value, JsonPropertyInfo[] fields, string path)
+    private static bool HasExpectedType(JsonElement value, JsonTypeInfo expected, string path) => expected.Kind switch
     {
-        foreach (var property in value.EnumerateObject())
-        {
-            var field = Array.Find(fields, known => known.Name == property.Name)
-                ?? throw new FormatException($"{path}.{property.Name} is unknown; valid fields are {string.Join(", ", fields.Select(known => known.Name))}");
-            Check(property.Value, field.PropertyType, $"{path}.{property.Name}");
-        }
+        JsonTypeInfoKind.Object => value.ValueKind == JsonValueKind.Object,
+        JsonTypeInfoKind.Enumerable => value.ValueKind == JsonValueKind.Array,
 
-        var missing = Array.Find(fields, field => field.IsRequired && !value.TryGetProperty(field.Name, out _));
-        if (missing is not null)
-        {
-            throw new FormatException($"{path}.{missing.Name} is missing; it must be {DescribeExpectedValue(ScenarioJson.Options.GetTypeInfo(missing.PropertyType))}");
-        }
-    }
+        // The kind None stands for a single value, such as a number, a string or a duration.
+        JsonTypeInfoKind.None => IsValidSingleValue(value, expected.Type, path),
+        _ => false,
+    };
 
-    private static bool CanDeserialize(JsonElement value, Type type, string path)
+    private static bool IsValidSingleValue(JsonElement value, Type type, string path)
     {
         try
         {
-            // The serializer accepts null for every string, but only the description may be null.
-            var isNullString = value.Deserialize(type, ScenarioJson.Options) is null && type == typeof(string);
-            return !isNullString || path == "$.about";
+            var parsed = value.Deserialize(type, ScenarioJson.Options);
+            if (parsed is null && type == typeof(string))
+            {
+                // The serializer accepts null for every string, but only the scenario's description may be null.
+                return path == "$.about";
+            }
+
+            return true;
         }
         catch (JsonException)
         {
@@ -70,15 +68,45 @@ internal static class ScenarioSchema
         }
     }
 
+    private static void CheckGivenFields(JsonElement value, JsonPropertyInfo[] fields, string path)
+    {
+        foreach (var property in value.EnumerateObject())
+        {
+            var field = Array.Find(fields, known => known.Name == property.Name);
+            if (field is null)
+            {
+                var validNames = string.Join(", ", fields.Select(known => known.Name));
+                throw new FormatException($"{path}.{property.Name} is unknown; valid fields are {validNames}");
+            }
+
+            CheckValue(property.Value, field.PropertyType, $"{path}.{property.Name}");
+        }
+    }
+
+    private static void CheckRequiredFields(JsonElement value, JsonPropertyInfo[] fields, string path)
+    {
+        foreach (var field in fields.Where(field => field.IsRequired))
+        {
+            if (!value.TryGetProperty(field.Name, out _))
+            {
+                var expected = DescribeExpectedValue(ScenarioJson.Options.GetTypeInfo(field.PropertyType));
+                throw new FormatException($"{path}.{field.Name} is missing; it must be {expected}");
+            }
+        }
+    }
+
     private static string DescribeExpectedValue(JsonTypeInfo info) => info switch
     {
         { Kind: JsonTypeInfoKind.Object } => "an object",
         { Kind: JsonTypeInfoKind.Enumerable } => "an array",
-        { Type.IsEnum: true } => $"one of {string.Join(", ", Enum.GetNames(info.Type).Select(JsonNamingPolicy.SnakeCaseLower.ConvertName))}",
+        { Type.IsEnum: true } => $"one of {ListEnumNames(info.Type)}",
         { Type.Name: nameof(TimeSpan) } => DurationJsonConverter.ExpectedFormat,
         { Type.Name: nameof(String) } => "a string",
         { Type.Name: nameof(Boolean) } => "true or false",
         { Type.Name: nameof(Int64) } => $"a whole number, at most {long.MaxValue}",
         _ => $"a whole number, at most {int.MaxValue}",
     };
+
+    private static string ListEnumNames(Type enumType) =>
+        string.Join(", ", Enum.GetNames(enumType).Select(JsonNamingPolicy.SnakeCaseLower.ConvertName));
 }

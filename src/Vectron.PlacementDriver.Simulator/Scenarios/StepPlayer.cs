@@ -1,4 +1,5 @@
 using System.Globalization;
+using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Simulator.Cluster;
@@ -9,14 +10,18 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 /// <summary>Applies a scenario's steps to a simulated cluster.</summary>
 internal sealed class StepPlayer(SimulatedCluster cluster)
 {
+    private const int StaggerPerWorkerMs = 37;
+    private const int HeartbeatIntervalMs = 5000;
+
     private static readonly TimeSpan MinStartDelay = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
-    private readonly Dictionary<int, int> addressChangeCounts = [];
+    private readonly Dictionary<int, int> addressChangesByWorker = [];
     private readonly List<RollingRestart> rollingRestarts = [];
 
     /// <summary>Describes an operator action that is still in progress; null if there is none.</summary>
-    public string? UnfinishedAction => rollingRestarts.Exists(restart => !restart.IsDone) ? "the rolling restart did not finish" : null;
+    public string? UnfinishedAction =>
+        rollingRestarts.TrueForAll(restart => restart.IsDone) ? null : "the rolling restart did not finish";
 
     /// <summary>Starts a step now and schedules its end.</summary>
     public void Play(ScenarioStep step)
@@ -25,24 +30,24 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         switch (step.Do)
         {
             case StepKind.Create:
-                CreateCollection(step.Collection, writesAtOnce: !cluster.Scenario.Idle);
+                CreateCollection(step.Collection, writesFirstVector: !cluster.Scenario.Idle);
                 break;
             case StepKind.Delete:
                 DeleteCollection(step.Collection);
                 break;
             case StepKind.Rebalance:
-                SendWithRetries(new RebalanceRequest());
+                SendUntilOk(new RebalanceRequest());
                 break;
             case StepKind.Set:
                 cluster.Network.ChangeSetting(step.Setting, step.Value);
                 break;
             case StepKind.SetFactor:
-                cluster.Groups.RecordFactorChange(cluster.GetFullName(step.Collection), (int)step.Value);
-                cluster.Network.SetReplicationFactor(cluster.GetFullName(step.Collection), (int)step.Value);
+                SetReplicationFactor(step.Collection, (int)step.Value);
                 break;
             case StepKind.RestartInTurn:
-                rollingRestarts.Add(new RollingRestart(cluster, step, SendWithRetries, GetStartDelay));
-                rollingRestarts[^1].RestartNextWorker();
+                var restart = new RollingRestart(cluster, step, SendUntilOk, GetStartDelay);
+                rollingRestarts.Add(restart);
+                restart.RestartNextWorker();
                 break;
             case StepKind.Driver:
                 InjectFault(step);
@@ -50,7 +55,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             default:
                 foreach (var number in cluster.Scenario.SelectWorkers(step.Workers))
                 {
-                    Play(step, cluster.GetProcess(number));
+                    PlayOnWorker(step, cluster.GetProcess(number));
                 }
 
                 break;
@@ -58,7 +63,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     }
 
     /// <summary>Creates a collection, retrying until that succeeds.</summary>
-    public void CreateCollection(string collection, bool writesAtOnce = false)
+    public void CreateCollection(string collection, bool writesFirstVector = false)
     {
         var request = new CreateCollectionRequest
         {
@@ -68,51 +73,60 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         };
         cluster.Inspector.Announce(request);
         cluster.Groups.AnnounceCreation(request.Name);
-        SendWithRetries(request, result =>
+        SendWithRetries(request, allowedError: StatusCode.AlreadyExists, _ =>
         {
-            if (result.Status is StatusCode.OK or StatusCode.AlreadyExists)
+            cluster.RecordCreated(request.Name);
+            if (writesFirstVector)
             {
-                cluster.RecordCreated(request.Name);
-                if (writesAtOnce)
-                {
-                    cluster.Gateway.WriteFirst(request.Name, isAccepted => cluster.Log($"the first write to '{collection}' {(isAccepted ? "was accepted" : "failed")}"));
-                }
-
-                return true;
+                cluster.Gateway.WriteFirst(request.Name, isAccepted => LogFirstWrite(collection, isAccepted));
             }
-
-            return false;
         });
     }
 
-    // Workers may learn of the deletion before the operator gets the response. So the shards are marked as deleted
-    // before the request is sent.
+    private void LogFirstWrite(string collection, bool isAccepted)
+    {
+        var outcome = isAccepted ? "was accepted" : "failed";
+        cluster.Log($"the first write to '{collection}' {outcome}");
+    }
+
     private void DeleteCollection(string collection)
     {
         var name = cluster.GetFullName(collection);
         cluster.RecordDeleting(name);
-        SendWithRetries(new GetCollectionStatusRequest { Name = name }, result =>
+        var request = new GetCollectionStatusRequest { Name = name };
+        SendWithRetries(request, allowedError: StatusCode.NotFound, result =>
         {
-            if (result.Response is not GetCollectionStatusResponse status)
+            if (result.Response is GetCollectionStatusResponse status)
             {
-                return result.Status == StatusCode.NotFound;
+                // Mark the shards first, because workers may learn of the deletion before the operator does.
+                cluster.Groups.RecordShardsDeleted(name, status.Shards.Select(shard => (ulong)shard.ShardId));
+                SendDeletion(name);
             }
-
-            var request = new DeleteCollectionRequest { Name = name };
-            cluster.Groups.RecordShardsDeleted(name, status.Shards.Select(shard => (ulong)shard.ShardId));
-            cluster.Inspector.Announce(request);
-            SendWithRetries(request, deleteResult =>
-            {
-                // A split may have created more shards in the meantime. This call marks them as deleted too, even
-                // though the list is empty.
-                cluster.Groups.RecordShardsDeleted(name, []);
-                return deleteResult.Status is StatusCode.OK or StatusCode.NotFound;
-            });
-            return true;
         });
     }
 
-    private void Play(ScenarioStep step, WorkerProcess process)
+    private void SendDeletion(string name)
+    {
+        var request = new DeleteCollectionRequest { Name = name };
+        cluster.Inspector.Announce(request);
+        SendUntilDone(request, result =>
+        {
+            // A split may have created more shards in the meantime. Their ids are not needed, because this call also
+            // marks every existing group of the collection.
+            cluster.Groups.RecordShardsDeleted(name, []);
+            var isDone = result.Status is StatusCode.OK or StatusCode.NotFound;
+            return isDone;
+        });
+    }
+
+    private void SetReplicationFactor(string collection, int factor)
+    {
+        var name = cluster.GetFullName(collection);
+        cluster.Groups.RecordFactorChange(name, factor);
+        cluster.Network.SetReplicationFactor(name, factor);
+    }
+
+    private void PlayOnWorker(ScenarioStep step, WorkerProcess process)
     {
         switch (step.Do)
         {
@@ -139,7 +153,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 ApplyForDuration(step, process.Worker.SetIsolated);
                 break;
             case StepKind.Lie:
-                ApplyForDuration(step, isActive => process.Worker.Lie = isActive ? step.Lie : WorkerLie.None);
+                ApplyForDuration(step, isActive => SetLie(process, step.Lie, isActive));
                 break;
             case StepKind.Stall:
                 ApplyForDuration(step, isActive => process.Worker.CanStartReplicas = !isActive);
@@ -158,7 +172,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 break;
             case StepKind.Remove:
                 process.IsLeaving = true;
-                SendWithRetries(new RemoveWorkerRequest { WorkerId = FormatWorkerId(process) });
+                SendUntilOk(new RemoveWorkerRequest { WorkerId = FormatWorkerId(process) });
                 break;
             default:
                 throw new InvalidOperationException($"{step.Do} does not apply to workers");
@@ -181,10 +195,14 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         cluster.Groups.SetCutOff(process.Id, isCutOff);
     }
 
+    private static void SetLie(WorkerProcess process, WorkerLie lie, bool isActive) =>
+        process.Worker.Lie = isActive ? lie : WorkerLie.None;
+
     private void ApplyForDuration(ScenarioStep step, Action<bool> setActive)
     {
         setActive(true);
-        if (step.For > TimeSpan.Zero)
+        var isTemporary = step.For > TimeSpan.Zero;
+        if (isTemporary)
         {
             cluster.Timeline.Schedule(step.For, () => setActive(false));
         }
@@ -194,7 +212,8 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     private void Drain(WorkerProcess process)
     {
         process.IsLeaving = true;
-        SendWithRetries(new DrainWorkerRequest { WorkerId = FormatWorkerId(process) }, result =>
+        var request = new DrainWorkerRequest { WorkerId = FormatWorkerId(process) };
+        SendWithRetries(request, allowedError: StatusCode.FailedPrecondition, result =>
         {
             if (result.Status == StatusCode.FailedPrecondition)
             {
@@ -202,35 +221,54 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 cluster.RefusalCount++;
                 process.IsLeaving = false;
             }
-
-            return result.Status is StatusCode.OK or StatusCode.FailedPrecondition;
         });
     }
 
     private void ChangeAddress(WorkerProcess process)
     {
-        var changes = addressChangeCounts.GetValueOrDefault(process.Number) + 1;
-        addressChangeCounts[process.Number] = changes;
+        var changes = addressChangesByWorker.GetValueOrDefault(process.Number) + 1;
+        addressChangesByWorker[process.Number] = changes;
         process.Kill();
         process.Worker.Profile = cluster.Scenario.GetWorkerProfile(process.Number, changes);
         process.Start(GetStartDelay(process));
     }
 
     // Staggers starts, so that processes started together do not send heartbeats in sync.
-    private static TimeSpan GetStartDelay(WorkerProcess process) => MinStartDelay + TimeSpan.FromMilliseconds(37 * process.Number % 5000);
+    private static TimeSpan GetStartDelay(WorkerProcess process)
+    {
+        var staggerMs = StaggerPerWorkerMs * process.Number;
+        return MinStartDelay + TimeSpan.FromMilliseconds(staggerMs % HeartbeatIntervalMs);
+    }
 
     private static string FormatWorkerId(WorkerProcess process) => process.Id.ToString(CultureInfo.InvariantCulture);
 
-    private void SendWithRetries(Google.Protobuf.IMessage request) => SendWithRetries(request, result => result.Status == StatusCode.OK);
+    private void SendUntilOk(IMessage request, Action<DriverCallResult>? onDone = null) =>
+        SendWithRetries(request, allowedError: null, onDone);
 
-    // Sends the request again and again, until isDone returns true for a result.
-    private void SendWithRetries(Google.Protobuf.IMessage request, Func<DriverCallResult, bool> isDone) =>
+    // Repeats the request until it succeeds or fails with the allowed error, and passes that last result to onDone.
+    private void SendWithRetries(IMessage request, StatusCode? allowedError, Action<DriverCallResult>? onDone) =>
+        SendUntilDone(request, result =>
+        {
+            var isDone = result.Status == StatusCode.OK || result.Status == allowedError;
+            if (isDone)
+            {
+                onDone?.Invoke(result);
+            }
+
+            return isDone;
+        });
+
+    // Passes the result of every attempt to handleResult, and repeats the request until handleResult returns true.
+    private void SendUntilDone(IMessage request, Func<DriverCallResult, bool> handleResult) =>
         cluster.Network.Send("operator", request, isCutOff: () => false, result =>
         {
-            if (!isDone(result))
+            var isDone = handleResult(result);
+            if (isDone)
             {
-                cluster.Log($"{request.Descriptor.Name} failed with {result.Status} and will be retried: {result.Detail}");
-                cluster.Timeline.Schedule(RetryDelay, () => SendWithRetries(request, isDone));
+                return;
             }
+
+            cluster.Log($"{request.Descriptor.Name} failed with {result.Status} and will be retried: {result.Detail}");
+            cluster.Timeline.Schedule(RetryDelay, () => SendUntilDone(request, handleResult));
         });
 }

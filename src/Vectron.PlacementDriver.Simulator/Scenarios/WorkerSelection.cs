@@ -12,23 +12,39 @@ internal static class WorkerSelection
     /// <exception cref="FormatException">The text is malformed, or selects workers that do not exist.</exception>
     public static ImmutableArray<int> Parse(Scenario scenario, string text)
     {
-        var allNumbers = Enumerable.Range(1, scenario.Workers + scenario.Spare + scenario.SearchOnly);
-        ImmutableArray<int> selected = text switch
-        {
-            "all" => [.. Enumerable.Range(1, scenario.Workers)],
-            "spare" => [.. Enumerable.Range(scenario.Workers + 1, scenario.Spare)],
-            _ when text.StartsWith(ZonePrefix, StringComparison.Ordinal) =>
-                [.. allNumbers.Where(number => scenario.GetWorkerProfile(number).Zone == text[ZonePrefix.Length..])],
-            _ => [.. text.Split(',', StringSplitOptions.TrimEntries).SelectMany(ParseRange).Distinct().Order()],
-        };
-        var workerCount = allNumbers.Count();
-        if (selected.IsEmpty || selected[0] < 1 || selected[^1] > workerCount)
+        var workerCount = scenario.Workers + scenario.Spare + scenario.SearchOnly;
+        ImmutableArray<int> selected = [.. SelectNumbers(scenario, text, workerCount)];
+        var hasUnknownWorker = selected.Any(number => number < 1 || number > workerCount);
+        if (selected.IsEmpty || hasUnknownWorker)
         {
             throw new FormatException($"the workers field is '{text}', "
                 + $"but must be numbers from 1 to {workerCount}, 'zone:NAME', 'all' or 'spare'");
         }
 
         return selected;
+    }
+
+    private static IEnumerable<int> SelectNumbers(Scenario scenario, string text, int workerCount)
+    {
+        if (text == "all")
+        {
+            // "all" leaves out the spare and search-only workers.
+            return Enumerable.Range(1, scenario.Workers);
+        }
+
+        if (text == "spare")
+        {
+            return Enumerable.Range(scenario.Workers + 1, scenario.Spare);
+        }
+
+        if (text.StartsWith(ZonePrefix, StringComparison.Ordinal))
+        {
+            var zone = text[ZonePrefix.Length..];
+            return Enumerable.Range(1, workerCount).Where(number => scenario.GetWorkerProfile(number).Zone == zone);
+        }
+
+        var ranges = text.Split(',', StringSplitOptions.TrimEntries);
+        return ranges.SelectMany(ParseRange).Distinct().Order();
     }
 
     private static IEnumerable<int> ParseRange(string part)
