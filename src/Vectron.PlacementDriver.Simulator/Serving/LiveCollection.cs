@@ -24,8 +24,12 @@ public sealed class LiveCollection
     private readonly List<string> ids = [];
     private int writeCount;
 
-    internal LiveCollection(GetCollectionStatusResponse status, ShardGroups groups) =>
-        (this.status, this.groups, routes) = (status, groups, CollectionRoutes.From(status));
+    internal LiveCollection(GetCollectionStatusResponse status, ShardGroups groups)
+    {
+        this.status = status;
+        this.groups = groups;
+        routes = CollectionRoutes.From(status);
+    }
 
     /// <summary>The collection's name.</summary>
     public string Name => status.Name;
@@ -55,7 +59,15 @@ public sealed class LiveCollection
     {
         lock (gate)
         {
-            return [.. Enumerable.Range(0, count).Select(_ => TryWrite() ?? throw CreateNoMajorityException())];
+            ArgumentOutOfRangeException.ThrowIfNegative(count);
+            var newIds = new List<string>();
+            for (var i = 0; i < count; i++)
+            {
+                EnsureCommitted(TryWriteNew(out var id));
+                newIds.Add(id);
+            }
+
+            return [.. newIds];
         }
     }
 
@@ -63,11 +75,12 @@ public sealed class LiveCollection
     /// <exception cref="InvalidOperationException">Most workers of a shard are stopped.</exception>
     public void Update(params IEnumerable<string> vectorIds)
     {
+        ArgumentNullException.ThrowIfNull(vectorIds);
         lock (gate)
         {
-            if (!vectorIds.All(TryPut))
+            foreach (var id in vectorIds)
             {
-                throw CreateNoMajorityException();
+                EnsureCommitted(TryPutRandomValues(id));
             }
         }
     }
@@ -76,11 +89,12 @@ public sealed class LiveCollection
     /// <exception cref="InvalidOperationException">Most workers of a shard are stopped.</exception>
     public void Delete(params IEnumerable<string> vectorIds)
     {
+        ArgumentNullException.ThrowIfNull(vectorIds);
         lock (gate)
         {
-            if (!vectorIds.All(TryDelete))
+            foreach (var id in vectorIds)
             {
-                throw CreateNoMajorityException();
+                EnsureCommitted(TryDelete(id));
             }
         }
     }
@@ -91,47 +105,64 @@ public sealed class LiveCollection
     /// </summary>
     public BackgroundLoop StartLoad() => new(LoadInterval, _ =>
     {
-        lock (gate)
-        {
-            // Stop growing at MaxLoadVectors. Each search scans all vectors, so on a busy machine a scrub could not
-            // keep up with a collection that grows without limit.
-            if (ids.Count < MaxLoadVectors)
-            {
-                TryWrite();
-            }
-
-            if (TryWrite() is not null)
-            {
-                TryPut(ids[random.Next(ids.Count)]);
-                TryDelete(ids[random.Next(ids.Count)]);
-            }
-        }
-
+        RunLoadRound();
         return Task.CompletedTask;
     });
 
-    private string? TryWrite()
+    private void RunLoadRound()
     {
-        // Scramble the counter, because ids that differ only in their last characters have similar hashes.
-        var id = string.Create(CultureInfo.InvariantCulture, $"{SplitMix.Of((ulong)++writeCount):x16}");
-        if (!TryPut(id))
+        lock (gate)
         {
-            return null;
+            // This write grows the collection. Each search scans all vectors, so on a busy machine a scrub could not
+            // keep up with a collection that grows without limit.
+            if (ids.Count < MaxLoadVectors)
+            {
+                TryWriteNew(out _);
+            }
+
+            // This write makes up for the deletion below, and ensures that there is an id to pick.
+            var isWritten = TryWriteNew(out _);
+            if (isWritten)
+            {
+                TryPutRandomValues(PickRandomId());
+                TryDelete(PickRandomId());
+            }
+        }
+    }
+
+    private string PickRandomId() => ids[random.Next(ids.Count)];
+
+    private bool TryWriteNew(out string id)
+    {
+        writeCount++;
+
+        // Scramble the counter, because ids that differ only in their last characters have similar hashes.
+        id = SplitMix.Of((ulong)writeCount).ToString("x16", CultureInfo.InvariantCulture);
+        if (!TryPutRandomValues(id))
+        {
+            return false;
         }
 
         ids.Add(id);
-        return id;
+        return true;
     }
 
-    private bool TryPut(string id)
+    private bool TryPutRandomValues(string id)
     {
-        var vector = new StoredVector(id, [.. Enumerable.Range(0, status.Dimension).Select(_ => (random.NextSingle() * (ValueRange.Max - ValueRange.Min)) + ValueRange.Min)]);
-        return groups.TryAppend(routes.ShardOf(id).Id, new VectorWrite(KeyHash.Of(id), vector));
+        var values = Enumerable.Range(0, status.Dimension).Select(_ => NextRandomValue());
+        var vector = new StoredVector(id, [.. values]);
+        return groups.TryAppend(GetShardId(id), new VectorWrite(KeyHash.Of(id), vector));
+    }
+
+    private float NextRandomValue()
+    {
+        var rangeWidth = ValueRange.Max - ValueRange.Min;
+        return (random.NextSingle() * rangeWidth) + ValueRange.Min;
     }
 
     private bool TryDelete(string id)
     {
-        if (!groups.TryAppend(routes.ShardOf(id).Id, new VectorWrite(KeyHash.Of(id), IsDeletion: true)))
+        if (!groups.TryAppend(GetShardId(id), new VectorWrite(KeyHash.Of(id), IsDeletion: true)))
         {
             return false;
         }
@@ -140,5 +171,11 @@ public sealed class LiveCollection
         return true;
     }
 
-    private InvalidOperationException CreateNoMajorityException() => new($"a shard of '{Name}' cannot commit: most of its workers are stopped");
+    private void EnsureCommitted(bool isCommitted)
+    {
+        if (!isCommitted)
+        {
+            throw new InvalidOperationException($"a shard of '{Name}' cannot commit: most of its workers are stopped");
+        }
+    }
 }

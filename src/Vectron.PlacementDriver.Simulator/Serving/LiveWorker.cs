@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Protocol.Worker.V1;
 using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.Simulator.Groups;
@@ -10,22 +11,33 @@ namespace Vectron.PlacementDriver.Simulator.Serving;
 /// <summary>A simulated worker that sends heartbeats to a real driver in real time, and serves gRPC on loopback.</summary>
 public sealed class LiveWorker : IAsyncDisposable
 {
+    // Protects the simulated worker and the endpoint. The endpoint takes the same lock for each gRPC call.
     private readonly Lock gate = new();
+
+    // Held during a whole heartbeat, and by methods that must not overlap with a heartbeat.
     private readonly SemaphoreSlim heartbeatLock = new(1);
     private readonly SimulatedWorker worker;
     private readonly ShardGroups groups;
     private readonly PlacementDriverClientOptions clientOptions;
     private readonly TimeProvider time;
     private readonly WorkerEndpoint endpoint;
+
+    // StopAsync replaces the client, to close the connection to the driver.
     private PlacementDriverClient driver;
+
+    // The first start creates the listener, which stays open until disposal.
     private WorkerListener? listener;
+
+    // Each start sets the loop, and each stop clears it. A simulated crash leaves the loop running.
     private BackgroundLoop? heartbeatLoop;
 
     /// <summary>Creates a worker without starting it. It gets its addresses when it first starts.</summary>
     internal LiveWorker(
         WorkerProfile profile, ShardGroups groups, PlacementDriverClientOptions clientOptions, TimeProvider time)
     {
-        (this.groups, this.clientOptions, this.time) = (groups, clientOptions, time);
+        this.groups = groups;
+        this.clientOptions = clientOptions;
+        this.time = time;
         driver = new PlacementDriverClient(clientOptions);
         worker = new SimulatedWorker(profile, new WorkerDisk(), groups, new WorkerTally());
         endpoint = new WorkerEndpoint(worker, gate, groups, time);
@@ -49,26 +61,24 @@ public sealed class LiveWorker : IAsyncDisposable
     public async Task StartAsync(CancellationToken cancellationToken = default)
     {
         Require(!IsRunning, "is already running");
-        if (heartbeatLoop is not null)
+        var hasCrashed = heartbeatLoop is not null;
+        if (hasCrashed)
         {
-            // A crash leaves the heartbeat loop behind.
             await StopAsync(cancellationToken);
         }
 
         if (listener is null)
         {
             listener = await WorkerListener.StartAsync(endpoint, cancellationToken);
-
-            // Nobody dials the Raft address, but it identifies the worker, so it must be unique. It is a loopback
-            // address, because 'vectron-pd doctor' would otherwise report workers on several machines.
-            var raftAddress = $"127.{string.Join('.', RandomNumberGenerator.GetBytes(3))}:7201";
-            worker.Profile = worker.Profile with { GrpcAddress = listener.Address, RaftAddress = raftAddress };
+            worker.Profile = worker.Profile with { GrpcAddress = listener.Address, RaftAddress = CreateRaftAddress() };
         }
 
-        var response = await driver.RegisterWorkerAsync(worker.CreateRegistrationRequest(time.GetUtcNow()), cancellationToken: cancellationToken);
+        var request = worker.CreateRegistrationRequest(time.GetUtcNow());
+        var response = await driver.RegisterWorkerAsync(request, cancellationToken: cancellationToken);
         lock (gate)
         {
-            Require(worker.TryAcceptRegistration(response.Value), $"cannot start with the assigned id '{response.Value.WorkerId}'");
+            var isAccepted = worker.TryAcceptRegistration(response.Value);
+            Require(isAccepted, $"cannot start with the assigned id '{response.Value.WorkerId}'");
             Id = worker.Id;
         }
 
@@ -114,7 +124,7 @@ public sealed class LiveWorker : IAsyncDisposable
         await heartbeatLock.WaitAsync(cancellationToken);
         try
         {
-            var heartbeat = WithLock(() => worker.IsListening ? worker.CreateHeartbeat(time.GetUtcNow()) : null);
+            var heartbeat = CreateHeartbeatIfListening();
             if (heartbeat is null)
             {
                 return;
@@ -123,6 +133,7 @@ public sealed class LiveWorker : IAsyncDisposable
             var response = await driver.HeartbeatAsync(heartbeat, cancellationToken: cancellationToken);
             lock (gate)
             {
+                // A search may have crashed the worker while the heartbeat was in flight.
                 if (!worker.IsListening)
                 {
                     return;
@@ -131,9 +142,11 @@ public sealed class LiveWorker : IAsyncDisposable
                 worker.ApplyHeartbeatResponse(response.Value);
             }
 
-            while (WithLock(() => worker.ApplyPendingChanges(time.GetUtcNow())) is { } busyTime)
+            var busyTime = ApplyPendingChanges();
+            while (busyTime is not null)
             {
-                await Task.Delay(busyTime, cancellationToken);
+                await Task.Delay(busyTime.Value, cancellationToken);
+                busyTime = ApplyPendingChanges();
             }
         }
         finally
@@ -148,7 +161,8 @@ public sealed class LiveWorker : IAsyncDisposable
     /// </summary>
     public void CopyStoreFrom(LiveWorker source)
     {
-        Require(!IsRunning && !source.IsRunning, $"cannot copy the store of worker {source.Id} until both workers are stopped");
+        var areBothStopped = !IsRunning && !source.IsRunning;
+        Require(areBothStopped, $"cannot copy the store of worker {source.Id} until both workers are stopped");
         foreach (var shardId in worker.Disk.Directories.Keys)
         {
             groups.CopyStoreFromDonor(shardId, Id, source.Id);
@@ -202,10 +216,22 @@ public sealed class LiveWorker : IAsyncDisposable
     /// <summary>
     /// Makes searches use the dot product for the metric "dot". The real worker uses the Euclidean distance instead.
     /// </summary>
-    public void ComputeDotProducts() => WithLock(() => endpoint.ComputesDotProducts = true);
+    public void ComputeDotProducts()
+    {
+        lock (gate)
+        {
+            endpoint.ComputesDotProducts = true;
+        }
+    }
 
     /// <summary>Crashes the worker during each search that matches. The caller's connection breaks.</summary>
-    public void CrashDuringSearch(Func<SearchRequest, bool> isFatal) => WithLock(() => endpoint.IsFatal = isFatal);
+    public void CrashDuringSearch(Func<SearchRequest, bool> isFatal)
+    {
+        lock (gate)
+        {
+            endpoint.IsFatal = isFatal;
+        }
+    }
 
     /// <summary>
     /// Simulates a bug of the current Vectron worker: once a vector was deleted from a shard, each search of that shard
@@ -223,11 +249,15 @@ public sealed class LiveWorker : IAsyncDisposable
     }
 
     /// <summary>Returns the ids of a collection's vectors in this worker's running replicas.</summary>
-    public string[] GetVectorIds(string collection) => WithLock(() => worker.RunningShards
-        .Where(shardId => worker.FindAssignment(shardId)!.Collection == collection)
-        .SelectMany(shardId => worker.FindSearchableVectors(shardId) ?? [])
-        .Select(vector => vector.Id)
-        .ToArray());
+    public string[] GetVectorIds(string collection)
+    {
+        lock (gate)
+        {
+            var shardIds = worker.RunningShards.Where(id => worker.FindAssignment(id)!.Collection == collection);
+            var vectors = shardIds.SelectMany(id => worker.FindSearchableVectors(id) ?? []);
+            return [.. vectors.Select(vector => vector.Id)];
+        }
+    }
 
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
@@ -240,7 +270,36 @@ public sealed class LiveWorker : IAsyncDisposable
         }
     }
 
-    private ValueTask StopHeartbeatsAsync() => Interlocked.Exchange(ref heartbeatLoop, null)?.DisposeAsync() ?? ValueTask.CompletedTask;
+    // Nobody dials the Raft address, but it identifies the worker, so it must be unique. It is a loopback address,
+    // because 'vectron-pd doctor' would otherwise report workers on several machines.
+    private static string CreateRaftAddress()
+    {
+        var octets = RandomNumberGenerator.GetBytes(3);
+        return $"127.{octets[0]}.{octets[1]}.{octets[2]}:7201";
+    }
+
+    private HeartbeatRequest? CreateHeartbeatIfListening()
+    {
+        lock (gate)
+        {
+            return worker.IsListening ? worker.CreateHeartbeat(time.GetUtcNow()) : null;
+        }
+    }
+
+    // Returns how long to wait before calling again, or null when no change is left.
+    private TimeSpan? ApplyPendingChanges()
+    {
+        lock (gate)
+        {
+            return worker.ApplyPendingChanges(time.GetUtcNow());
+        }
+    }
+
+    private ValueTask StopHeartbeatsAsync()
+    {
+        var loop = Interlocked.Exchange(ref heartbeatLoop, null);
+        return loop is null ? ValueTask.CompletedTask : loop.DisposeAsync();
+    }
 
     private async Task TrySendHeartbeatAsync(CancellationToken cancellationToken)
     {

@@ -46,8 +46,7 @@ public sealed class LiveWorkers : IAsyncDisposable
     {
         for (var i = 0; i < count; i++)
         {
-            // The two addresses are empty, because a worker gets its addresses when it first starts.
-            await AddAsync(new WorkerProfile("", "") { Kind = kind }, cancellationToken);
+            await AddWorkerAsync(kind, isSearchOnly: false, cancellationToken);
         }
 
         return [.. workers.TakeLast(count)];
@@ -55,7 +54,7 @@ public sealed class LiveWorkers : IAsyncDisposable
 
     /// <summary>Starts a search-only worker. It gets only the vectors that are written from now on.</summary>
     public Task<LiveWorker> AddSearchOnlyAsync(CancellationToken cancellationToken = default) =>
-        AddAsync(new WorkerProfile("", "") { Kind = WorkerKind.Today, IsSearchOnly = true }, cancellationToken);
+        AddWorkerAsync(WorkerKind.Today, isSearchOnly: true, cancellationToken);
 
     /// <summary>
     /// Creates a collection. Returns once the driver knows every shard's leader and has told the workers who the
@@ -64,14 +63,17 @@ public sealed class LiveWorkers : IAsyncDisposable
     public async Task<LiveCollection> CreateCollectionAsync(
         string name, int dimension = 4, string distance = "cosine", CancellationToken cancellationToken = default)
     {
-        await driver.CreateCollectionAsync(
-            new CreateCollectionRequest { Name = name, Dimension = dimension, Distance = distance }, cancellationToken: cancellationToken);
+        var createRequest = new CreateCollectionRequest { Name = name, Dimension = dimension, Distance = distance };
+        await driver.CreateCollectionAsync(createRequest, cancellationToken: cancellationToken);
         for (var round = 0; round < MaxHeartbeatRounds; round++)
         {
             await SendHeartbeatsAsync(cancellationToken);
-            var status = (await driver.GetCollectionStatusAsync(new GetCollectionStatusRequest { Name = name }, cancellationToken: cancellationToken)).Value;
+            var statusRequest = new GetCollectionStatusRequest { Name = name };
+            var answer = await driver.GetCollectionStatusAsync(statusRequest, cancellationToken: cancellationToken);
+            var status = answer.Value;
             if (status.Shards.All(shard => shard.Ready))
             {
+                // The responses to these heartbeats tell every worker who the leaders are.
                 await SendHeartbeatsAsync(cancellationToken);
                 return new LiveCollection(status, groups);
             }
@@ -98,10 +100,17 @@ public sealed class LiveWorkers : IAsyncDisposable
         }
     }
 
-    private async Task<LiveWorker> AddAsync(WorkerProfile profile, CancellationToken cancellationToken)
+    private async Task<LiveWorker> AddWorkerAsync(
+        WorkerKind kind, bool isSearchOnly, CancellationToken cancellationToken)
     {
-        var worker = new LiveWorker(
-            profile with { HeartbeatInterval = HeartbeatInterval }, groups, clientOptions, time);
+        // A worker gets its addresses when it first starts.
+        var profile = new WorkerProfile(GrpcAddress: "", RaftAddress: "")
+        {
+            Kind = kind,
+            IsSearchOnly = isSearchOnly,
+            HeartbeatInterval = HeartbeatInterval,
+        };
+        var worker = new LiveWorker(profile, groups, clientOptions, time);
         workers.Add(worker);
         await worker.StartAsync(cancellationToken);
         return worker;

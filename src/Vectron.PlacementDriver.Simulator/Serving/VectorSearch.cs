@@ -25,16 +25,27 @@ internal static class VectorSearch
     /// <returns>Ids with their distances, unordered.</returns>
     public static IEnumerable<(string Id, double Distance)> FindNearest(StoredVector[] index, float[] query, string metric, ulong workerId)
     {
-        var querySeed = KeyHash.Of(string.Create(CultureInfo.InvariantCulture, $"{workerId} {string.Join(' ', query)}"));
-        return index.Chunk(SegmentSize).SelectMany(segment => segment
-            .Where(vector => segment.Length <= MaxResultsPerSegment || !IsMissed(vector, querySeed))
-            .Select(vector => (vector.Id, Distance: ComputeDistance(query, vector.Values.AsSpan(), metric)))
-            .OrderBy(result => result.Distance)
-            .Take(MaxResultsPerSegment));
+        var queryText = string.Join(' ', query);
+        var querySeed = KeyHash.Of(string.Create(CultureInfo.InvariantCulture, $"{workerId} {queryText}"));
+        return index.Chunk(SegmentSize).SelectMany(segment => SearchSegment(segment, query, metric, querySeed));
     }
 
-    private static bool IsMissed(StoredVector vector, ulong querySeed) =>
-        SplitMix.Of(querySeed ^ KeyHash.Of(vector.Id)) % VectorsPerMiss == 0;
+    private static IEnumerable<(string Id, double Distance)> SearchSegment(
+        StoredVector[] segment, float[] query, string metric, ulong querySeed)
+    {
+        var isScannedFully = segment.Length <= MaxResultsPerSegment;
+        var candidates = isScannedFully ? segment : segment.Where(vector => !IsMissed(vector, querySeed));
+        return candidates
+            .Select(vector => (vector.Id, Distance: ComputeDistance(query, vector.Values.AsSpan(), metric)))
+            .OrderBy(result => result.Distance)
+            .Take(MaxResultsPerSegment);
+    }
+
+    private static bool IsMissed(StoredVector vector, ulong querySeed)
+    {
+        var hash = SplitMix.Of(querySeed ^ KeyHash.Of(vector.Id));
+        return hash % VectorsPerMiss == 0;
+    }
 
     private static double ComputeDistance(ReadOnlySpan<float> left, ReadOnlySpan<float> right, string metric)
     {
@@ -46,12 +57,20 @@ internal static class VectorSearch
             rightNormSquared += (double)right[i] * right[i];
         }
 
-        return metric switch
+        if (metric == "dot")
         {
-            "dot" => -dot,
-            "euclidean" => leftNormSquared + rightNormSquared - (2 * dot),
-            // The cosine distance. The test for 0 avoids a division by zero if a vector is all zeros.
-            _ => dot == 0 ? 1 : 1 - (dot / Math.Sqrt(leftNormSquared * rightNormSquared)),
-        };
+            // A larger dot product means a nearer vector.
+            return -dot;
+        }
+
+        if (metric == "euclidean")
+        {
+            // This is the squared distance, which gives the same order.
+            return leftNormSquared + rightNormSquared - (2 * dot);
+        }
+
+        // The test for 0 avoids a division by zero if a vector is all zeros.
+        var cosine = dot == 0 ? 0 : dot / Math.Sqrt(leftNormSquared * rightNormSquared);
+        return 1 - cosine;
     }
 }

@@ -18,8 +18,12 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
 {
     private const int DefaultResultCount = 10;
 
+    // A request with this shard id addresses all of the worker's shards.
+    private const ulong AllShards = 0;
+
     private static readonly TimeSpan CacheLifetime = TimeSpan.FromMilliseconds(200);
 
+    // The recent search results. The queue lists the same requests as the cache, oldest first.
     private readonly Dictionary<SearchRequest, SearchResponse> cache = [];
     private readonly Queue<(SearchRequest Request, long CachedTimestamp)> expiryQueue = [];
 
@@ -40,17 +44,25 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
         lock (gate)
         {
             BeginCall();
-            Require(request.Vector.Count > 0, StatusCode.InvalidArgument, "the query has no components");
+            if (request.Vector.Count == 0)
+            {
+                throw Error(StatusCode.InvalidArgument, "the query has no components");
+            }
+
             RequireEpoch(request.ShardId, request.ShardEpoch);
-            Require(!(request.Linearizable && worker.Profile.IsSearchOnly), StatusCode.FailedPrecondition, "a search-only worker cannot search linearizably");
+            if (request.Linearizable && worker.Profile.IsSearchOnly)
+            {
+                throw Error(StatusCode.FailedPrecondition, "a search-only worker cannot search linearizably");
+            }
+
             if (IsFatal(request))
             {
-                worker.Stop();
-                context.GetHttpContext().Features.Get<IConnectionLifetimeFeature>()!.Abort();
+                Crash(context);
                 throw new RpcException(Status.DefaultCancelled);
             }
 
-            return Task.FromResult(request.Linearizable ? RunSearch(request) : RunCachedSearch(request));
+            var response = request.Linearizable ? RunSearch(request) : RunCachedSearch(request);
+            return Task.FromResult(response);
         }
     }
 
@@ -60,45 +72,66 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
         {
             var shardId = request.ShardId;
             BeginCall();
-            Require(!worker.Profile.IsSearchOnly, StatusCode.FailedPrecondition, "a search-only worker cannot get a vector");
+            if (worker.Profile.IsSearchOnly)
+            {
+                throw Error(StatusCode.FailedPrecondition, "a search-only worker cannot get a vector");
+            }
+
             RequireEpoch(shardId, request.ShardEpoch);
-            var runsShard = worker.FindAssignment(shardId) is not null;
-            var isReady = runsShard && groups.GetLeaderKnownTo(shardId, worker.Id) != 0;
-            Require(isReady, StatusCode.Unavailable, $"shard {shardId} is not ready");
-            Require(groups.CanServe(shardId, worker.Id), StatusCode.Internal, $"the read from shard {shardId} timed out");
+            var isReady = RunsShard(shardId) && KnowsLeader(shardId);
+            if (!isReady)
+            {
+                throw Error(StatusCode.Unavailable, $"shard {shardId} is not ready");
+            }
+
+            if (!groups.CanServe(shardId, worker.Id))
+            {
+                throw Error(StatusCode.Internal, $"the read from shard {shardId} timed out");
+            }
+
             var found = groups.FindVector(shardId, worker.Id, KeyHash.Of(request.Id))
-                ?? throw new RpcException(new Status(StatusCode.NotFound, $"there is no vector '{request.Id}'"));
-            return Task.FromResult(new GetVectorResponse { Vector = new Vector { Id = found.Id, Vector_ = { found.Values } } });
+                ?? throw Error(StatusCode.NotFound, $"there is no vector '{request.Id}'");
+            var vector = new Vector { Id = found.Id, Vector_ = { found.Values } };
+            return Task.FromResult(new GetVectorResponse { Vector = vector });
         }
     }
 
-    private static void Require(bool condition, StatusCode code, string message)
-    {
-        if (!condition)
-        {
-            throw new RpcException(new Status(code, message));
-        }
-    }
+    private static RpcException Error(StatusCode code, string message) => new(new Status(code, message));
 
     // The simulator keeps a stopped worker's port open, so that no other program can take the port. Calls to the
     // stopped worker return UNAVAILABLE, as if the connection had been refused.
     private void BeginCall()
     {
         CallCount++;
-        Require(worker.IsListening, StatusCode.Unavailable, "the worker is not running");
+        if (!worker.IsListening)
+        {
+            throw Error(StatusCode.Unavailable, "the worker is not running");
+        }
     }
 
-    // Shard id 0 means all of the worker's shards. Such a request has no epoch to check.
-    private void RequireEpoch(ulong shardId, ulong epoch) =>
-        Require(shardId == 0 || worker.AcceptsEpoch(shardId, epoch), StatusCode.FailedPrecondition, $"this worker does not know shard {shardId} at epoch {epoch}");
+    private void RequireEpoch(ulong shardId, ulong epoch)
+    {
+        var hasEpoch = shardId != AllShards;
+        if (hasEpoch && !worker.AcceptsEpoch(shardId, epoch))
+        {
+            throw Error(StatusCode.FailedPrecondition, $"this worker does not know shard {shardId} at epoch {epoch}");
+        }
+    }
+
+    private void Crash(ServerCallContext context)
+    {
+        worker.Stop();
+        var connection = context.GetHttpContext().Features.Get<IConnectionLifetimeFeature>()!;
+        connection.Abort();
+    }
+
+    private bool RunsShard(ulong shardId) => worker.FindAssignment(shardId) is not null;
+
+    private bool KnowsLeader(ulong shardId) => groups.GetLeaderKnownTo(shardId, worker.Id) != 0;
 
     private SearchResponse RunCachedSearch(SearchRequest request)
     {
-        while (expiryQueue.TryPeek(out var oldest) && time.GetElapsedTime(oldest.CachedTimestamp) >= CacheLifetime)
-        {
-            cache.Remove(expiryQueue.Dequeue().Request);
-        }
-
+        RemoveExpiredResults();
         if (cache.TryGetValue(request, out var cached))
         {
             return cached;
@@ -114,19 +147,29 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
         return response;
     }
 
-    // Shard id 0 means all of the worker's shards. Shards that cannot be searched are skipped.
+    private void RemoveExpiredResults()
+    {
+        while (expiryQueue.TryPeek(out var oldest) && time.GetElapsedTime(oldest.CachedTimestamp) >= CacheLifetime)
+        {
+            expiryQueue.Dequeue();
+            cache.Remove(oldest.Request);
+        }
+    }
+
     private SearchResponse RunSearch(SearchRequest request)
     {
+        var searchesAllShards = request.ShardId == AllShards;
+        var shardIds = searchesAllShards ? worker.RunningShards : [request.ShardId];
         var found = new List<(string Id, double Distance)>();
-        foreach (var shardId in request.ShardId == 0 ? worker.RunningShards : [request.ShardId])
+        foreach (var shardId in shardIds)
         {
             try
             {
-                found.AddRange(RunSearch(shardId, request));
+                found.AddRange(SearchShard(shardId, request));
             }
-            catch (RpcException) when (request.ShardId == 0)
+            catch (RpcException) when (searchesAllShards)
             {
-                continue;
+                // Skip the shard that cannot be searched.
             }
         }
 
@@ -136,20 +179,39 @@ internal sealed class WorkerEndpoint(SimulatedWorker worker, Lock gate, ShardGro
     }
 
     // The real worker returns errors from its Raft library and its index unchanged, so gRPC reports them as UNKNOWN.
-    private IEnumerable<(string Id, double Distance)> RunSearch(ulong shardId, SearchRequest request)
+    private IEnumerable<(string Id, double Distance)> SearchShard(ulong shardId, SearchRequest request)
     {
-        var index = worker.FindSearchableVectors(shardId);
-        Require(index is not null, worker.Profile.IsSearchOnly ? StatusCode.Unavailable : StatusCode.Unknown, $"shard {shardId} is not ready");
-        Require(!request.Linearizable || groups.CanServe(shardId, worker.Id), StatusCode.Unknown, $"the read from shard {shardId} timed out");
-        var shard = worker.FindAssignment(shardId)!;
-        Require(request.Vector.Count == shard.Dimension, StatusCode.Unknown, $"the query has dimension {request.Vector.Count}, but the index has dimension {shard.Dimension}");
-        if (IndexedPercent < 100)
+        var vectors = worker.FindSearchableVectors(shardId);
+        if (vectors is null)
         {
-            // A hash selects the indexed vectors, so a worker always misses the same vectors.
-            index = [.. index!.Where(vector => (int)(SplitMix.Of(KeyHash.Of(vector.Id) + worker.Id) % 100) < IndexedPercent)];
+            var code = worker.Profile.IsSearchOnly ? StatusCode.Unavailable : StatusCode.Unknown;
+            throw Error(code, $"shard {shardId} is not ready");
         }
 
-        var metric = shard.Distance == "dot" && !ComputesDotProducts ? "euclidean" : shard.Distance;
-        return VectorSearch.FindNearest(index!, [.. request.Vector], metric, worker.Id);
+        if (request.Linearizable && !groups.CanServe(shardId, worker.Id))
+        {
+            throw Error(StatusCode.Unknown, $"the read from shard {shardId} timed out");
+        }
+
+        var shard = worker.FindAssignment(shardId)!;
+        if (request.Vector.Count != shard.Dimension)
+        {
+            throw Error(
+                StatusCode.Unknown,
+                $"the query has dimension {request.Vector.Count}, but the index has dimension {shard.Dimension}");
+        }
+
+        var index = IndexedPercent < 100 ? Array.FindAll(vectors, IsIndexed) : vectors;
+        var fallsBackToEuclidean = shard.Distance == "dot" && !ComputesDotProducts;
+        var metric = fallsBackToEuclidean ? "euclidean" : shard.Distance;
+        return VectorSearch.FindNearest(index, [.. request.Vector], metric, worker.Id);
+    }
+
+    // A hash selects the indexed vectors, so a worker always misses the same vectors.
+    private bool IsIndexed(StoredVector vector)
+    {
+        var hash = SplitMix.Of(KeyHash.Of(vector.Id) + worker.Id);
+        var percentile = (int)(hash % 100);
+        return percentile < IndexedPercent;
     }
 }
