@@ -17,7 +17,7 @@ internal sealed class CheckedDriverClient(
     /// <summary>The client used to make the calls.</summary>
     public PlacementDriverClient Client => client;
 
-    /// <summary>Makes a call.</summary>
+    /// <summary>Makes a call for a caller that does not need the status.</summary>
     /// <returns>
     /// The response and the latency, or null if the call failed after all retries. Failures are counted.
     /// </returns>
@@ -29,11 +29,11 @@ internal sealed class CheckedDriverClient(
         where TRequest : class, IMessage
         where TResponse : class, IMessage
     {
-        var (response, _, latency) = await TryCallAsync(method, request, call, cancellationToken);
+        var (response, _, latency) = await CallWithStatusAsync(method, request, call, cancellationToken);
         return response is null ? null : (response, latency);
     }
 
-    /// <summary>Makes a call that may be refused.</summary>
+    /// <summary>Makes a call, checks its response, and also returns its status.</summary>
     /// <param name="method">The RPC's name.</param>
     /// <param name="request">The request.</param>
     /// <param name="call">Sends the request.</param>
@@ -43,8 +43,12 @@ internal sealed class CheckedDriverClient(
     /// Runs before the response is checked, to fetch information that the checks need. If it returns false, the
     /// response is treated as lost.
     /// </param>
-    /// <returns>The response (null if the call failed after all retries), the status and the latency.</returns>
-    public async Task<(TResponse? Response, StatusCode Status, TimeSpan Latency)> TryCallAsync<TRequest, TResponse>(
+    /// <returns>
+    /// The response, the status and the latency. The response is null if the call failed after all retries. A response
+    /// that cannot be checked is treated as lost: it is null too, and the status is UNKNOWN.
+    /// </returns>
+    public async Task<(TResponse? Response, StatusCode Status, TimeSpan Latency)>
+        CallWithStatusAsync<TRequest, TResponse>(
         string method,
         TRequest request,
         Func<TRequest, PlacementCallOptions?, CancellationToken, Task<PlacementAnswer<TResponse>>> call,
@@ -59,15 +63,16 @@ internal sealed class CheckedDriverClient(
         try
         {
             var (result, isStale) = probingClient is null
-                ? (await call(request, null, cancellationToken), false)
+                ? (Answer: await call(request, null, cancellationToken), IsStale: false)
                 : await probingClient.CallAsync<TResponse>(method, request, cancellationToken);
             var latency = time.GetElapsedTime(callStartTimestamp);
-            counters.CountAttempts(result.Attempts);
+            counters.CountRetriesAmong(result.Attempts);
 
-            // The checks hold only for up-to-date answers.
-            if (isStale || !await TryPrepareCheckAsync(beforeCheck, result.Value))
+            // A stale answer comes from a node without a leader, so the checks do not hold for it.
+            var canCheck = !isStale && await TryPrepareCheckAsync(beforeCheck, result.Value);
+            if (!canCheck)
             {
-                return (null, StatusCode.Unknown, latency);
+                return (Response: null, StatusCode.Unknown, latency);
             }
 
             inspector.Inspect(new Exchange
@@ -85,25 +90,25 @@ internal sealed class CheckedDriverClient(
         }
         catch (PlacementDriverException failure)
         {
-            counters.CountAttempts(failure.Attempts);
-            return RecordFailure(failure.StatusCode);
+            counters.CountRetriesAmong(failure.Attempts);
+            CountUnlessAllowed(method, failure.StatusCode, allowedStatus);
+            return (Response: null, failure.StatusCode, time.GetElapsedTime(callStartTimestamp));
         }
         catch (RpcException failure)
         {
-            return RecordFailure(failure.StatusCode);
-        }
-
-        (TResponse?, StatusCode, TimeSpan) RecordFailure(StatusCode status)
-        {
-            if (status != allowedStatus)
-            {
-                counters.CountError(method, status);
-            }
-
-            return (null, status, time.GetElapsedTime(callStartTimestamp));
+            CountUnlessAllowed(method, failure.StatusCode, allowedStatus);
+            return (Response: null, failure.StatusCode, time.GetElapsedTime(callStartTimestamp));
         }
     }
 
     private static Task<bool> TryPrepareCheckAsync<T>(Func<T, Task<bool>>? beforeCheck, T response) =>
         beforeCheck is null ? Task.FromResult(true) : beforeCheck(response);
+
+    private void CountUnlessAllowed(string method, StatusCode status, StatusCode? allowedStatus)
+    {
+        if (status != allowedStatus)
+        {
+            counters.CountError(method, status);
+        }
+    }
 }

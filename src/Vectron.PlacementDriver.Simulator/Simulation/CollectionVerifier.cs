@@ -18,14 +18,15 @@ internal sealed class CollectionVerifier(CheckedDriverClient calls, ContractInsp
     /// <returns>
     /// False if the driver did not answer. The heartbeat response cannot be checked then, and is treated as lost.
     /// </returns>
-    public async Task<bool> VerifyUnexpectedCollectionsAsync(HeartbeatRequest heartbeat, HeartbeatResponse response, CancellationToken cancellationToken)
+    public async Task<bool> TryVerifyUnexpectedAsync(
+        HeartbeatRequest heartbeat, HeartbeatResponse response, CancellationToken cancellationToken)
     {
         var verifiedNames = new HashSet<string>(StringComparer.Ordinal);
         while (true)
         {
             // The list is computed anew each time, because each answer of the driver changes what is expected.
             var unexpectedNames = inspector.GetCollectionsToVerify(heartbeat, response);
-            var name = unexpectedNames.SkipWhile(verifiedNames.Contains).FirstOrDefault();
+            var name = unexpectedNames.FirstOrDefault(candidate => !verifiedNames.Contains(candidate));
             if (name is null)
             {
                 return true;
@@ -33,7 +34,8 @@ internal sealed class CollectionVerifier(CheckedDriverClient calls, ContractInsp
 
             verifiedNames.Add(name);
             var (exists, _) = await VerifyAsync(name, response, cancellationToken);
-            if (exists is null)
+            var hasDriverAnswered = exists is not null;
+            if (!hasDriverAnswered)
             {
                 return false;
             }
@@ -51,29 +53,42 @@ internal sealed class CollectionVerifier(CheckedDriverClient calls, ContractInsp
         while (true)
         {
             var version = inspector.GetCollectionVersion(name);
-            var (status, code, _) = await calls.TryCallAsync(
+            var (status, code, _) = await calls.CallWithStatusAsync(
                 "GetCollectionStatus",
                 new GetCollectionStatusRequest { Name = name },
                 calls.Client.GetCollectionStatusAsync,
                 cancellationToken,
                 allowedStatus: StatusCode.NotFound);
-            if (status is not null)
+            var exists = status is not null;
+            var hasDriverAnswered = exists || code == StatusCode.NotFound;
+            if (!hasDriverAnswered)
             {
-                if (inspector.TryRecordExists(version, status, retiredShardIds => groups.RecordCollectionExists(name, retiredShardIds)))
-                {
-                    return (true, status);
-                }
-            }
-            else if (code != StatusCode.NotFound)
-            {
-                return (null, null);
-            }
-            else if (inspector.TryRecordDeleted(version, name, triggeringResponse, retiredShardIds => groups.RecordShardsDeleted(name, retiredShardIds)))
-            {
-                return (false, null);
+                return (Exists: null, Status: null);
             }
 
-            // Another caller recorded a response in the meantime, so this response may be outdated. Retry.
+            var isRecorded = status is null
+                ? TryRecordDeleted(name, version, triggeringResponse)
+                : TryRecordExists(name, version, status);
+            if (isRecorded)
+            {
+                return (exists, status);
+            }
+
+            // The version has changed: another caller recorded a response meanwhile, so ours may be outdated. Retry.
         }
     }
+
+    private bool TryRecordDeleted(string name, int expectedVersion, HeartbeatResponse? triggeringResponse) =>
+        inspector.TryRecordDeleted(
+            expectedVersion,
+            name,
+            triggeringResponse,
+            deletedShardIds => groups.RecordShardsDeleted(name, deletedShardIds));
+
+    // The former shards belong to a deleted collection of the same name.
+    private bool TryRecordExists(string name, int expectedVersion, GetCollectionStatusResponse status) =>
+        inspector.TryRecordExists(
+            expectedVersion,
+            status,
+            formerShardIds => groups.RecordCollectionExists(name, formerShardIds));
 }

@@ -47,7 +47,9 @@ internal sealed class GatewayLoop(
         {
             var listResult = await driver.CallAsync(
                 "ListCollections", new ListCollectionsRequest(), driver.Client.ListCollectionsAsync, cancellationToken);
-            foreach (var name in knownRoutes.All.Select(routes => routes.Collection).Union(listResult?.Response.Collections ?? []))
+            var knownNames = knownRoutes.All.Select(routes => routes.Collection);
+            var listedNames = listResult?.Response.Collections ?? [];
+            foreach (var name in knownNames.Union(listedNames))
             {
                 await FetchRoutesAsync(name, cancellationToken);
             }
@@ -70,16 +72,20 @@ internal sealed class GatewayLoop(
             if (routes.Length > 0)
             {
                 var vectorId = $"vector-{random.NextInt64()}";
-                await LookUpAsync(routes[random.Next(routes.Length)].Collection, vectorId, cancellationToken);
+                var collection = routes[random.Next(routes.Length)].Collection;
+                await LookUpOnceAsync(collection, vectorId, cancellationToken);
             }
         }
     }
 
     /// <summary>Fetches one collection's status and caches its routes.</summary>
+    /// <returns>Null if the collection is deleted, the driver did not answer, or the routes are invalid.</returns>
     public async Task<CollectionRoutes?> FetchRoutesAsync(string collection, CancellationToken cancellationToken)
     {
-        var (exists, response) = await collectionVerifier.VerifyAsync(collection, triggeringResponse: null, cancellationToken);
-        if (exists == false)
+        var (exists, response) = await collectionVerifier
+            .VerifyAsync(collection, triggeringResponse: null, cancellationToken);
+        var isKnownToBeDeleted = exists is false;
+        if (isKnownToBeDeleted)
         {
             knownRoutes.Remove(collection);
         }
@@ -108,7 +114,7 @@ internal sealed class GatewayLoop(
     {
         while (true)
         {
-            var (_, status, _) = await driver.TryCallAsync(
+            var (_, status, _) = await driver.CallWithStatusAsync(
                 "CreateCollection", request, driver.Client.CreateCollectionAsync, cancellationToken);
             if (!ObservedCluster.IsOutcomeUnknown(status))
             {
@@ -119,10 +125,10 @@ internal sealed class GatewayLoop(
         }
     }
 
-    private async Task LookUpAsync(string collection, string vectorId, CancellationToken cancellationToken)
+    private async Task LookUpOnceAsync(string collection, string vectorId, CancellationToken cancellationToken)
     {
         var cachedRoutes = knownRoutes.Find(collection);
-        var (response, status, latency) = await driver.TryCallAsync(
+        var (response, status, latency) = await driver.CallWithStatusAsync(
             "GetWorker",
             new GetWorkerRequest { Collection = collection, VectorId = vectorId },
             driver.Client.GetWorkerAsync,
@@ -131,6 +137,7 @@ internal sealed class GatewayLoop(
         if (status == StatusCode.NotFound)
         {
             await CheckNotFoundAsync(collection, cachedRoutes, cancellationToken);
+            return;
         }
 
         if (response is null || cachedRoutes is null)
@@ -142,14 +149,21 @@ internal sealed class GatewayLoop(
 
         // Simulate the write that follows a lookup, so that the shard's log grows.
         groups.TryWrite(response.ShardId);
-        if (RouteCheck.FindProblem(cachedRoutes, vectorId, response) is not { } problem)
+        var problem = RouteCheck.FindProblem(cachedRoutes, vectorId, response);
+        if (problem is null)
         {
             return;
         }
 
         // A replica may have moved since the routes were fetched: check against the current routes too.
         var currentRoutes = await FetchRoutesAsync(collection, cancellationToken);
-        if (currentRoutes is not null && RouteCheck.FindProblem(currentRoutes, vectorId, response) is not null)
+        if (currentRoutes is null)
+        {
+            return;
+        }
+
+        var isStillWrong = RouteCheck.FindProblem(currentRoutes, vectorId, response) is not null;
+        if (isStillWrong)
         {
             counters.CountWrongLookup();
             inspector.Report(new ContractBreach(
@@ -160,7 +174,7 @@ internal sealed class GatewayLoop(
         }
     }
 
-    // NOT_FOUND is wrong if the collection still has the same shards. A recreated collection would have new shards.
+    // NOT_FOUND is wrong if the collection has kept a shard. A recreated collection would have only new shards.
     private async Task CheckNotFoundAsync(string collection, CollectionRoutes? cachedRoutes, CancellationToken cancellationToken)
     {
         var currentRoutes = await FetchRoutesAsync(collection, cancellationToken);
@@ -170,7 +184,8 @@ internal sealed class GatewayLoop(
         }
 
         var cachedShardIds = cachedRoutes.Shards.Select(shard => shard.Id);
-        if (currentRoutes.Shards.Any(shard => cachedShardIds.Contains(shard.Id)))
+        var hasKeptShard = currentRoutes.Shards.Any(shard => cachedShardIds.Contains(shard.Id));
+        if (hasKeptShard)
         {
             inspector.Report(new ContractBreach(
                 "lookup", "GetWorker finds every collection that exists.", "NOT_FOUND for a collection that existed throughout the call", collection));

@@ -9,6 +9,7 @@ internal sealed class LatencyHistogram
     private const double BucketGrowthFactor = 1.05;
     private const int BucketCount = 512;
 
+    // Bucket i counts the latencies from 1.05^i to 1.05^(i + 1) microseconds. The outer buckets are open-ended.
     private readonly long[] buckets = new long[BucketCount];
 
     /// <summary>The number of recorded latencies.</summary>
@@ -16,8 +17,10 @@ internal sealed class LatencyHistogram
 
     public void Record(TimeSpan latency)
     {
-        var bucket = latency.TotalMicroseconds <= 1 ? 0 : (int)Math.Log(latency.TotalMicroseconds, BucketGrowthFactor);
-        Interlocked.Increment(ref buckets[Math.Min(bucket, BucketCount - 1)]);
+        var microseconds = Math.Max(latency.TotalMicroseconds, 1);
+        var exponent = (int)Math.Log(microseconds, BucketGrowthFactor);
+        var bucket = Math.Min(exponent, BucketCount - 1);
+        Interlocked.Increment(ref buckets[bucket]);
     }
 
     /// <summary>Returns a latency percentile, or zero if nothing was recorded.</summary>
@@ -25,8 +28,13 @@ internal sealed class LatencyHistogram
     public TimeSpan GetPercentile(double fraction)
     {
         var rank = Math.Ceiling(Count * fraction);
+        if (rank <= 0)
+        {
+            return TimeSpan.Zero;
+        }
+
         long cumulativeCount = 0;
-        for (var i = 0; i < BucketCount && rank > 0; i++)
+        for (var i = 0; i < BucketCount; i++)
         {
             cumulativeCount += buckets[i];
             if (cumulativeCount >= rank)

@@ -26,14 +26,24 @@ internal sealed record PlacementSpread(int MinReplicas, int MaxReplicas, int Min
                 replicaCounts[address] = replicaCounts.GetValueOrDefault(address) + 1;
             }
 
-            replicaSetCounts.Add(collection.Shards
-                .Select(shard => string.Join(' ', shard.ReplicaAddresses.Order(StringComparer.Ordinal)))
-                .Distinct(StringComparer.Ordinal).Count());
+            replicaSetCounts.Add(CountDistinctReplicaSets(collection));
         }
 
         return new PlacementSpread(
-            replicaCounts.Values.DefaultIfEmpty().Min(),
-            replicaCounts.Values.DefaultIfEmpty().Max(),
-            replicaSetCounts.DefaultIfEmpty().Min());
+            MinReplicas: replicaCounts.Values.DefaultIfEmpty(0).Min(),
+            MaxReplicas: replicaCounts.Values.DefaultIfEmpty(0).Max(),
+            MinDistinctReplicaSets: replicaSetCounts.DefaultIfEmpty(0).Min());
+    }
+
+    private static int CountDistinctReplicaSets(CollectionRoutes collection)
+    {
+        var replicaSets = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var shard in collection.Shards)
+        {
+            var sortedAddresses = shard.ReplicaAddresses.Order(StringComparer.Ordinal);
+            replicaSets.Add(string.Join(' ', sortedAddresses));
+        }
+
+        return replicaSets.Count;
     }
 }

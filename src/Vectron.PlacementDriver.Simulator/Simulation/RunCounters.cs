@@ -63,7 +63,8 @@ internal sealed class RunCounters
 
     public void CountWrongLookup() => Interlocked.Increment(ref wrongLookups);
 
-    public void CountAttempts(int attempts) => Interlocked.Add(ref retries, Math.Max(0, attempts - 1));
+    /// <summary>Counts each attempt of a call, except the first, as a retry.</summary>
+    public void CountRetriesAmong(int attempts) => Interlocked.Add(ref retries, Math.Max(0, attempts - 1));
 
     public void CountCollection() => Interlocked.Increment(ref createdCollections);
 

@@ -36,28 +36,46 @@ internal sealed record SimulationReport
     public required ImmutableArray<ContractBreach> Breaches { get; init; }
 
     /// <summary>One message for each goal that was missed; empty if the run passed.</summary>
-    public ImmutableArray<string> MissedGoals
-    {
-        get
-        {
-            var missed = ImmutableArray.CreateBuilder<string>();
-            var expectedShards = (Options.Collections - CollectionsDeleted) * Options.ExpectedShardsPerCollection;
-            Expect(Counters.RegisteredWorkers >= Options.Workers, $"only {Plural.Of(Counters.RegisteredWorkers, "worker")} registered");
-            Expect(Counters.CreatedCollections == Options.Collections, $"only {Plural.Of(Counters.CreatedCollections, "collection")} created");
-            Expect(Shards == expectedShards, $"found {Plural.Of(Shards, "shard")}, expected {expectedShards}");
-            Expect(ShardsWithLeader == Shards, $"shards with a leader: only {ShardsWithLeader} of {Shards}");
-            Expect(Counters.Lookups > 0 || Options.LookupsPerSecond == 0, "no lookup was answered");
-            Expect(Counters.WrongLookups == 0, $"{Plural.Of(Counters.WrongLookups, "lookup")} returned a wrong route");
-            Expect(Breaches.IsEmpty, $"the driver violated its contract {Plural.Of(Breaches.Length, "time")}");
-            return missed.ToImmutable();
+    public ImmutableArray<string> MissedGoals => [.. FindMissedGoals()];
 
-            void Expect(bool condition, string message)
-            {
-                if (!condition)
-                {
-                    missed.Add(message);
-                }
-            }
+    private IEnumerable<string> FindMissedGoals()
+    {
+        if (Counters.RegisteredWorkers < Options.Workers)
+        {
+            yield return $"only {Plural.Of(Counters.RegisteredWorkers, "worker")} registered";
+        }
+
+        if (Counters.CreatedCollections != Options.Collections)
+        {
+            yield return $"only {Plural.Of(Counters.CreatedCollections, "collection")} created";
+        }
+
+        var remainingCollections = Options.Collections - CollectionsDeleted;
+        var expectedShards = remainingCollections * Options.ExpectedShardsPerCollection;
+        if (Shards != expectedShards)
+        {
+            yield return $"found {Plural.Of(Shards, "shard")}, expected {expectedShards}";
+        }
+
+        if (ShardsWithLeader != Shards)
+        {
+            yield return $"shards with a leader: only {ShardsWithLeader} of {Shards}";
+        }
+
+        var expectsLookups = Options.LookupsPerSecond != 0;
+        if (expectsLookups && Counters.Lookups <= 0)
+        {
+            yield return "no lookup was answered";
+        }
+
+        if (Counters.WrongLookups != 0)
+        {
+            yield return $"{Plural.Of(Counters.WrongLookups, "lookup")} returned a wrong route";
+        }
+
+        if (!Breaches.IsEmpty)
+        {
+            yield return $"the driver violated its contract {Plural.Of(Breaches.Length, "time")}";
         }
     }
 }

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Client;
-using Vectron.PlacementDriver.Client.Routes;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Shared;
 using Vectron.PlacementDriver.Simulator.Contract;
@@ -13,12 +12,14 @@ namespace Vectron.PlacementDriver.Simulator.Simulation;
 /// <summary>Runs simulated workers and gateways against a real driver.</summary>
 internal sealed class SimulationRun : IAsyncDisposable
 {
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+
     private readonly SimulationOptions options;
     private readonly TimeProvider time;
     private readonly long startTimestamp;
     private readonly ImmutableArray<PlacementDriverClient> clients;
     private readonly ImmutableArray<SimulatedWorker> workers;
-    private readonly ImmutableArray<ProbingClient> probingGateways;
+    private readonly ImmutableArray<ProbingClient> probingGateways = [];
     private readonly ShardGroups groups;
     private readonly KnownRoutes routes = new();
     private readonly ContractInspector inspector = new(ContractChecks.ForConcurrentCallsWithDeletions());
@@ -34,26 +35,16 @@ internal sealed class SimulationRun : IAsyncDisposable
         this.time = time;
         startTimestamp = time.GetTimestamp();
         groups = new ShardGroups((ulong)options.Seed, time);
+
         // Create one client per node. Each client tries a different node first. This spreads the load over all nodes
         // and needs only a few connections.
-        clients =
-        [
-            .. options.Addresses.Select((_, firstIndex) => new PlacementDriverClient(
-                new PlacementDriverClientOptions
-                {
-                    Addresses = [.. options.Addresses.Skip(firstIndex), .. options.Addresses.Take(firstIndex)],
-                },
-                time)),
-        ];
-        probingGateways = [.. Enumerable.Range(0, options.Probes ? options.Gateways : 0).Select(_ => ProbingClient.ForGateway(options.Addresses, time))];
-        workers =
-        [
-            .. Enumerable.Range(1, options.Workers).Select(number => new SimulatedWorker(
-                options.CreateWorkerProfile(number),
-                new WorkerDisk(),
-                groups,
-                Tally)),
-        ];
+        clients = [.. Enumerable.Range(0, options.Addresses.Length).Select(CreateClient)];
+        if (options.Probes)
+        {
+            probingGateways = [.. Enumerable.Range(0, options.Gateways).Select(_ => CreateProbingGateway())];
+        }
+
+        workers = [.. Enumerable.Range(1, options.Workers).Select(CreateWorker)];
     }
 
     /// <summary>Call counts and latencies so far.</summary>
@@ -78,7 +69,9 @@ internal sealed class SimulationRun : IAsyncDisposable
     }
 
     /// <summary>Runs for the whole duration, or until cancelled, and returns the report.</summary>
-    /// <exception cref="DriverNotEmptyException">The driver knows workers of an earlier run with this seed.</exception>
+    /// <exception cref="DriverNotEmptyException">
+    /// The driver has live workers, or knows workers of an earlier run with this seed.
+    /// </exception>
     public async Task<SimulationReport> RunAsync(CancellationToken cancellationToken)
     {
         await EnsureDriverIsUnusedAsync(cancellationToken);
@@ -90,18 +83,7 @@ internal sealed class SimulationRun : IAsyncDisposable
             RunUntilStoppedAsync(RunGatewaysAsync, stopSource.Token),
             RunUntilStoppedAsync(RestartAtScheduledTimeAsync, stopSource.Token),
         ]);
-        return new SimulationReport
-        {
-            Options = options,
-            CollectionsDeleted = OwnCollections.Count(name => inspector.Cluster.Collections.GetValueOrDefault(name) is { IsDeleted: true }),
-            Shards = OwnRoutes.Sum(collection => collection.Shards.Length),
-            ShardsWithLeader = OwnRoutes.Sum(KnownRoutes.CountShardsWithLeader),
-            TimeToAllLeaders = timeToAllLeaders,
-            Spread = PlacementSpread.Of(workers.Select(worker => worker.Profile.GrpcAddress), routes.All),
-            Counters = Counters,
-            Tally = Tally,
-            Breaches = inspector.Breaches,
-        };
+        return CreateReport();
     }
 
     /// <inheritdoc/>
@@ -120,6 +102,17 @@ internal sealed class SimulationRun : IAsyncDisposable
         processLifetime.Dispose();
     }
 
+    private PlacementDriverClient CreateClient(int firstNodeIndex)
+    {
+        var rotatedAddresses = options.Addresses.Skip(firstNodeIndex).Concat(options.Addresses.Take(firstNodeIndex));
+        return new PlacementDriverClient(new PlacementDriverClientOptions { Addresses = [.. rotatedAddresses] }, time);
+    }
+
+    private ProbingClient CreateProbingGateway() => ProbingClient.ForGateway(options.Addresses, time);
+
+    private SimulatedWorker CreateWorker(int number) =>
+        new(options.CreateWorkerProfile(number), new WorkerDisk(), groups, Tally);
+
     private static async Task RunUntilStoppedAsync(Func<CancellationToken, Task> work, CancellationToken stopToken)
     {
         try
@@ -136,22 +129,24 @@ internal sealed class SimulationRun : IAsyncDisposable
     // to have lost all their data.
     private async Task EnsureDriverIsUnusedAsync(CancellationToken cancellationToken)
     {
-        var driver = CreateCheckedClient("before the run", 0);
+        var driver = CreateCheckedClient("before the run", callerIndex: 0);
         var listResult = await driver.CallAsync(
             "ListWorkers", new ListWorkersRequest(), driver.Client.ListWorkersAsync, cancellationToken);
         var firstWorkerAddress = workers[0].Profile.RaftAddress;
-        if (listResult is not { Response: var response })
+        if (listResult is null)
         {
+            // The driver did not answer. Start anyway, because the workers retry until they are registered.
             return;
         }
 
-        if (response.Workers.Any(worker => worker.RaftAddress == firstWorkerAddress))
+        var knownWorkers = listResult.Value.Response.Workers;
+        if (knownWorkers.Any(worker => worker.RaftAddress == firstWorkerAddress))
         {
             throw new DriverNotEmptyException(
                 $"the driver already knows {firstWorkerAddress} from an earlier run: choose another --seed or an empty driver");
         }
 
-        var liveWorkerCount = response.Workers.Count(worker => worker.Healthy);
+        var liveWorkerCount = knownWorkers.Count(worker => worker.Healthy);
         if (liveWorkerCount > 0)
         {
             throw new DriverNotEmptyException(
@@ -168,15 +163,17 @@ internal sealed class SimulationRun : IAsyncDisposable
         var delay = options.HeartbeatInterval * workerIndex / options.Workers;
         using var workerLifetime = CancellationTokenSource.CreateLinkedTokenSource(stopToken);
 
-        // The seed selects the worker that is killed.
-        if (options.KillWorkerAt is { } killAt && workerIndex == options.Seed % options.Workers)
+        var victimIndex = options.Seed % options.Workers;
+        if (workerIndex == victimIndex && options.KillWorkerAt is { } killAt)
         {
-            workerLifetime.CancelAfter(killAt > Elapsed ? killAt - Elapsed : TimeSpan.Zero);
+            workerLifetime.CancelAfter(GetTimeUntil(killAt));
         }
 
+        // Each round runs one process of the worker. A restart ends the round, and a kill ends the loop.
         while (!workerLifetime.IsCancellationRequested)
         {
-            using var process = CancellationTokenSource.CreateLinkedTokenSource(workerLifetime.Token, processLifetime.Token);
+            using var process =
+                CancellationTokenSource.CreateLinkedTokenSource(workerLifetime.Token, processLifetime.Token);
             await loop.RunAsync(delay, process.Token);
             probingClient?.Disconnect();
         }
@@ -186,61 +183,93 @@ internal sealed class SimulationRun : IAsyncDisposable
     {
         if (options.RestartWorkersAt is { } restartAt)
         {
-            await Task.Delay(restartAt > Elapsed ? restartAt - Elapsed : TimeSpan.Zero, time, stopToken);
+            await Task.Delay(GetTimeUntil(restartAt), time, stopToken);
             await RestartWorkersAsync();
         }
     }
 
+    private TimeSpan GetTimeUntil(TimeSpan dueAt) => dueAt > Elapsed ? dueAt - Elapsed : TimeSpan.Zero;
+
     private async Task RunGatewaysAsync(CancellationToken stopToken)
     {
-        var gateways = Enumerable.Range(0, options.Gateways)
-            .Select(number => CreateCheckedClient($"gateway-{number + 1}", number, probingGateways.ElementAtOrDefault(number)))
-            .Select(driver => new GatewayLoop(driver, options, routes, groups, Counters, inspector, CreateCollectionVerifier(driver), time))
-            .ToArray();
+        var gateways = Enumerable.Range(0, options.Gateways).Select(CreateGateway).ToArray();
         await WaitForWorkersAsync(stopToken);
         await gateways[0].CreateCollectionsAsync(stopToken);
         await Task.WhenAll(
         [
             gateways[0].PollCollectionsAsync(stopToken),
             RecordTimeToLeadersAsync(stopToken),
-            .. gateways.Select((gateway, number) => LookUpAsync(gateway, number, stopToken)),
+            .. gateways.Select((gateway, index) => LookUpAsync(gateway, index, stopToken)),
         ]);
     }
 
-    private Task LookUpAsync(GatewayLoop gateway, int number, CancellationToken stopToken) =>
-        options.LookupsPerSecond == 0
-            ? Task.CompletedTask
-            : gateway.LookUpAsync(
-                new Random(options.Seed + number),
-                TimeSpan.FromSeconds((double)options.Gateways / options.LookupsPerSecond),
-                stopToken);
+    private GatewayLoop CreateGateway(int gatewayIndex)
+    {
+        var probingClient = options.Probes ? probingGateways[gatewayIndex] : null;
+        var driver = CreateCheckedClient($"gateway-{gatewayIndex + 1}", gatewayIndex, probingClient);
+        var verifier = CreateCollectionVerifier(driver);
+        return new GatewayLoop(driver, options, routes, groups, Counters, inspector, verifier, time);
+    }
 
     // The driver places shards on a worker only after that worker has sent a heartbeat.
     private async Task WaitForWorkersAsync(CancellationToken stopToken)
     {
         while (Counters.RegisteredWorkers < options.Workers || Counters.Heartbeats < options.Workers)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(100), time, stopToken);
+            await Task.Delay(PollInterval, time, stopToken);
         }
     }
 
     private async Task RecordTimeToLeadersAsync(CancellationToken stopToken)
     {
-        while (Counters.ShardsWithLeader < options.Collections * options.ExpectedShardsPerCollection)
+        var expectedShards = options.Collections * options.ExpectedShardsPerCollection;
+        while (Counters.ShardsWithLeader < expectedShards)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(100), time, stopToken);
+            await Task.Delay(PollInterval, time, stopToken);
         }
 
         timeToAllLeaders = Elapsed;
     }
 
-    // The collections of this run. Other clients may create and delete other collections at the same time.
-    private IEnumerable<string> OwnCollections => Enumerable.Range(0, options.Collections).Select(options.GetCollectionName);
+    private Task LookUpAsync(GatewayLoop gateway, int gatewayIndex, CancellationToken stopToken)
+    {
+        if (options.LookupsPerSecond == 0)
+        {
+            return Task.CompletedTask;
+        }
 
-    private IEnumerable<CollectionRoutes> OwnRoutes => OwnCollections.Select(routes.Find).OfType<CollectionRoutes>();
+        // The gateways share the total rate of lookups equally.
+        var interval = TimeSpan.FromSeconds((double)options.Gateways / options.LookupsPerSecond);
+        return gateway.LookUpAsync(new Random(options.Seed + gatewayIndex), interval, stopToken);
+    }
+
+    private SimulationReport CreateReport()
+    {
+        // The known routes also cover the collections of other clients, which the counts must leave out.
+        var ownNames = Enumerable.Range(0, options.Collections).Select(options.GetCollectionName).ToHashSet();
+        var ownRoutes = routes.All.Where(collection => ownNames.Contains(collection.Collection)).ToArray();
+        return new SimulationReport
+        {
+            Options = options,
+            CollectionsDeleted = ownNames.Count(IsCollectionDeleted),
+            Shards = ownRoutes.Sum(collection => collection.Shards.Length),
+            ShardsWithLeader = ownRoutes.Sum(KnownRoutes.CountShardsWithLeader),
+            TimeToAllLeaders = timeToAllLeaders,
+            Spread = PlacementSpread.Of(workers.Select(worker => worker.Profile.GrpcAddress), routes.All),
+            Counters = Counters,
+            Tally = Tally,
+            Breaches = inspector.Breaches,
+        };
+    }
+
+    private bool IsCollectionDeleted(string name) =>
+        inspector.Cluster.Collections.GetValueOrDefault(name) is { IsDeleted: true };
 
     private CollectionVerifier CreateCollectionVerifier(CheckedDriverClient driver) => new(driver, inspector, groups);
 
-    private CheckedDriverClient CreateCheckedClient(string source, int number, ProbingClient? probingClient = null) =>
-        new(source, clients[number % clients.Length], Counters, inspector, time, probingClient);
+    private CheckedDriverClient CreateCheckedClient(string source, int callerIndex, ProbingClient? probingClient = null)
+    {
+        var sharedClient = clients[callerIndex % clients.Length];
+        return new CheckedDriverClient(source, sharedClient, Counters, inspector, time, probingClient);
+    }
 }

@@ -20,6 +20,7 @@ internal sealed class WorkerLoop(
 
     private static readonly TimeSpan RegisterRetryDelay = TimeSpan.FromSeconds(1);
 
+    // The worker registers again after each restart, but counts as only one registered worker.
     private bool isRegistrationCounted;
     private int consecutiveRefusals;
 
@@ -45,14 +46,19 @@ internal sealed class WorkerLoop(
                     await RegisterAsync(cancellationToken);
                 }
 
-                var wait = options.HeartbeatInterval - time.GetElapsedTime(startTimestamp);
-                await Task.Delay(wait > TimeSpan.Zero ? wait : TimeSpan.Zero, time, cancellationToken);
+                await Task.Delay(GetRestOfInterval(startTimestamp), time, cancellationToken);
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             worker.Stop();
         }
+    }
+
+    private TimeSpan GetRestOfInterval(long startTimestamp)
+    {
+        var rest = options.HeartbeatInterval - time.GetElapsedTime(startTimestamp);
+        return rest > TimeSpan.Zero ? rest : TimeSpan.Zero;
     }
 
     private async Task RegisterAsync(CancellationToken cancellationToken)
@@ -64,7 +70,8 @@ internal sealed class WorkerLoop(
                 worker.CreateRegistrationRequest(time.GetUtcNow()),
                 driver.Client.RegisterWorkerAsync,
                 cancellationToken);
-            if (result is { Response: var response } && worker.TryAcceptRegistration(response))
+            var isRegistered = result is not null && worker.TryAcceptRegistration(result.Value.Response);
+            if (isRegistered)
             {
                 if (!isRegistrationCounted)
                 {
@@ -82,12 +89,12 @@ internal sealed class WorkerLoop(
     private async Task SendHeartbeatAsync(CancellationToken cancellationToken)
     {
         var heartbeat = worker.CreateHeartbeat(time.GetUtcNow());
-        var (response, _, latency) = await driver.TryCallAsync(
+        var (response, _, latency) = await driver.CallWithStatusAsync(
             "Heartbeat",
             heartbeat,
             driver.Client.HeartbeatAsync,
             cancellationToken,
-            beforeCheck: received => collectionVerifier.VerifyUnexpectedCollectionsAsync(heartbeat, received, cancellationToken));
+            beforeCheck: answer => collectionVerifier.TryVerifyUnexpectedAsync(heartbeat, answer, cancellationToken));
         if (response is null)
         {
             // Ignore the failure: the next heartbeat reports the full state again.
@@ -97,11 +104,18 @@ internal sealed class WorkerLoop(
         counters.CountHeartbeat(latency);
         consecutiveRefusals = response.Ok ? 0 : consecutiveRefusals + 1;
         worker.ApplyHeartbeatResponse(response);
+
+        // Changes to the worker's groups take time, and delay the next heartbeat until none is left.
         while (worker.ApplyPendingChanges(time.GetUtcNow()) is { } busyTime)
         {
             await Task.Delay(busyTime, time, cancellationToken);
         }
 
+        ReportInvalidInstructions();
+    }
+
+    private void ReportInvalidInstructions()
+    {
         foreach (var problem in worker.DrainProblems())
         {
             inspector.Report(new ContractBreach(
