@@ -19,16 +19,20 @@ internal static class BasicWorkerRequests
     /// Converts a heartbeat. A basic worker can report that it runs a shard only by listing the shard in
     /// <c>ShardLeaderInfo</c>. If it does not know the shard's leader, it reports leader id 0.
     /// </summary>
-    public static HeartbeatRequest From(HeartbeatRequest heartbeat) => new()
+    public static HeartbeatRequest From(HeartbeatRequest heartbeat)
     {
-        WorkerId = heartbeat.WorkerId,
-        Timestamp = heartbeat.Timestamp,
-        ShardLeaderInfo =
+        var basicHeartbeat = new HeartbeatRequest
         {
-            heartbeat.ShardLeaderInfo,
-            heartbeat.RunningShards
-                .Except(heartbeat.ShardLeaderInfo.Select(leaderInfo => leaderInfo.ShardId))
-                .Select(id => new ShardLeaderInfo { ShardId = id }),
-        },
-    };
+            WorkerId = heartbeat.WorkerId,
+            Timestamp = heartbeat.Timestamp,
+            ShardLeaderInfo = { heartbeat.ShardLeaderInfo },
+        };
+        var listedShardIds = heartbeat.ShardLeaderInfo.Select(leaderInfo => leaderInfo.ShardId);
+        foreach (var shardId in heartbeat.RunningShards.Except(listedShardIds))
+        {
+            basicHeartbeat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shardId, LeaderId = 0 });
+        }
+
+        return basicHeartbeat;
+    }
 }

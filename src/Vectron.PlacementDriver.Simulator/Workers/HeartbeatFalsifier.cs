@@ -18,20 +18,11 @@ internal static class HeartbeatFalsifier
             case WorkerLie.RunsForeignShards:
                 AddForeignShards(heartbeat);
                 break;
-            // Reports a leader that is not a member of the shard's group.
             case WorkerLie.NamesStrangeLeader:
-                foreach (var leaderInfo in heartbeat.ShardLeaderInfo)
-                {
-                    leaderInfo.LeaderId = NonMemberLeaderId;
-                }
-
+                ReportNonMemberAsLeader(heartbeat);
                 break;
             case WorkerLie.ReportsLowerEpoch:
-                foreach (var progress in heartbeat.ShardProgress)
-                {
-                    progress.ShardEpoch = Math.Max(progress.ShardEpoch, 1) - 1;
-                }
-
+                LowerEpochs(heartbeat);
                 break;
             case WorkerLie.ClaimsToLeadAlone:
                 ReportAsOnlyMember(heartbeat);
@@ -49,6 +40,25 @@ internal static class HeartbeatFalsifier
             if (!heartbeat.RunningShards.Contains(shard))
             {
                 heartbeat.RunningShards.Add(shard);
+            }
+        }
+    }
+
+    private static void ReportNonMemberAsLeader(HeartbeatRequest heartbeat)
+    {
+        foreach (var leaderInfo in heartbeat.ShardLeaderInfo)
+        {
+            leaderInfo.LeaderId = NonMemberLeaderId;
+        }
+    }
+
+    private static void LowerEpochs(HeartbeatRequest heartbeat)
+    {
+        foreach (var progress in heartbeat.ShardProgress)
+        {
+            if (progress.ShardEpoch > 0)
+            {
+                progress.ShardEpoch--;
             }
         }
     }

@@ -24,7 +24,8 @@ internal sealed partial class SimulatedWorker
         }
 
         groups.RecordLeadersReported(shardsWithReportedLeader);
-        if (Profile.SupportsNewerFields && response.AssignmentsEpoch < highestAssignmentsEpoch)
+        var isOutdated = response.AssignmentsEpoch < highestAssignmentsEpoch;
+        if (isOutdated && Profile.SupportsNewerFields)
         {
             tally.CountDroppedResponse();
             return;
@@ -46,8 +47,10 @@ internal sealed partial class SimulatedWorker
         assignmentsToReconcile.Clear();
         foreach (var assignment in assignments)
         {
-            epochsByShardId[assignment.ShardId] = Math.Max(epochsByShardId.GetValueOrDefault(assignment.ShardId), assignment.Epoch);
-            if (TryHostReplica(assignment))
+            var knownEpoch = epochsByShardId.GetValueOrDefault(assignment.ShardId);
+            epochsByShardId[assignment.ShardId] = Math.Max(knownEpoch, assignment.Epoch);
+            var isRunning = TryUpdateOrStartReplica(assignment);
+            if (isRunning)
             {
                 ConnectIfSearchOnly(assignment);
                 groups.RecordEpochSeen(assignment.ShardId, assignment.Epoch);
@@ -61,7 +64,8 @@ internal sealed partial class SimulatedWorker
     private void DeleteUnassignedReplicas(ImmutableArray<Assignment> assignments)
     {
         var assignedShards = assignments.Select(assignment => assignment.ShardId).ToHashSet();
-        foreach (var shardId in runningReplicas.Keys.Where(shardId => !assignedShards.Contains(shardId)).ToArray())
+        var unassignedShards = runningReplicas.Keys.Where(shardId => !assignedShards.Contains(shardId)).ToArray();
+        foreach (var shardId in unassignedShards)
         {
             if (groups.IsNeeded(shardId, Id))
             {
@@ -78,44 +82,95 @@ internal sealed partial class SimulatedWorker
         }
     }
 
-    private bool TryHostReplica(Assignment assignment)
+    private bool TryUpdateOrStartReplica(Assignment assignment)
     {
-        if (runningReplicas.TryGetValue(assignment.ShardId, out var replica))
+        if (!runningReplicas.TryGetValue(assignment.ShardId, out var replica))
         {
-            replica.Assignment = assignment;
-            // Start the replica again, in case it tried to join its group before the group existed.
-            UpdateParticipation(assignment.ShardId, replica);
-            return true;
+            return TryStartReplica(assignment);
         }
 
+        replica.Assignment = assignment;
+
+        // The replica may have tried to take part before its group existed, so it tries again.
+        UpdateParticipation(assignment.ShardId, replica);
+        return true;
+    }
+
+    private bool TryStartReplica(Assignment assignment)
+    {
         var indexOnDisk = groups.GetIndexOnDisk(assignment.ShardId, Id);
-        var outcome = StartReplica(assignment);
+        var outcome = EnterGroup(assignment);
         if (outcome != StartOutcome.Running)
         {
-            problems.Add($"worker {Id} was told to bootstrap shard {assignment.ShardId} {DescribeInvalidBootstrap(outcome)}");
+            var mistake = DescribeInvalidBootstrap(outcome);
+            problems.Add($"worker {Id} was told to bootstrap shard {assignment.ShardId} {mistake}");
             tally.CountDoubleBootstrap();
             return false;
         }
 
         groups.SetSendsVectors(assignment.ShardId, Id, Profile.HasVectorsInSnapshots);
         disk.OwnerId = Id;
-        replica = runningReplicas[assignment.ShardId] = new RunningReplica(assignment, indexOnDisk)
+        var replica = new RunningReplica(assignment, indexOnDisk);
+        var hasData = indexOnDisk > 0;
+        if (hasData && Profile.OpenTime > TimeSpan.Zero)
         {
-            // A replica with data must first rebuild its search index. Null means that the replica is open at once.
-            OpensAt = indexOnDisk > 0 && Profile.OpenTime > TimeSpan.Zero ? lastHeartbeatAt + Profile.OpenTime : null,
-        };
+            // The replica must first rebuild its search index. The last heartbeat tells the current time.
+            replica.OpensAt = lastHeartbeatAt + Profile.OpenTime;
+        }
+
+        runningReplicas[assignment.ShardId] = replica;
         UpdateParticipation(assignment.ShardId, replica);
         return true;
     }
 
-    // A search-only worker copies data from the leader that the assignment names. The leader sends it an empty
-    // snapshot, and then every new write.
-    private void ConnectIfSearchOnly(Assignment assignment)
+    private StartOutcome EnterGroup(Assignment assignment)
     {
-        if (Profile.IsSearchOnly && assignment.LeaderId != 0)
+        // A replica that ran before has a directory, which stores the group's initial members.
+        if (disk.Directories.TryGetValue(assignment.ShardId, out var storedMembers))
         {
-            runningReplicas[assignment.ShardId].FirstCopiedPosition ??= groups.GetEntryCount(assignment.ShardId);
+            return RestartFromDisk(assignment, storedMembers);
         }
+
+        if (Profile.SupportsNewerFields)
+        {
+            return assignment.ShouldBootstrap ? BootstrapGroup(assignment) : JoinGroup(assignment);
+        }
+
+        // The specification has no bootstrap flag, so a basic worker tries to bootstrap first and joins if that fails.
+        var outcome = BootstrapGroup(assignment);
+        return outcome == StartOutcome.Running ? outcome : JoinGroup(assignment);
+    }
+
+    private StartOutcome RestartFromDisk(Assignment assignment, ImmutableSortedDictionary<ulong, string> storedMembers)
+    {
+        var isToldToBootstrap = Profile.SupportsNewerFields && assignment.ShouldBootstrap;
+        if (isToldToBootstrap && !storedMembers.SequenceEqual(assignment.InitialMembers))
+        {
+            return StartOutcome.DifferentInitialMembers;
+        }
+
+        tally.CountRestarted();
+        return StartOutcome.Running;
+    }
+
+    private StartOutcome BootstrapGroup(Assignment assignment)
+    {
+        var outcome = groups.Bootstrap(assignment.ShardId, assignment.Collection, Id, assignment.InitialMembers);
+        if (outcome == StartOutcome.Running)
+        {
+            disk.Directories[assignment.ShardId] = assignment.InitialMembers;
+            tally.CountBootstrapped();
+        }
+
+        return outcome;
+    }
+
+    private StartOutcome JoinGroup(Assignment assignment)
+    {
+        // A replica that joins later stores no initial members.
+        disk.Directories[assignment.ShardId] = ImmutableSortedDictionary<ulong, string>.Empty;
+        tally.CountJoined();
+        return StartOutcome.Running;
     }
 
     private static string DescribeInvalidBootstrap(StartOutcome outcome) => outcome switch
@@ -125,40 +180,14 @@ internal sealed partial class SimulatedWorker
         _ => "with different initial members than before",
     };
 
-    private StartOutcome StartReplica(Assignment assignment)
+    // A search-only worker copies data from the leader that the assignment names. The leader sends it an empty
+    // snapshot, and then every new write.
+    private void ConnectIfSearchOnly(Assignment assignment)
     {
-        if (disk.Directories.TryGetValue(assignment.ShardId, out var initialMembers))
+        var hasLeader = assignment.LeaderId != 0;
+        if (Profile.IsSearchOnly && hasLeader)
         {
-            if (Profile.SupportsNewerFields && assignment.ShouldBootstrap && !initialMembers.SequenceEqual(assignment.InitialMembers))
-            {
-                return StartOutcome.DifferentInitialMembers;
-            }
-
-            tally.CountRestarted();
-            return StartOutcome.Running;
+            runningReplicas[assignment.ShardId].FirstCopiedPosition ??= groups.GetEntryCount(assignment.ShardId);
         }
-
-        if (Profile.SupportsNewerFields && !assignment.ShouldBootstrap)
-        {
-            return JoinGroup(assignment);
-        }
-
-        var outcome = groups.Bootstrap(assignment.ShardId, assignment.Collection, Id, assignment.InitialMembers);
-        if (outcome == StartOutcome.Running)
-        {
-            disk.Directories[assignment.ShardId] = assignment.InitialMembers;
-            tally.CountBootstrapped();
-        }
-
-        // The specification has no bootstrap flag, so a basic worker tries to bootstrap first and joins if that fails.
-        return outcome == StartOutcome.Running || Profile.SupportsNewerFields ? outcome : JoinGroup(assignment);
-    }
-
-    private StartOutcome JoinGroup(Assignment assignment)
-    {
-        // A replica's directory stores the initial members. A replica that joins later stores none.
-        disk.Directories[assignment.ShardId] = ImmutableSortedDictionary<ulong, string>.Empty;
-        tally.CountJoined();
-        return StartOutcome.Running;
     }
 }

@@ -7,12 +7,10 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 /// </summary>
 internal sealed partial class SimulatedWorker
 {
-    private DateTimeOffset lastHeartbeatAt;
-
     /// <summary>Whether the worker reaches the driver and the gateways, but no other worker.</summary>
     public bool IsIsolated { get; private set; }
 
-    /// <summary>Cuts the worker off from its groups, or reconnects it. A restart does not change that.</summary>
+    /// <summary>Cuts the worker off from its groups, or reconnects it. The isolation outlasts a restart.</summary>
     public void SetIsolated(bool isIsolated)
     {
         IsIsolated = isIsolated;
@@ -39,7 +37,6 @@ internal sealed partial class SimulatedWorker
     // The worker has no clock of its own, so a replica finishes opening with a heartbeat.
     private void FinishOpening(DateTimeOffset now)
     {
-        lastHeartbeatAt = now;
         foreach (var (shardId, replica) in runningReplicas)
         {
             if (replica.OpensAt is { } opensAt && opensAt <= now)

@@ -11,16 +11,21 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 /// </summary>
 internal sealed partial class SimulatedWorker
 {
+    // Worker ids start at 1.
+    private const ulong NoWorker = 0;
+
     // How long the worker waits for a group to commit a change.
     private static readonly TimeSpan ChangeTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan ChangeDuration = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
+    // ApplyAssignments fills this queue from each list. The current shard stays at its head until no change is left.
     private readonly Queue<Assignment> assignmentsToReconcile = [];
 
     // The workers for which a change of the current shard has timed out. They are skipped until the next list arrives.
     private readonly HashSet<ulong> failedTargets = [];
 
+    // The change of the current shard that is retried until it commits or times out; null between changes.
     private PendingChange? currentChange;
 
     /// <summary>Carries out as many of the pending changes as are possible now.</summary>
@@ -45,7 +50,8 @@ internal sealed partial class SimulatedWorker
 
             if (now < currentChange.Deadline)
             {
-                return now + RetryDelay < currentChange.Deadline ? RetryDelay : currentChange.Deadline - now;
+                var timeLeft = currentChange.Deadline - now;
+                return timeLeft > RetryDelay ? RetryDelay : timeLeft;
             }
 
             // Abort the change. The next assignment list will request the change again.
@@ -64,45 +70,77 @@ internal sealed partial class SimulatedWorker
             return null;
         }
 
-        var group = groups.GetView(assignment.ShardId);
-        if (group is null || group.Leader != Id)
+        var group = FindGroupIfLeader(assignment.ShardId);
+        if (group is null)
         {
             return null;
         }
 
+        var deadline = now + ChangeTimeout;
         if (!assignment.Replicas.Contains(Id))
         {
-            // Worker ids start at 1, so FirstOrDefault returns 0 only if no worker qualifies.
-            var newLeader = assignment.Replicas.FirstOrDefault(id => group.Members.ContainsKey(id) && !failedTargets.Contains(id));
-            return newLeader == 0 ? null : CreateChange(PendingChangeKind.Transfer, newLeader, "");
+            return FindTransfer(assignment, group, deadline);
         }
 
+        return FindAddition(assignment, group, deadline) ?? FindRemoval(assignment, group, deadline);
+    }
+
+    private PendingChange? FindTransfer(Assignment assignment, GroupView group, DateTimeOffset deadline)
+    {
+        var assignedMembers = assignment.Replicas.Where(group.Members.ContainsKey);
+        var newLeaderId = assignedMembers.FirstOrDefault(id => !failedTargets.Contains(id), NoWorker);
+        if (newLeaderId == NoWorker)
+        {
+            return null;
+        }
+
+        return new PendingChange(PendingChangeKind.Transfer, newLeaderId, RaftAddress: "", deadline);
+    }
+
+    private PendingChange? FindAddition(Assignment assignment, GroupView group, DateTimeOffset deadline)
+    {
         foreach (var replicaId in assignment.Replicas)
         {
-            // A replica whose address is not in the assignment cannot be added, so it is skipped.
-            var shouldAdd = !group.Members.ContainsKey(replicaId) && !failedTargets.Contains(replicaId);
-            if (shouldAdd && assignment.InitialMembers.TryGetValue(replicaId, out var address))
+            var isMember = group.Members.ContainsKey(replicaId);
+            if (isMember || failedTargets.Contains(replicaId))
             {
-                return CreateChange(PendingChangeKind.Add, replicaId, address);
+                continue;
+            }
+
+            // The worker looks up even a new member's address in InitialMembers, and skips a replica that has none.
+            if (assignment.InitialMembers.TryGetValue(replicaId, out var address))
+            {
+                return new PendingChange(PendingChangeKind.Add, replicaId, address, deadline);
             }
         }
 
-        var extraMemberId = group.Members.Keys.FirstOrDefault(id => !assignment.Replicas.Contains(id) && !failedTargets.Contains(id));
-        return extraMemberId == 0 ? null : CreateChange(PendingChangeKind.Remove, extraMemberId, "");
+        return null;
+    }
 
-        PendingChange CreateChange(PendingChangeKind kind, ulong target, string address) =>
-            new(kind, target, address, now + ChangeTimeout);
+    private PendingChange? FindRemoval(Assignment assignment, GroupView group, DateTimeOffset deadline)
+    {
+        bool IsRemovable(ulong id) => !assignment.Replicas.Contains(id) && !failedTargets.Contains(id);
+
+        var memberId = group.Members.Keys.FirstOrDefault(IsRemovable, NoWorker);
+        if (memberId == NoWorker)
+        {
+            return null;
+        }
+
+        return new PendingChange(PendingChangeKind.Remove, memberId, RaftAddress: "", deadline);
     }
 
     private bool TryApplyChange(Assignment assignment, PendingChange pending)
     {
+        var shardId = assignment.ShardId;
+        var targetId = pending.TargetId;
         var outcome = pending.Kind switch
         {
-            PendingChangeKind.Add => groups.TryAddMember(assignment.ShardId, Id, pending.TargetId, pending.RaftAddress, assignment.Epoch),
-            PendingChangeKind.Remove => groups.TryRemoveMember(assignment.ShardId, Id, pending.TargetId, assignment.Epoch),
-            _ => groups.TryTransferLeadership(assignment.ShardId, Id, pending.TargetId),
+            PendingChangeKind.Add => groups.TryAddMember(shardId, Id, targetId, pending.RaftAddress, assignment.Epoch),
+            PendingChangeKind.Remove => groups.TryRemoveMember(shardId, Id, targetId, assignment.Epoch),
+            _ => groups.TryTransferLeadership(shardId, Id, targetId),
         };
-        RecordProblem(outcome);
+        RecordProblemIfNew(outcome);
         if (outcome.IsCommitted)
         {
             RecordCompleted(assignment, pending);
@@ -121,7 +159,7 @@ internal sealed partial class SimulatedWorker
             case PendingChangeKind.Remove:
                 tally.CountRemovedMember();
                 break;
-            default:
+            case PendingChangeKind.Transfer:
                 unsentAcks.Add(new ShardLeaderTransferAck
                 {
                     ShardId = assignment.ShardId,
@@ -133,7 +171,7 @@ internal sealed partial class SimulatedWorker
         }
     }
 
-    private void RecordProblem(GroupChangeResult outcome)
+    private void RecordProblemIfNew(GroupChangeResult outcome)
     {
         if (outcome.Problem is { } problem && !problems.Contains(problem))
         {

@@ -17,7 +17,8 @@ internal sealed partial class SimulatedWorker
             return true;
         }
 
-        return epoch != 0 && epochsByShardId.GetValueOrDefault(shardId) == epoch;
+        var hasEpoch = epoch != 0;
+        return hasEpoch && epoch == epochsByShardId.GetValueOrDefault(shardId);
     }
 
     /// <summary>The latest assignment for a shard, or null if the worker does not run the shard.</summary>
@@ -40,15 +41,19 @@ internal sealed partial class SimulatedWorker
 
         if (isWrite)
         {
-            return groups.TryWrite(shardId, Id, keyHash) ? RequestOutcome.Served : RequestOutcome.NoLeader;
+            var isCommitted = groups.TryWrite(shardId, Id, keyHash);
+            return isCommitted ? RequestOutcome.Served : RequestOutcome.NoLeader;
         }
 
-        return groups.TryRead(shardId, Id, keyHash) switch
+        var isFound = groups.TryRead(shardId, Id, keyHash);
+        if (isFound is null)
         {
-            true => RequestOutcome.Served,
-            false => RequestOutcome.WrongAnswer,
-            null => RequestOutcome.NoLeader,
-        };
+            // The replica cannot answer.
+            return RequestOutcome.NoLeader;
+        }
+
+        // The gateway reads only vectors that it has written, so the vector must exist.
+        return isFound.Value ? RequestOutcome.Served : RequestOutcome.WrongAnswer;
     }
 
     /// <summary>Searches the worker's own copy of one shard. No leader is needed.</summary>
@@ -68,8 +73,23 @@ internal sealed partial class SimulatedWorker
     }
 
     /// <summary>Whether the worker still runs a deleted shard with vectors under this collection name.</summary>
-    public bool HasDeletedVectors(string collection) => runningReplicas.Any(pair =>
-        pair.Value.Assignment.Collection == collection && groups.IsDeleted(pair.Key) && groups.CountVectors(pair.Key, Id) > 0);
+    public bool HasDeletedVectors(string collection)
+    {
+        foreach (var (shardId, replica) in runningReplicas)
+        {
+            if (replica.Assignment.Collection != collection)
+            {
+                continue;
+            }
+
+            if (groups.IsDeleted(shardId) && groups.CountVectors(shardId, Id) > 0)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>Whether a search of this worker's copy finds everything that any running replica would find.</summary>
     public bool HasCompleteCopyOf(ulong shardId)
@@ -94,13 +114,26 @@ internal sealed partial class SimulatedWorker
     /// The searchable vectors of a shard. Null if the worker does not run the shard, still opens it, or is search-only and
     /// has not yet connected to the shard's leader.
     /// </summary>
-    public StoredVector[]? FindSearchableVectors(ulong shardId) => runningReplicas.GetValueOrDefault(shardId) switch
+    public StoredVector[]? FindSearchableVectors(ulong shardId)
     {
-        // A search-only worker holds only the vectors that were written after it connected.
-        { FirstCopiedPosition: { } position } => groups.GetVectorsWrittenSince(shardId, position),
-        { IsOpening: false } when !Profile.IsSearchOnly => groups.GetStoredVectors(shardId, Id),
-        _ => null,
-    };
+        if (!runningReplicas.TryGetValue(shardId, out var replica))
+        {
+            return null;
+        }
+
+        if (replica.FirstCopiedPosition is { } position)
+        {
+            // This is a connected search-only worker. It holds only the vectors that were written after it connected.
+            return groups.GetVectorsWrittenSince(shardId, position);
+        }
+
+        if (replica.IsOpening || Profile.IsSearchOnly)
+        {
+            return null;
+        }
+
+        return groups.GetStoredVectors(shardId, Id);
+    }
 
     private RequestOutcome? FindRefusal(ulong shardId, ulong epoch)
     {

@@ -13,16 +13,27 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 internal sealed partial class SimulatedWorker(
     WorkerProfile profile, WorkerDisk disk, ShardGroups groups, WorkerTally tally)
 {
+    private const int HeartbeatsPerMembershipReport = 3;
+    private const long BytesPerGibibyte = 1024 * 1024 * 1024;
+
     private readonly SortedDictionary<ulong, RunningReplica> runningReplicas = [];
 
     // The highest epoch that this process has seen for each shard, including shards that it has stopped.
     private readonly Dictionary<ulong, ulong> epochsByShardId = [];
     private readonly List<ShardLeaderTransferAck> unsentAcks = [];
     private readonly List<string> problems = [];
+
+    // The shards whose leader the last heartbeat truthfully named. Once the driver has acknowledged that heartbeat, it
+    // must not tell any worker to bootstrap these shards.
     private readonly List<ulong> shardsWithReportedLeader = [];
+
+    // The memberships held back for the next heartbeat, if the profile says that the worker reports them late.
     private ImmutableArray<ShardMembershipInfo> delayedMemberships = [];
+
+    // When this process last collected at least one membership; null if it never has.
+    private DateTimeOffset? membershipCollectedAt;
+    private DateTimeOffset lastHeartbeatAt;
     private ulong highestAssignmentsEpoch;
-    private DateTimeOffset? lastMembershipReportAt;
 
     /// <summary>The worker's addresses and behaviour. They may change when the process restarts.</summary>
     public WorkerProfile Profile { get; set; } = profile;
@@ -40,18 +51,22 @@ internal sealed partial class SimulatedWorker(
     public IEnumerable<ulong> RunningShards => runningReplicas.Keys;
 
     /// <summary>Creates the registration request, which is the worker's first call after a start.</summary>
-    public RegisterWorkerRequest CreateRegistrationRequest(DateTimeOffset now) => StripUnsupportedFields(new RegisterWorkerRequest
+    public RegisterWorkerRequest CreateRegistrationRequest(DateTimeOffset now)
     {
-        GrpcAddress = Profile.GrpcAddress,
-        RaftAddress = Profile.RaftAddress,
-        Capabilities = { Profile.Capabilities },
-        Timestamp = now.ToUnixTimeSeconds(),
-        CpuCores = 2,
-        MemoryBytes = Profile.MemoryBytes,
-        DiskBytes = 500L << 30,
-        Zone = Profile.Zone,
-        DataIncarnation = Profile.ReportsDiskId ? disk.Incarnation : "",
-    });
+        var request = new RegisterWorkerRequest
+        {
+            GrpcAddress = Profile.GrpcAddress,
+            RaftAddress = Profile.RaftAddress,
+            Capabilities = { Profile.Capabilities },
+            Timestamp = now.ToUnixTimeSeconds(),
+            CpuCores = 2,
+            MemoryBytes = Profile.MemoryBytes,
+            DiskBytes = 500 * BytesPerGibibyte,
+            Zone = Profile.Zone,
+            DataIncarnation = Profile.ReportsDiskId ? disk.Incarnation : "",
+        };
+        return Profile.SupportsNewerFields ? request : BasicWorkerRequests.From(request);
+    }
 
     /// <summary>Accepts the id that the driver assigned.</summary>
     /// <returns>False if the registration failed, or if the id is invalid or differs from the id on disk.</returns>
@@ -62,9 +77,11 @@ internal sealed partial class SimulatedWorker(
             return false;
         }
 
-        if (disk.OwnerId != 0 && disk.OwnerId != id)
+        var diskHasOwner = disk.OwnerId != 0;
+        if (diskHasOwner && disk.OwnerId != id)
         {
-            problems.Add($"worker {disk.OwnerId} at {Profile.RaftAddress} was given the id {id}: a real worker would panic, because its disk has the old id");
+            problems.Add($"worker {disk.OwnerId} at {Profile.RaftAddress} was given the id {id}: "
+                + "a real worker would panic, because its disk has the old id");
             return false;
         }
 
@@ -84,20 +101,13 @@ internal sealed partial class SimulatedWorker(
             MemoryUsagePercent = 10,
             DiskUsagePercent = 50,
         };
+        lastHeartbeatAt = now;
         FinishOpening(now);
         ReportMembership(heartbeat, now);
         shardsWithReportedLeader.Clear();
         foreach (var (shardId, replica) in runningReplicas)
         {
-            var leader = groups.GetLeaderKnownTo(shardId, Id);
-            heartbeat.RunningShards.Add(shardId);
-            heartbeat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shardId, LeaderId = leader });
-            heartbeat.ShardProgress.Add(CreateProgress(shardId, replica));
-            if (leader != 0 && Lie == WorkerLie.None)
-            {
-                shardsWithReportedLeader.Add(shardId);
-            }
-
+            ReportReplica(heartbeat, shardId, replica);
             if (Profile.SupportsSplits)
             {
                 ReportSplitProgress(heartbeat, shardId, replica);
@@ -142,7 +152,7 @@ internal sealed partial class SimulatedWorker(
         currentChange = null;
         delayedMemberships = [];
         highestAssignmentsEpoch = 0;
-        lastMembershipReportAt = null;
+        membershipCollectedAt = null;
         Id = 0;
     }
 
@@ -170,22 +180,23 @@ internal sealed partial class SimulatedWorker(
         return result;
     }
 
-    private RegisterWorkerRequest StripUnsupportedFields(RegisterWorkerRequest request) => Profile.SupportsNewerFields ? request : BasicWorkerRequests.From(request);
-
-    // Every third heartbeat collects the members of the groups that this worker leads. A worker that reports late sends
-    // them with the following heartbeat.
     private void ReportMembership(HeartbeatRequest heartbeat, DateTimeOffset now)
     {
-        var previousMemberships = delayedMemberships;
-        delayedMemberships = [];
-        if (lastMembershipReportAt is { } last && now - last < Profile.HeartbeatInterval * 3)
+        if (!IsMembershipDue(now))
         {
-            heartbeat.ShardMembership.AddRange(previousMemberships);
+            heartbeat.ShardMembership.AddRange(delayedMemberships);
+            delayedMemberships = [];
             return;
         }
 
+        // The fresh memberships replace any that were not sent yet.
+        delayedMemberships = [];
         var memberships = CollectMembership();
-        lastMembershipReportAt = memberships.IsEmpty ? lastMembershipReportAt : now;
+        if (!memberships.IsEmpty)
+        {
+            membershipCollectedAt = now;
+        }
+
         if (Profile.ReportsMembershipLate)
         {
             delayedMemberships = memberships;
@@ -196,12 +207,19 @@ internal sealed partial class SimulatedWorker(
         }
     }
 
+    private bool IsMembershipDue(DateTimeOffset now)
+    {
+        var reportInterval = Profile.HeartbeatInterval * HeartbeatsPerMembershipReport;
+        return membershipCollectedAt is null || now - membershipCollectedAt.Value >= reportInterval;
+    }
+
     private ImmutableArray<ShardMembershipInfo> CollectMembership()
     {
         var memberships = ImmutableArray.CreateBuilder<ShardMembershipInfo>();
         foreach (var shardId in runningReplicas.Keys)
         {
-            if (groups.GetView(shardId) is { } group && group.Leader == Id && !groups.IsHanging(shardId, Id))
+            var group = FindGroupIfLeader(shardId);
+            if (group is not null && !groups.IsHanging(shardId, Id))
             {
                 memberships.Add(new ShardMembershipInfo
                 {
@@ -215,36 +233,58 @@ internal sealed partial class SimulatedWorker(
         return memberships.ToImmutable();
     }
 
+    private GroupView? FindGroupIfLeader(ulong shardId)
+    {
+        var group = groups.GetView(shardId);
+        var isLeader = group is not null && group.Leader == Id;
+        return isLeader ? group : null;
+    }
+
+    private void ReportReplica(HeartbeatRequest heartbeat, ulong shardId, RunningReplica replica)
+    {
+        var leaderId = groups.GetLeaderKnownTo(shardId, Id);
+        heartbeat.RunningShards.Add(shardId);
+        heartbeat.ShardLeaderInfo.Add(new ShardLeaderInfo { ShardId = shardId, LeaderId = leaderId });
+        heartbeat.ShardProgress.Add(new ShardProgressInfo
+        {
+            ShardId = shardId,
+            ShardEpoch = replica.Assignment.Epoch,
+            AppliedIndex = GetIndexToReport(shardId, replica),
+        });
+        var knowsLeader = leaderId != 0;
+        if (knowsLeader && Lie == WorkerLie.None)
+        {
+            shardsWithReportedLeader.Add(shardId);
+        }
+    }
+
+    // A worker reports index 0 until the replica has applied a write since the process started.
+    private ulong GetIndexToReport(ulong shardId, RunningReplica replica)
+    {
+        var index = TakesPart(replica) ? groups.GetAppliedIndex(shardId, Id) : groups.GetIndexOnDisk(shardId, Id);
+        return index > replica.IndexAtStart ? index : 0;
+    }
+
     private void ReportSplitProgress(HeartbeatRequest heartbeat, ulong shardId, RunningReplica replica)
     {
-        heartbeat.ShardMetrics.Add(new ShardMetrics { ShardId = shardId, VectorCount = groups.CountVectors(shardId, Id) });
-        if (groups.GetView(shardId)?.Leader != Id)
+        var vectorCount = groups.CountVectors(shardId, Id);
+        heartbeat.ShardMetrics.Add(new ShardMetrics { ShardId = shardId, VectorCount = vectorCount });
+        var isLeader = FindGroupIfLeader(shardId) is not null;
+        if (!isLeader)
         {
             return;
         }
 
         foreach (var origin in replica.Assignment.Origins)
         {
-            var (following, sealedEpoch) = groups.CatchUpWithOrigin(shardId, origin);
+            var (isCaughtUp, sealedEpoch) = groups.CatchUpWithOrigin(shardId, origin);
             heartbeat.ShardOrigins.Add(new ShardOriginInfo
             {
                 ShardId = shardId,
                 OriginId = origin,
-                Following = following,
+                Following = isCaughtUp,
                 SealedEpoch = sealedEpoch,
             });
         }
-    }
-
-    // A worker reports index 0 until the replica has applied a write since the process started.
-    private ShardProgressInfo CreateProgress(ulong shardId, RunningReplica replica)
-    {
-        var index = TakesPart(replica) ? groups.GetAppliedIndex(shardId, Id) : groups.GetIndexOnDisk(shardId, Id);
-        return new()
-        {
-            ShardId = shardId,
-            ShardEpoch = replica.Assignment.Epoch,
-            AppliedIndex = index > replica.IndexAtStart ? index : 0,
-        };
     }
 }

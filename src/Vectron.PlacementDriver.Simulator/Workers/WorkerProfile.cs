@@ -11,15 +11,29 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
     public WorkerKind Kind { get; init; }
 
     /// <summary>The capabilities that the worker registers with.</summary>
-    public ImmutableArray<string> Capabilities => this switch
+    public ImmutableArray<string> Capabilities
     {
-        { IsSearchOnly: true } => ["search_only"],
-        // A worker that implements only the original specification.
-        { Kind: WorkerKind.Specification } => [],
-        // The current Vectron worker, which does not support full snapshots.
-        { Kind: WorkerKind.Today } => SupportsSplits ? ["split", "write"] : ["write"],
-        _ => SupportsSplits ? ["full_snapshots", "split", "write"] : ["full_snapshots", "write"],
-    };
+        get
+        {
+            if (IsSearchOnly)
+            {
+                return ["search_only"];
+            }
+
+            var isBasicWorker = Kind == WorkerKind.Specification;
+            if (isBasicWorker)
+            {
+                return [];
+            }
+
+            if (HasVectorsInSnapshots)
+            {
+                return SupportsSplits ? ["full_snapshots", "split", "write"] : ["full_snapshots", "write"];
+            }
+
+            return SupportsSplits ? ["split", "write"] : ["write"];
+        }
+    }
 
     /// <summary>Whether the worker only serves searches and never becomes a replica.</summary>
     public bool IsSearchOnly { get; init; }
@@ -48,7 +62,7 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
     public string Zone { get; init; } = "";
 
     /// <summary>The memory size to report. Real workers report their process's memory, not the machine's.</summary>
-    public long MemoryBytes { get; init; } = 13L << 20;
+    public long MemoryBytes { get; init; } = 13 * 1024 * 1024;
 
     /// <summary>Whether the worker reports the id of its data disk. Current Vectron workers do not.</summary>
     public bool ReportsDiskId { get; init; }
