@@ -22,7 +22,7 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
     /// Returns whether another process answers as this node at this node's former address. If so, this process runs on
     /// a copy of the data directory, and the method sets and logs <c>LocalPeer.CopyReason</c>.
     /// </summary>
-    public async Task<bool> IsCopyAsync(CancellationToken cancellationToken)
+    public async Task<bool> DetectCopyAsync(CancellationToken cancellationToken)
     {
         var local = node.Local;
         if (local.FormerAddress is not { } former)
@@ -63,7 +63,7 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
             // The check for a copy runs in parallel with the search for the other members.
-            var isCopyTask = IsCopyAsync(cancellationToken);
+            var isCopyTask = DetectCopyAsync(cancellationToken);
             var hasAnyAddressChanged = await UpdateAllAddressesAsync(cancellationToken);
             if (await isCopyTask)
             {

@@ -179,7 +179,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     {
         // A process that runs on a copy of a running node's data stays out of Raft, because both would vote as the same
         // member.
-        if (await movedMembers.IsCopyAsync(cancellationToken))
+        if (await movedMembers.DetectCopyAsync(cancellationToken))
         {
             return;
         }

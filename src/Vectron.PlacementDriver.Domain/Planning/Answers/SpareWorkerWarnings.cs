@@ -25,12 +25,12 @@ public static class SpareWorkerWarnings
     {
         var context = new HealthContext(snapshot);
 
-        // The snapshot is from before the moves. KeepsSpareWorker allows for the spare worker that a move will use.
+        // The snapshot is from before the moves. HasSpareWorkerAfterMove allows for the spare worker that a move will use.
         ulong[] shardIds =
         [
             .. moves.Where(move => move.Kind == MoveKind.Rebalance)
                 .Select(move => snapshot.Shards[move.ShardId])
-                .Where(shard => !context.GetMatchingWorkers(shard).KeepsSpareWorker(shard))
+                .Where(shard => !context.GetMatchingWorkers(shard).HasSpareWorkerAfterMove(shard))
                 .Select(shard => shard.Id)
                 .Order(),
         ];

@@ -77,7 +77,7 @@ public static class ChangeWarnings
         }
 
         // A limit says why the worker's replicas would get no complete replacements.
-        if (new ReplicaAdvice(snapshot).FindLimit(worker) is { } limit)
+        if (new ReplicaAdvice(snapshot).FindRepairObstacle(worker) is { } limit)
         {
             yield return Wording.ToSentence(limit);
         }
@@ -159,7 +159,7 @@ public static class ChangeWarnings
 
         var context = new HealthContext(snapshot);
         var hasMultipleZones = context.GetMatchingWorkers(CollectionPlacement.Anywhere).Known.ZoneCount > 1;
-        var wouldSpareHelp = context.Advice.FindLimit(collection.Routes.ShardIds) is null;
+        var wouldSpareHelp = context.Advice.FindRepairObstacle(collection.Routes.ShardIds) is null;
         var weakShards = new WeakShards();
         foreach (var shard in context.GetShards(collection))
         {

@@ -66,13 +66,13 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     }
 
     /// <summary>Whether a basic worker keeps one of the shards from changing its members.</summary>
-    internal bool IsBasic(IEnumerable<ulong> shardIds) =>
+    internal bool IsAnyPinnedByBasicWorker(IEnumerable<ulong> shardIds) =>
         hasBasicWorkers && GetShards(shardIds).Any(IsPinnedByBasicWorker);
 
     /// <summary>Says why the shards would get no complete new replicas; null if they would.</summary>
-    internal string? FindLimit(IEnumerable<ulong> shardIds)
+    internal string? FindRepairObstacle(IEnumerable<ulong> shardIds)
     {
-        if (IsBasic(shardIds))
+        if (IsAnyPinnedByBasicWorker(shardIds))
         {
             return BasicLimit;
         }
@@ -81,21 +81,21 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     }
 
     /// <summary>Says why a worker's replicas would get no complete replacements; null if they would.</summary>
-    internal string? FindLimit(Worker worker)
+    internal string? FindRepairObstacle(Worker worker)
     {
         var holdsOnlyReplica = GetShards(worker.Shards)
             .Where(shard => shard is { Bootstrapped: true, Replicas.Length: 1 })
             .Any(shard => shard.Replicas[0] == worker.Id);
         return holdsOnlyReplica
             ? "a shard's only replica cannot be replaced: without it, load the vectors into a new collection"
-            : FindLimit(worker.Shards);
+            : FindRepairObstacle(worker.Shards);
     }
 
     /// <summary>Appends the limit, if any, to advice that adds replicas to the shards.</summary>
-    internal string ForNewReplicas(IEnumerable<ulong> shardIds, string advice) => Qualify(advice, FindLimit(shardIds));
+    internal string ForNewReplicas(IEnumerable<ulong> shardIds, string advice) => Qualify(advice, FindRepairObstacle(shardIds));
 
     /// <summary>Appends the limit, if any, to advice that gives up a worker or its disk.</summary>
-    internal string ForLostDisk(Worker worker, string advice) => Qualify(advice, FindLimit(worker));
+    internal string ForLostDisk(Worker worker, string advice) => Qualify(advice, FindRepairObstacle(worker));
 
     /// <summary>
     /// Adapts advice that relies on moves: if one of the shards cannot move now, the operator must first switch to more
@@ -108,7 +108,7 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     /// Adapts advice that prepares for later repairs: if a limit applies, the operator must first switch to more
     /// capable workers. Shards that are still empty count too, because they are expected to get writes.
     /// </summary>
-    internal string ForRepairs(IEnumerable<ulong> shardIds, string advice) => FindLimit(shardIds) switch
+    internal string ForRepairs(IEnumerable<ulong> shardIds, string advice) => FindRepairObstacle(shardIds) switch
     {
         null => advice,
         BasicLimit => $"first use workers that report members and announce full_snapshots, and only then {advice}. "
@@ -118,7 +118,7 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     };
 
     /// <summary>Says what it means that the shards have no spare worker.</summary>
-    internal string DescribeNoSpare(IEnumerable<ulong> shardIds) => FindLimit(shardIds) is { } limit
+    internal string DescribeNoSpare(IEnumerable<ulong> shardIds) => FindRepairObstacle(shardIds) is { } limit
         ? $"no spare worker, but one would repair nothing: {limit}"
         : "no spare worker: a dead replica can be replaced only after you add a worker";
 

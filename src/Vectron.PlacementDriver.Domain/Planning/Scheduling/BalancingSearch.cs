@@ -106,7 +106,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
             return null;
         }
 
-        var keepsSpare = planning.Health.GetMatchingWorkers(shard).KeepsSpareWorker(shard);
+        var keepsSpare = planning.Health.GetMatchingWorkers(shard).HasSpareWorkerAfterMove(shard);
         if (planning.HasPendingMove(shard) || planning.IsMoveThrottled(shard, MoveKind.Rebalance, donor.Id))
         {
             IsThrottled = true;

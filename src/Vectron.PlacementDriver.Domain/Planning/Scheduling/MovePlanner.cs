@@ -77,7 +77,7 @@ public static class MovePlanner
         }
 
         // The wait applies only to a move that would use up a shard's last spare worker.
-        if (context.Shards.All(shard => context.GetMatchingWorkers(shard).KeepsSpareWorker(shard)))
+        if (context.Shards.All(shard => context.GetMatchingWorkers(shard).HasSpareWorkerAfterMove(shard)))
         {
             return [];
         }
@@ -90,7 +90,7 @@ public static class MovePlanner
         {
             var shard = snapshot.Shards[move.ShardId];
             var target = snapshot.Workers[move.TargetId];
-            if (NewcomerWait.Holds(snapshot, context.GetMatchingWorkers(shard), shard, target))
+            if (NewcomerWait.DelaysMove(snapshot, context.GetMatchingWorkers(shard), shard, target))
             {
                 awaitedIds.Add(target.Id);
             }

@@ -124,7 +124,7 @@ internal sealed class MovePlanning
     /// </summary>
     public bool MayBalance(Shard shard, ulong sourceId, Worker target) =>
         !WasPlacedByHand(shard, sourceId)
-        && !NewcomerWait.Holds(Snapshot, Context.GetMatchingWorkers(shard), shard, target);
+        && !NewcomerWait.DelaysMove(Snapshot, Context.GetMatchingWorkers(shard), shard, target);
 
     /// <summary>Whether a move may be planned for a shard.</summary>
     public bool CanPlanMove(Shard shard) =>

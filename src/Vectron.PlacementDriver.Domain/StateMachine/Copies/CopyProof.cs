@@ -23,11 +23,11 @@ internal static class CopyProof
     /// Proves a replica that has caught up, if it was sent all vectors or reports as many vectors as a proven replica.
     /// Returns the updated shard.
     /// </summary>
-    public static Shard Evaluate(in Replica replica)
+    public static Shard ProveIfPossible(in Replica replica)
     {
         if (replica.State.FeatureLevel < FeatureLevels.CopyReasons)
         {
-            return Level4Proof.Evaluate(replica);
+            return Level4Proof.ProveIfPossible(replica);
         }
 
         if (!IsProvable(replica))
@@ -50,7 +50,7 @@ internal static class CopyProof
     public static Shard ApplyReport(in Replica reporter)
     {
         var state = reporter.State;
-        var shard = Evaluate(reporter);
+        var shard = ProveIfPossible(reporter);
         var isUnwritten = CanWitnessWrites(reporter) && GetHighestAppliedIndex(state, shard) == 0;
         if (!isUnwritten)
         {

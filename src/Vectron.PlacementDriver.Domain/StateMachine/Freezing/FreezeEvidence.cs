@@ -33,7 +33,7 @@ internal static class FreezeEvidence
     /// Whether the sender must get an empty assignment list because it shows a newer state; always false below
     /// <see cref="FeatureLevels.ConfirmedFreezes"/>.
     /// </returns>
-    public static bool Evaluate(PlacementDraft draft, RecordHeartbeat heartbeat)
+    public static bool FreezeIfOutdated(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
         var needsConfirmation = draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes;
         if (needsConfirmation && !IsKnownWorker(draft, heartbeat.WorkerId))

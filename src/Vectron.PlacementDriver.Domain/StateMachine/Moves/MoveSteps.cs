@@ -80,7 +80,7 @@ internal static class MoveSteps
         var move = shard.Move!;
 
         // Now that the target has caught up, its copy may be proven. Evaluate returns the shard with that result.
-        var updated = CopyProof.Evaluate(draft.GetReplica(shard, move.TargetId));
+        var updated = CopyProof.ProveIfPossible(draft.GetReplica(shard, move.TargetId));
         var isSourceYetToLeave = move.HasSource && updated.Replicas.Contains(move.SourceId);
         if (isSourceYetToLeave)
         {

@@ -60,7 +60,7 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     public bool HasSpareWorker(Shard shard) => HasEnoughSpareWorkers(shard, needed: 1);
 
     /// <summary>Whether a shard has a spare worker left after one more move.</summary>
-    public bool KeepsSpareWorker(Shard shard) => HasEnoughSpareWorkers(shard, needed: 2);
+    public bool HasSpareWorkerAfterMove(Shard shard) => HasEnoughSpareWorkers(shard, needed: 2);
 
     /// <summary>Counts the eligible workers that were never members of the shard, and are not the target of its move.</summary>
     public int CountSpareWorkers(Shard shard)

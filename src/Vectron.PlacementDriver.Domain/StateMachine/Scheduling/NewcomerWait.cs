@@ -28,14 +28,14 @@ internal static class NewcomerWait
     }
 
     /// <summary>Whether automatic balancing must wait before it moves a shard to a worker.</summary>
-    public static bool Holds(IPlacementState state, MatchingWorkers workers, Shard shard, Worker target)
+    public static bool DelaysMove(IPlacementState state, MatchingWorkers workers, Shard shard, Worker target)
     {
         if (!IsNewcomer(state, target))
         {
             return false;
         }
 
-        var wouldUseLastSpareWorker = !workers.KeepsSpareWorker(shard);
+        var wouldUseLastSpareWorker = !workers.HasSpareWorkerAfterMove(shard);
         return wouldUseLastSpareWorker;
     }
 

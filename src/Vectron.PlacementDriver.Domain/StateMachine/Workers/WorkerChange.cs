@@ -70,7 +70,7 @@ public sealed record WorkerChange(long UnixMs)
         }
 
         // After several changes in a row, the former location is the location from before the first change.
-        var locationBeforeRecentChange = before.LastChange?.FindReportedLocation(draft);
+        var locationBeforeRecentChange = before.LastChange?.FindRecentFormerLocation(draft);
         var formerLocation = locationBeforeRecentChange ?? before.Location;
         var isAtFormerLocation = formerLocation == after.Location;
         var change = new WorkerChange(draft.ClockUnixMs)
@@ -102,7 +102,7 @@ public sealed record WorkerChange(long UnixMs)
     /// The former location, for as long as health reports mention it: until a day after the hold has ended. Returns
     /// null afterwards.
     /// </summary>
-    internal WorkerLocation? FindReportedLocation(IPlacementState state) =>
+    internal WorkerLocation? FindRecentFormerLocation(IPlacementState state) =>
         state.ClockUnixMs < GetHoldEndUnixMs(state) + ReportingPeriodMs ? FormerLocation : null;
 
     // The first location and size that the driver learns do not count as a change.

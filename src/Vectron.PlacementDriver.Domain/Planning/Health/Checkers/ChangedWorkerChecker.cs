@@ -17,7 +17,7 @@ internal sealed class ChangedWorkerChecker : WorkerChecker
         var holdsMoves = WorkerChange.HoldsMoves(snapshot, worker);
 
         // A former location is reported until a day after the hold on moves has ended.
-        var formerLocation = worker.LastChange?.FindReportedLocation(snapshot);
+        var formerLocation = worker.LastChange?.FindRecentFormerLocation(snapshot);
         if (formerLocation is null && !holdsMoves)
         {
             return null;

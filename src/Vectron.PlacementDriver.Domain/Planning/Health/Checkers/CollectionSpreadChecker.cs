@@ -104,7 +104,7 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
         }
 
         // A new worker that is the shard's last spare worker is skipped, because the advised rebalance would use it up.
-        if (NewcomerWait.Holds(context.Snapshot, context.GetMatchingWorkers(shard), shard, target))
+        if (NewcomerWait.DelaysMove(context.Snapshot, context.GetMatchingWorkers(shard), shard, target))
         {
             return false;
         }

@@ -45,14 +45,14 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
         var isOutage = workerCount == 0 || snapshot.Workers.Values.Any(IsMissingWithReplicas);
         if (isOutage)
         {
-            var wouldNewReplicasBeComplete = advice.FindLimit(snapshot.Shards.Keys) is null;
+            var wouldNewReplicasBeComplete = advice.FindRepairObstacle(snapshot.Shards.Keys) is null;
             return wouldNewReplicasBeComplete
                 ? "bring the missing workers back, or start more"
                 : "bring the missing workers back";
         }
 
         // Basic workers should use a single replica, because they crash when they must send a snapshot to another.
-        if (advice.IsBasic(snapshot.Shards.Keys))
+        if (advice.IsAnyPinnedByBasicWorker(snapshot.Shards.Keys))
         {
             return $"{AdviseLowering(snapshot, workerCount, factor: 1)}; {ReplicaAdvice.BasicManual}";
         }

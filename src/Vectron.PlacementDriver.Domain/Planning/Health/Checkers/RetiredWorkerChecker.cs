@@ -27,7 +27,7 @@ internal sealed class RetiredWorkerChecker : WorkerChecker
     }
 
     // A shard on basic workers cannot be repaired at all, so the advice then begins with switching to other workers.
-    private static string AdviseRepair(ReplicaAdvice advice, Worker worker) => advice.IsBasic(worker.Shards)
+    private static string AdviseRepair(ReplicaAdvice advice, Worker worker) => advice.IsAnyPinnedByBasicWorker(worker.Shards)
         ? advice.ForRepairs(worker.Shards, RepairAdvice)
         : advice.ForLostDisk(worker, RepairAdvice);
 }

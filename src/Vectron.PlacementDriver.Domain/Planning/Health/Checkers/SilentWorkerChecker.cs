@@ -38,7 +38,7 @@ internal sealed class SilentWorkerChecker : WorkerChecker
         var command = InvariantText.Of($"'vectron-pd worker disk-lost {worker.Id}'");
 
         // A limit says why the worker's replicas would get no complete replacements.
-        if (context.Advice.FindLimit(worker) is { } limit)
+        if (context.Advice.FindRepairObstacle(worker) is { } limit)
         {
             return $"start it again with its data directory. Run {command} only if that is lost, because {limit}";
         }

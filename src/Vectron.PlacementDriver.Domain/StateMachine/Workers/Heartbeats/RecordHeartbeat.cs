@@ -74,7 +74,7 @@ public sealed record RecordHeartbeat(
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         // Evaluate may freeze the cluster. It runs first, because even a rejected heartbeat counts.
-        var showsNewerState = FreezeEvidence.Evaluate(draft, this);
+        var showsNewerState = FreezeEvidence.FreezeIfOutdated(draft, this);
         var worker = FindOrRelistSender(draft);
         if (worker is null)
         {
@@ -224,7 +224,7 @@ public sealed record RecordHeartbeat(
     private ImmutableArray<StoppedShard> FindStoppedShards(PlacementDraft draft, Worker before)
     {
         // After a long silence, the worker gets the full timeout to start its shards again.
-        var worker = RunningReplicas.ResetAfterSilence(draft, before);
+        var worker = RunningReplicas.ClearStoppedAfterLongSilence(draft, before);
         return RunningReplicas.FindStopped(worker, RunningShards, draft.ClockUnixMs);
     }
 

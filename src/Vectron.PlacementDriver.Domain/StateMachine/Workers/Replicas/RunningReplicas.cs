@@ -11,7 +11,7 @@ internal static class RunningReplicas
     /// gets the full timeout to start its shards again. Such a worker was not necessarily marked down: it may have been
     /// in maintenance, or the driver's leader may have been elected only recently.
     /// </summary>
-    public static Worker ResetAfterSilence(PlacementDraft draft, Worker worker)
+    public static Worker ClearStoppedAfterLongSilence(PlacementDraft draft, Worker worker)
     {
         if (draft.FeatureLevel < FeatureLevels.FailingWorkers)
         {
@@ -39,7 +39,7 @@ internal static class RunningReplicas
             return [];
         }
 
-        return ResetAfterSilence(draft, worker).StoppedShards;
+        return ClearStoppedAfterLongSilence(draft, worker).StoppedShards;
     }
 
     /// <summary>Counts the shards that the worker should host but did not run at its last heartbeat.</summary>
