@@ -7,9 +7,6 @@ namespace Vectron.PlacementDriver.Cli.Output;
 /// <summary>Creates tables in a uniform style, and formats the text in their cells.</summary>
 internal static class Display
 {
-    /// <summary>Creates a table with these columns. A name that ends in <c>#</c> marks a right-aligned column of numbers.</summary>
-    public static TextTable CreateTable(params string[] columns) => new(columns);
-
     /// <summary>Writes a table at its full width. On a narrower terminal, rows wrap instead of losing columns.</summary>
     public static void WriteTable(IAnsiConsole console, TextTable table) => table.WriteTo(console.Profile.Out.Writer);
 

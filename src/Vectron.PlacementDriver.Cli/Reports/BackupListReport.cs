@@ -37,7 +37,7 @@ internal sealed record BackupListReport(
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Display.CreateTable("cluster", "index#", "time", "workers#", "collections#", "shards#", "note", "file");
+        var table = new TextTable("cluster", "index#", "time", "workers#", "collections#", "shards#", "note", "file");
         foreach (var row in Backups)
         {
             var backup = row.Backup;

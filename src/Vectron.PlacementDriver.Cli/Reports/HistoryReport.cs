@@ -19,7 +19,7 @@ internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> En
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Display.CreateTable("revision#", "when", "what");
+        var table = new TextTable("revision#", "when", "what");
         foreach (var entry in Entries)
         {
             table.AddTextRow(Display.Format(entry.Revision), Display.FormatTime(entry.UnixMs), entry.Text);

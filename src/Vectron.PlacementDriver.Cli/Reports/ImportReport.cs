@@ -133,7 +133,7 @@ internal sealed record ImportReport : Report
 
     private void RenderTables(IAnsiConsole console)
     {
-        var workers = Display.CreateTable("worker#", "clients", "raft", "role", "state", "health", "replicas#", "leads#");
+        var workers = new TextTable("worker#", "clients", "raft", "role", "state", "health", "replicas#", "leads#");
         foreach (var worker in Workers)
         {
             var health = worker.Healthy ? "healthy" : "unhealthy";
@@ -148,7 +148,7 @@ internal sealed record ImportReport : Report
                 Display.Format(worker.Leads));
         }
 
-        var collections = Display.CreateTable("collection", "dimension#", "distance", "shards#", "shard ids", "replicas", "epochs");
+        var collections = new TextTable("collection", "dimension#", "distance", "shards#", "shard ids", "replicas", "epochs");
         foreach (var collection in Collections)
         {
             collections.AddTextRow(

@@ -16,7 +16,7 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Display.CreateTable("node#", "clients", "nodes", "role", "term#", "index#", "lag#", "clock#", "disk free#", "version", "level#", "");
+        var table = new TextTable("node#", "clients", "nodes", "role", "term#", "index#", "lag#", "clock#", "disk free#", "version", "level#", "");
         foreach (var node in Nodes)
         {
             table.AddTextRow(FormatCells(node));

@@ -53,7 +53,7 @@ internal sealed record MovesReport(
     {
         if (!Moves.IsEmpty)
         {
-            var table = Display.CreateTable("shard#", "kind", "from#", "to#", "phase", "since", "waits for");
+            var table = new TextTable("shard#", "kind", "from#", "to#", "phase", "since", "waits for");
             foreach (var move in Moves)
             {
                 table.AddTextRow(

@@ -43,7 +43,7 @@ internal sealed record PlanReport(
 
         if (!Moves.IsEmpty)
         {
-            var table = Display.CreateTable("shard#", "kind", "from#", "to#", "why");
+            var table = new TextTable("shard#", "kind", "from#", "to#", "why");
             foreach (var move in Moves)
             {
                 table.AddTextRow(

@@ -130,7 +130,7 @@ internal sealed record ScrubReport(
 
     private TextTable CreateWorkerTable()
     {
-        var table = Display.CreateTable(
+        var table = new TextTable(
             "worker#", "address", "copies#", "ok#", "lacking#", "stale#", "unchecked#", "poor index#", "differs#");
         foreach (var workerCopies in Copies.GroupBy(copy => copy.WorkerId).OrderBy(group => group.Key))
         {

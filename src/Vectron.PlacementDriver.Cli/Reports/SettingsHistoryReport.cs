@@ -15,7 +15,7 @@ internal sealed record SettingsHistoryReport(ImmutableArray<SettingsHistoryRepor
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Display.CreateTable("revision#", "when", "who", "setting", "from#", "to#");
+        var table = new TextTable("revision#", "when", "who", "setting", "from#", "to#");
         foreach (var revision in Revisions)
         {
             foreach (var change in revision.Changes)

@@ -28,7 +28,7 @@ internal sealed record SettingsReport(long Revision, ImmutableArray<SettingsRepo
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Display.CreateTable("setting", "value#", "default#", "allowed", "meaning");
+        var table = new TextTable("setting", "value#", "default#", "allowed", "meaning");
         foreach (var setting in Settings)
         {
             var oddNote = setting.OddOnly ? ", odd" : "";

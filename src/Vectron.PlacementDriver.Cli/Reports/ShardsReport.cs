@@ -41,7 +41,7 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
-        var table = Display.CreateTable("shard#", "collection", "from", "to", "epoch#", "leader#", "replicas", "scrubbed", "health", "");
+        var table = new TextTable("shard#", "collection", "from", "to", "epoch#", "leader#", "replicas", "scrubbed", "health", "");
         foreach (var shard in Shards)
         {
             var problemUnlessRepeated = shard.Problem == shard.Health ? "" : shard.Problem;

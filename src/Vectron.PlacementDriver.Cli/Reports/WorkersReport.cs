@@ -58,7 +58,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     public override void Render(IAnsiConsole console)
     {
         var columns = Columns.Where(column => ShowAllColumns || !column.IsOptional).ToArray();
-        var table = Display.CreateTable([.. columns.Select(column => column.Name)]);
+        var table = new TextTable([.. columns.Select(column => column.Name)]);
         foreach (var worker in Workers)
         {
             table.AddTextRow([.. columns.Select(column => column.FormatCell(worker))]);

@@ -11,7 +11,7 @@ public sealed class DisplayTests
         using var output = new StringWriter();
         var console = Terminal.Create(output, isRedirected: true);
         console.Profile.Width = 40;
-        var table = Display.CreateTable("worker#", "clients", "raft", "state");
+        var table = new TextTable("worker#", "clients", "raft", "state");
         table.AddTextRow("12", "worker-12.rack-3.example:9190", "worker-12.rack-3.example:9191", "draining");
 
         Display.WriteTable(console, table);

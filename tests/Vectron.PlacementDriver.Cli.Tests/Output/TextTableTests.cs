@@ -17,7 +17,7 @@ public sealed class TextTableTests
     [InlineData(2, "two\nlonger lines")]
     public void Table_HasTheLayoutOfTheReleases(int rowCount, string text)
     {
-        var table = Display.CreateTable("id#", "name", "state", "");
+        var table = new TextTable("id#", "name", "state", "");
         var reference = new Table().Border(TableBorder.Simple).AddColumns("id", "name", "state", "");
         reference.Columns.ToList().ForEach(column => column.NoWrap = true);
         reference.Columns[0].Alignment = Justify.Right;
