@@ -9,6 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// needed if one of its shards is waiting for another replica to return, and would have no majority without this
 /// worker. A worker that announces full snapshots does not have that defect, so it is never listed.
 /// </summary>
+/// <remarks>For example, a shard is on workers 1, 2 and 3. While worker 3 restarts, 1 and 2 are needed.</remarks>
 public static class NeededWorkers
 {
     /// <summary>
@@ -43,10 +44,9 @@ public static class NeededWorkers
     private static bool AwaitsReplica(PlacementSnapshot snapshot, Shard shard) =>
         HealthContext.ShouldCheck(shard) && shard.Bootstrapped && snapshot.GetReplicas(shard).Any(IsExpectedBack);
 
-    // A live replica can be needed even if it does not take part, because it names no leader while its group elects a
-    // successor to a stopped leader.
     private static bool IsNeeded(Replica replica)
     {
+        // IsLive is checked instead of TakesPart, because no replica takes part while its group elects a new leader.
         var couldCrash = replica is { IsLive: true, Worker.HasFullSnapshots: false };
         if (!couldCrash)
         {
@@ -76,17 +76,31 @@ public static class NeededWorkers
     // Whether a replica may still be opening its data after a restart.
     private static bool MayBeOpening(Replica replica, Worker worker)
     {
-        var hasRestartedRecently = HasStartedRecently(replica.State, worker) && !replica.HasRunSinceCreation;
-        if (!hasRestartedRecently)
+        if (!HasStartedRecently(replica.State, worker))
         {
             return false;
         }
 
-        // A replica that has applied a write, and lost its leader only well after the restart, was already open.
+        if (replica.HasRunSinceCreation)
+        {
+            // The shard was created after the worker started, so there is no old data to open.
+            return false;
+        }
+
+        return !WasCutOffAfterOpening(replica, worker);
+    }
+
+    // A replica that has applied a write, and lost its leader only well after the restart, was already open.
+    private static bool WasCutOffAfterOpening(Replica replica, Worker worker)
+    {
+        if (replica.OutsideSinceUnixMs is not { } leaderLostUnixMs)
+        {
+            return false;
+        }
+
         var hasAppliedWrite = replica.AppliedIndex > 0;
-        var uptimeAtLeaderLossMs = replica.OutsideSinceUnixMs - worker.RegisteredUnixMs;
-        var wasCutOffLater = hasAppliedWrite && uptimeAtLeaderLossMs > replica.State.Settings.UnhealthyAfterMs;
-        return !wasCutOffLater;
+        var uptimeAtLeaderLossMs = leaderLostUnixMs - worker.RegisteredUnixMs;
+        return hasAppliedWrite && uptimeAtLeaderLossMs > replica.State.Settings.UnhealthyAfterMs;
     }
 
     private static bool IsAway(Worker worker) => !worker.IsServing || worker.IsSuspect;

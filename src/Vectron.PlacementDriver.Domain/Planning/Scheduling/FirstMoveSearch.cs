@@ -73,26 +73,25 @@ internal sealed class FirstMoveSearch(MovePlanning planning, Candidate donor)
             return null;
         }
 
-        var (free, firstThrottled) = SearchTargets(shard);
-        if (firstThrottled is null)
-        {
-            return free;
-        }
-
-        // Wait for the best target instead of using a worse target now.
-        if (free is null || firstThrottled.CompareLoad(free) < 0)
+        var (readyTarget, throttledTarget) = SearchTargets(shard);
+        if (throttledTarget is not null && IsWorthWaitingFor(throttledTarget, readyTarget))
         {
             IsThrottled = true;
             return null;
         }
 
-        return free;
+        return readyTarget;
     }
 
-    private (Candidate? Free, Candidate? FirstThrottled) SearchTargets(Shard shard)
+    // Wait for a less loaded target instead of using a worse target now.
+    private static bool IsWorthWaitingFor(Candidate throttledTarget, Candidate? readyTarget) =>
+        readyTarget is null || throttledTarget.CompareLoad(readyTarget) < 0;
+
+    // Returns a target that can take the replica now, and the first target that must wait for other moves.
+    private (Candidate? Ready, Candidate? FirstThrottled) SearchTargets(Shard shard)
     {
         Candidate? firstThrottled = null;
-        var free = planning.Targets.FindForBalancing(shard, donor, mustBeLighter: true, canReceive: candidate =>
+        var ready = planning.Targets.FindForBalancing(shard, donor, mustBeLighter: true, canReceive: candidate =>
         {
             if (!donor.CanOffloadTo(candidate))
             {
@@ -107,6 +106,6 @@ internal sealed class FirstMoveSearch(MovePlanning planning, Candidate donor)
 
             return verdict == Verdict.Yes;
         });
-        return (free, firstThrottled);
+        return (ready, firstThrottled);
     }
 }

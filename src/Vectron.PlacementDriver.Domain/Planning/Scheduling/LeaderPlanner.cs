@@ -12,10 +12,10 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// Planning depends only on the given state and has no side effects.
 /// </summary>
 /// <remarks>
-/// <para>A shard's weight is a base weight plus its query rate relative to the mean, so one hot shard can outweigh
-/// several ordinary shards. Leadership is transferred only if the old leader is more loaded than the new leader would
-/// be after the transfer. If query rates are known, the difference must exceed a margin. That prevents oscillation,
-/// even if reports fluctuate.</para>
+/// <para>A worker's leader load is the total weight of the shards that it leads. An idle shard weighs 1,000, a shard
+/// with the mean query rate 2,000, and a shard with five times that rate 6,000.</para>
+/// <para>A shard gets a new leader only if the two workers' loads differ by more than the shard's weight plus a margin.
+/// The margin keeps fluctuating query rates from moving leadership back and forth.</para>
 /// <para>A replica that may be empty is not chosen as leader. If it already leads, its leadership is transferred
 /// regardless of load (see <see cref="ReplicaPermissionTable"/>).</para>
 /// </remarks>
@@ -87,6 +87,7 @@ public static class LeaderPlanner
         return BaseWeight + queryWeight;
     }
 
+    // For example, a tolerance of 20 % gives a margin of 10 % of the mean leader load.
     private static long GetMargin(
         PlacementSnapshot snapshot, LoadMap shardLoads, SortedDictionary<ulong, long> leaderLoads)
     {
@@ -154,7 +155,7 @@ public static class LeaderPlanner
         var mustStepDown = !HasDataToLead(snapshot, shard, shard.LeaderId);
         foreach (var replicaId in shard.Replicas)
         {
-            if (replicaId == shard.LeaderId || !CanTakeOver(snapshot, shard, replicaId))
+            if (replicaId == shard.LeaderId || !CanStartTransferTo(snapshot, shard, replicaId))
             {
                 continue;
             }
@@ -171,7 +172,7 @@ public static class LeaderPlanner
         return nextLeaderId;
     }
 
-    private static bool CanTakeOver(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
+    private static bool CanStartTransferTo(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
         CanLead(snapshot, shard, workerId)
         && snapshot.Workers[workerId] is { IsDraining: false, IsInMaintenance: false, HasJustRestarted: false };
 

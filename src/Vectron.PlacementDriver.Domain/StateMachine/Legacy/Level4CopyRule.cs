@@ -4,8 +4,8 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 
 /// <summary>The rules about a move's new replica that differ below feature level 5. Never change them.</summary>
 /// <remarks>
-/// At these levels, a shard lists its proven copies (<c>HasProof</c>) and its complete copies
-/// (<c>IsRecordedAsComplete</c>). <c>WasComplete</c> means that a copy is listed as complete and still has its disk.
+/// At these levels, a shard keeps two lists. Its <em>complete</em> copies are believed to hold all vectors, and its
+/// <em>proven</em> copies are known to hold them.
 /// </remarks>
 internal static class Level4CopyRule
 {
@@ -20,12 +20,13 @@ internal static class Level4CopyRule
             return false;
         }
 
-        if (!replica.WasComplete)
+        if (!IsCompleteAndHasDisk(replica))
         {
             return true;
         }
 
-        return replica.State.GetReplicas(replica.Shard).Any(other => other.WasComplete, exceptId: replica.WorkerId);
+        var replicas = replica.State.GetReplicas(replica.Shard);
+        return replicas.Any(other => IsCompleteAndHasDisk(other), exceptId: replica.WorkerId);
     }
 
     /// <summary>
@@ -33,10 +34,10 @@ internal static class Level4CopyRule
     /// </summary>
     public static bool IsUnproven(in Replica target) => !target.HasProof;
 
-    /// <summary>Whether a move should keep waiting for its new replica.</summary>
+    /// <summary>Whether a move's new replica is already proven, or may still be proven if the move waits.</summary>
     public static bool MayYetBeProven(in Replica target, int maxAttempts)
     {
-        if (!target.WasComplete)
+        if (!IsCompleteAndHasDisk(target))
         {
             return false;
         }
@@ -56,6 +57,8 @@ internal static class Level4CopyRule
     /// </summary>
     public static bool NeedsFreshReports(in Replica replica) =>
         MayGainTrustFromReports(replica) || Level4Evidence.MayBeCutOff(replica);
+
+    private static bool IsCompleteAndHasDisk(in Replica replica) => replica.WasComplete;
 
     private static bool MayGainTrustFromReports(in Replica replica)
     {

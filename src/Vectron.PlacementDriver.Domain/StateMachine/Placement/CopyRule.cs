@@ -14,6 +14,14 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// planned, and again just before the move removes its source. This class works out what is known about the replacement
 /// at that time, and <see cref="RemovalTable"/> decides.
 /// </summary>
+/// <remarks>
+/// A move replaces its source in one of two orders:
+/// <list type="bullet">
+/// <item>A live source leaves last. Its replacement is <c>Proven</c> if it is known to hold all vectors by then.</item>
+/// <item>Any other source leaves first. Its replacement is <c>Assured</c> if it is certain to get all vectors.</item>
+/// </list>
+/// A replacement that might lack vectors counts as <c>None</c>, as if there were no replacement.
+/// </remarks>
 internal static class CopyRule
 {
     // A new replica is proven once it reports as many vectors as a proven replica. The wait for equal counts is
@@ -26,7 +34,7 @@ internal static class CopyRule
     /// <param name="target">The worker that gets the replica; null if none is chosen yet.</param>
     public static bool NewReplicaMayBeEmpty(IPlacementState state, Shard shard, Worker? target = null)
     {
-        if (IsLegacy(state))
+        if (UsesLevel3Rules(state))
         {
             return Level3CopyRule.NewReplicaMayBeEmpty(state, shard, target);
         }
@@ -50,7 +58,7 @@ internal static class CopyRule
     /// <param name="target">The worker that would get a replica; null for none, or if none is chosen yet.</param>
     public static bool MayReplace(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target)
     {
-        if (IsLegacy(state))
+        if (UsesLevel3Rules(state))
         {
             return Level3CopyRule.MayReplace(state, shard, kind, sourceId, target);
         }
@@ -79,7 +87,7 @@ internal static class CopyRule
         // An extra replica is not surplus while a move to another worker accounts for it.
         var isMovingToTarget = shard.Move is { HasTarget: true };
         var isSurplus = shard.Replicas.Length > shard.ReplicationFactor && !isMovingToTarget;
-        if (IsLegacy(state) || !isSurplus)
+        if (UsesLevel3Rules(state) || !isSurplus)
         {
             return MessageCode.CopyUnproven.With(shard.Id);
         }
@@ -114,7 +122,7 @@ internal static class CopyRule
     /// <summary>Whether a replica would be kept if its worker went silent, because its replacement might be empty.</summary>
     public static bool IsKeptWhileSilent(IPlacementState state, Shard shard, ulong workerId)
     {
-        if (IsLegacy(state))
+        if (UsesLevel3Rules(state))
         {
             return Level3CopyRule.IsKeptWhileSilent(state, shard, workerId);
         }
@@ -127,7 +135,7 @@ internal static class CopyRule
     /// <summary>Finds the reason why the source of a move must not leave the shard yet; null if it may.</summary>
     public static CodedMessage? FindObstacleToLeaving(IPlacementState state, Shard shard, ShardMove move)
     {
-        if (IsLegacy(state))
+        if (UsesLevel3Rules(state))
         {
             return Level3CopyRule.FindObstacleToLeaving(state, shard, move);
         }
@@ -150,8 +158,8 @@ internal static class CopyRule
     }
 
     /// <summary>
-    /// Whether a move should keep waiting for its new replica instead of being rolled back, because heartbeats may yet
-    /// prove the replica. A removed member cannot rejoin.
+    /// Whether a move's new replica is already proven, or may still be proven. An overdue move then keeps waiting,
+    /// because a rollback would remove the replica from its group for good.
     /// </summary>
     public static bool MayYetBeProven(in Replica target)
     {
@@ -198,7 +206,7 @@ internal static class CopyRule
             : target.Reason != CopyReason.None;
     }
 
-    private static bool IsLegacy(IPlacementState state) => state.FeatureLevel < FeatureLevels.ProvenRemovals;
+    private static bool UsesLevel3Rules(IPlacementState state) => state.FeatureLevel < FeatureLevels.ProvenRemovals;
 
     // Vector counts give no certainty in advance, because they can be compared only after the new replica exists.
     private static bool IsCertainToGetAllVectors(IPlacementState state, Shard shard, Worker? target)
@@ -255,7 +263,7 @@ internal static class CopyRule
 
     private static bool IsKeptForMark(IPlacementState state, Shard shard, ulong workerId)
     {
-        if (IsLegacy(state))
+        if (UsesLevel3Rules(state))
         {
             return !Level3CopyRule.DoMarksAllowRemoval(state, shard, workerId);
         }

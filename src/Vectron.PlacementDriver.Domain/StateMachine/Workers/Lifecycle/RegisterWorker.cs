@@ -83,6 +83,7 @@ public sealed record RegisterWorker(
 
     private CommandOutcome AddOrUpdate(PlacementDraft draft, Worker before)
     {
+        // Another worker id may still own this Raft address, for example after a disk was replaced.
         WorkerIdentity.RetirePreviousOwner(draft, this, before);
 
         var worker = CreateUpdatedWorker(draft, before);
@@ -93,10 +94,15 @@ public sealed record RegisterWorker(
             CopyEvidence.HandleUpgrade(draft, before);
         }
 
+        // Search-only copies that depend on this worker no longer count as complete.
         SearchCopies.HandleRestart(draft, before);
         draft.AddHistoryEntry(HistorySubject.Worker, DescribeRegistration(draft, before, worker.Id), worker.Id);
+
+        // A new location or size is noted in the history and in the worker's LastChange.
         worker = WorkerChange.Record(draft, before, worker);
         draft.PutAndIndex(worker);
+
+        // Distrust the worker's copies that are far behind, and discard what its old process reported about moves.
         CopyEvidence.HandleRestart(draft, worker);
         MoveEvidence.ClearEvidence(draft, worker);
         if (worker.IsSearchOnly != before.IsSearchOnly)
