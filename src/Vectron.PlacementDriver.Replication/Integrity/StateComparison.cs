@@ -18,8 +18,7 @@ internal sealed class StateComparison(
     RaftNode node, ReplicatedPlacement placement, StateDigests digests, Quarantine quarantine, ulong nodeId, TimeSpan interval,
     TimeProvider time, ILogger logger)
 {
-    // The index of the last write when the previous comparison began.
-    private long previousWriteIndex;
+    private long writeIndexAtLastComparison;
 
     // The last match and the last undecided index that were reported. Successive comparisons see the same hashes, and
     // these fields keep them from repeating a report.
@@ -50,8 +49,8 @@ internal sealed class StateComparison(
     public async Task CompareOnceAsync(CancellationToken cancellationToken)
     {
         var lastWriteIndex = placement.Current.AppliedIndex;
-        var earlierWriteIndex = Interlocked.Exchange(ref previousWriteIndex, lastWriteIndex);
-        var hasNewWrites = lastWriteIndex != earlierWriteIndex;
+        var previousIndex = Interlocked.Exchange(ref writeIndexAtLastComparison, lastWriteIndex);
+        var hasNewWrites = lastWriteIndex != previousIndex;
         if (hasNewWrites)
         {
             // While writes arrive, the periodic hashes are enough.
@@ -61,20 +60,24 @@ internal sealed class StateComparison(
 
         var highestIndex = await CollectAndCompareAsync(lastWriteIndex, cancellationToken);
         var isAnotherNodeAhead = highestIndex > placement.Current.AppliedIndex;
-        if (!isAnotherNodeAhead)
+        if (isAnotherNodeAhead)
         {
-            return;
+            await CompareWithNodeAheadAsync(highestIndex, cancellationToken);
+        }
+    }
+
+    // Another node has applied a write that this leader lacks, so their logs may have diverged.
+    private async Task CompareWithNodeAheadAsync(long otherNodeIndex, CancellationToken cancellationToken)
+    {
+        if (otherNodeIndex > node.LastIndex)
+        {
+            // Append an empty entry. When the other node receives the entry, it detects the conflict with its own log.
+            _ = await node.ReplicateAsync(
+                ReadOnlyMemory<byte>.Empty, node.LeadershipTerm, context: null, cancellationToken);
         }
 
-        // Another node has applied a write that this leader lacks, so their logs may have diverged. If this leader's
-        // log ends before that write's index, append an empty entry. When the other node receives the entry, it detects
-        // the conflict with its own log.
-        if (highestIndex > node.LastIndex)
-        {
-            _ = await node.ReplicateAsync(ReadOnlyMemory<byte>.Empty, node.LeadershipTerm, context: null, cancellationToken);
-        }
-
-        _ = await CollectAndCompareAsync(highestIndex, cancellationToken);
+        // That node's hash can be checked only against hashes for the same index, so ask all nodes for those.
+        _ = await CollectAndCompareAsync(otherNodeIndex, cancellationToken);
     }
 
     // Asks every node to hash its state at wantedIndex, and compares all recent hashes. Returns the highest log index

@@ -47,6 +47,10 @@ internal sealed partial class ProposalBatcher(
     private Task heartbeatSendTask = Task.CompletedTask;
 
     /// <summary>Whether a caller must give up waiting for a leader.</summary>
+    /// <remarks>
+    /// For example, a call with a timeout of 30 s gives up after 5 s, a call with 2 s after 1.75 s, and a call with
+    /// 200 ms after 100 ms.
+    /// </remarks>
     /// <param name="startTimestamp">When the wait began, as a timestamp of <paramref name="time"/>.</param>
     /// <param name="deadline">The UTC time at which the caller stops waiting.</param>
     /// <param name="time">The clock.</param>

@@ -54,6 +54,7 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
     /// <summary>Whether the changes that were noted so far call for an extra backup now.</summary>
     public bool IsDue()
     {
+        // A frozen state is probably outdated, so it is not backed up.
         var isFrozen = lastState is { Freeze: not null };
         if (IsDisabled || isFrozen)
         {
@@ -84,8 +85,8 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
     /// </summary>
     public void PauseAfter(TimeSpan duration)
     {
-        // Each backup reserves TimeShareDivisor times its duration. The reserved time begins when the backup began, or
-        // when the previous pause ends if that is later.
+        // For example, a backup that took 2 s reserves 40 s from its start, so the pause ends in 38 s. If that backup
+        // began during an earlier pause, the 40 s are added to that pause instead.
         var backupStart = Now - duration;
         var reservedFrom = pauseEnd > backupStart ? pauseEnd : backupStart;
         var reservedUntil = reservedFrom + (duration * TimeShareDivisor);

@@ -14,6 +14,10 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// fails unless the client is a node of this cluster. The other listeners also complete the handshake for a client
 /// without a valid certificate, so that the client can still send a token or get a readable error.
 /// </summary>
+/// <remarks>
+/// A certificate is validated only in the handshake. So this class also ends a connection after the node's credentials
+/// have changed or, except between nodes, when the client's certificate expires.
+/// </remarks>
 internal sealed class TlsListener(Credentials credentials, ListenerKind kind, RefusalLog refusalLog, TimeProvider time)
 {
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
@@ -51,6 +55,7 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
         await next(connection);
         if (kind == ListenerKind.Http)
         {
+            // This listener uses HTTP/1.1. The delay below is only for HTTP/2.
             return;
         }
 
