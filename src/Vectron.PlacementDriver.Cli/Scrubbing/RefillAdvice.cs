@@ -53,7 +53,7 @@ internal static class RefillAdvice
         [
             .. DescribeOutvotedValues(report),
             .. DescribeRepairs(report),
-            .. DescribeEmptyCopies(report),
+            .. DescribePossiblyEmptiedShards(report),
             .. DescribeTies(report),
             .. DescribeLosses(report),
             "docs/scrub.md has the steps and their risks. After a refill, run 'vectron-pd worker confirm ID'.",
@@ -109,8 +109,9 @@ internal static class RefillAdvice
 
     private static string Capitalize(string text) => char.ToUpperInvariant(text[0]) + text[1..];
 
-    // An empty copy is never named as a donor, because a lost store looks the same as an emptied shard.
-    private static List<string> DescribeEmptyCopies(ScrubReport report)
+    // Warns that empty copies may be the correct ones, because all vectors of their shard may have been deleted. A lost
+    // store looks the same, so the plan treats these copies as wrong.
+    private static List<string> DescribePossiblyEmptiedShards(ScrubReport report)
     {
         var lines = DescribeWithExamples(
             report.Disputes.Where(dispute => dispute.MayBeEmptied),

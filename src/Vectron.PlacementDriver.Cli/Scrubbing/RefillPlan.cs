@@ -62,6 +62,7 @@ internal sealed class RefillPlan
         var shards = report.ShardsByWorker.GetValueOrDefault(targetId, []);
         if (shards.IsEmpty)
         {
+            // The driver could not be asked for the target's shards, or no longer lists any.
             return (RefillOutlook.NotCompared, NoDonorId);
         }
 
@@ -149,7 +150,8 @@ internal sealed class RefillPlan
     {
         if (emptyShardIds.Contains(shard.ShardId))
         {
-            // A shard counts as empty only if all its copies answered, even if the report calls them unchecked.
+            // A shard counts as empty only if all its copies answered. Their results may still have a Failure, because
+            // there was no vector to compare.
             return true;
         }
 

@@ -11,6 +11,10 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// this class keeps the error for the report instead of throwing. The findings took long to collect, and the operator
 /// still needs them for the repair.
 /// </summary>
+/// <remarks>
+/// From feature level 5 on, an outcome is <em>stored in full</em>: one RecordScrub call stores the result and marks the
+/// bad copies. Below that level, the marks need separate MarkCopies calls.
+/// </remarks>
 internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
 {
     private const int MaxShardsPerCall = 200;
@@ -63,7 +67,7 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
             while (IsBatchDue(hasScrubEnded))
             {
                 var batch = TakeBatch();
-                await MarkSeparatelyAsync(batch, cancellationToken);
+                await MarkUnlessStoredInFullAsync(batch, cancellationToken);
                 await RecordAsync(batch, cancellationToken);
             }
         }
@@ -98,8 +102,7 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
         return batch;
     }
 
-    // Below feature level 5, the driver does not store outcomes in full, so their marks need a separate call.
-    private async Task MarkSeparatelyAsync(List<ShardOutcome> batch, CancellationToken cancellationToken)
+    private async Task MarkUnlessStoredInFullAsync(List<ShardOutcome> batch, CancellationToken cancellationToken)
     {
         var copiesToMark = batch.Where(outcome => !outcome.IsStoredInFull).SelectMany(GetCopiesToMark);
         foreach (var copies in copiesToMark.GroupBy(copy => copy.WorkerId))

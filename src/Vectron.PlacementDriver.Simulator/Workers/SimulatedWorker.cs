@@ -182,13 +182,19 @@ internal sealed partial class SimulatedWorker(
 
     private void ReportMembership(HeartbeatRequest heartbeat, DateTimeOffset now)
     {
-        if (!IsMembershipDue(now))
+        if (IsTimeToCollectMembership(now))
+        {
+            ReportOrDelayFreshMembership(heartbeat, now);
+        }
+        else
         {
             heartbeat.ShardMembership.AddRange(delayedMemberships);
             delayedMemberships = [];
-            return;
         }
+    }
 
+    private void ReportOrDelayFreshMembership(HeartbeatRequest heartbeat, DateTimeOffset now)
+    {
         // The fresh memberships replace any that were not sent yet.
         delayedMemberships = [];
         var memberships = CollectMembership();
@@ -207,7 +213,7 @@ internal sealed partial class SimulatedWorker(
         }
     }
 
-    private bool IsMembershipDue(DateTimeOffset now)
+    private bool IsTimeToCollectMembership(DateTimeOffset now)
     {
         var reportInterval = Profile.HeartbeatInterval * HeartbeatsPerMembershipReport;
         return membershipCollectedAt is null || now - membershipCollectedAt.Value >= reportInterval;

@@ -81,7 +81,7 @@ internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : ICon
         return cluster.FindExistingCollection(request.Name) is null ? [StatusCode.NotFound] : [StatusCode.OK];
     }
 
-    private static StatusCode[] GetExpectedForRead(string collection, StatusCode status, ObservedCluster cluster)
+    private static StatusCode[] GetExpectedForRead(string collection, StatusCode actual, ObservedCluster cluster)
     {
         if (cluster.IsUncertain(collection))
         {
@@ -93,8 +93,12 @@ internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : ICon
             return [StatusCode.NotFound];
         }
 
-        // The driver may refuse routes while workers still run a deleted collection of the same name.
-        var awaitsDeletion = status == StatusCode.Unavailable && cluster.HasDeletedShards(collection);
-        return awaitsDeletion ? [StatusCode.Unavailable] : [StatusCode.OK];
+        if (actual == StatusCode.Unavailable && cluster.HasDeletedShards(collection))
+        {
+            // The driver may refuse routes while workers still run a deleted collection of the same name.
+            return [StatusCode.OK, StatusCode.Unavailable];
+        }
+
+        return [StatusCode.OK];
     }
 }
