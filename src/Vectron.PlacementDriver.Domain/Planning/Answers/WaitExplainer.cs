@@ -120,14 +120,17 @@ internal static class WaitExplainer
             repairUnixMs = DelayForNewLeader(snapshot, deathUnixMs, snapshot.Settings.EffectiveDownAfterMs);
         }
 
-        if (repairUnixMs <= snapshot.ClockUnixMs)
+        var isOverdue = repairUnixMs <= snapshot.ClockUnixMs;
+        if (isOverdue)
         {
+            // No countdown is left to show, so state the rule instead.
             var silence = Wording.FormatDuration(snapshot.Settings.EffectiveDownAfterMs);
             return $"Repair starts once the driver's current leader has not heard from it for {silence}.";
         }
 
         var start = $"Unless it returns, repair starts in {FormatTimeUntilMove(snapshot, repairUnixMs)}";
-        if (repairUnixMs > deathUnixMs)
+        var isDelayedByElection = repairUnixMs > deathUnixMs;
+        if (isDelayedByElection)
         {
             return $"{start}, because the driver's new leader began the wait anew.";
         }

@@ -8,10 +8,16 @@ using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>
-/// Adds caveats to advice for operators, such as "add a worker", if the advice relies on new replicas. Two limits can
-/// defeat such advice: basic workers get no new replicas, and on workers without
-/// <see cref="WorkerCapability.FullSnapshots"/> new replicas start empty.
+/// Adapts advice for operators that relies on new replicas. Two obstacles can defeat such advice: basic workers get no
+/// new replicas, and on workers without <see cref="WorkerCapability.FullSnapshots"/> new replicas start empty.
 /// </summary>
+/// <remarks>
+/// Without an obstacle, advice such as "add a worker" stays as it is. Otherwise it takes one of two forms:
+/// <para><see cref="ForNewReplicas"/> and <see cref="ForLostDisk"/> append the obstacle: "add a worker. But without
+/// full_snapshots, new replicas start empty".</para>
+/// <para><see cref="ForRepairs"/> and <see cref="ForMoves"/> put the remedy first: "first use workers that announce
+/// full_snapshots, and only then add a worker".</para>
+/// </remarks>
 public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
 {
     /// <summary>Where the manual describes basic workers.</summary>
@@ -21,9 +27,9 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     internal const string FirstWorkers =
         "start workers: see docs/connect.md for real ones, or docs/getting-started.md for simulated ones";
 
-    private const string BasicLimit = "workers that report only shard leaders get no new replicas; " + BasicManual;
+    private const string BasicObstacle = "workers that report only shard leaders get no new replicas; " + BasicManual;
 
-    private const string EmptyLimit =
+    private const string EmptyObstacle =
         "without full_snapshots, new replicas start empty and need a refill; see docs/vectron-workers.md";
 
     private readonly bool hasBasicWorkers = snapshot.Workers.Values.Any(worker => worker.IsBasic);
@@ -74,58 +80,58 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     {
         if (IsAnyPinnedByBasicWorker(shardIds))
         {
-            return BasicLimit;
+            return BasicObstacle;
         }
 
-        return mayStartEmpty && GetShards(shardIds).Any() ? EmptyLimit : null;
+        return mayStartEmpty && GetShards(shardIds).Any() ? EmptyObstacle : null;
     }
 
     /// <summary>Says why a worker's replicas would get no complete replacements; null if they would.</summary>
     internal string? FindRepairObstacle(Worker worker)
     {
-        var holdsOnlyReplica = GetShards(worker.Shards)
+        var holdsSoleReplicaOfShard = GetShards(worker.Shards)
             .Where(shard => shard is { Bootstrapped: true, Replicas.Length: 1 })
             .Any(shard => shard.Replicas[0] == worker.Id);
-        return holdsOnlyReplica
+        return holdsSoleReplicaOfShard
             ? "a shard's only replica cannot be replaced: without it, load the vectors into a new collection"
             : FindRepairObstacle(worker.Shards);
     }
 
-    /// <summary>Appends the limit, if any, to advice that adds replicas to the shards.</summary>
-    internal string ForNewReplicas(IEnumerable<ulong> shardIds, string advice) => Qualify(advice, FindRepairObstacle(shardIds));
+    /// <summary>Appends the obstacle, if any, to advice that adds replicas to the shards.</summary>
+    internal string ForNewReplicas(IEnumerable<ulong> shardIds, string advice) =>
+        AppendObstacle(advice, FindRepairObstacle(shardIds));
 
-    /// <summary>Appends the limit, if any, to advice that gives up a worker or its disk.</summary>
-    internal string ForLostDisk(Worker worker, string advice) => Qualify(advice, FindRepairObstacle(worker));
-
-    /// <summary>
-    /// Adapts advice that relies on moves: if one of the shards cannot move now, the operator must first switch to more
-    /// capable workers.
-    /// </summary>
-    internal string ForMoves(IEnumerable<ulong> shardIds, string advice) =>
-        FindUnmovable(shardIds).Any() ? ForRepairs(shardIds, advice) : advice;
+    /// <summary>Appends the obstacle, if any, to advice that gives up a worker or its disk.</summary>
+    internal string ForLostDisk(Worker worker, string advice) => AppendObstacle(advice, FindRepairObstacle(worker));
 
     /// <summary>
-    /// Adapts advice that prepares for later repairs: if a limit applies, the operator must first switch to more
-    /// capable workers. Shards that are still empty count too, because they are expected to get writes.
+    /// Puts the remedy before advice that prepares for later repairs. Shards that are still empty count too, because
+    /// they are expected to get writes.
     /// </summary>
     internal string ForRepairs(IEnumerable<ulong> shardIds, string advice) => FindRepairObstacle(shardIds) switch
     {
         null => advice,
-        BasicLimit => $"first use workers that report members and announce full_snapshots, and only then {advice}. "
+        BasicObstacle =>
+            $"first use workers that report members and announce full_snapshots, and only then {advice}. "
             + $"Until then, no replica can move; {BasicManual}",
         _ => $"first use workers that announce full_snapshots, and only then {advice}. Until then, new replicas start "
             + "empty, and more workers can leave a refill without a donor; see docs/vectron-workers.md",
     };
 
+    /// <summary>Like <see cref="ForRepairs"/>, but only if one of the shards cannot move right now.</summary>
+    internal string ForMoves(IEnumerable<ulong> shardIds, string advice) =>
+        FindUnmovable(shardIds).Any() ? ForRepairs(shardIds, advice) : advice;
+
     /// <summary>Says what it means that the shards have no spare worker.</summary>
-    internal string DescribeNoSpare(IEnumerable<ulong> shardIds) => FindRepairObstacle(shardIds) is { } limit
-        ? $"no spare worker, but one would repair nothing: {limit}"
+    internal string DescribeNoSpare(IEnumerable<ulong> shardIds) => FindRepairObstacle(shardIds) is { } obstacle
+        ? $"no spare worker, but one would repair nothing: {obstacle}"
         : "no spare worker: a dead replica can be replaced only after you add a worker";
 
     private static bool MayStartReplicasEmpty(Worker worker) =>
         worker is { HasFullSnapshots: false, IsSearchOnly: false, IsRetired: false };
 
-    private static string Qualify(string advice, string? limit) => limit is null ? advice : $"{advice}. But {limit}";
+    private static string AppendObstacle(string advice, string? obstacle) =>
+        obstacle is null ? advice : $"{advice}. But {obstacle}";
 
     // If the worker's replicas cannot move at all, the result says why, instead of giving advice that needs moves.
     private string RewordIfUnmovable(Command command, Worker worker, CodedMessage message)

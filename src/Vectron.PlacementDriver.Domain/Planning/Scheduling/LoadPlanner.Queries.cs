@@ -10,6 +10,10 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// moves the leader's replica from the overloaded worker, the donor, to a target. Both are identified by their
 /// positions in <see cref="MovePlanning.Pool"/>.
 /// </summary>
+/// <remarks>
+/// If that move alone would unbalance the two workers, they swap: the target gives the donor a follower's replica in
+/// return, which brings no queries with it.
+/// </remarks>
 internal sealed partial class LoadPlanner
 {
     private bool TryMoveQueriesAway(int donor)
@@ -60,18 +64,18 @@ internal sealed partial class LoadPlanner
             return false;
         }
 
-        var needsNoSwap = DonorHasOneMoreReplica(donor, target)
+        var staysBalancedWithoutSwap = DonorHasOneMoreReplica(donor, target)
             && KeepsSpread(shard, donor, target)
             && KeepsBytesBalanced(donor, target, loadMap.GetBytes(shard.Id));
-        if (needsNoSwap)
+        if (staysBalancedWithoutSwap)
         {
             PlanMove(shard, donor, target, ExplainQueryOverload(donor, shard));
             return true;
         }
 
-        if (FindFollowerToSwap(shard, donor, target) is { } lightShard)
+        if (FindFollowerToSwap(shard, donor, target) is { } followerShard)
         {
-            PlanSwap(shard, lightShard, donor, target, ExplainQueryOverload(donor, shard));
+            PlanSwap(shard, followerShard, donor, target, ExplainQueryOverload(donor, shard));
             return true;
         }
 

@@ -9,6 +9,10 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// Builds routes during the freeze after a restore. A restore raises every shard's epoch, but workers learn the new
 /// epochs only when the freeze ends. Until then, a route carries the epoch that its workers report.
 /// </summary>
+/// <remarks>
+/// A reported epoch is safe only if membership changes explain it. If the backup has epoch 5 and one member has joined
+/// since, then 6 is safe. 7 is not, because a deletion or a split may have raised the epoch to stop requests.
+/// </remarks>
 internal static class RestoredRoute
 {
     /// <summary>Builds a route among the given replicas; null if their epoch is not known to be safe.</summary>
@@ -25,8 +29,8 @@ internal static class RestoredRoute
             return null;
         }
 
-        var savedEpoch = shard.Epoch - raisedBy;
-        var members = shard.Reported?.Members ?? InferMembers(shard, savedEpoch);
+        var backupEpoch = shard.Epoch - raisedBy;
+        var members = shard.Reported?.Members ?? InferMembers(shard, backupEpoch);
         var reportingMembers = replicas.RemoveAll(worker => !IsReportingMember(shard, members, worker.Id));
         if (ShardRouter.ChooseLeader(reportingMembers, shard.LeaderId) is not { } leader)
         {
@@ -34,7 +38,7 @@ internal static class RestoredRoute
         }
 
         var epoch = shard.GetReportedEpoch(leader.Id);
-        if (!IsEpochOfMembership(shard, savedEpoch, members, epoch))
+        if (!IsSafeEpoch(shard, backupEpoch, members, epoch))
         {
             return null;
         }
@@ -46,11 +50,11 @@ internal static class RestoredRoute
     }
 
     // If all replicas still have the backup's epoch, the members have not changed. Otherwise no member is known.
-    private static ImmutableArray<ulong> InferMembers(Shard shard, ulong savedEpoch)
+    private static ImmutableArray<ulong> InferMembers(Shard shard, ulong backupEpoch)
     {
         foreach (var id in shard.Replicas)
         {
-            if (shard.GetReportedEpoch(id) != savedEpoch)
+            if (shard.GetReportedEpoch(id) != backupEpoch)
             {
                 return [];
             }
@@ -63,29 +67,27 @@ internal static class RestoredRoute
     private static bool IsReportingMember(Shard shard, ImmutableArray<ulong> members, ulong workerId) =>
         members.Contains(workerId) && shard.GetReportedEpoch(workerId) != 0;
 
-    // Whether membership changes alone explain a reported epoch. Each member that joined or left since the backup
-    // raised the epoch by one. A higher epoch is unsafe, because a deletion or a split may have raised it to stop
-    // requests.
-    private static bool IsEpochOfMembership(Shard shard, ulong savedEpoch, ImmutableArray<ulong> members, ulong epoch)
+    // Each member that joined or left since the backup raised the epoch by one.
+    private static bool IsSafeEpoch(Shard shard, ulong backupEpoch, ImmutableArray<ulong> members, ulong epoch)
     {
         // If the backup caught a move in progress, the group may have had any of that move's earlier memberships.
         var earlier = shard.Move?.Earlier ?? [];
 
         // An epoch below the backup's epoch is safe only if it belongs to an earlier membership of that move.
-        if (epoch < savedEpoch)
+        if (epoch < backupEpoch)
         {
             return earlier.Any(membership => membership.Epoch == epoch);
         }
 
-        var savedMemberships = earlier.Select(membership => membership.Replicas).Append(shard.Replicas);
-        var fewestChanges = savedMemberships.Min(saved => CountChanges(saved, members));
-        return epoch - savedEpoch <= (ulong)fewestChanges;
+        var backupMemberships = earlier.Select(membership => membership.Replicas).Append(shard.Replicas);
+        var fewestChanges = backupMemberships.Min(inBackup => CountChanges(inBackup, members));
+        return epoch - backupEpoch <= (ulong)fewestChanges;
     }
 
-    private static int CountChanges(ImmutableArray<ulong> saved, ImmutableArray<ulong> current)
+    private static int CountChanges(ImmutableArray<ulong> inBackup, ImmutableArray<ulong> current)
     {
-        var leftCount = saved.Count(id => !current.Contains(id));
-        var joinedCount = current.Count(id => !saved.Contains(id));
+        var leftCount = inBackup.Count(id => !current.Contains(id));
+        var joinedCount = current.Count(id => !inBackup.Contains(id));
         return leftCount + joinedCount;
     }
 }

@@ -23,6 +23,7 @@ public static class WorkerCopies
                 continue;
             }
 
+            // worker.Shards also has the shards for which the worker is only the target or source of a move.
             if (worker.IsSearchOnly || shard.Replicas.Contains(worker.Id))
             {
                 yield return shard;
@@ -62,13 +63,14 @@ public static class WorkerCopies
     }
 
     /// <summary>
-    /// Whether a replica has its disk and no <see cref="CopyReason"/> stronger than a doubt. Ignores
-    /// <c>trust_replicas</c>. Below feature level 5, the result is also false for a doubt, and for a few seconds after
-    /// the worker restarts.
+    /// Whether a copy is complete: it has its disk and no <see cref="CopyReason"/> stronger than a doubt. Below feature
+    /// level 5 it must be proven, so even a doubt counts against it. Ignores <c>trust_replicas</c>.
     /// </summary>
     public static bool IsProvenComplete(IPlacementState state, Shard shard, Worker worker)
     {
         var replica = state.GetReplica(shard, worker);
+
+        // HasJustRestarted is true only below feature level 5, until the driver knows which writes the worker missed.
         if (replica.IsDiskLost || replica.HasJustRestarted)
         {
             return false;

@@ -7,7 +7,10 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Freezing;
 
-/// <summary>Updates an outdated shard with the members that its leader reported.</summary>
+/// <summary>
+/// Corrects a shard's members when a freeze ends. A frozen state is outdated, for example because it came from a
+/// backup, so it may not know of later moves. The shard therefore adopts the members that its leader has reported.
+/// </summary>
 internal static class MembershipAdoption
 {
     /// <summary>
@@ -102,10 +105,10 @@ internal static class MembershipAdoption
         var updated = shard;
         foreach (var member in members.Where(member => !shard.Replicas.Contains(member)))
         {
-            // A newcomer may be removed, but the lost state may have relied on this copy. So the copy counts as a
-            // newcomer only if it can be made again.
-            var canBeMadeAgain = draft.FindWorker(member)!.HasFullSnapshots;
-            updated = updated.WithNewReplica(draft, member, isNewcomer: canBeMadeAgain);
+            // Newcomers are easier to remove, because nothing has relied on their copies. But a move that this state
+            // does not know of may have relied on this copy. So it is a newcomer only if a snapshot can rebuild it.
+            var canBeRebuilt = draft.FindWorker(member)!.HasFullSnapshots;
+            updated = updated.WithNewReplica(draft, member, isNewcomer: canBeRebuilt);
         }
 
         return updated;

@@ -1,6 +1,7 @@
 namespace Vectron.PlacementDriver.Domain.Messages;
 
 /// <summary>Messages about collections, workers, rerankers and shards.</summary>
+/// <remarks>{0:q} puts the argument in quotes. {0:shard} adds a noun to a count: "1 shard", "3 shards".</remarks>
 internal static partial class EnglishMessages
 {
     // Appended to every refusal whose advice assumes that the worker runs, because the worker may in fact be dead. {0}

@@ -64,8 +64,9 @@ public static class RestoreRule
 
     /// <summary>Whether a restore or import must drop a reranker, because this cluster has given out its id.</summary>
     /// <remarks>
-    /// A heartbeat identifies a reranker by id. If two rerankers shared an id, heartbeats from one would make the other
-    /// look healthy. So the id is left unknown: a reranker that still uses the id is rejected, and registers again.
+    /// For example, the backup has a reranker 1, and another reranker has registered here and also got id 1. Its
+    /// heartbeats would make the backup's reranker look healthy. So the restored state has no reranker 1: the
+    /// heartbeats of both are rejected, and both register again.
     /// </remarks>
     internal static bool IsRerankerIdTaken(PlacementDraft draft, ulong id) =>
         draft.FeatureLevel >= FeatureLevels.EarlyRerankers && id < draft.NextRerankerId;
