@@ -32,26 +32,32 @@ internal static class LogCheck
             throw DataDirectoryException.CreateForDamage($"{path} is damaged: it has version {version}, not {LogFiles.CheckpointVersion}");
         }
 
-        // IsReplacing counts only if nothing after the seal's last index is committed. A later commit shows that the
-        // node has since run the first release, which never clears the flag.
-        if (seal.IsReplacing && commit <= seal.LastIndex)
-        {
-            // The node stopped while it was replacing entries, so the entries after the seal's last index are dropped.
-            StorageLog.ReplacementInterrupted(logger, path, seal.LastIndex);
-            last = seal.LastIndex;
-        }
-        else if (last < seal.LastIndex)
-        {
-            // The checkpoint is behind the seal. Log the repair, which is written below.
-            StorageLog.CheckpointMended(logger, path, last, seal.LastIndex);
-        }
-
-        // A last index that is too high is detected later, when the entries are verified.
-        var repairedLastIndex = Math.Max(last, seal.LastIndex);
+        var repairedLastIndex = ChooseLastIndex(path, commit, last, seal, logger);
 
         // Lowering the commit index is harmless, because the leader sends it again.
         var repairedCommitIndex = Math.Clamp(commit, 0, seal.CommitIndex);
         LogFiles.WriteCheckpoint(path, repairedCommitIndex, repairedLastIndex);
+    }
+
+    // Chooses between the checkpoint's last index and the seal's, and logs a repair.
+    private static long ChooseLastIndex(string path, long commit, long last, LogSealRecord seal, ILogger logger)
+    {
+        // IsReplacing means that the node stopped while it was overwriting the entries after the seal's last index.
+        // If one of them is committed, the flag is outdated: the first release has run since, and never clears it.
+        if (seal.IsReplacing && commit <= seal.LastIndex)
+        {
+            // Those entries may be a mix of old and new ones, so they are dropped.
+            StorageLog.ReplacementInterrupted(logger, path, seal.LastIndex);
+            return seal.LastIndex;
+        }
+
+        if (last < seal.LastIndex)
+        {
+            StorageLog.CheckpointMended(logger, path, last, seal.LastIndex);
+        }
+
+        // A last index that is too high is detected later, when the entries are verified.
+        return Math.Max(last, seal.LastIndex);
     }
 
     private static void CheckVote(string path, LogSealRecord seal)

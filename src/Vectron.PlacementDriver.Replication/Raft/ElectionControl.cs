@@ -7,9 +7,10 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Lets this node start an election early, or keeps it out of elections. DotNext starts an election only when its timer
-/// expires and has no API to shorten the timer, so this class briefly changes the private timeout field. It also clears
-/// the time of the last leader contact. It touches no other DotNext internals, and DotNext's version is pinned.
+/// Lets this node stand (start an election as its candidate) early, or keeps it out of elections.
+/// DotNext starts an election only when its timer expires and has no API to shorten the timer, so this class briefly
+/// changes the private timeout field. It also clears the time of the last leader contact. It touches no other DotNext
+/// internals, and DotNext's version is pinned.
 /// </summary>
 /// <remarks>
 /// In DotNext's standby mode, a node follows and votes, but has no election timer. Leaving standby mode starts a new
@@ -29,11 +30,11 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
     private long lastEarlyTerm = -1;
 
     /// <summary>
-    /// Starts an election now instead of waiting for the election timeout. To win, the node still needs a majority of
-    /// votes and an up-to-date log.
+    /// Stands now at the request of a leader that is transferring leadership. To win, the node still needs a majority
+    /// of votes and an up-to-date log.
     /// </summary>
     /// <param name="term">
-    /// The term of the leader that is transferring leadership. In any other term, the call does nothing.
+    /// That leader's term. In any other term, the call does nothing.
     /// </param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <returns>False if this node is the leader, is excluded from elections, or is in another term.</returns>
@@ -53,6 +54,7 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
             // The timeout is short only while the timer restarts, so the election itself has the full time.
             using (ShortenTimeout(ImmediateTimeoutMs))
             {
+                // This fails if the node is excluded from elections, because it is then in standby mode already.
                 if (!await engine.EnableStandbyModeAsync(cancellationToken))
                 {
                     return false;
@@ -68,8 +70,8 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
     }
 
     /// <summary>
-    /// Lets the election timer expire now, at most once in a term. No leader has asked for this election, so a voter
-    /// that still trusts its leader refuses the pre-vote.
+    /// Stands now on this node's own initiative, at most once in a term. No leader has asked for this election, so a
+    /// voter that still trusts its leader refuses the pre-vote.
     /// </summary>
     /// <param name="term">The term that seems to have no leader.</param>
     /// <param name="isStillLeaderless">Returns false once this node has seen a newer append or term.</param>

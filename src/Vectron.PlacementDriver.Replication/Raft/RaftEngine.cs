@@ -20,8 +20,11 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     // A new leader's first replication round resends at most this many uncommitted entries from earlier terms.
     private const int MaxResentEntries = 16;
 
+    // The inherited property AuditTrail is this same log, seen through DotNext's interface.
     private readonly INodeLog log;
     private readonly LocalPeer local;
+
+    // The saved member list. The inherited property Members has DotNext's member objects, which follow this list.
     private readonly MemberListStore members;
     private readonly Func<RaftEngine, PeerIdentity, PeerMember> createMember;
     private long leadershipTerm;

@@ -4,7 +4,8 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
 /// Writes records to disk, and commits entries. New records collect in the pending frame, under the <c>sync</c> lock.
-/// One thread at a time takes <c>writeLock</c> and writes them all.
+/// One thread at a time takes <c>writeLock</c> and writes them all. Each added entry gets the next sequence number,
+/// because an index can be reused. The entries up to <c>durableSequence</c> are on disk.
 /// </summary>
 internal sealed partial class SegmentLog
 {
@@ -149,7 +150,7 @@ internal sealed partial class SegmentLog
     // during the write. The caller must hold the write lock.
     private void WritePending()
     {
-        long sequence;
+        long lastSequenceInFrame;
         SegmentStart startAfterThisFrame;
         lock (sync)
         {
@@ -160,13 +161,15 @@ internal sealed partial class SegmentLog
 
             (pendingFrame, activeFrame) = (activeFrame, pendingFrame);
             (pendingEntries, activeEntries) = (activeEntries, pendingEntries);
-            sequence = lastSequence;
+            lastSequenceInFrame = lastSequence;
+
+            // If this frame fills its segment, the next segment begins with the last index, term and vote as of now.
             startAfterThisFrame = CreateSegmentStart();
         }
 
         WriteActiveFrame();
         nextSegmentStart = startAfterThisFrame;
-        Volatile.Write(ref durableSequence, sequence);
+        Volatile.Write(ref durableSequence, lastSequenceInFrame);
         ClearActiveFrame();
     }
 
