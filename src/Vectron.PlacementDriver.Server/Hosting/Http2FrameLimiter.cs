@@ -9,6 +9,10 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// Reading pauses when the connection's <see cref="FrameBudget"/> is spent, so that excess frames pile up in the
 /// client's own buffers. HEADERS frames and non-empty DATA frames are not counted, because they carry the calls.
 /// </summary>
+/// <remarks>
+/// Resets, which cancel calls, are counted separately: a client that resets each call at once could start any number of
+/// calls. Resetting a call that has run for a while is free. Stream ids only grow, so a lower id means an older call.
+/// </remarks>
 /// <param name="inner">The underlying reader.</param>
 /// <param name="budget">Limits the frames that the client may send.</param>
 /// <param name="pauseAsync">Called with the time to wait when the budget is spent; reading continues afterwards.</param>

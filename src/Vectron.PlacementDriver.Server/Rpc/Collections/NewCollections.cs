@@ -7,11 +7,13 @@ using Vectron.PlacementDriver.Server.Settings;
 namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 
 /// <summary>
-/// Decides for how long the routes of a new collection are held back. Routes wait until the workers have stopped the
-/// shards of any deleted collection with the same name, and the new shards have had time to elect leaders. Both waits
-/// have a time limit. The decision uses only the replicated state, so it does not matter which nodes the workers and
-/// gateways call.
+/// Decides for how long the routes of a new collection are held back. Routes wait for two things, each with a time
+/// limit. First, the workers must stop the shards of any deleted collection with the same name, or searches would find
+/// the deleted vectors. Second, the new shards need time to elect leaders, or writes would fail.
 /// </summary>
+/// <remarks>
+/// The decision uses only the replicated state, so it does not matter which nodes the workers and gateways call.
+/// </remarks>
 internal sealed class NewCollections
 {
     // A group elects its leader within a second after a majority has started.
@@ -30,10 +32,10 @@ internal sealed class NewCollections
     private readonly long originTimestamp;
 
     // How long after a collection's creation its routes may wait for the new shards to start.
-    private readonly long startLimitMs;
+    private readonly long maxStartingHoldMs;
 
-    // How long after a collection's creation its routes may wait for deleted shards to stop. No hold lasts longer.
-    private readonly long deletionLimitMs;
+    // How long after a collection's creation its routes may wait at most. Only deleted shards hold them so long.
+    private readonly long maxHoldMs;
 
     // The cluster clock minus ElapsedMs. OnStateChanged sets it for each new state, and calls read it.
     private long clockOffsetMs;
@@ -49,9 +51,9 @@ internal sealed class NewCollections
     {
         this.time = time;
         originTimestamp = time.GetTimestamp();
-        startLimitMs = (long)options.FirstRoutesWait.TotalMilliseconds;
-        deletionLimitMs = startLimitMs + HeartbeatIntervalMs;
-        if (startLimitMs > 0)
+        maxStartingHoldMs = (long)options.FirstRoutesWait.TotalMilliseconds;
+        maxHoldMs = maxStartingHoldMs + HeartbeatIntervalMs;
+        if (maxStartingHoldMs > 0)
         {
             replication.Observe(OnStateChanged);
         }
@@ -99,7 +101,7 @@ internal sealed class NewCollections
             return null;
         }
 
-        var endUnixMs = collection.CreatedUnixMs + deletionLimitMs;
+        var endUnixMs = collection.CreatedUnixMs + maxHoldMs;
         if (NowUnixMs >= endUnixMs)
         {
             return null;
@@ -118,13 +120,13 @@ internal sealed class NewCollections
         if (CollectionStart.FindLastAnswerUnixMs(snapshot, collection) is not { } estimateUnixMs)
         {
             // Some worker does not have the new shards yet.
-            progress.LastAnswerUnixMs = null;
+            progress.ShardsDeliveredUnixMs = null;
             return;
         }
 
         // An estimate can be too late, so keep the earliest.
-        var previousEstimateUnixMs = progress.LastAnswerUnixMs ?? long.MaxValue;
-        progress.LastAnswerUnixMs = Math.Min(estimateUnixMs, previousEstimateUnixMs);
+        var previousEstimateUnixMs = progress.ShardsDeliveredUnixMs ?? long.MaxValue;
+        progress.ShardsDeliveredUnixMs = Math.Min(estimateUnixMs, previousEstimateUnixMs);
     }
 
     private RouteHold DecideHold(Collection collection, Progress progress)
@@ -137,8 +139,9 @@ internal sealed class NewCollections
             return RouteHold.DeletedShards;
         }
 
-        var isOutOfTime = now >= collection.CreatedUnixMs + startLimitMs;
-        var hadTimeToElect = progress.LastAnswerUnixMs is { } answerUnixMs && now >= answerUnixMs + ElectionMs;
+        var isOutOfTime = now >= collection.CreatedUnixMs + maxStartingHoldMs;
+        var hadTimeToElect = progress.ShardsDeliveredUnixMs is { } deliveredUnixMs
+            && now >= deliveredUnixMs + ElectionMs;
         return isOutOfTime || hadTimeToElect ? RouteHold.None : RouteHold.Starting;
     }
 
@@ -151,7 +154,7 @@ internal sealed class NewCollections
         var mayHaveNewCollections = changes is null || !changes.Collections.IsEmpty;
         if (mayHaveNewCollections)
         {
-            Volatile.Write(ref allHoldsEndUnixMs, state.ClockUnixMs + deletionLimitMs);
+            Volatile.Write(ref allHoldsEndUnixMs, state.ClockUnixMs + maxHoldMs);
         }
 
         var mayHaveHolds = state.ClockUnixMs < allHoldsEndUnixMs;
@@ -162,7 +165,7 @@ internal sealed class NewCollections
 
         if (state.ClockUnixMs >= nextPruningUnixMs)
         {
-            nextPruningUnixMs = state.ClockUnixMs + deletionLimitMs;
+            nextPruningUnixMs = state.ClockUnixMs + maxHoldMs;
             foreach (var expired in progressByShardId.Where(pair => pair.Value.EndUnixMs <= state.ClockUnixMs))
             {
                 progressByShardId.TryRemove(expired);
@@ -192,7 +195,7 @@ internal sealed class NewCollections
 
         // When the last of the collection's workers got the new shards in the answer to a heartbeat. Null while a
         // worker has not got them yet.
-        public long? LastAnswerUnixMs { get; set; }
+        public long? ShardsDeliveredUnixMs { get; set; }
 
         // When a shard of a deleted collection with the same name last left a worker's assignment list.
         public long LastDropUnixMs { get; set; }
