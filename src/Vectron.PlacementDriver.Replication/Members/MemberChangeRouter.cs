@@ -55,9 +55,11 @@ internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration adm
         var isNothingChanged = wasRefused || PeerCallFailure.IsUnsent(failure);
         if (isNothingChanged)
         {
+            // This outcome redirects the client to the leader.
             return new(MemberChangeOutcome.NotForwarded, $"node {leaderId} is the leader") { LeaderNodeId = leaderId };
         }
 
+        // NotLeader also stands for a leader that was lost during the change. The client gets UNAVAILABLE and retries.
         return new(
             MemberChangeOutcome.NotLeader, $"the leader, node {leaderId}, did not answer, so the outcome is unknown");
     }

@@ -7,15 +7,19 @@ namespace Vectron.PlacementDriver.Replication.Members;
 /// <summary>
 /// Finds members whose addresses have changed. If a member does not answer at its address in the member list, this
 /// class tries its address in <c>-initial-members</c>. Only a leader can change the member list, so nodes that all got
-/// new addresses could otherwise never elect a leader. If this node seems to have moved, this class also calls the
-/// node's former address, because this process may be a copy of a node that still runs there.
+/// new addresses could otherwise never elect a leader.
+/// <para>
+/// It also detects whether this node was copied instead of moved. If the member list has another address for this node
+/// than the configured one, it calls that former address to see whether the original still runs there.
+/// </para>
 /// </summary>
 /// <remarks>
 /// Raft is not affected: a member is its node id and incarnation, and every call checks both. Only the route to it changes.
 /// </remarks>
 internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions options, TimeProvider time, ILogger logger)
 {
-    // This node's former address, if this process itself has answered there. That address is not called again.
+    // The former address, if it turned out to lead to this very process, as a second name of the same host does.
+    // DetectCopyAsync sets it, and does not call that address again.
     private PeerAddress? ownAlias;
 
     /// <summary>

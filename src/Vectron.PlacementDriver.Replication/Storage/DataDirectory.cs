@@ -6,6 +6,10 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// <summary>
 /// A node's data directory. Once opened, the directory is locked, writable and complete, and belongs to this node.
 /// </summary>
+/// <remarks>
+/// A node that has lost files must not start as if it were new. So a marker file records that the log and the member
+/// list were created, and <see cref="Open"/> fails if they are gone.
+/// </remarks>
 internal sealed partial class DataDirectory : IDisposable
 {
     /// <summary>The file that keeps a node whose state differs from the majority's from starting.</summary>
@@ -37,8 +41,8 @@ internal sealed partial class DataDirectory : IDisposable
     public DirectoryIdentity Identity { get; private set; } = null!;
 
     /// <summary>
-    /// The names of sibling directories that belong to other nodes and are not in use. They suggest that another
-    /// node's volume was mounted by mistake. Empty unless this directory is new.
+    /// The sibling directories of other nodes that are not running, as text such as "node-1 and node-3". They suggest
+    /// that another node's volume was mounted by mistake. Empty unless this directory is new.
     /// </summary>
     public string UnusedSiblingNames { get; private set; } = string.Empty;
 

@@ -12,6 +12,13 @@ internal sealed class PortProbe(ReplicationOptions options, TimeProvider time)
 {
     private const int MaxConnections = 3;
 
+    private enum ConnectionOutcome
+    {
+        Refused,
+        Dropped,
+        KeptOpen,
+    }
+
     /// <summary>
     /// Returns true only if the connection is refused. A timeout or any other error gives false, because the peer's
     /// process may still be running.
@@ -28,19 +35,19 @@ internal sealed class PortProbe(ReplicationOptions options, TimeProvider time)
             // and then drop it. Only such a drop leads to another attempt.
             for (var attempt = 0; attempt < MaxConnections; attempt++)
             {
-                var isKeptOpen = await KeepsConnectionAsync(address, linked.Token); // Throws if it is refused.
-                if (isKeptOpen)
+                var outcome = await ConnectOnceAsync(address, linked.Token);
+                if (outcome != ConnectionOutcome.Dropped)
                 {
-                    return false;
+                    return outcome == ConnectionOutcome.Refused;
                 }
             }
 
             // Every connection was dropped, but none was refused.
             return false;
         }
-        catch (SocketException failure)
+        catch (SocketException)
         {
-            return failure.SocketErrorCode == SocketError.ConnectionRefused;
+            return false;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -48,17 +55,22 @@ internal sealed class PortProbe(ReplicationOptions options, TimeProvider time)
         }
     }
 
-    private async Task<bool> KeepsConnectionAsync(PeerAddress address, CancellationToken cancellationToken)
+    private async Task<ConnectionOutcome> ConnectOnceAsync(PeerAddress address, CancellationToken cancellationToken)
     {
         var dial = options.ConnectCallback ?? Dialer.DialAsync;
         try
         {
             await using var connection = await dial(new DnsEndPoint(address.Host, address.Port), cancellationToken);
-            return await StaysOpenAsync(connection, cancellationToken);
+            var staysOpen = await StaysOpenAsync(connection, cancellationToken);
+            return staysOpen ? ConnectionOutcome.KeptOpen : ConnectionOutcome.Dropped;
+        }
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionRefused)
+        {
+            return ConnectionOutcome.Refused;
         }
         catch (Exception e) when (e is IOException or SocketException { SocketErrorCode: SocketError.ConnectionReset })
         {
-            return false;
+            return ConnectionOutcome.Dropped;
         }
     }
 

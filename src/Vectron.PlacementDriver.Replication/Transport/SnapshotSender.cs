@@ -11,10 +11,18 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// <summary>
 /// Sends a snapshot to one member without blocking the leader. DotNext holds the log's read lock while it calls this
 /// class, so each call must return quickly. The file is therefore transferred in the background, over the bulk
-/// connection. Until the file has arrived, each replication round reports "rejected" to DotNext and sends only a probe:
-/// an empty append that also serves as a heartbeat. A round waits briefly for the transfer, so a small snapshot needs
-/// only one round.
+/// connection.
 /// </summary>
+/// <remarks>
+/// DotNext calls <see cref="SendAsync"/> in every replication round until the member has the snapshot. Each round:
+/// <list type="number">
+/// <item>Sends a probe, which is an empty append right after the snapshot's last entry. The member rejects the probe
+/// if it still lacks that entry. The probe also serves as a heartbeat.</item>
+/// <item>Starts a transfer, if the member needs one and none is running.</item>
+/// <item>Waits briefly for the transfer, so that a small snapshot needs only one round.</item>
+/// <item>Reports "rejected" to DotNext, unless the member now has the snapshot.</item>
+/// </list>
+/// </remarks>
 internal sealed class SnapshotSender(
     PeerIdentity peer, PeerChannel channel, AppendSender appendSender, SnapshotStore snapshots, RaftTimings timings, ILogger logger)
 {
@@ -27,7 +35,7 @@ internal sealed class SnapshotSender(
     private volatile Task<InstallSnapshotResponse?>? transfer;
     private long transferIndex;
 
-    // Set by CollectFinishedTransfer, and reset to NoIndex when the next round starts.
+    // Backs the OlderInstalledIndex property. CollectFinishedTransfer sets it, and the next round resets it.
     private long olderInstalledIndex = NoIndex;
 
     /// <summary>Whether a transfer is running.</summary>
@@ -50,10 +58,7 @@ internal sealed class SnapshotSender(
     /// <summary>Resets <see cref="OlderInstalledIndex"/>, once a round has used it.</summary>
     public void ForgetOlderInstalledIndex() => Volatile.Write(ref olderInstalledIndex, NoIndex);
 
-    /// <summary>
-    /// Runs one replication round. If a probe shows that the member still needs the snapshot, this method returns the
-    /// result of a finished transfer, or starts a transfer if none is running.
-    /// </summary>
+    /// <summary>Runs one replication round.</summary>
     /// <param name="term">The leader's term.</param>
     /// <param name="index">The snapshot's index.</param>
     /// <param name="snapshotTerm">The term of that index.</param>
@@ -66,14 +71,15 @@ internal sealed class SnapshotSender(
     {
         ForgetOlderInstalledIndex();
 
-        // The file is needed only to start a transfer, so it stays null while a transfer is running.
-        var file = IsSending ? null : snapshots.OpenCurrent(index);
+        // There is no file to send if a transfer is running, or if a newer snapshot has replaced this one. Once open,
+        // the file stays readable even if the snapshot is replaced during the probe.
+        var fileToSend = IsSending ? null : snapshots.OpenCurrent(index);
         try
         {
             var probe = await ProbeAsync(term, index, snapshotTerm, cancellationToken);
             var hasNewerTerm = probe.Term > term;
-            var lacksSnapshot = probe.Value.Result is HeartbeatResult.Rejected;
-            if (hasNewerTerm || !lacksSnapshot)
+            var hasSnapshot = probe.Value.Result is not HeartbeatResult.Rejected;
+            if (hasNewerTerm || hasSnapshot)
             {
                 return CreateResult(probe.Term, probe.Value.Result);
             }
@@ -84,10 +90,11 @@ internal sealed class SnapshotSender(
                 return transferResult;
             }
 
-            if (file is not null)
+            if (fileToSend is not null)
             {
-                StartTransfer(file, term, index, snapshotTerm, configuration, configurationVersion, lifetimeToken);
-                file = null; // The transfer now owns the file and closes it.
+                StartTransfer(
+                    fileToSend, term, index, snapshotTerm, configuration, configurationVersion, lifetimeToken);
+                fileToSend = null; // The transfer now owns the file and closes it.
             }
 
             if (transfer is { } runningTransfer)
@@ -99,7 +106,7 @@ internal sealed class SnapshotSender(
         }
         finally
         {
-            file?.Dispose();
+            fileToSend?.Dispose();
         }
     }
 

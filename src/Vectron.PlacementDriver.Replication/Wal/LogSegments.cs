@@ -11,6 +11,10 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// The segment files of the log. Each file is named after its byte position in the log and is only ever appended to,
 /// one <see cref="LogFrame"/> per write. A write does not return until its frame is on disk.
 /// </summary>
+/// <remarks>
+/// LogSegments.Opening.cs opens the log. LogSegments.Restoring.cs deals with files that are lost while it is open, and
+/// declares the <see cref="EnsureFolder"/> callback.
+/// </remarks>
 internal sealed partial class LogSegments : IDisposable
 {
     private const string Extension = ".log";
@@ -84,6 +88,8 @@ internal sealed partial class LogSegments : IDisposable
     {
         var position = EndPosition;
         var bytes = CompleteFrame(frame, position);
+
+        // No flush is needed, because the file was opened with WriteThrough.
         RandomAccess.Write(lastSegmentFile!, bytes, fileOffset: LastSegmentBytes);
         EndPosition += bytes.Length;
         return position;
