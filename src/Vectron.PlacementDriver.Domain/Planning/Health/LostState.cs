@@ -22,10 +22,13 @@ public static class LostState
 
     internal static bool IsEvident(PlacementSnapshot state)
     {
-        // A heartbeat of an unknown worker leaves one of two traces. It freezes a new cluster. If the cluster has
-        // already raised its feature level, the driver reserves the worker's id instead.
-        var hasTraceInFreeze = state.Freeze is { SeenWorkerId: > 0 };
-        var hasSeenUnknownWorker = hasTraceInFreeze || state.ReservedWorkerIds is not null;
+        // Below FeatureLevels.ConfirmedFreezes, a heartbeat from an unknown worker freezes the cluster.
+        var freezeNamesUnknownWorker = state.Freeze is { SeenWorkerId: > 0 };
+
+        // From that level on, the driver reserves the unknown worker's id instead.
+        var hasReservedUnknownId = state.ReservedWorkerIds is not null;
+
+        var hasSeenUnknownWorker = freezeNamesUnknownWorker || hasReservedUnknownId;
         var hasNeverRegisteredWorker = state.NextWorkerId == 1;
         return hasNeverRegisteredWorker && hasSeenUnknownWorker;
     }

@@ -36,7 +36,10 @@ internal enum WaitReason
     /// <summary>The deciders reject every worker that would help.</summary>
     NoTarget,
 
-    /// <summary>The shard has one replica, and there is a worker for a second one, but none for a third.</summary>
+    /// <summary>
+    /// The shard has one replica, and there is a worker for a second one, but none for a third. The second is not
+    /// added, because a group of two stops when either member fails.
+    /// </summary>
     SecondVoterAlone,
 
     /// <summary>A worker has only just changed its location or size, see <see cref="Workers.WorkerChange"/>.</summary>

@@ -4,7 +4,8 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 
 /// <summary>
 /// Message texts that say what would happen. They are used for the history entries of a dry run and for the reasons in
-/// a what-if plan, and are never stored.
+/// a what-if plan, and are never stored. "{0:q}" puts an argument in quotes, and "{1:shard}" gives a count with its
+/// noun, such as "2 shards".
 /// </summary>
 internal static class ForecastMessages
 {

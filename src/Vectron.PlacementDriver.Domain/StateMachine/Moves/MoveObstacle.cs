@@ -32,6 +32,8 @@ public static class MoveObstacle
             MovePhase.RemovalDue => FindRemovalRisk(state, shard, move)
                 ?? RouteGrace.FindObstacle(state, shard, move)
                 ?? FindLeaderObstacle(state, shard),
+
+            // The only phase left is Removing.
             _ => MessageCode.WaitsForRemoval.With(move.SourceId, shard.Epoch),
         };
     }
@@ -96,6 +98,7 @@ public static class MoveObstacle
         var isSourceLive = state.IsLive(shard, move.SourceId);
         if (move.RemovesFirst && !state.IsDead(shard, move.SourceId))
         {
+            // Only a dead source may be removed before its replacement is added.
             return isSourceLive
                 ? MessageCode.SourceBack.With(move.SourceId)
                 : MessageCode.SourceNotDown.With(move.SourceId);
@@ -218,6 +221,8 @@ public static class MoveObstacle
     // removed until that worker has caught up or enough time has passed.
     private static CodedMessage? FindRecentRestartObstacle(IPlacementState state, Shard shard, ShardMove move)
     {
+        // An idle shard may give the restarted worker no progress to report. So the wait has a time limit, the same as
+        // for a new replica. The limit depends on whether any member reports its progress.
         var doMembersReportProgress = move.GetHighestMemberIndex() != 0;
         var requiredUptimeMs = doMembersReportProgress ? state.Settings.CatchUpIdleMs : state.Settings.CatchUpWaitMs;
         foreach (var id in shard.Replicas)

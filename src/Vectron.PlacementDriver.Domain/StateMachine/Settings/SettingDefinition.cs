@@ -20,8 +20,8 @@ public sealed record SettingDefinition(
     Func<ClusterSettings, long, ClusterSettings> WithValue)
 {
     /// <summary>
-    /// Some defaults are computed from other settings (<see cref="DerivedDefault"/>). This special value resets a
-    /// setting to its computed default.
+    /// Some defaults are derived from other settings: the default of <c>suspect_after_ms</c> grows with
+    /// <c>unhealthy_after_ms</c>. An explicit value pins such a setting. This value makes it follow its default again.
     /// </summary>
     internal const long FollowDefault = 0;
 
@@ -54,7 +54,7 @@ public sealed record SettingDefinition(
         return WithValue(settings, value) != settings;
     }
 
-    /// <summary>Whether the setting is at its default.</summary>
+    /// <summary>Whether the setting is at its default, so that resetting it would change nothing.</summary>
     internal bool IsDefault(ClusterSettings settings)
     {
         var valueThatResets = DerivedDefault is null ? GetDefault(settings) : FollowDefault;

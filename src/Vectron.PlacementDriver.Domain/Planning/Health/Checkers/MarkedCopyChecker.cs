@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 internal sealed class MarkedCopyChecker : ShardChecker
 {
     private const string NoDonorAdvice = "where all replicas are marked, each may hold vectors that a refill would "
-        + "overwrite, so load the vectors from their source into a new collection. Otherwise ";
+        + "overwrite, so load the vectors from their source into a new collection";
 
     private const string RefillAdvice = "run 'vectron-pd scrub --all' to find a donor. If it names one, "
         + "refill the worker as docs/scrub.md describes, then run 'vectron-pd worker confirm ID'";
@@ -32,6 +32,7 @@ internal sealed class MarkedCopyChecker : ShardChecker
 
     public override bool IsViolated(HealthContext context, in ShardTally tally)
     {
+        // Most shards have no marks. Testing that first avoids an allocation for each of them.
         var hasMarks = !tally.Shard.GetMarkedWorkerIds().IsEmpty;
         return hasMarks && FindWorkersWithMarkedCopy(context.Snapshot, tally.Shard).Length > 0;
     }
@@ -60,7 +61,7 @@ internal sealed class MarkedCopyChecker : ShardChecker
         {
             problem += $"; {Wording.FormatShards(fullyMarkedShardIds, "has", "have")} no complete replica, "
                 + "so gateways use marked ones";
-            advice = NoDonorAdvice + advice;
+            advice = $"{NoDonorAdvice}. Otherwise {advice}";
         }
 
         return new Violation(Severity.Error, problem, advice + lossWarning);

@@ -1,8 +1,10 @@
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Messages;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>Enforces a collection's placement rules: required capabilities, zones to use and zones to avoid.</summary>
+/// <remarks>Like all shard deciders, it is asked only about requests that have a shard.</remarks>
 internal sealed class CollectionRulesDecider : IDecider
 {
     /// <inheritdoc/>
@@ -14,7 +16,7 @@ internal sealed class CollectionRulesDecider : IDecider
     /// <inheritdoc/>
     public Verdict Evaluate(in PlacementRequest request)
     {
-        var rules = request.Context.GetMatchingWorkers(request.Shard!).Rules;
+        var rules = GetCollectionRules(request);
         return rules.Allows(request.Worker) ? Verdict.Yes : Verdict.No;
     }
 
@@ -23,9 +25,13 @@ internal sealed class CollectionRulesDecider : IDecider
     {
         var worker = request.Worker;
         var shard = request.Shard!;
-        var rules = request.Context.GetMatchingWorkers(shard).Rules;
+        var rules = GetCollectionRules(request);
         return rules.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is { } unmetRequirement
             ? MessageCode.DeciderLacks.With(worker.Id, unmetRequirement, shard.Collection)
             : MessageCode.DeciderHasAll.With(worker.Id, shard.Collection);
     }
+
+    // The context caches each collection's rules together with the workers that match them.
+    private static CollectionPlacement GetCollectionRules(in PlacementRequest request) =>
+        request.Context.GetMatchingWorkers(request.Shard!).Rules;
 }
