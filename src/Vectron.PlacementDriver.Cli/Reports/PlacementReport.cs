@@ -7,6 +7,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>The rules by which a collection's replicas are placed.</summary>
+/// <remarks>
+/// Lowering the replication factor leaves surplus replicas, which the driver may remove only after a scrub. The command
+/// runs that scrub and, with <c>--wait</c>, waits for the removals. The report then also says how both ended.
+/// </remarks>
 /// <param name="Collection">The collection's name.</param>
 /// <param name="ChangeSummary">Describes the change; empty if the rules are only shown.</param>
 /// <param name="ReplicationFactor">The number of replicas of each shard.</param>

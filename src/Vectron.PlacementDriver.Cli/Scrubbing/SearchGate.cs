@@ -14,7 +14,8 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
     // After this time without an answer, the next search may start, so that a hung worker does not hold up the others.
     private static readonly TimeSpan MaxTurn = TimeSpan.FromSeconds(1);
 
-    // Only the holder of the turn may start a search or stop the gate. A holder that stops the gate keeps the turn.
+    // Only the holder of the turn may start a search or stop the gate. Stopping without the turn could cancel a running
+    // search, and a crash caused by that search would go unnoticed. A holder that stops the gate keeps the turn.
     private readonly SemaphoreSlim turn = new(1);
     private readonly CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
     private readonly ConcurrentQueue<CopySearch> breaks = [];
@@ -43,16 +44,16 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         var answer = SendAndRecordBreakAsync(search, send);
 
         // Hold the turn until the answer arrives, but at most for MaxTurn.
-        Task completion = answer;
-        await WaitWithoutThrowing(completion.WaitAsync(MaxTurn, time, Stopped));
+        await WaitWithoutThrowing(answer, MaxTurn);
         turn.Release();
 
         // Look for a break before the search's own error is thrown, because the caller would retry after that error.
-        await WaitWithoutThrowing(completion);
+        await WaitWithoutThrowing(answer);
         if (!breaks.IsEmpty)
         {
-            // After a break, this call always stops the gate and throws.
-            await TakeTurnOrStopAsync(search);
+            await turn.WaitAsync(Stopped);
+            await stop.CancelAsync();
+            throw new OperationCanceledException(Stopped);
         }
 
         return await answer;
@@ -65,8 +66,7 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         stop.Dispose();
     }
 
-    // Waits for the turn, then stops the gate and throws if a search broke or is forbidden. Stopping without the turn
-    // could cancel a running search, and a crash caused by that search would go unnoticed.
+    // Waits for the turn. If any search broke, or this search is forbidden, it then stops the gate and throws.
     private async Task TakeTurnOrStopAsync(CopySearch search)
     {
         await turn.WaitAsync(Stopped);
@@ -110,6 +110,9 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         IOException => true,
         _ => IsErrorOfOpenConnection(cause.InnerException),
     };
+
+    private ConfiguredTaskAwaitable WaitWithoutThrowing(Task task, TimeSpan timeout) =>
+        WaitWithoutThrowing(task.WaitAsync(timeout, time, Stopped));
 
     private static ConfiguredTaskAwaitable WaitWithoutThrowing(Task task) =>
         task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -168,6 +168,8 @@ internal sealed partial class ObservedCluster
             foreach (var shardId in collection.ShardIds)
             {
                 var epochBeforeDeletion = Shards[shardId].Epoch;
+
+                // Deletions are numbered, so that a check can tell whether a call was sent before or after a deletion.
                 DeletionCount++;
                 DeletedShards[shardId] = new ShardDeletion(epochBeforeDeletion, SequenceNumber: DeletionCount);
             }

@@ -28,11 +28,11 @@ internal static class RestoreCommand
 
     private static async Task<Report> RestoreAsync(Session session, CancellationToken cancellationToken)
     {
-        // Check the backup and the cluster before sending anything.
+        // Check the backup and the cluster before sending anything. Each check throws if it fails.
         var (backup, file) = ReadAndCheck(session.GetRequired(FileArgument));
         await using var fileScope = file;
         BackupWarnings.Show(backup, TimeProvider.System);
-        var target = (await session.Admin.CanRestoreAsync(backup.Version, null, cancellationToken)).Value;
+        var target = (await session.Admin.CanRestoreAsync(backup.Version, call: null, cancellationToken)).Value;
         if (session.Get(ChangeCommand.DryRun))
         {
             return new RestoreReport(backup, target.ClusterNumber, target.ClusterUid, Restored: null);
@@ -48,11 +48,12 @@ internal static class RestoreCommand
         // Keep a copy, so that the cluster gets exactly the lines that were checked. The copy is compressed, so even
         // the largest backup that a cluster accepts fits in memory.
         var compressedCopy = new MemoryStream();
-        using var compressor = new GZipStream(compressedCopy, CompressionLevel.Fastest, leaveOpen: true);
-        var backup = BackupFile.CheckInput(path, compressor);
+        BackupSummary backup;
+        using (var compressor = new GZipStream(compressedCopy, CompressionLevel.Fastest, leaveOpen: true))
+        {
+            backup = BackupFile.CheckInput(path, copy: compressor);
+        }
 
-        // Disposing of the compressor writes its last bytes, which must happen before the copy is read.
-        compressor.Dispose();
         compressedCopy.Position = 0;
         return (backup, new GZipStream(compressedCopy, CompressionMode.Decompress));
     }
@@ -72,7 +73,7 @@ internal static class RestoreCommand
         var reason = session.Get(Reason) ?? "";
         if (!Terminal.IsInteractive)
         {
-            return await session.Admin.RestoreBackupAsync(file, reason, null, cancellationToken);
+            return await session.Admin.RestoreBackupAsync(file, reason, progress: null, cancellationToken);
         }
 
         return await Terminal.StandardError.Progress().StartAsync(async display =>

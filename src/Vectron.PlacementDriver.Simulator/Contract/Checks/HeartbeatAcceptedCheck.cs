@@ -40,7 +40,10 @@ internal sealed class HeartbeatAcceptedCheck : IContractCheck
     }
 
     // The driver may refuse a worker that has state from another driver: a shard or an epoch that this driver never
-    // gave to the worker. HasForeignState covers only the earlier heartbeats.
-    private static bool MayBeRefused(HeartbeatRequest request, ObservedWorker sender) =>
-        sender.HasForeignState || sender.ReportsUnassignedShard(request);
+    // gave to the worker.
+    private static bool MayBeRefused(HeartbeatRequest request, ObservedWorker sender)
+    {
+        var showedForeignStateEarlier = sender.HasForeignState;
+        return showedForeignStateEarlier || sender.ReportsUnassignedShard(request);
+    }
 }
