@@ -20,6 +20,9 @@ internal static class MoveTimeEstimator
     // The typical duration is the median of this many moves.
     private const int SampleSize = 5;
 
+    // A majority of the sample, so that a slow start of the series cannot decide the median.
+    private const int MinMovesAfterFirstWave = (SampleSize / 2) + 1;
+
     /// <summary>Returns the estimate in milliseconds, or <see cref="Unknown"/>.</summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="plannedCount">The number of moves that have not started yet.</param>
@@ -40,7 +43,8 @@ internal static class MoveTimeEstimator
             return Unknown;
         }
 
-        // Work is measured in milliseconds of a typical move.
+        // Each move counts as typicalMs of work, and an active move has done as much work as it is old. If 100 s of
+        // work were done in 20 s, because moves run in parallel, then a remaining 50 s of work take 10 s.
         var partlyDoneWork = activeAgesMs.Sum(ageMs => Math.Min(ageMs, typicalMs));
         var doneWork = (series.MovesNewestFirst.Count * typicalMs) + partlyDoneWork;
         var unfinishedCount = plannedCount + snapshot.MovingShards.Count;
@@ -115,8 +119,8 @@ internal static class MoveTimeEstimator
         return new Series(startUnixMs, movesNewestFirst);
     }
 
-    // Moves run in parallel, in waves. The whole first wave may have been unusually slow, so most of the sample must
-    // have started after the oldest move of the series ended.
+    // Moves run in parallel, in waves. The first wave may have been unusually slow, so the pace is known only once
+    // enough moves have run after that wave. These are the moves that started after the series' oldest move ended.
     private static bool ShowsPace(Series series)
     {
         if (series.MovesNewestFirst.Count == 0)
@@ -126,7 +130,7 @@ internal static class MoveTimeEstimator
 
         var oldestMove = series.MovesNewestFirst[^1];
         var countAfterFirstWave = series.MovesNewestFirst.Count(move => move.StartUnixMs >= oldestMove.EndUnixMs);
-        return countAfterFirstWave > SampleSize / 2;
+        return countAfterFirstWave >= MinMovesAfterFirstWave;
     }
 
     private readonly record struct CompletedMove(long StartUnixMs, long EndUnixMs)

@@ -22,7 +22,8 @@ internal sealed partial class LoadPlanner
                 return false;
             }
 
-            // The replica counts must stay balanced, so a move normally needs a second move in return.
+            // The replica counts must stay balanced, so the two workers normally swap replicas. A single move is enough
+            // if the donor has one more: counts of 5 and 4 become 4 and 5.
             var isPlanned = DonorHasOneMoreReplica(donor, target)
                 ? TryMoveHeavyShard(heavyShards, donor, target)
                 : TrySwapHeavyShard(heavyShards, minBytes, donor, target);

@@ -53,15 +53,15 @@ public static class MovePlanner
         PlacementSnapshot snapshot, CancellationToken cancellationToken = default)
     {
         var moves = PlanRebalance(snapshot, cancellationToken);
-
-        // The request also ends the wait that keeps new workers as spare workers.
-        if (moves.IsEmpty)
+        if (!HasNewcomer(snapshot))
         {
-            var isBalancingHeldUp = FindAwaitedNewcomers(new HealthContext(snapshot)).Length > 0;
-            return isBalancingHeldUp ? new StartMoves(moves) { EndsNewcomerWait = true } : null;
+            return moves.IsEmpty ? null : new StartMoves(moves);
         }
 
-        return HasNewcomer(snapshot) ? new StartMoves(moves) { EndsNewcomerWait = true } : new StartMoves(moves);
+        // The request also ends the wait that keeps new workers as spare workers. If that wait holds up balancing, the
+        // command is needed even though no move can start now.
+        var hasEffect = !moves.IsEmpty || FindAwaitedNewcomers(new HealthContext(snapshot)).Length > 0;
+        return hasEffect ? new StartMoves(moves) { EndsNewcomerWait = true } : null;
     }
 
     /// <summary>
@@ -126,8 +126,8 @@ public static class MovePlanner
     }
 
     /// <summary>
-    /// Spreads the collections, then evens out the replica counts, then the loads. A step waits while the one before it
-    /// has work, so that they do not interfere. Only a forecast, which enforces no move limits, runs all steps at once.
+    /// Spreads the collections, then evens out the replica counts, then the loads. A later step may have to wait for
+    /// an earlier one, so that they do not interfere. A forecast, which enforces no move limits, runs all three steps.
     /// </summary>
     internal static void Balance(MovePlanning planning, LoadMap? loads)
     {
@@ -152,11 +152,14 @@ public static class MovePlanner
             CollectionBalancer.Plan(planning, out var isThrottled);
             if (isThrottled && !isForecast)
             {
+                // The move limits hold back some of the spreading, so both later steps wait.
                 return;
             }
         }
 
         RebalancePlanner.Plan(planning);
+
+        // The loads wait until neither of the first two steps plans a move.
         var hasAddedNoMoves = planning.Moves.Count == moveCountBefore;
         if (hasAddedNoMoves || isForecast)
         {

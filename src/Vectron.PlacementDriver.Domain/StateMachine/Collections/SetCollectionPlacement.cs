@@ -88,8 +88,9 @@ public sealed record SetCollectionPlacement(
             var acceptedLossBefore = shard.Surplus is { AcceptsLoss: true };
             if (hasSurplus && acceptsLoss != acceptedLossBefore)
             {
-                // This call also stores the choice. The new scrub is needed only while the loss is not accepted.
-                draft.Put(SurplusRule.RequireNewScrub(draft, shard, acceptsLoss));
+                // Store the new choice. Earlier scrubs stop counting, which matters only if the loss is not accepted.
+                var shardWithNewChoice = SurplusRule.RequireNewScrub(draft, shard, acceptsLoss);
+                draft.Put(shardWithNewChoice);
                 updatedShardCount++;
             }
         }

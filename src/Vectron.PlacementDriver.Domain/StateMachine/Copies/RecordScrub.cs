@@ -68,8 +68,9 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         var events = new List<CopyEvent>();
-        var current = draft.FeatureLevel < FeatureLevels.OutdatedScrubs ? this : WithoutOutdatedReadings(draft.History);
-        foreach (var scrubbed in current.Shards)
+        var dropsOutdatedReadings = draft.FeatureLevel >= FeatureLevels.OutdatedScrubs;
+        var scrubbedShards = dropsOutdatedReadings ? WithoutOutdatedReadings(draft.History).Shards : Shards;
+        foreach (var scrubbed in scrubbedShards)
         {
             if (draft.FindShard(scrubbed.ShardId) is { Retiring: false } shard)
             {

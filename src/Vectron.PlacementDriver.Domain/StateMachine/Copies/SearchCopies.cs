@@ -11,6 +11,10 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// it is connected, and loses them when it or a replica restarts. So its copy can be complete only if it was there
 /// before the shard's first write or an operator has confirmed it, and nobody has restarted since.
 /// </summary>
+/// <remarks>
+/// <see cref="Shard.SearchCopies"/> lists the workers whose copies count as complete. It starts as null, which stands
+/// for all search-only workers that have run since the shard was created. An empty list means that no copy counts.
+/// </remarks>
 internal static class SearchCopies
 {
     /// <summary>Whether gateways may search a search-only worker's copy of a shard.</summary>
@@ -33,7 +37,6 @@ internal static class SearchCopies
             return true;
         }
 
-        // If the shard lists its complete copies, only these count. The list may be empty.
         if (shard.SearchCopies is { } completeWorkerIds)
         {
             return completeWorkerIds.Contains(worker.Id);
@@ -110,10 +113,7 @@ internal static class SearchCopies
         }
     }
 
-    /// <summary>
-    /// Stops counting search-only copies as complete after a worker restarts. A search-only worker's restart affects
-    /// its own copies. Any other worker's restart affects all search-only copies of that worker's shards.
-    /// </summary>
+    /// <summary>Stops counting the search-only copies that a worker's restart may have left incomplete.</summary>
     public static void HandleRestart(PlacementDraft draft, Worker before)
     {
         if (draft.FeatureLevel < FeatureLevels.SearchCopies)
@@ -133,10 +133,12 @@ internal static class SearchCopies
             var listedIds = shard.SearchCopies ?? [];
             if (before.IsSearchOnly && listedIds.Contains(before.Id))
             {
+                // A search-only worker has restarted, so its own copy no longer counts.
                 draft.Put(shard with { SearchCopies = listedIds.Remove(before.Id) });
             }
             else if (shard.Replicas.Contains(before.Id) && !GetCompleteWorkerIds(draft, shard).IsEmpty)
             {
+                // A replica has restarted, so no search-only copy of its shard counts any more.
                 draft.Put(shard with { SearchCopies = [] });
             }
         }

@@ -9,7 +9,11 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
-/// <summary>The state changes of a move. Callers must check that a step is allowed.</summary>
+/// <summary>
+/// The state changes of a move. Callers must check that a step is allowed. A move that replaces a live replica runs
+/// <see cref="Begin"/>, <see cref="AddTarget"/>, <see cref="CompleteCatchUp"/>, <see cref="RemoveSource"/>,
+/// <see cref="ReleaseSource"/> and <see cref="End"/>. If the source is not live, its two steps precede the target's.
+/// </summary>
 internal static class MoveSteps
 {
     /// <summary>Begins a move.</summary>
@@ -49,6 +53,8 @@ internal static class MoveSteps
     public static void AddTarget(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
+
+        // WithNewReplica only records that the target's copy is not proven yet. ChangeMembership adds the target.
         var updated = ShardLeadership.AddView(shard).WithNewReplica(draft, move.TargetId);
         if (draft.FeatureLevel >= FeatureLevels.CompleteCopies)
         {
@@ -79,7 +85,7 @@ internal static class MoveSteps
     {
         var move = shard.Move!;
 
-        // Now that the target has caught up, its copy may be proven. Evaluate returns the shard with that result.
+        // Now that the target has caught up, its copy may be proven.
         var updated = CopyProof.ProveIfPossible(draft.GetReplica(shard, move.TargetId));
         var isSourceYetToLeave = move.HasSource && updated.Replicas.Contains(move.SourceId);
         if (isSourceYetToLeave)

@@ -76,9 +76,9 @@ public sealed record ShardMove
     public bool? SentVectors { get; init; }
 
     /// <summary>
-    /// When the source was taken out of the routes, by the cluster clock; otherwise null. It is set only while the
-    /// removal is safe. The move then waits only for cached routes to expire, or for the shard's leader. See
-    /// <see cref="RouteGrace"/>.
+    /// When the source was taken out of the routes, by the cluster clock; otherwise null. <see cref="RouteGrace"/>
+    /// takes the source out as soon as its removal is safe, so that cached routes expire before the source leaves.
+    /// If the removal becomes unsafe again, this is reset to null.
     /// </summary>
     [SinceLevel(FeatureLevels.Participation)]
     public long? UnroutedSinceUnixMs { get; init; }

@@ -95,13 +95,14 @@ public sealed class ReplicaPlacer
     {
         var chosen = new List<Candidate>(replicationFactor);
 
-        // A partner is a candidate that already has a shard in common with a chosen worker.
+        // A partner is a candidate that already has shards in common with the chosen workers. Its
+        // SharedReplicaSetCount says how many, and ChooseNext uses that count to break ties.
         var partners = new List<Candidate>();
         while (chosen.Count < replicationFactor && ChooseNext(chosen) is { } next)
         {
             LoadExistingReplicaSets(next);
             chosen.Add(next);
-            AddPartnersAndRaiseTheirCounts(next, partners);
+            CountSharedShardsAndAddPartners(next, partners);
         }
 
         // The counts apply only to this shard's workers, so reset them for the next shard.
@@ -144,7 +145,7 @@ public sealed class ReplicaPlacer
         return candidate.Id < against.Id;
     }
 
-    private void AddPartnersAndRaiseTheirCounts(Candidate chosen, List<Candidate> partners)
+    private void CountSharedShardsAndAddPartners(Candidate chosen, List<Candidate> partners)
     {
         foreach (var set in chosen.ReplicaSets)
         {
@@ -159,6 +160,7 @@ public sealed class ReplicaPlacer
         }
     }
 
+    // Tells a candidate which workers hold each of its existing shards. To limit the cost, old shards are skipped.
     private void LoadExistingReplicaSets(Candidate candidate)
     {
         if (candidate.HasLoadedReplicaSets)

@@ -73,7 +73,7 @@ public sealed record RecordHeartbeat(
     /// <summary>Applies the heartbeat. The cost depends only on the worker's shards, not on the cluster's size.</summary>
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        // Evaluate may freeze the cluster. It runs first, because even a rejected heartbeat counts.
+        // This check comes first, because even a rejected heartbeat can freeze the cluster.
         var showsNewerState = FreezeEvidence.FreezeIfOutdated(draft, this);
         var worker = FindOrRelistSender(draft);
         if (worker is null)
