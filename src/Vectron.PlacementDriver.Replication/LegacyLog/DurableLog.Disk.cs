@@ -1,6 +1,9 @@
 namespace Vectron.PlacementDriver.Replication.LegacyLog;
 
-/// <summary>Flushes the log, and protects it against a power failure while entries are being replaced.</summary>
+/// <summary>
+/// Detects lost files, flushes the log, and protects it against a power failure while entries are being replaced. That
+/// protection uses the seal (<see cref="LogSeal"/>), a separate file that records where the log ends.
+/// </summary>
 internal sealed partial class DurableLog
 {
     // Set by FindLostFile. A new log has no entry files, so they count as lost only after they have been seen.
@@ -40,7 +43,7 @@ internal sealed partial class DurableLog
         return Task.CompletedTask;
     }
 
-    // Detects failures: WaitForApplyAsync throws as soon as a flush or the state machine has failed.
+    // Each pass waits for the next applied entry. That wait throws as soon as a flush or the state machine has failed.
     private async Task MonitorFailuresAsync()
     {
         try

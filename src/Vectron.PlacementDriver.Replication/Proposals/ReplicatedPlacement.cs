@@ -110,7 +110,8 @@ internal sealed class ReplicatedPlacement : IReplicatedState
         }
     }
 
-    // The state machine's Restore method only replaces the state in memory.
+    // LeaderSinceUnixMs is not replicated, and only explanations read it. So it is set without a command, by replacing
+    // the state in memory.
     private void RecordNewLeader(long firstBatchUnixMs) =>
         stateMachine.Restore(stateMachine.Current with { LeaderSinceUnixMs = firstBatchUnixMs });
 

@@ -13,11 +13,14 @@ using LogEntry = Vectron.PlacementDriver.Protocol.Peer.V1.LogEntry;
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Sends entries to one member. Each request holds about <see cref="PeerChannel.ChunkSize"/> bytes and has its own
-/// deadline. The entries are copied first, because the log may unmap their pages after the read. DotNext's periodic
-/// replication rounds and the <see cref="FollowerReplicator"/> both send through this class. This keeps all requests in
-/// order, and keeps a round from resending what the replicator has sent. The peer checks each request's position in the
-/// log, so its response to the last request also acknowledges all earlier requests.
+/// Sends the leader's log entries to one member. All append requests pass through this class, which keeps them in order
+/// and remembers what was sent. They come from three callers:
+/// <list type="bullet">
+/// <item>The <see cref="FollowerReplicator"/> calls <see cref="SendNextBatchAsync"/> as entries are appended.</item>
+/// <item>DotNext's periodic replication rounds call <see cref="SendAsync"/>, which skips what was already sent.</item>
+/// <item>The <see cref="SnapshotSender"/> calls <see cref="SendRequestAsync"/> to probe the member's log.</item>
+/// </list>
+/// The member checks each request's position in the log, so a response also acknowledges all earlier requests.
 /// </summary>
 internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, TracedEntries tracedEntries, Func<long> nextSequence) : IDisposable
 {
@@ -69,7 +72,10 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     /// <inheritdoc cref="FollowerProgress.GetLastSentPosition"/>
     public long? GetSentIndex(long term) => progress.GetLastSentPosition(term)?.Index;
 
-    /// <summary>Sends the entries after <paramref name="prevIndex"/>, or a heartbeat when there are none.</summary>
+    /// <summary>
+    /// Sends the entries after <paramref name="prevIndex"/>, or a heartbeat when there are none. Each request holds
+    /// about one chunk (<see cref="PeerChannel.ChunkSize"/> bytes) and has its own deadline.
+    /// </summary>
     public async Task<Result<ReplicationStatus>> SendAsync<TEntry, TList>(
         long term, TList entries, long prevIndex, long prevTerm, long commitIndex, CancellationToken cancellationToken)
         where TEntry : IRaftLogEntry
@@ -85,8 +91,11 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
                 // Skip the entries that the FollowerReplicator has already sent.
                 if (GetSentIndex(term) is { } sentIndex)
                 {
-                    var sentCount = sentIndex - prevIndex;
-                    nextOffset = (int)Math.Clamp(sentCount, min: nextOffset, max: entries.Count);
+                    var sentCount = Math.Min(sentIndex - prevIndex, entries.Count);
+                    if (sentCount > nextOffset)
+                    {
+                        nextOffset = (int)sentCount;
+                    }
                 }
 
                 var termBeforeRequest = nextOffset == 0 ? prevTerm : entries[nextOffset - 1].Term;
@@ -204,6 +213,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         }
     }
 
+    // A request needs its own copy, because the log may unmap the entry's pages after the read.
     private static async ValueTask<LogEntry> CopyEntryAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
         where TEntry : IRaftLogEntry
     {
