@@ -6,7 +6,9 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <summary>What a shard's replicas returned for one id.</summary>
 /// <param name="Id">The vector's id.</param>
 /// <param name="Versions">
-/// For each replica <see cref="Absent"/>, <see cref="Unknown"/>, or a positive number. Replicas with equal values have the same number.
+/// For each replica <see cref="Absent"/>, <see cref="Unknown"/>, or a positive number. Replicas with equal values have
+/// the same number. For example, [1, 1, 3, 0] means that the first two replicas agree, the third holds another value,
+/// and the fourth lacks the vector.
 /// </param>
 internal sealed record VectorReading(string Id, ImmutableArray<int> Versions)
 {
@@ -22,7 +24,7 @@ internal sealed record VectorReading(string Id, ImmutableArray<int> Versions)
     /// <summary>The positions of the replicas that hold the vector, with any value.</summary>
     public IEnumerable<int> Holders => Enumerable.Range(0, Versions.Length).Where(IsHeldBy);
 
-    /// <summary>A key that says which replicas agree and which lack the vector, whatever its id and values.</summary>
+    /// <summary>A key such as "1 1 3 0". Vectors on which the replicas differ in the same way share it.</summary>
     public string Pattern => string.Join(' ', Versions);
 
     /// <summary>The answer of one replica.</summary>

@@ -8,10 +8,12 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// <para>
 /// A stream reset costs more than other frames. It cancels a call, so the work already done for that call is wasted. It
 /// also frees a stream slot, so a client could use resets to start any number of calls. But well-behaved clients also
-/// reset each call whose deadline passes, and reset hundreds at once when this node stalls. So a connection gets one
-/// free reset for each recently answered call. Resetting a call that has been running for a while is also free, because
-/// that call did occupy its stream slot.
+/// reset each call whose deadline passes, and reset hundreds at once when this node stalls. So two kinds are free:
 /// </para>
+/// <list type="bullet">
+/// <item>The reset of a call that has run for a while is never charged, because that call did occupy its slot.</item>
+/// <item>For younger calls, the connection saves up one free reset for each answered call.</item>
+/// </list>
 /// </summary>
 internal sealed class FrameBudget(TimeProvider time)
 {
@@ -48,11 +50,12 @@ internal sealed class FrameBudget(TimeProvider time)
     private double balance = MaxBurstFrames;
     private long lastRefillTimestamp = time.GetTimestamp();
 
-    // A checkpoint is the id of the stream that was the newest at a certain time.
+    // The start times of calls are not stored. Instead, a checkpoint notes which stream was the newest at a certain
+    // time. Stream ids only grow, so all calls up to that id are at least as old as the checkpoint.
     private int checkpointStreamId;
     private long checkpointTimestamp = time.GetTimestamp();
 
-    // The stream id of the previous checkpoint.
+    // The stream id of the latest checkpoint that has reached MinAgeForFreeReset.
     private int maxFreeResetStreamId;
 
     /// <summary>The number of answered calls.</summary>
