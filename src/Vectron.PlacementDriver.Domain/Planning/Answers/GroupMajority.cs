@@ -27,11 +27,17 @@ internal static class GroupMajority
     private static (bool WithChangingMember, bool WithoutChangingMember) Evaluate(
         PlacementSnapshot snapshot, Shard shard, Func<Replica, bool> isSelected)
     {
-        // The id is 0 if no member joins or leaves. Both counts are then the same.
         var changingId = shard.Move is { Phase: MovePhase.Adding } move ? move.TargetId : shard.LeavingWorkerId;
-        var otherMemberCount = changingId == 0 ? shard.MemberCount : shard.MemberCount - 1;
         var otherSelectedCount = snapshot.GetReplicas(shard).Count(isSelected, exceptId: changingId);
+        var hasChangingMember = changingId != 0;
+        if (!hasChangingMember)
+        {
+            var hasMajority = otherSelectedCount > shard.MemberCount / 2;
+            return (WithChangingMember: hasMajority, WithoutChangingMember: hasMajority);
+        }
 
+        // MemberCount includes the member that joins or leaves.
+        var otherMemberCount = shard.MemberCount - 1;
         var changingReplica = snapshot.GetReplica(shard, changingId);
         var selectedCount = isSelected(changingReplica) ? otherSelectedCount + 1 : otherSelectedCount;
         return (

@@ -13,7 +13,10 @@ public sealed record HistoryLedger
     public static HistoryLedger Empty { get; } = new();
 
     /// <summary>The entries, oldest first.</summary>
-    /// <remarks>This is not an immutable queue, because each version of a queue keeps its own full copy once it has been read.</remarks>
+    /// <remarks>
+    /// Old and new versions of this list share their memory. With an <c>ImmutableQueue</c>, every old state that is
+    /// still in use could keep a full copy of the history alive.
+    /// </remarks>
     public ImmutableList<HistoryEntry> Entries { get; private init; } = [];
 
     /// <summary>The number of entries.</summary>

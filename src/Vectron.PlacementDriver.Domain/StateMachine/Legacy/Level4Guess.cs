@@ -54,6 +54,7 @@ internal static class Level4Guess
         return hasFewWrites && replica.Shard.ConfigChangeId <= CopyEvidence.CompactionStartIndex;
     }
 
+    // A replica probably misses nothing if it reports at least as many vectors as the others.
     private static bool HasHighestVectorCount(in Replica replica)
     {
         if (replica.VectorCount is not { } vectorCount)
@@ -61,6 +62,8 @@ internal static class Level4Guess
             return false;
         }
 
+        // Once any copy is recorded as complete, only complete copies are a fair comparison. That holds even if the
+        // recorded copy has since lost its disk, so that no complete copy is left to compare with.
         var replicas = replica.State.GetReplicas(replica.Shard);
         if (replicas.Any(other => other.IsRecordedAsComplete))
         {

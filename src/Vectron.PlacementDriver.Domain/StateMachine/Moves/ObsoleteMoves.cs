@@ -39,14 +39,10 @@ internal static class ObsoleteMoves
             return MessageCode.RulesChanged.With(shard.Collection);
         }
 
-        var cause = FindCause(move);
         if (state.FindWorker(move.SourceId) is not { } source)
         {
             // A move without a source only adds a replica.
-            var hasEnoughReplicas = shard.Replicas.Length >= shard.ReplicationFactor;
-            return cause == MessageCode.PlanReplicasWanted && hasEnoughReplicas
-                ? MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor)
-                : null;
+            return FindReasonNotToAdd(shard, move);
         }
 
         var mustSourceLeave = source.IsDraining || !rules.Allows(source) || move.IsByHand;
@@ -55,8 +51,9 @@ internal static class ObsoleteMoves
             return null;
         }
 
+        // From here on, the source may stay. So a move that a drain or the rules caused has lost its purpose.
         var hasRoom = source.Load.DiskMilliPercent < state.Settings.DiskHighWaterMilliPercent;
-        return cause switch
+        return FindCause(move) switch
         {
             MessageCode.DeciderDraining => MessageCode.DrainEnded.With(source.Id),
             // PlanLack means that the rules did not allow the source when the move was planned.
@@ -65,6 +62,19 @@ internal static class ObsoleteMoves
             _ when move.Kind == MoveKind.Rebalance => FindWorkerChange(state, shard, move),
             _ => null,
         };
+    }
+
+    private static CodedMessage? FindReasonNotToAdd(Shard shard, ShardMove move)
+    {
+        var wasShortOfReplicas = FindCause(move) == MessageCode.PlanReplicasWanted;
+        var hasEnoughReplicas = shard.Replicas.Length >= shard.ReplicationFactor;
+        if (wasShortOfReplicas && hasEnoughReplicas)
+        {
+            // This message states the actual and the wanted count, so it is reused with the current numbers.
+            return MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor);
+        }
+
+        return null;
     }
 
     // A planner stores a PlanTarget message as the move's reason. Its first argument is a nested message, whose code

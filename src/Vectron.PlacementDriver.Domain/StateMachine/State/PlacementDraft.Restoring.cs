@@ -64,8 +64,8 @@ internal sealed partial class PlacementDraft
 
     /// <summary>
     /// Replaces this state with <paramref name="other"/>, but keeps this cluster's identity and nodes. The clock and
-    /// the assignments epoch never decrease. The revision and the id counters are overwritten, so the caller must raise
-    /// them first. Ends any freeze.
+    /// the assignments epoch never decrease. The revision and the id counters are taken from <paramref name="other"/>
+    /// as they are, so the caller must already have raised them there. Ends any freeze.
     /// </summary>
     public void ReplaceWith(PlacementSnapshot other)
     {

@@ -4,7 +4,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
-/// <summary>Reports workers whose location or size has changed. See <see cref="WorkerChange"/>.</summary>
+/// <summary>
+/// Reports workers whose location or size has changed. The moves that such a change causes are put on hold for a while,
+/// so that an operator can correct a mistake. See <see cref="WorkerChange"/>.
+/// </summary>
 internal sealed class ChangedWorkerChecker : WorkerChecker
 {
     public override string Name => "worker-changed";

@@ -23,8 +23,8 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// </remarks>
 internal sealed class RedundancyChecker : ShardChecker
 {
-    // A repair needs a live majority, and the smallest majority beside a dead replica is two of three.
-    private const int FewestLiveReplicasForRepair = 2;
+    // Two live replicas out of three is the most urgent case. With fewer, the shard has no majority for a repair.
+    private const int MostUrgentLiveCount = 2;
 
     public override string Name => "shards-under-replicated";
 
@@ -96,6 +96,8 @@ internal sealed class RedundancyChecker : ShardChecker
         return FindShardsToRepair(planning).Concat(shardsToFillUp);
     }
 
+    // Among the replicas that are not live, repairs the first that may be removed. If all of them must be kept, the
+    // shard waits for the first one's reason.
     private static Wait? PlanRepair(MovePlanning planning, Shard shard, int liveCount)
     {
         var deadCount = 0;
@@ -108,6 +110,7 @@ internal sealed class RedundancyChecker : ShardChecker
                 continue;
             }
 
+            // A replica that is kept for its copy or for a grace period still counts as dead.
             var reasonToKeep = FindReasonToKeep(planning, shard, id);
             var mayBeAlive = reasonToKeep is WaitReason.NotDeadYet or WaitReason.CutOff;
             if (!mayBeAlive)
@@ -205,7 +208,7 @@ internal sealed class RedundancyChecker : ShardChecker
         foreach (var shard in WorkerCopies.GetShardsToScan(snapshot, [.. failing]))
         {
             var (liveCount, isRepairable) = ExamineReplicas(snapshot, shard);
-            if (isRepairable && liveCount <= FewestLiveReplicasForRepair)
+            if (isRepairable && liveCount <= MostUrgentLiveCount)
             {
                 yield return shard;
             }
@@ -234,7 +237,8 @@ internal sealed class RedundancyChecker : ShardChecker
         foreach (var replica in snapshot.GetReplicas(shard))
         {
             var health = replica.Health;
-            if (health.Allows(Permission.Vote))
+            var isLive = health.Allows(Permission.Vote);
+            if (isLive)
             {
                 liveCount++;
             }

@@ -36,8 +36,9 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
         return colocated.InZone > evenShareRoundedUp;
     }
 
-    // A replica's neighbours are the shard's other replicas in the same zone or rack. The replica must end up with
-    // fewer neighbours in its zone than it has now. The rack limit is 0, so that a better rack alone is not enough.
+    // A replica's neighbours are the shard's other replicas in the same zone or rack. A target must have fewer
+    // neighbours than the limit: the zone counts are compared first, and the rack counts only break a tie.
+    // No count is below 0, so here a tie always fails, and only a less crowded zone will do.
     protected override (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours) =>
         (neighbours.InZone, InRack: 0);
 
