@@ -8,6 +8,11 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// in its key range, and keeps copying new writes. The takeover is complete once the origins are sealed and their last
 /// entries are copied.
 /// </summary>
+/// <remarks>
+/// A group can play both roles. If A splits into B and C, then A is the origin, and B and C are its successors. The
+/// split ends in one of two ways. Either A is superseded: it is sealed, B and C have all its data, and the workers
+/// delete A. Or B and C are abandoned: the workers delete them while they hold only copies of A's data.
+/// </remarks>
 internal sealed partial class ShardGroup
 {
     // For each origin, the number of its writes that this group has already copied or skipped.
@@ -22,11 +27,11 @@ internal sealed partial class ShardGroup
     // The number of writes that came from clients, and were not copied from an origin.
     private int directWriteCount;
 
-    // A member deleted its replica after the group's successors had copied all of the group's data.
+    // As an origin: a member deleted its replica after the group's successors had copied all of the group's data.
     private bool wasDeletedAsSuperseded;
 
-    // A member deleted its replica while the group held only copies. The group then stays redundant, even if a later
-    // split or merge supersedes its origins.
+    // As a successor: a member deleted its replica while the group held only copies. The group then stays redundant,
+    // even if a later split or merge supersedes its origins.
     private bool wasAbandoned;
 
     /// <summary>The epoch at which the group stopped accepting writes; 0 while it accepts them.</summary>

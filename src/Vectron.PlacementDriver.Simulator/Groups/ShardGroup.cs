@@ -8,6 +8,10 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// the data, and the leader. Before each access, the group applies any timed events that are due. The random seed
 /// decides who wins an election. Not thread-safe; <see cref="ShardGroups"/> adds the locking.
 /// </summary>
+/// <remarks>
+/// The group also judges the driver. Like a real group, it commits a membership change even if the change is unsafe.
+/// The result then names the driver's mistake as its <see cref="GroupChangeResult.Problem"/>.
+/// </remarks>
 internal sealed partial class ShardGroup(
     ulong shardId, string collection, ImmutableSortedDictionary<ulong, string> initialMembers, ulong seed, GroupTimings timings)
 {
@@ -18,7 +22,10 @@ internal sealed partial class ShardGroup(
 
     private readonly Dictionary<ulong, GroupReplica> replicas = [];
     private readonly SortedSet<ulong> formerMemberIds = [];
+
+    // Tracks how many live, complete replicas the driver must keep.
     private readonly RedundancyFloor redundancyFloor = new();
+
     private readonly SortedDictionary<ulong, DateTimeOffset> epochFirstSeenAt = [];
 
     // The keys of Members in ascending order, which its setter keeps up to date. An array is much faster to iterate.
@@ -73,6 +80,7 @@ internal sealed partial class ShardGroup(
     // Only a live member can confirm writes: it is running and has finished its first catch-up.
     private bool CanCommit => HasLeader && memberIds.Count(IsLive) >= Majority;
 
+    // Stricter than Health.CompleteCopyCount, which also counts stopped replicas and replicas with gaps.
     private int CompleteReplicaCount => memberIds.Count(IsLiveWithoutGaps);
 
     /// <summary>
@@ -296,8 +304,11 @@ internal sealed partial class ShardGroup(
     // already left the members.
     private string? FindRemovalProblem(ulong workerId, DateTimeOffset requestedAt)
     {
-        var removesCompleteCopy = IsLiveWithoutGaps(workerId) && replicas[workerId].StartedAt <= requestedAt;
         var remainingComplete = memberIds.Count(member => WasPresumedComplete(member, requestedAt));
+
+        // A live, complete replica may be removed only if enough others remain. The driver is not to blame if the
+        // replica came back only after the request.
+        var removesCompleteCopy = IsLiveWithoutGaps(workerId) && replicas[workerId].StartedAt <= requestedAt;
         if (removesCompleteCopy && remainingComplete < redundancyFloor.MinCompleteReplicas)
         {
             var remaining = Plural.Of(remainingComplete, "complete replica");
@@ -305,6 +316,8 @@ internal sealed partial class ShardGroup(
                 + $"and has only {remaining} left instead of {redundancyFloor.MinCompleteReplicas}";
         }
 
+        // A stopped replica must stay if the shard is short of copies and the leader's snapshots cannot make a new one.
+        // The shard should have as many copies as at first, unless an operator has set a lower replication factor.
         var wantedCount = Math.Min(InitialMembers.Count, redundancyFloor.MaxReplicas);
         if (remainingComplete < wantedCount && IsIrreplaceableCopy(workerId))
         {

@@ -62,14 +62,14 @@ internal sealed class CheckedDriverClient(
         var callStartTimestamp = time.GetTimestamp();
         try
         {
-            var (result, isStale) = probingClient is null
+            var (answer, isStale) = probingClient is null
                 ? (Answer: await call(request, null, cancellationToken), IsStale: false)
                 : await probingClient.CallAsync<TResponse>(method, request, cancellationToken);
             var latency = time.GetElapsedTime(callStartTimestamp);
-            counters.CountRetriesAmong(result.Attempts);
+            counters.CountRetriesAmong(answer.Attempts);
 
             // A stale answer comes from a node without a leader, so the checks do not hold for it.
-            var canCheck = !isStale && await TryPrepareCheckAsync(beforeCheck, result.Value);
+            var canCheck = !isStale && await RunBeforeCheckAsync(beforeCheck, answer.Value);
             if (!canCheck)
             {
                 return (Response: null, StatusCode.Unknown, latency);
@@ -79,14 +79,14 @@ internal sealed class CheckedDriverClient(
             {
                 Source = source,
                 Method = method,
-                Node = result.Node,
+                Node = answer.Node,
                 Request = request,
-                Response = result.Value,
-                Attempts = result.Attempts,
+                Response = answer.Value,
+                Attempts = answer.Attempts,
                 CompletedAt = time.GetElapsedTime(startTimestamp),
                 DeletionCountAtSend = deletionCount,
             });
-            return (result.Value, StatusCode.OK, latency);
+            return (answer.Value, StatusCode.OK, latency);
         }
         catch (PlacementDriverException failure)
         {
@@ -96,12 +96,13 @@ internal sealed class CheckedDriverClient(
         }
         catch (RpcException failure)
         {
+            // The probing client fails with this exception, which has no count of attempts.
             CountUnlessAllowed(method, failure.StatusCode, allowedStatus);
             return (Response: null, failure.StatusCode, time.GetElapsedTime(callStartTimestamp));
         }
     }
 
-    private static Task<bool> TryPrepareCheckAsync<T>(Func<T, Task<bool>>? beforeCheck, T response) =>
+    private static Task<bool> RunBeforeCheckAsync<T>(Func<T, Task<bool>>? beforeCheck, T response) =>
         beforeCheck is null ? Task.FromResult(true) : beforeCheck(response);
 
     private void CountUnlessAllowed(string method, StatusCode status, StatusCode? allowedStatus)
