@@ -19,6 +19,7 @@ internal sealed record HistoryReport(ImmutableArray<HistoryReport.HistoryRow> En
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
+        // A trailing # aligns a column to the right.
         var table = new TextTable("revision#", "when", "what");
         foreach (var entry in Entries)
         {

@@ -41,6 +41,7 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
+        // A trailing # aligns a column to the right.
         var table = new TextTable("shard#", "collection", "from", "to", "epoch#", "leader#", "replicas", "scrubbed", "health", "");
         foreach (var shard in Shards)
         {

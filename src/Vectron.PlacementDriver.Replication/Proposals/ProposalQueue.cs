@@ -8,6 +8,10 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// A bounded first-in, first-out queue of proposals that are waiting to be sent. Low-priority commands are refused once
 /// the queue is half full, so that there is still room for heartbeats when the node is overloaded.
 /// </summary>
+/// <remarks>
+/// Priority decides only whether a proposal is admitted. Urgency decides how soon it is sent: a follower may hold back
+/// heartbeats until its previous batch is answered, but every other proposal is urgent and ends that wait.
+/// </remarks>
 internal sealed class ProposalQueue(int capacity, TimeProvider time)
 {
     // Synchronous continuations let an idle batcher send a proposal on the caller's thread. Switching threads would
@@ -143,7 +147,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
         var bytes = 0L;
         while (batch.Count < maxCount && channel.Reader.TryPeek(out var next))
         {
-            if (!next.IsCompleted)
+            if (!IsCancelled(next))
             {
                 bytes += next.EstimatedBytes;
                 if (bytes > maxBytes && batch.Count > 0)
@@ -169,14 +173,13 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
         var overdue = new List<PendingProposal>();
         while (channel.Reader.TryPeek(out var head))
         {
-            var shouldRemove = head.IsCompleted || isOverdue(head);
+            var shouldRemove = IsCancelled(head) || isOverdue(head);
             if (!shouldRemove)
             {
                 break;
             }
 
-            // A queued proposal is completed only if its caller has cancelled it, so nobody waits for its answer.
-            if (!head.IsCompleted)
+            if (!IsCancelled(head))
             {
                 overdue.Add(head);
             }
@@ -186,6 +189,9 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
 
         return overdue;
     }
+
+    // A queued proposal is completed only if its caller has cancelled it, so nobody waits for its answer.
+    private static bool IsCancelled(PendingProposal queued) => queued.IsCompleted;
 
     private void RemoveHead()
     {

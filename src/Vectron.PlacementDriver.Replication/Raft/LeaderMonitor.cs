@@ -84,10 +84,10 @@ internal sealed class LeaderMonitor : IDisposable
     /// Waits for a leader change, but only for a limited time, because the current leader may become reachable again.
     /// </summary>
     /// <exception cref="ReplicationException"><see cref="StoppedToken"/> is cancelled.</exception>
-    public async Task WaitForChangeAsync(TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
+    public async Task WaitForChangeAsync(TimeSpan timeout, TimeProvider callerTime, CancellationToken cancellationToken)
     {
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(LeaderChangedToken, cancellationToken);
-        await Task.Delay(timeout, time, linked.Token)
+        await Task.Delay(timeout, callerTime, linked.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
         if (stopSource.IsCancellationRequested)

@@ -63,8 +63,8 @@ internal sealed class LogEntry : IRaftLogEntry
     public object? Context { get; set; }
 
     /// <summary>
-    /// The entry's sequence number, counted since the log was opened; 0 for entries that were loaded from disk at
-    /// startup.
+    /// Numbers the appends since the log was opened, so that the log can tell whether this entry has been flushed.
+    /// Unlike an index, the number is not reused when an entry is overwritten. It is 0 for entries loaded at startup.
     /// </summary>
     public long Sequence { get; set; }
 
