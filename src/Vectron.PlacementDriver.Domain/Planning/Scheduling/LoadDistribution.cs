@@ -7,13 +7,13 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// to its capacity. An instance covers one kind of load (bytes or queries) in one plan. A candidate is identified by
 /// its position in the list that was passed to the constructor.
 /// </summary>
+/// <remarks>
+/// With a share of 100 and a tolerance of 20 %, a worker is overloaded above 120. It can accept load up to 110, and
+/// spare load down to 90.
+/// </remarks>
 internal sealed class LoadDistribution
 {
     private const int BytesToMebibytesShift = 20;
-
-    // The tolerance is a percentage. These divisors turn all of it, or half of it, into a fraction.
-    private const int FullToleranceDivisor = 100;
-    private const int HalfToleranceDivisor = 200;
 
     private readonly ulong[] capacities;
     private readonly long[] loads;
@@ -51,6 +51,13 @@ internal sealed class LoadDistribution
     /// <summary>Positions of all candidates, the most loaded for its capacity first.</summary>
     public IEnumerable<int> Descending => positionsByRelativeLoad.Reverse();
 
+    // The limits as fractions of a share. For a tolerance of 20 %, they are 120/100, 220/200 and 180/200.
+    private Fraction SharePlusTolerance => new(100 + tolerancePercent, 100);
+
+    private Fraction SharePlusHalfTolerance => new(200 + tolerancePercent, 200);
+
+    private Fraction ShareMinusHalfTolerance => new(Math.Max(200 - tolerancePercent, 0), 200);
+
     /// <summary>The load of a candidate.</summary>
     public long this[int position] => loads[position];
 
@@ -59,13 +66,13 @@ internal sealed class LoadDistribution
 
     /// <summary>Whether a candidate exceeds its share by more than the tolerance.</summary>
     public bool IsOverloaded(int position) =>
-        ExceedsShare(position, loads[position], FullToleranceDivisor);
+        CompareWithShare(position, loads[position], SharePlusTolerance) > 0;
 
     /// <summary>
     /// Whether a candidate can take the added load without exceeding its share by more than half the tolerance.
     /// </summary>
     public bool CanAccept(int position, long addedLoad) =>
-        !ExceedsShare(position, loads[position] + addedLoad, HalfToleranceDivisor);
+        CompareWithShare(position, loads[position] + addedLoad, SharePlusHalfTolerance) <= 0;
 
     /// <summary>
     /// Whether load may move between two candidates. True if the target can take it (see <see cref="CanAccept"/>).
@@ -78,23 +85,19 @@ internal sealed class LoadDistribution
             return true;
         }
 
-        var halfTolerance = GetFairShare(to) * tolerancePercent / HalfToleranceDivisor;
-        var targetLoad = (UInt128)Math.Max(loads[to] + load + halfTolerance, 0);
+        // "Clearly" means by a margin of half the tolerance.
+        var tolerance = GetFairShare(to) * tolerancePercent / 100;
+        var targetLoadWithMargin = (UInt128)Math.Max(loads[to] + load + (tolerance / 2), 0);
 
-        // Tests targetLoad / target's capacity <= source's load / source's capacity, without dividing.
-        return targetLoad * capacities[from] <= (UInt128)loads[from] * capacities[to];
+        // Tests targetLoadWithMargin / target's capacity <= source's load / source's capacity, without dividing.
+        return targetLoadWithMargin * capacities[from] <= (UInt128)loads[from] * capacities[to];
     }
 
     /// <summary>
     /// Whether a candidate can give load away without dropping below its share by more than half the tolerance.
     /// </summary>
-    public bool CanSpare(int position, long removedLoad)
-    {
-        // Tests remainingLoad >= share * minNumerator / HalfToleranceDivisor, without dividing.
-        var remainingLoad = loads[position] - removedLoad;
-        var minNumerator = (uint)Math.Max(HalfToleranceDivisor - tolerancePercent, 0);
-        return ScaleLoad(remainingLoad) * HalfToleranceDivisor >= GetScaledShare(position) * minNumerator;
-    }
+    public bool CanSpare(int position, long removedLoad) =>
+        CompareWithShare(position, loads[position] - removedLoad, ShareMinusHalfTolerance) >= 0;
 
     /// <summary>Moves load from one candidate to another.</summary>
     public void MoveLoad(int from, int to, long load)
@@ -115,17 +118,14 @@ internal sealed class LoadDistribution
         positionsByRelativeLoad.Add(position);
     }
 
-    private bool ExceedsShare(int position, long load, int divisor)
+    // Compares a load with a fraction of the candidate's share. The result is positive if the load is greater.
+    private int CompareWithShare(int position, long load, Fraction fraction)
     {
-        // Tests load > share * maxNumerator / divisor, without dividing.
-        var maxNumerator = (uint)(divisor + tolerancePercent);
-        return ScaleLoad(load) * (uint)divisor > GetScaledShare(position) * maxNumerator;
+        // To avoid rounding, both sides are multiplied by the total capacity and by the denominator.
+        var scaledLoad = (UInt128)Math.Max(load, 0) * totalCapacity * (uint)fraction.Denominator;
+        var scaledLimit = totalLoad * capacities[position] * (uint)fraction.Numerator;
+        return scaledLoad.CompareTo(scaledLimit);
     }
-
-    // Loads and shares are both scaled by the total capacity, so that they can be compared without rounding.
-    private UInt128 ScaleLoad(long load) => (UInt128)Math.Max(load, 0) * totalCapacity;
-
-    private UInt128 GetScaledShare(int position) => totalLoad * capacities[position];
 
     private int CompareRelativeLoads(int one, int other)
     {
@@ -135,4 +135,6 @@ internal sealed class LoadDistribution
         var order = oneProduct.CompareTo(otherProduct);
         return order != 0 ? order : one.CompareTo(other);
     }
+
+    private readonly record struct Fraction(int Numerator, int Denominator);
 }

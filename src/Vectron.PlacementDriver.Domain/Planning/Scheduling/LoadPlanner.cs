@@ -26,6 +26,8 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <para>Queries go to a shard's leader. <see cref="LeaderPlanner"/> handles workers that can transfer leadership. If a
 /// worker cannot, the only way to take leadership from it is to move its replica away. The next leader cannot be
 /// predicted, so every worker that might become the leader must have room for the queries.</para>
+/// <para>This file sums the loads and picks the donors. LoadPlanner.Bytes.cs and LoadPlanner.Queries.cs choose each
+/// donor's shard and target, using the helpers in the second half of this file.</para>
 /// </remarks>
 internal sealed partial class LoadPlanner
 {
@@ -196,6 +198,7 @@ internal sealed partial class LoadPlanner
             return true;
         }
 
+        // Excesses of 1 and 0 only trade places, but equal excesses of 0 and 0 would become -1 and 1.
         var spread = planning.Health.GetSpread(shard.Collection);
         return spread.GetExcess(GetWorkerId(from)) > spread.GetExcess(GetWorkerId(to));
     }

@@ -12,6 +12,14 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// if the shard's log seems too short to have been compacted. That assumption can lose data. The rules exist only so
 /// that log entries of these levels have the same effect on every node. Never change them.
 /// </summary>
+/// <remarks>
+/// <para>A new replica gets its vectors from the log or, once the log is compacted, from a snapshot that may be empty.
+/// So a source that is still needed may be replaced only as follows. A live source stays until its replacement exists,
+/// so it is enough that vector counts can prove the replacement then (<see cref="NewReplicaMayBeEmpty"/>). A source
+/// that is not live leaves first, so an empty snapshot must be ruled out (<see cref="IsRemovingFirstRisky"/>).</para>
+/// <para>A replica's <c>WasComplete</c> means that it has its disk and is recorded as complete. <c>IsComplete</c> means
+/// that routes may use it now, which also depends on marks and restarts.</para>
+/// </remarks>
 internal static class Level3CopyRule
 {
     // While a shard's log index is below this value, a new replica can still read the whole log. The value is lower
@@ -27,12 +35,16 @@ internal static class Level3CopyRule
             return false;
         }
 
-        var canCountsProve = shard.CopyFailedUnixMs is null && CopyProof.HasReferenceVectorCount(state, shard);
+        // Equal vector counts can prove the new replica, unless such a proof has already failed for this shard.
+        var hasProofFailed = shard.CopyFailedUnixMs is not null;
+        var canCountsProve = !hasProofFailed && CopyProof.HasReferenceVectorCount(state, shard);
         return !canCountsProve;
     }
 
-    // Whether a new replica might get a snapshot without vectors. Reported vector counts are ignored, because they can
-    // only be compared after the new replica exists.
+    // Vector counts cannot help here, because they can only be compared after the new replica exists.
+    private static bool IsRemovingFirstRisky(IPlacementState state, Shard shard, Worker? target) =>
+        MayGetEmptySnapshot(state, shard, target, SafeReplacementIndex);
+
     private static bool MayGetEmptySnapshot(IPlacementState state, Shard shard, Worker? target, ulong compactionIndex)
     {
         if (!CopyProof.IsRequired(state))
@@ -79,7 +91,7 @@ internal static class Level3CopyRule
             return true;
         }
 
-        return !IsSafeToRemove(state, shard, workerId)
+        return !IsDispensable(state, shard, workerId)
             && MayGetEmptySnapshot(state, shard, target: null, SafeReplacementIndex);
     }
 
@@ -91,32 +103,37 @@ internal static class Level3CopyRule
             return MessageCode.ShardHasMarkedReplica.With(shard.FindMarkedReplica(), shard.Id);
         }
 
-        var hasTarget = move.TargetId != 0;
         if (IsOnlyCompleteCopy(state, shard, move.SourceId))
         {
-            return hasTarget
+            return move.HasTarget
                 ? MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id)
                 : MessageCode.CopyUnproven.With(shard.Id);
         }
 
         var needsProof = CopyProof.IsRequired(state) && !move.IsRollBack;
-        if (!needsProof || IsSafeToRemove(state, shard, move.SourceId))
+        if (!needsProof || IsDispensable(state, shard, move.SourceId))
         {
             return null;
         }
 
+        return FindObstacleToReplacing(state, shard, move);
+    }
+
+    // The source's copy is still needed, so its replacement must have all vectors, or be expected to get them.
+    private static CodedMessage? FindObstacleToReplacing(IPlacementState state, Shard shard, ShardMove move)
+    {
         var hasCompleteTarget = shard.Replicas.Contains(move.TargetId) && state.IsComplete(shard, move.TargetId);
         if (hasCompleteTarget)
         {
             return null;
         }
 
-        if (state.IsLive(shard, move.SourceId) && hasTarget)
+        if (state.IsLive(shard, move.SourceId) && move.HasTarget)
         {
             return MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id);
         }
 
-        return MayGetEmptySnapshot(state, shard, state.FindWorker(move.TargetId), SafeReplacementIndex)
+        return IsRemovingFirstRisky(state, shard, state.FindWorker(move.TargetId))
             ? MessageCode.CopyUnproven.With(shard.Id)
             : null;
     }
@@ -145,7 +162,7 @@ internal static class Level3CopyRule
     private static bool IsReplaceable(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target)
     {
         var isRepairOrTrim = kind is MoveKind.Repair or MoveKind.Trim;
-        if (isRepairOrTrim && IsSafeToRemove(state, shard, sourceId))
+        if (isRepairOrTrim && IsDispensable(state, shard, sourceId))
         {
             return true;
         }
@@ -157,11 +174,12 @@ internal static class Level3CopyRule
 
         var mayReplacementBeEmpty = state.IsLive(shard, sourceId)
             ? NewReplicaMayBeEmpty(state, shard, target)
-            : MayGetEmptySnapshot(state, shard, target, SafeReplacementIndex);
+            : IsRemovingFirstRisky(state, shard, target);
         return !mayReplacementBeEmpty;
     }
 
-    private static bool IsSafeToRemove(IPlacementState state, Shard shard, ulong workerId)
+    // Whether the shard can do without this copy, even if its replacement turns out to be empty.
+    private static bool IsDispensable(IPlacementState state, Shard shard, ulong workerId)
     {
         var replica = state.GetReplica(shard, workerId);
         if (replica.IsDiskLost)

@@ -10,6 +10,16 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// Counts the moves in progress by worker, leader and zone, and checks the limits on concurrent moves. Each move takes
 /// one <em>slot</em> of each limit. Moves for balance or placement rules are <em>optional</em>. Not thread-safe.
 /// </summary>
+/// <remarks>
+/// Each limit is a setting, which three rules adjust. For a setting of 4:
+/// <list type="bullet">
+/// <item>If slots are reserved for repairs, an optional move may start only while fewer than 3 moves run.</item>
+/// <item>A repair may <em>bypass</em> stalled moves: if they hold all 4 slots, it gets a fifth. If that repair stalls
+/// too, the next gets a sixth, and so on up to 8.</item>
+/// <item>The limit per leader adds slots instead of reserving them. Optional moves get all 4, and another for each of
+/// them that has added its target, up to 8. Repairs and drains get at least 1 more than optional moves hold.</item>
+/// </list>
+/// </remarks>
 public sealed class MovesInFlight
 {
     private readonly IPlacementState state;
@@ -143,8 +153,8 @@ public sealed class MovesInFlight
             return setting;
         }
 
-        // Even if stalled moves hold all slots, there is one more slot for a repair.
-        return Math.Clamp(stalledCount + 1, min: setting, max: 2 * setting);
+        var slotsForStalledAndOneRepair = stalledCount + 1;
+        return Math.Clamp(slotsForStalledAndOneRepair, min: setting, max: 2 * setting);
     }
 
     private CodedMessage? CheckLeaderLimit(MoveKind? kind, ulong leaderId, MovesInFlight? bypassed)

@@ -34,6 +34,7 @@ internal static class DrainCheck
             return null;
         }
 
+        // The drain cannot finish. The rest only chooses the most specific explanation for the first stuck shard.
         var obstacle = BasicWorkers.FindObstacle(draft, firstStuckShard)
             ?? CopyRule.FindMarkObstacle(draft, firstStuckShard, worker.Id);
         if (obstacle is not null)

@@ -51,15 +51,17 @@ internal static class InitialWorkers
             return eligible;
         }
 
-        // Drop the workers that were chosen last, until the workers that can start the shards are a majority.
-        var maxCount = (2 * startingCount) - 1;
+        // The workers that can start the shards are at the front of the list. Cut the list so that they are a
+        // majority: two of them allow one other worker.
+        var maxOtherCount = startingCount - 1;
+        var maxCount = startingCount + maxOtherCount;
         return [.. chosen.Take(maxCount).OrderBy(worker => worker.Id)];
     }
 
     private static bool CanStart(Worker worker) => worker is { IsServing: true, IsSuspect: false };
 
-    // Workers that can start the shards come first. Then a worker in maintenance, which is expected back, comes before
-    // a suspect worker, which may have crashed.
+    // The best fallback is in maintenance but still serving, so it can start the shards. Next comes any other worker in
+    // maintenance, which is expected back. Last comes a suspect worker, which may have crashed.
     private static Worker ChooseFallback(List<Worker> fallbacks, List<Worker> chosen, LocationComparer byZone)
     {
         return fallbacks

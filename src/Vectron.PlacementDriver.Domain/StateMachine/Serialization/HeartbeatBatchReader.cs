@@ -12,8 +12,10 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// too slow for these batches: it takes four times as long to read a heartbeat as the state machine takes to apply it.
 /// </summary>
 /// <remarks>
-/// The methods return null if the batch is damaged, or contains another kind of command or an idempotency key. The
-/// caller then falls back to the serializer.
+/// <para>Each scanner call takes the exact text that comes before a value: given <c>{"version":</c>, it reads the 5
+/// from <c>{"version":5</c>. The scanner remembers any mismatch, so one check at the end is enough.</para>
+/// <para>The methods return null if the batch is damaged, or contains another kind of command or an idempotency key.
+/// The caller then falls back to the serializer.</para>
 /// </remarks>
 internal static class HeartbeatBatchReader
 {

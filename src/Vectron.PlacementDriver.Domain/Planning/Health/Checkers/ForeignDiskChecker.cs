@@ -30,21 +30,24 @@ internal sealed class ForeignDiskChecker : WorkerChecker
             Severity.Error,
             $"{DescribeWorker(worker)} is impaired: "
                 + InvariantText.Of($"it runs shard {worker.StrangeShardId}, which was never assigned to it"),
-            DescribeOtherCause(context.Snapshot, worker)
-                + "its data directory belongs to another worker or cluster: mount the right one");
+            GetAdvice(context.Snapshot, worker));
     }
 
-    private static string DescribeOtherCause(PlacementSnapshot snapshot, Worker worker)
+    private static string GetAdvice(PlacementSnapshot snapshot, Worker worker)
     {
+        const string WrongDisk = "its data directory belongs to another worker or cluster: mount the right one";
         if (snapshot.Freeze is not null)
         {
-            return "if it got the shard after the backup, end the freeze; if not, ";
+            return $"if it got the shard after the backup, end the freeze; if not, {WrongDisk}";
         }
 
-        // Point to the migration guide only if this driver knows the shard. The guide has the worker restarted, and a
-        // restart would close a shard that only the old driver knew.
-        return WorkerChange.IsAsImported(worker) && snapshot.FindShard(worker.StrangeShardId) is not null
-            ? "if the old driver added that replica after the import, see docs/migration.md; if not, "
-            : "";
+        // The migration guide tells the operator to restart the worker. That is safe only if this driver knows the
+        // shard, because the worker would not start an unknown shard again.
+        if (WorkerChange.IsAsImported(worker) && snapshot.FindShard(worker.StrangeShardId) is not null)
+        {
+            return $"if the old driver added that replica after the import, see docs/migration.md; if not, {WrongDisk}";
+        }
+
+        return WrongDisk;
     }
 }

@@ -20,8 +20,10 @@ internal sealed class SpareChecker : ShardChecker
             return false;
         }
 
-        if (context.HealthyStorageWorkerCount > shard.ReplicationFactor)
+        var isClusterLargeEnough = context.HealthyStorageWorkerCount > shard.ReplicationFactor;
+        if (isClusterLargeEnough)
         {
+            // There are other workers, but this shard cannot use them. For example, they are its former members.
             return true;
         }
 
