@@ -71,9 +71,9 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
     {
         var term = engine.LeadershipTerm;
 
-        // Read the last index before the log's term. A node enters a candidate's term before it compares their logs.
-        // So if the term is still unchanged below, this node will not vote for a candidate that lacks these entries,
-        // and may count itself as having stored them.
+        // The order matters: read the last index first, and check afterwards that the node is still in this term.
+        // Otherwise this node could vote for a candidate in between, and then count its own copy of an entry that the
+        // candidate lacks. A node enters the candidate's term before it votes, so the check reveals any such vote.
         var localIndex = engine.LastIndex;
         Interlocked.MemoryBarrier();
         var members = engine.VotingMembers;

@@ -48,9 +48,7 @@ internal static class DataDirectoryBackups
     }
 
     /// <summary>
-    /// Returns the backups to delete: those that have expired, and those that exceed the allowed number. If there are
-    /// too many, the oldest backups are kept. An old backup may hold the only copy of writes that the cluster has lost,
-    /// and the backups of later, routine snapshot installations must not displace it.
+    /// Returns the backups to delete: those that have expired, and those that exceed the allowed number.
     /// </summary>
     /// <param name="newestPath">The backup that was just created. It is always kept.</param>
     /// <param name="now">The current time.</param>
@@ -66,9 +64,12 @@ internal static class DataDirectoryBackups
         const int MinOlderCount = MinBackups - 1;
         const int MaxOlderCount = MaxBackups - 1;
 
+        // The latest backups never expire.
         var mayExpire = older.SkipLast(MinOlderCount);
         var expired = mayExpire.Where(path => IsPastRetention(path, now)).ToList();
 
+        // If too many remain, keep the oldest: of backups 1 to 4, a short disk keeps 1 and the newest, 4. An old backup
+        // may hold the only copy of writes that the cluster has lost, so later, routine backups must not displace it.
         var remaining = older.Except(expired);
         var allowedCount = isDiskShort ? MinOlderCount : MaxOlderCount;
         var beyondLimit = remaining.Skip(allowedCount);

@@ -108,8 +108,8 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
     {
         Stop(error);
 
-        // Report the error that stopped the applier first. If the log was closed, a later write fails with an
-        // IOException, which must not be reported as a disk error.
+        // Report the first reason to stop, because this error may be only its consequence. For example, a write after
+        // CloseAsync throws an IOException although the disk is fine.
         _ = failed.TrySetResult(stopError!);
     }
 
@@ -170,7 +170,7 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
                     var index = AppliedIndex + 1;
                     var payload = new ReadOnlySequence<byte>(entry.Payload);
                     await stateMachine.ApplyAsync(entry, index, payload, entry.Context, CancellationToken.None);
-                    entry.Context = null;
+                    entry.Context = null; // The entry stays in the log, but what its proposer attached can be freed.
                     Volatile.Write(ref appliedIndex, index);
                 }
 

@@ -35,6 +35,9 @@ internal sealed partial class SegmentLog
         lock (writeLock)
         {
             BeginWriting();
+
+            // The write lock guards only the files, so other threads can still add pending records in memory. A log
+            // that must be reset needs those records written first, which may take several attempts.
             do
             {
                 WritePending();

@@ -33,7 +33,7 @@ internal static class PageSetup
 
     private static Task ServeFileAsync(HttpContext context)
     {
-        // The page's relative links need the trailing slash.
+        // The route also matches "/ui", but the page's relative links work only from "/ui/".
         var path = context.Request.Path.Value;
         var lacksTrailingSlash = path is not null && !path.StartsWith(RootPath, StringComparison.OrdinalIgnoreCase);
         if (lacksTrailingSlash)
