@@ -256,7 +256,10 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         ImmutableArray<string> Modes,
         int IncompleteCopies)
     {
-        /// <summary>The load as the table shows it. The JSON has the values that the worker sent.</summary>
+        /// <summary>
+        /// The load for the table, with null for each figure that the worker left out or filled with a placeholder.
+        /// The JSON has the raw figures instead, such as <see cref="CpuPercent"/>.
+        /// </summary>
         internal MeasuredLoad Load { get; init; }
     }
 }

@@ -18,15 +18,16 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     /// </summary>
     public bool IsStoredInFull => Shard.ScrubStart is not null;
 
-    /// <summary>
-    /// Whether the outcome must be recorded without delay. A removal needs a recent scrub, and the driver dates a scrub
-    /// by the time of recording.
-    /// </summary>
+    /// <summary>Whether the outcome must be recorded without delay.</summary>
     public bool IsUrgent => IsNeededToRemoveSurplus || MayChangeRoutes;
 
-    /// <summary>Whether no replica returned a vector, although the shard may have been written to.</summary>
+    /// <summary>
+    /// Whether the report lists the shard as empty: no replica returned a vector, and a write cannot be ruled out.
+    /// </summary>
     public bool IsEmpty => !Shard.NeverWritten && Copies.All(copy => copy is { Sampled: 0, Status: CopyStatus.Ok });
 
+    // Removing a surplus replica needs a recent scrub, and the driver dates a scrub by the time of recording. Writes
+    // make a scrub expire, so this applies even if an earlier check is done.
     private bool IsNeededToRemoveSurplus => Shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done;
 
     private bool MayChangeRoutes =>
@@ -61,7 +62,8 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     /// <summary>Creates the record for the driver.</summary>
     public ScrubbedShard ToRecord()
     {
-        // A scrub is "blind" if it found no vector, although the driver knows of a write. The indexes may be lost.
+        // A scrub is "blind" if it found no vector although a write is certain, not just possible as for IsEmpty.
+        // The search indexes may be lost, so a blind scrub checks no copy.
         var hasKnownWrite = Shard.ScrubStart is { AppliedIndex: > 0 };
         var isBlind = hasKnownWrite && Copies.All(copy => copy.Sampled == 0);
         var checkedCopies = Copies.Where(copy => WasChecked(copy, isBlind)).ToArray();
@@ -132,12 +134,13 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
         var measuredCopies = Copies.Where(copy => copy.HeldPercent is not null);
         var markedCopies = measuredCopies.Where(copy => copy.Marked || ShouldMark(copy));
         var replicas = Copies.Where(copy => !copy.SearchOnly);
+        var didAllAnswerWithNothing = isBlind && replicas.All(replica => replica.Failure is null);
         return new ScrubResult
         {
             Start = Shard.ScrubStart,
             Findings = { markedCopies.Select(CreateFinding) },
             Differences = { Differences },
-            Empty = isBlind && replicas.All(replica => replica.Failure is null),
+            Empty = didAllAnswerWithNothing,
         };
     }
 

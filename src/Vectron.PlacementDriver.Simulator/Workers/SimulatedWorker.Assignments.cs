@@ -23,7 +23,10 @@ internal sealed partial class SimulatedWorker
             return;
         }
 
+        // The response shows that the driver now knows the leaders that the heartbeat named.
         groups.RecordLeadersReported(shardsWithReportedLeader);
+
+        // A basic worker reads none of the newer fields, such as this epoch, so it applies even an outdated list.
         var isOutdated = response.AssignmentsEpoch < highestAssignmentsEpoch;
         if (isOutdated && Profile.SupportsNewerFields)
         {
