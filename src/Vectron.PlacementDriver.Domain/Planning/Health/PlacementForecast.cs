@@ -77,7 +77,10 @@ internal static class PlacementForecast
         foreach (var move in moves)
         {
             var oldShard = shards[move.ShardId];
-            var newShard = GetShardAfterMove(oldShard, move).WithProof(snapshot, move.TargetId);
+            var newShard = GetShardAfterMove(oldShard, move);
+
+            // Assume that the target has received all vectors, so that later rounds can rely on its copy.
+            newShard = newShard.WithProof(snapshot, move.TargetId);
             shards[move.ShardId] = newShard;
             if (newShard.Replicas.Length == newShard.ReplicationFactor)
             {
@@ -121,6 +124,8 @@ internal static class PlacementForecast
         var wasSourceMember = shard.IsHost(move.SourceId) && move.SourceId != shard.JoiningWorkerId;
         if (wasSourceMember)
         {
+            // A removed member can never rejoin, so later rounds must not choose the source as a target.
+            // The address and the time are placeholders.
             formerHosts = formerHosts.Add(new FormerHost(move.SourceId, RaftAddress: "", WasMember: true, UnixMs: 0));
         }
 

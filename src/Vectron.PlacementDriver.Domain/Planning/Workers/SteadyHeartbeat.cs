@@ -24,7 +24,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 /// <item>The worker reports state that the driver does not know about.</item>
 /// <item>One of the worker's shards is moving, splitting, retiring or leaderless.</item>
 /// <item>One of those shards has a replica that started late, and whose vector count may prove it complete.</item>
-/// <item>The heartbeat is the first to show that a member that takes no part is far behind.</item>
+/// <item>The heartbeat reveals that an inactive member, such as a stopped replica, has fallen far behind.</item>
 /// </list>
 /// </remarks>
 public static class SteadyHeartbeat
@@ -45,7 +45,7 @@ public static class SteadyHeartbeat
         }
 
         var worker = state.FindWorker(heartbeat.WorkerId);
-        if (worker is null || !IsStable(state, worker))
+        if (worker is null || !IsWorkerSettled(state, worker))
         {
             return null;
         }
@@ -55,7 +55,7 @@ public static class SteadyHeartbeat
         var outcome = heartbeat.Apply(draft);
         var isSteady = outcome.IsAccepted
             && draft.HasChangedOnlyHeartbeatData()
-            && !LeavesMemberBehind(state, draft, worker);
+            && !LeavesInactiveMemberBehind(state, draft, worker);
         return isSteady ? draft.FindWorker(worker.Id) : null;
     }
 
@@ -69,9 +69,9 @@ public static class SteadyHeartbeat
         return new CommandOutcome(CodedMessage.Empty, worker.Id) { HeartbeatUnixMs = heartbeatUnixMs };
     }
 
-    private static bool IsStable(PlacementSnapshot state, Worker worker)
+    private static bool IsWorkerSettled(PlacementSnapshot state, Worker worker)
     {
-        var isSettled = worker is
+        var isServingNormally = worker is
         {
             IsServing: true,
             IsDown: false,
@@ -82,7 +82,7 @@ public static class SteadyHeartbeat
             RetiringShards.IsEmpty: true,
             HasJustRestarted: false,
         };
-        return isSettled
+        return isServingNormally
             && RunningReplicas.RunsAllShards(worker)
             && ReplicaIndexes.AreTracked(worker)
             && AreShardsSettled(state, worker);
@@ -92,13 +92,14 @@ public static class SteadyHeartbeat
     {
         foreach (var id in worker.Shards)
         {
-            if (state.FindShard(id) is not { Bootstrapped: true } shard)
+            if (state.FindShard(id) is not { } shard)
             {
                 return false;
             }
 
+            var hasHadLeader = shard.Bootstrapped;
             var isReshaping = shard.ReshapeId != 0;
-            if (isReshaping)
+            if (!hasHadLeader || isReshaping)
             {
                 return false;
             }
@@ -137,9 +138,10 @@ public static class SteadyHeartbeat
         ? Level4CopyRule.NeedsFreshReports(replica)
         : replica is { Reason: CopyReason.Late, VectorCount: not null };
 
-    // Whether the heartbeat is the first to show that a member that takes no part is too far behind to catch up from
-    // its shard's log. The state must record this before the member returns, so that the driver distrusts its copy.
-    private static bool LeavesMemberBehind(PlacementSnapshot before, PlacementDraft after, Worker sender)
+    // While a member takes no part in its group, the others keep writing. At some point, their heartbeats show that it
+    // can no longer catch up from the log. The first such heartbeat must reach the state before the member returns, so
+    // that the driver distrusts the member's copy.
+    private static bool LeavesInactiveMemberBehind(PlacementSnapshot before, PlacementDraft after, Worker sender)
     {
         if (before.FeatureLevel < FeatureLevels.CopyReasons)
         {

@@ -7,13 +7,15 @@ namespace Vectron.PlacementDriver.Domain.Health;
 public static class HealthOf
 {
     // A worker gets a new shard with one heartbeat and reports its leader with a later one, after an election.
-    private const long MinStartTimeMs = 30_000;
+    private const long MinStartupDurationMs = 30_000;
 
     /// <summary>The health of a worker.</summary>
     public static WorkerHealth Worker(Worker worker) => worker switch
     {
         { IsRetired: true } => WorkerHealth.Retired,
         { IsDown: true } => WorkerHealth.Down,
+
+        // Only a heartbeat sets Healthy. So a silent worker with replicas stays Silent when it merely registers again.
         { State: WorkerState.Joining } when worker.Healthy || worker.Shards.IsEmpty => WorkerHealth.Joining,
         { Healthy: false } => WorkerHealth.Silent,
         { HasHungReplicas: true } or { AreAssignmentsWithheld: true } => WorkerHealth.Impaired,
@@ -54,8 +56,8 @@ public static class HealthOf
         }
 
         var ageMs = state.ClockUnixMs - collection.CreatedUnixMs;
-        var startTimeMs = Math.Max(state.Settings.UnhealthyAfterMs, MinStartTimeMs);
-        return ageMs < startTimeMs;
+        var startupDurationMs = Math.Max(state.Settings.UnhealthyAfterMs, MinStartupDurationMs);
+        return ageMs < startupDurationMs;
     }
 
     /// <summary>Counts the replicas of a shard that are live.</summary>

@@ -18,7 +18,7 @@ public static class ReplicaPermissionTable
             ReplicaHealth.Hung => Vote,
             ReplicaHealth.Stopped => None,
             ReplicaHealth.Silent => None,
-            _ => Remove,
+            _ => Remove, // Dead.
         };
         return (permission & granted) == permission;
     }
@@ -29,7 +29,7 @@ public static class ReplicaPermissionTable
         var granted = health switch
         {
             CopyHealth.Complete => Vote | Redundancy | Lead | Route,
-            _ => Vote | Remove,
+            _ => Vote | Remove, // Unverified or Incomplete.
         };
         return (permission & granted) == permission;
     }

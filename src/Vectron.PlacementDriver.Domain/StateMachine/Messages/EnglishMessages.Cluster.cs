@@ -1,6 +1,7 @@
 namespace Vectron.PlacementDriver.Domain.Messages;
 
 /// <summary>Messages about the whole cluster: freezes, restores, imports.</summary>
+/// <remarks>In a template, {0} is the first argument, and {0:q} is that argument in quotes.</remarks>
 internal static partial class EnglishMessages
 {
     private static (MessageCode Code, string Template)[] Cluster =>
@@ -56,6 +57,7 @@ internal static partial class EnglishMessages
         (MessageCode.HighestShardEpochName, "highest shard epoch"),
         (MessageCode.EpochOfShardName, "epoch of shard {0}"),
         (MessageCode.ClusterInitializedBefore, "cluster {0} is already initialized, with unique id {1}"),
+        // In the next three messages, {0} is the name of a SchedulingKind.
         (MessageCode.SchedulingPaused, "{0} is paused"),
         (MessageCode.SchedulingPausedBecause, "{0} is paused: {1}"),
         (MessageCode.SchedulingResumed, "{0} is resumed"),

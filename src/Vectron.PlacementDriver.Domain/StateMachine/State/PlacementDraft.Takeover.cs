@@ -36,12 +36,11 @@ internal sealed partial class PlacementDraft
         var highestWorkerId = workers.Count == 0 ? 0 : workers.Keys.Max();
         var highestRerankerId = rerankers.Count == 0 ? 0 : rerankers.Keys.Max();
 
-        // The shard counter rises in two steps. The first step passes the ids that the other driver has used. An id in
-        // this range that has no shard counts as deleted.
+        // Suppose that the highest shard id is 40 and the margin is 100. The counter first rises to 41, so any id up to
+        // 40 that has no shard counts as deleted.
         NextShardId = highestShardId + 1;
 
-        // The second step adds the margin, and records the ids in the margin as skipped. The same call raises the
-        // worker counter and the assignments epoch, and ends the import's freeze.
+        // LeaveFreeze then raises the counter from 41 to 141, and records the ids 41 to 140 as never assigned.
         LeaveFreeze(
             nextWorkerId: highestWorkerId + 1 + idMargin,
             nextShardId: NextShardId + idMargin,

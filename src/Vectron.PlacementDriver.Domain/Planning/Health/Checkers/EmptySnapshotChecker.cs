@@ -19,7 +19,8 @@ internal sealed class EmptySnapshotChecker : ShardChecker
     {
         var snapshot = context.Snapshot;
         var shard = tally.Shard;
-        if (!shard.Bootstrapped)
+        var hasHadLeader = shard.Bootstrapped;
+        if (!hasHadLeader)
         {
             return false;
         }
@@ -51,15 +52,16 @@ internal sealed class EmptySnapshotChecker : ShardChecker
             return false;
         }
 
-        if (snapshot.GetReplicas(shard).Any(MaySendTooLittle, exceptId: shard.LeaderId))
+        foreach (var workerId in shard.Replicas)
         {
-            return false;
+            var isCandidate = workerId != shard.LeaderId;
+            if (isCandidate && !CopyProof.CanSendAllVectors(snapshot, shard, workerId))
+            {
+                return false;
+            }
         }
 
-        var hasReplicaToElect = shard.Replicas.Length > 1;
-        return hasReplicaToElect;
+        var hasCandidate = shard.Replicas.Length > 1;
+        return hasCandidate;
     }
-
-    private static bool MaySendTooLittle(Replica replica) =>
-        !CopyProof.CanSendAllVectors(replica.State, replica.Shard, replica.WorkerId);
 }

@@ -36,11 +36,9 @@ internal sealed class SilentWorkerChecker : WorkerChecker
     private static string AdviseRestart(HealthContext context, Worker worker)
     {
         var command = InvariantText.Of($"'vectron-pd worker disk-lost {worker.Id}'");
-
-        // A limit says why the worker's replicas would get no complete replacements.
-        if (context.Advice.FindRepairObstacle(worker) is { } limit)
+        if (context.Advice.FindRepairObstacle(worker) is { } obstacle)
         {
-            return $"start it again with its data directory. Run {command} only if that is lost, because {limit}";
+            return $"start it again with its data directory. Run {command} only if that is lost, because {obstacle}";
         }
 
         return "start it again; if it will not return or its disk is lost, "

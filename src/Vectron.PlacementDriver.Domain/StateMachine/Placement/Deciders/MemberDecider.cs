@@ -19,6 +19,7 @@ internal sealed class MemberDecider : IDecider
             return Verdict.No;
         }
 
+        // A move that removes its source first has a target that is not a host yet.
         var isTargetOfMove = request.Shard.Move?.TargetId == request.Worker.Id;
         return isTargetOfMove ? Verdict.No : Verdict.Yes;
     }
