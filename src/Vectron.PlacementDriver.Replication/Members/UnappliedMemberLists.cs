@@ -5,12 +5,13 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
-/// Finds committed member lists that are in the log but not applied yet, for example after the node was killed. Every
-/// list except the last is committed, because a leader writes a new list only after applying the previous list.
+/// Keeps a node from using a member list that is two changes behind its log, for example after the node was killed.
+/// Such a node could be elected as a second leader: the majorities of two lists are sure to overlap only if the lists
+/// differ by one member.
 /// </summary>
 /// <remarks>
-/// Consecutive lists differ by one member, so their majorities overlap. Lists that are further apart give no such
-/// guarantee. A node that is two lists behind could therefore be elected as a second leader.
+/// Suppose that the node uses list A, and its log has the unapplied lists B and C. Then B must be committed, because a
+/// leader writes a new list only after applying the previous list. So the node saves B at once.
 /// </remarks>
 internal static class UnappliedMemberLists
 {

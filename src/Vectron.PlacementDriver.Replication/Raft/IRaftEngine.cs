@@ -50,9 +50,9 @@ internal interface IRaftEngine
     ValueTask<bool> ReadEntriesAsync(long firstIndex, long lastIndex, AppendEntriesRequest request, CancellationToken cancellationToken);
 
     /// <summary>
-    /// Commits the entries up to an index. A majority of the members must have the entries on disk. However, this node
-    /// may count towards that majority before it has flushed the entries. It applies them only after the flush. The
-    /// commit index never decreases.
+    /// Commits the entries up to an index, which a majority of the members must have. A follower counts once it has the
+    /// entries on disk. The leader counts as soon as they are in its log, but applies them only after its own flush.
+    /// The commit index never decreases.
     /// </summary>
     ValueTask CommitAsync(long index, CancellationToken cancellationToken);
 

@@ -18,12 +18,17 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// DotNext's view of one member. Every failed call throws a <see cref="MemberUnavailableException"/>, unless the
 /// caller's own token was cancelled. Any other exception would crash or hang the node.
 /// </summary>
+/// <remarks>
+/// <para>A leader sends entries in two ways: in DotNext's replication <em>rounds</em>, which call this class, and
+/// through our own <see cref="ReplicationPipeline"/>, which runs alongside them. Both can commit entries.</para>
+/// <para>A response to a round is <em>partial</em> if the member is still behind afterwards, because it was sent a
+/// snapshot or only the start of a long backlog. DotNext commits the median index of the first majority that responds,
+/// so a partial response can mislead it. If three of five members respond with 100, 100 and 40, it commits 100, which
+/// only two members have. In such clusters, this class keeps DotNext from counting partial responses.</para>
+/// </remarks>
 internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVotingMember
 {
-    // In each replication round, DotNext waits until a majority has responded, and commits the median index of those
-    // responses. A response is partial if it acknowledges only some of the round's entries. This happens when the
-    // member was sent a snapshot, or only part of a long list of entries. If the cluster has more members than this
-    // limit, it is not safe to count partial responses towards a commit.
+    // Up to this cluster size, DotNext may safely count partial responses towards a commit.
     private const int MaxMembersForPartialResponses = 3;
 
     private readonly RaftEngine engine;
@@ -157,9 +162,11 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     {
         if (appendSender is null)
         {
+            // The member is this node itself, which already has the entries.
             return CreateResult(term, HeartbeatResult.ReplicatedWithLeaderTerm, prevLogIndex + entries.Count);
         }
 
+        // The rounds have moved on from snapshots to entries, so no installed snapshot needs to be skipped any more.
         snapshotSender!.ForgetOlderInstalledIndex();
         try
         {
@@ -192,6 +199,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     {
         if (snapshotSender is null)
         {
+            // The member is this node itself.
             return new Result<HeartbeatResult> { Term = term, Value = HeartbeatResult.Replicated };
         }
 
@@ -273,9 +281,9 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         }
     }
 
-    // If a follower is far behind, a round sends only part of the missing entries, and our own ReplicationPipeline
-    // sends the rest. Without the skip, the follower's response would be partial in every round. If such responses do
-    // not count, each round would then wait for other nodes, even unresponsive ones.
+    // Starts the round after the entries that the pipeline has already delivered. Otherwise the rounds could stay far
+    // behind the pipeline, and get only partial responses from this member. Where those do not count, each round would
+    // have to wait for the other members, even unresponsive ones.
     private void SkipDeliveredEntries(long term)
     {
         if (CanCountPartialResponses || appendSender is null)

@@ -20,6 +20,8 @@ internal sealed class Journal
     /// <summary>Maximum number of entries.</summary>
     public const int MaxEntries = 500;
 
+    private const int MaxSeededEntries = MaxEntries / 2;
+
     // If more than this many shards of a collection change leaders at once, a single entry summarizes them.
     private const int MaxIndividualShardEntries = 20;
 
@@ -45,7 +47,7 @@ internal sealed class Journal
     {
         lock (sync)
         {
-            RecordDecisions(state.History.Entries.TakeLast(MaxEntries / 2));
+            RecordDecisions(state.History.Entries.TakeLast(MaxSeededEntries));
         }
     }
 
@@ -219,18 +221,19 @@ internal sealed class Journal
             : $"worker {current.LeaderId} leads it ({current.Collection})";
     }
 
-    // Adds decisions from the cluster's own history, which includes the reasons. Skips the status of workers and
-    // collections, because comparing the states already records that.
+    // Adds decisions from the cluster's own history, which includes the reasons.
     private void RecordDecisions(IEnumerable<HistoryEntry> decisions)
     {
-        foreach (var entry in decisions.Where(entry => !IsStatusChange(entry)))
+        foreach (var entry in decisions.Where(entry => !IsFoundByComparingStates(entry)))
         {
             var kind = entry.Subject.ToString().ToLowerInvariant();
             Add(entry.UnixMs, kind, GetSubjectName(entry), entry.Text);
         }
     }
 
-    private static bool IsStatusChange(HistoryEntry entry) =>
+    // RecordChanges writes its own entries about status: a worker or collection came or went, or a worker's health
+    // changed. The history's entries would repeat them.
+    private static bool IsFoundByComparingStates(HistoryEntry entry) =>
         entry is { Subject: HistorySubject.Worker or HistorySubject.Collection, Text.MayIndicateStatus: true };
 
     private static string GetSubjectName(HistoryEntry entry) => entry switch

@@ -50,7 +50,8 @@ internal sealed partial class PlacementService
             snapshot, question: request, context, token => PlanRebalance(snapshot, token));
         if (command is not null)
         {
-            // Even a command without moves has an effect: it ends the wait that keeps new workers as spare workers.
+            // Automatic balancing may hold back from a new worker for a while, in case it is meant to replace an old
+            // worker. The command ends that wait, so it is proposed even if it has no moves.
             _ = await calls.ProposeAsync(command, request, context);
         }
 

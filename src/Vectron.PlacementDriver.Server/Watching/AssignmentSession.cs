@@ -8,9 +8,13 @@ using Vectron.PlacementDriver.Server.Rpc.Workers;
 namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>
-/// Serves one watcher of a worker's assignment list. Every message contains the whole list, and only the newest list
+/// Serves one watcher of a worker's assignment list. Every update contains the whole list, and only the newest list
 /// matters, so a slow watcher may skip intermediate lists.
 /// </summary>
+/// <remarks>
+/// A new watcher first gets a <em>snapshot</em> message, and then a <em>changes</em> message whenever the list changes.
+/// In between, periodic <em>progress</em> messages, which have no list, tell it that its list is still current.
+/// </remarks>
 internal sealed class AssignmentSession(
     WatchFeed feed,
     AssignmentCache assignments,
@@ -28,7 +32,8 @@ internal sealed class AssignmentSession(
     {
         var sentRevision = afterRevision;
 
-        // A confirmation is a periodic check that this node's state is up to date. Its result is null if it failed.
+        // A confirmation waits until a progress message is due, and then checks that this node's state is up to date.
+        // Its result is the duration of the check, or null if the check failed.
         var confirmation = confirmer.ConfirmAsync(cancellationToken);
         while (true)
         {
