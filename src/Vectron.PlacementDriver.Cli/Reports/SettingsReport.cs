@@ -28,6 +28,7 @@ internal sealed record SettingsReport(long Revision, ImmutableArray<SettingsRepo
     /// <inheritdoc/>
     public override void Render(IAnsiConsole console)
     {
+        // A "#" after a heading aligns the column to the right.
         var table = new TextTable("setting", "value#", "default#", "allowed", "meaning");
         foreach (var setting in Settings)
         {

@@ -6,14 +6,19 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// Checks that a replica's searches find the vectors that it stores. <c>GetVector</c> reads the store, but searches use
 /// an index, which a restart or a refill can leave incomplete.
 /// </summary>
+/// <remarks>
+/// The check uses each sampled vector as a query, and expects the replica to find that same vector. Hits and misses add
+/// up in the replica's <c>Recall</c>. The "dot" metric needs more: by the dot product, a vector need not be its own
+/// nearest neighbour. So each query also goes to the other replicas, and their best results are expected too.
+/// </remarks>
 /// <param name="replica">The replica to check. It receives the result.</param>
 /// <param name="replicas">All replicas of the shard.</param>
 /// <param name="distance">The collection's distance metric.</param>
 internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> replicas, string distance)
 {
     private const int MaxDotQueries = 25;
-    private const int ReferenceResults = 20;
-    private const int RankingProbes = 5;
+    private const int ResultsPerOtherReplica = 20;
+    private const int ResultsToLearnMetric = 5;
 
     // Workers compute in single precision, so they may rank two vectors either way if their distances are this close.
     private const double TieTolerance = 1e-5;
@@ -83,9 +88,8 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
             return [query.Id];
         }
 
-        // By the dot product, a vector is not its own nearest neighbour. So also expect what the other replicas find.
         var otherResults = await Task.WhenAll(
-            others.Select(other => other.SearchAsync(query.Vector_, ReferenceResults, cancellationToken)));
+            others.Select(other => other.SearchAsync(query.Vector_, ResultsPerOtherReplica, cancellationToken)));
         return otherResults.SelectMany(ids => ids).Append(query.Id);
     }
 
@@ -134,7 +138,7 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
     private async Task LearnMetricAsync(
         Vector query, IReadOnlyList<string> results, CancellationToken cancellationToken)
     {
-        var spacing = results.Count / RankingProbes;
+        var spacing = results.Count / ResultsToLearnMetric;
         var spacedIds = results.Chunk(spacing).Select(chunk => chunk[0]);
         var answers = await Task.WhenAll(spacedIds.Select(id => replica.GetAsync(id, cancellationToken)));
 

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// </summary>
 /// <remarks>
 /// During a move a shard has one extra replica, which must not raise the minimum. The minimum therefore rises only
-/// after five minutes without membership changes. It never rises above the member count, rounded down to an odd number.
+/// after five minutes without membership changes.
 /// </remarks>
 internal sealed class RedundancyFloor
 {
@@ -38,6 +38,7 @@ internal sealed class RedundancyFloor
     /// <returns>The time at which a raise that must still wait is due; null if no raise is waiting.</returns>
     public DateTimeOffset? RaiseIfStable(int memberCount, int completeReplicas, DateTimeOffset now)
     {
+        // An even count may still include the extra replica of a slow move, so four members count as three.
         var oddMemberCount = memberCount % 2 == 0 ? memberCount - 1 : memberCount;
         var upperLimit = Math.Min(MaxReplicas, oddMemberCount);
         var newMinimum = Math.Min(completeReplicas, upperLimit);

@@ -5,18 +5,23 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// a snapshot instead. If that snapshot contains no vectors, the replica never gets the vectors from those entries. It
 /// still reports the same log index as a complete replica, and may become leader.
 /// </summary>
+/// <remarks>
+/// A <em>position</em> counts only writes of vectors: it is an offset in <see cref="log"/>. A replica's <c>Gaps</c> and
+/// <c>AppliedCount</c> use positions. An <em>index</em> counts Raft entries, including those of elections and
+/// membership changes. A replica's <c>LogStart</c> and <c>LogEnd</c> are indexes.
+/// </remarks>
 internal sealed partial class ShardGroup
 {
-    // The group's writes, in order. A "position" is an offset in this list, and an "index" is a Raft index.
+    // The group's writes, in order.
     private readonly List<VectorWrite> log = [];
 
-    // For each vector key, the position in the log of its newest entry.
+    // For each vector key, the position in the log of its newest write.
     private readonly Dictionary<ulong, int> latestPositionByKey = [];
 
     /// <summary>The number of writes so far.</summary>
     public int EntryCount => log.Count;
 
-    /// <summary>Whether data is lost: no member has a copy, or some log entry is missing on every member.</summary>
+    /// <summary>Whether data is lost: no member has a copy, or some write is missing on every member.</summary>
     public bool HasLostData
     {
         get
@@ -122,6 +127,7 @@ internal sealed partial class ShardGroup
     /// <summary>Whether a replica can serve writes and linearizable reads.</summary>
     public bool CanServe(ulong workerId) => CanCommit && IsLiveMember(workerId) && !IsHanging(workerId);
 
+    // The replica has finished its first catch-up, follows the log now, and has skipped nothing.
     private bool HasEveryWrite(ulong workerId) =>
         replicas.GetValueOrDefault(workerId) is { HasCaughtUp: true, IsInSync: true, Gaps.IsEmpty: true };
 
@@ -227,11 +233,11 @@ internal sealed partial class ShardGroup
         replica.LogStart = SnapshotIndex;
     }
 
-    private static void AddGapUpTo(GroupReplica replica, int to)
+    private static void AddGapUpTo(GroupReplica replica, int endPosition)
     {
-        if (replica.AppliedCount < to)
+        if (replica.AppliedCount < endPosition)
         {
-            replica.Gaps = replica.Gaps.Add(new LogGap(replica.AppliedCount, to));
+            replica.Gaps = replica.Gaps.Add(new LogGap(replica.AppliedCount, endPosition));
         }
     }
 

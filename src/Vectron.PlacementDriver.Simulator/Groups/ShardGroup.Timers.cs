@@ -121,6 +121,7 @@ internal sealed partial class ShardGroup
             CatchUp(replicas[workerId]);
         }
 
+        // Make the next ApplyDueEvents run, so that the other replicas follow the new leader.
         nextEventAt = now;
     }
 
@@ -138,6 +139,7 @@ internal sealed partial class ShardGroup
                 FollowLeader(replica, now);
             }
 
+            // Losing the disk resets HasCaughtUp, but not HasEverCaughtUp.
             replica.HasEverCaughtUp |= replica.HasCaughtUp;
         }
     }
@@ -146,8 +148,9 @@ internal sealed partial class ShardGroup
     {
         replica.KnownLeaderId = Leader;
 
-        // A replica's first catch-up takes time. Catching up after a restart is instant.
-        if (!replica.HasCaughtUp)
+        // Only the first catch-up on an empty disk takes time.
+        var isFirstCatchUp = !replica.HasCaughtUp;
+        if (isFirstCatchUp)
         {
             replica.CatchUpEndsAt ??= now + timings.CatchUpTime;
             if (now < replica.CatchUpEndsAt.Value)
@@ -159,6 +162,7 @@ internal sealed partial class ShardGroup
             replica.HasCaughtUp = true;
         }
 
+        // A new or restarted replica gets the writes that it missed. From then on, it is in sync with the log.
         if (!replica.IsInSync)
         {
             CatchUp(replica);

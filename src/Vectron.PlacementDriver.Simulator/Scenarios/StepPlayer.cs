@@ -73,7 +73,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         };
         cluster.Inspector.Announce(request);
         cluster.Groups.AnnounceCreation(request.Name);
-        SendWithRetries(request, allowedError: StatusCode.AlreadyExists, _ =>
+        SendUntilOkOrAllowedError(request, allowedError: StatusCode.AlreadyExists, _ =>
         {
             cluster.RecordCreated(request.Name);
             if (writesFirstVector)
@@ -93,12 +93,13 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     {
         var name = cluster.GetFullName(collection);
         cluster.RecordDeleting(name);
-        var request = new GetCollectionStatusRequest { Name = name };
-        SendWithRetries(request, allowedError: StatusCode.NotFound, result =>
+
+        // Fetch and mark the shards first, because workers may learn of the deletion before the operator does.
+        var statusRequest = new GetCollectionStatusRequest { Name = name };
+        SendUntilOkOrAllowedError(statusRequest, allowedError: StatusCode.NotFound, result =>
         {
             if (result.Response is GetCollectionStatusResponse status)
             {
-                // Mark the shards first, because workers may learn of the deletion before the operator does.
                 cluster.Groups.RecordShardsDeleted(name, status.Shards.Select(shard => (ulong)shard.ShardId));
                 SendDeletion(name);
             }
@@ -111,9 +112,8 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         cluster.Inspector.Announce(request);
         SendUntilDone(request, result =>
         {
-            // A split may have created more shards in the meantime. Their ids are not needed, because this call also
-            // marks every existing group of the collection.
-            cluster.Groups.RecordShardsDeleted(name, []);
+            // Mark the collection's existing groups again, because a split may have created more in the meantime.
+            cluster.Groups.RecordShardsDeleted(name, shards: []);
             var isDone = result.Status is StatusCode.OK or StatusCode.NotFound;
             return isDone;
         });
@@ -213,7 +213,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     {
         process.IsLeaving = true;
         var request = new DrainWorkerRequest { WorkerId = FormatWorkerId(process) };
-        SendWithRetries(request, allowedError: StatusCode.FailedPrecondition, result =>
+        SendUntilOkOrAllowedError(request, allowedError: StatusCode.FailedPrecondition, result =>
         {
             if (result.Status == StatusCode.FailedPrecondition)
             {
@@ -243,10 +243,11 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     private static string FormatWorkerId(WorkerProcess process) => process.Id.ToString(CultureInfo.InvariantCulture);
 
     private void SendUntilOk(IMessage request, Action<DriverCallResult>? onDone = null) =>
-        SendWithRetries(request, allowedError: null, onDone);
+        SendUntilOkOrAllowedError(request, allowedError: null, onDone);
 
-    // Repeats the request until it succeeds or fails with the allowed error, and passes that last result to onDone.
-    private void SendWithRetries(IMessage request, StatusCode? allowedError, Action<DriverCallResult>? onDone) =>
+    // Passes only the result of the last attempt to onDone.
+    private void SendUntilOkOrAllowedError(
+        IMessage request, StatusCode? allowedError, Action<DriverCallResult>? onDone) =>
         SendUntilDone(request, result =>
         {
             var isDone = result.Status == StatusCode.OK || result.Status == allowedError;

@@ -8,6 +8,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 
 /// <summary><c>members</c>: lists and changes the driver's own nodes.</summary>
+/// <remarks>
+/// Despite its name, a <see cref="DryRunRequest"/> describes real changes too. <see cref="ChangeCommand"/> has the
+/// driver check it in a dry run, and passes it to <see cref="ExecuteAsync"/> to make the change.
+/// </remarks>
 internal static class MembersCommand
 {
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromMinutes(2);
