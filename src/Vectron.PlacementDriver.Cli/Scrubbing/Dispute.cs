@@ -12,8 +12,8 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <param name="OutvotedIds">The holders whose value lost the vote.</param>
 /// <param name="TiedIds">The holders that were not outvoted, if their values differ; otherwise empty.</param>
 /// <param name="MayBeDeleted">
-/// Whether the vector may have been deleted, so that the holders missed the delete. This is true if some replica lacks
-/// the vector and the vote does not blame that replica.
+/// Whether the holders may have missed a delete. Example: one of two well-filled copies lacks the vector. The vote
+/// cannot tell a lost insert from a missed delete. False if the vote blames every replica that lacks the vector.
 /// </param>
 internal sealed record Dispute(
     ulong ShardId,
@@ -25,15 +25,18 @@ internal sealed record Dispute(
     bool MayBeDeleted)
 {
     /// <summary>
-    /// Whether all vectors of the shard may have been deleted. The sign is that the vote blames the lacking workers,
-    /// although the holders do not outnumber them. The vote does that only if the lacking workers' copies are empty.
+    /// Whether all vectors of the shard may have been deleted. Example: worker 1 holds the vector, and the copies on
+    /// workers 2 and 3 are empty. The vote blames the empty copies, but worker 1 may have missed the deletes instead.
     /// </summary>
     public bool MayBeEmptied
     {
         get
         {
             var areLackingWorkersBlamed = !MayBeDeleted;
-            return areLackingWorkersBlamed && LackingIds.Length >= HolderIds.Length;
+            var areHoldersTooFewToOutvote = HolderIds.Length <= LackingIds.Length;
+
+            // Only an empty copy is blamed without being outvoted.
+            return areLackingWorkersBlamed && areHoldersTooFewToOutvote;
         }
     }
 

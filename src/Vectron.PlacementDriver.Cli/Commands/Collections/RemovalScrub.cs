@@ -12,6 +12,10 @@ namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 /// factor. A shard without writes needs only one scrub. Writes make a scrub's result expire, so a busy shard needs a
 /// new scrub for each removal.
 /// </summary>
+/// <remarks>
+/// <c>placement set</c> changes the rules and then calls <see cref="RunAsync"/>, which scrubs once. With <c>--wait</c>,
+/// <see cref="FollowAsync"/> then keeps scrubbing until the surplus replicas are gone.
+/// </remarks>
 internal sealed class RemovalScrub(
     PlacementDriverClient client, string collection, ScrubOptions options, TimeProvider time)
 {
@@ -52,7 +56,7 @@ internal sealed class RemovalScrub(
     }
 
     /// <summary>Scrubs the shards with surplus replicas once, and warns about removals that still wait.</summary>
-    /// <param name="wait">Waits for the removals after the scrub; null to return at once.</param>
+    /// <param name="wait">Runs <see cref="FollowAsync"/> and shows its progress; null without <c>--wait</c>.</param>
     /// <param name="cancellationToken">Stops the scrub.</param>
     public async Task<ExitCode> RunAsync(
         Func<Task<(ExitCode Code, string Message)>>? wait, CancellationToken cancellationToken)
@@ -162,6 +166,7 @@ internal sealed class RemovalScrub(
             return false;
         }
 
+        // Copies that are known to hold every vector need no scrub, unless the driver still blocks the removal.
         return !shard.KnownComplete || IsRemovalBlocked(shard);
     }
 

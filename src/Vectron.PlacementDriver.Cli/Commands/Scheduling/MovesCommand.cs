@@ -28,6 +28,8 @@ internal static class MovesCommand
         var shard = CreateShardArgument();
         var from = WorkerReference.CreateOption<ulong>("--from", "The source worker", isRequired: true);
         var to = WorkerReference.CreateOption<ulong>("--to", "The target worker", isRequired: true);
+
+        // A DryRunRequest only wraps the real request. ChangeCommand either simulates it or passes it to Execute.
         DryRunRequest BuildRequest(Session session) => new()
         {
             MoveReplica = new MoveReplicaRequest

@@ -5,21 +5,24 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Collections;
 
 /// <summary>
-/// Finds out whether the workers have started a new collection. A worker learns of the collection in the answer to its
-/// next heartbeat. Suspect workers are not waited for, because they may never send that heartbeat. Neither are basic
-/// workers, because they do not report which shards they run.
+/// Finds out whether the workers have started a new collection. The server holds back the collection's routes until
+/// two things have happened:
+/// <list type="number">
+/// <item>The new shards were delivered to their workers, and have since had time to elect leaders. A shard is delivered
+/// in the answer to a worker's heartbeat.</item>
+/// <item>The workers have dropped the shards of any deleted collection of the same name.</item>
+/// </list>
 /// </summary>
 public static class CollectionStart
 {
-    // A heartbeat is assumed to have delivered the new shards only if it came at least this long after the creation. An
-    // earlier heartbeat that needed no log entry may have been answered before the creation was committed.
+    // How long the creation of a collection is assumed to take from its timestamp to its commit.
     private const long MaxCommitTimeMs = 1_000;
 
-    // Stands in for the time of an answer that no longer matters. It is earlier than every real time.
+    // A delivery time so long ago that the server waits for no election.
     private const long NothingToWaitFor = 0;
 
     /// <summary>
-    /// Finds the time by which all members of the collection's shards had got those shards in their assignment lists.
+    /// Finds when the last of the collection's shards was delivered. The server's wait for elections starts then.
     /// </summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="collection">A collection of that state.</param>
@@ -29,7 +32,7 @@ public static class CollectionStart
     /// </returns>
     public static long? FindLastAnswerUnixMs(PlacementSnapshot snapshot, Collection collection)
     {
-        var lastAnswerUnixMs = NothingToWaitFor;
+        var lastDeliveryUnixMs = NothingToWaitFor;
         foreach (var id in collection.Routes.ShardIds)
         {
             // Imported and restored shards start at a higher epoch. Their workers already run them.
@@ -47,16 +50,16 @@ public static class CollectionStart
                     continue;
                 }
 
-                if (FindAnswerUnixMs(replica, collection) is not { } answerUnixMs)
+                if (EstimateDeliveryUnixMs(replica, collection) is not { } deliveryUnixMs)
                 {
                     return null;
                 }
 
-                lastAnswerUnixMs = Math.Max(lastAnswerUnixMs, answerUnixMs);
+                lastDeliveryUnixMs = Math.Max(lastDeliveryUnixMs, deliveryUnixMs);
             }
         }
 
-        return lastAnswerUnixMs;
+        return lastDeliveryUnixMs;
     }
 
     /// <summary>
@@ -79,11 +82,12 @@ public static class CollectionStart
             .Select(shard => shard.Collection)
             .Distinct();
 
+    // A suspect worker may never send another heartbeat. Only an extended (not basic) worker reports what it runs.
     private static bool ShouldWaitFor(Worker? worker) =>
         worker is { Healthy: true, IsSuspect: false } && BasicWorkers.IsExtended(worker);
 
-    // Returns the time by which a member had got the shard in its assignment list; null if that has yet to happen.
-    private static long? FindAnswerUnixMs(in Replica replica, Collection collection)
+    // The state does not record deliveries, so the time is inferred from heartbeats. Null if not delivered yet.
+    private static long? EstimateDeliveryUnixMs(in Replica replica, Collection collection)
     {
         var worker = replica.Worker!;
         if (!worker.IsServing)
@@ -91,7 +95,8 @@ public static class CollectionStart
             return null;
         }
 
-        // A stopped replica was missing from a heartbeat, and the answer to that heartbeat listed the shard.
+        // A stopped replica was missing from a heartbeat, and the answer to that heartbeat delivered the shard.
+        // If the worker has restarted since, the wait starts over at its new registration.
         if (replica.IsStopped)
         {
             return Math.Max(replica.StoppedSinceUnixMs, worker.RegisteredUnixMs);
@@ -104,8 +109,9 @@ public static class CollectionStart
             return null;
         }
 
-        // The member runs the shard, so only the shard's first election can be left to wait for.
-        return replica.Shard.Bootstrapped ? NothingToWaitFor : worker.LastHeartbeatUnixMs;
+        // The worker runs the shard, so the shard was delivered by the last heartbeat at the latest.
+        var hasElectedLeader = replica.Shard.Bootstrapped;
+        return hasElectedLeader ? NothingToWaitFor : worker.LastHeartbeatUnixMs;
     }
 
     private static bool HasReportedSinceCreation(in Replica replica, Collection collection)
@@ -116,6 +122,7 @@ public static class CollectionStart
             return true;
         }
 
+        // A heartbeat just after the creation may have been answered from a state without the collection.
         var committedByUnixMs = collection.CreatedUnixMs + MaxCommitTimeMs;
         return replica.Worker!.LastHeartbeatUnixMs >= committedByUnixMs;
     }

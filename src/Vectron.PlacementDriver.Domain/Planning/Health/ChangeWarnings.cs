@@ -76,10 +76,10 @@ public static class ChangeWarnings
             yield break;
         }
 
-        // A limit says why the worker's replicas would get no complete replacements.
-        if (new ReplicaAdvice(snapshot).FindRepairObstacle(worker) is { } limit)
+        // The obstacle says why the worker's replicas would get no complete replacements.
+        if (new ReplicaAdvice(snapshot).FindRepairObstacle(worker) is { } obstacle)
         {
-            yield return Wording.ToSentence(limit);
+            yield return Wording.ToSentence(obstacle);
         }
     }
 
@@ -121,6 +121,7 @@ public static class ChangeWarnings
 
         var ruleWarnings = WarnAboutRules(after, collection);
 
+        // Repairs carry out a new factor, and balancing carries out new rules. The forecast warns if they are paused.
         var oldFactor = before.FindCollection(collection.Name)?.ReplicationFactor;
         var kindOfMoves = oldFactor == collection.ReplicationFactor ? SchedulingKind.Rebalance : SchedulingKind.Repair;
         var forecast = new ChangeForecast(before, after, collection.Routes.ShardIds, cancellationToken);

@@ -144,6 +144,8 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         return null;
     }
 
+    // A worker whose location has just changed still counts at its former (settled) location, because the change may
+    // be a mistake.
     private ImmutableArray<ReplicaSet> PlaceReplicas(PlacementDraft draft, ImmutableArray<Worker> suitable) =>
         ReplicaPlacer.Place(
             [.. suitable.Select(worker => WorkerChange.AtSettledLocation(draft, worker))],

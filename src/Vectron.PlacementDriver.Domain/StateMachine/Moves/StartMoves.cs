@@ -11,17 +11,21 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
 /// Starts planned moves. Each move is checked again against the current state, and skipped if it is no longer allowed.
-/// The command returns the number of moves started. If all moves are skipped, it is rejected with
-/// <see cref="RejectionReason.Outdated"/> and the reason why the first move was skipped, unless it also ends the
-/// wait for newcomers. It is rejected with <see cref="RejectionReason.FailedPrecondition"/> while the cluster is
-/// frozen.
+/// The command returns the number of moves started.
 /// </summary>
+/// <remarks>
+/// Rejected with <see cref="RejectionReason.FailedPrecondition"/> while the cluster is frozen. Rejected with
+/// <see cref="RejectionReason.Outdated"/> if all moves are skipped and <see cref="EndsNewcomerWait"/> is not set.
+/// </remarks>
 /// <param name="Moves">The requested moves, the most urgent first.</param>
 public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
 {
     private const int MaxReasonBytes = 1_000;
 
-    /// <summary>True if an operator asked for balancing, which ends the <see cref="NewcomerWait"/>; otherwise null.</summary>
+    /// <summary>
+    /// True if an operator asked for balancing; otherwise null. Automatic balancing may wait before it uses a worker
+    /// that has just joined (<see cref="NewcomerWait"/>). The operator's request ends that wait.
+    /// </summary>
     public bool? EndsNewcomerWait { get; init; }
 
     /// <inheritdoc/>

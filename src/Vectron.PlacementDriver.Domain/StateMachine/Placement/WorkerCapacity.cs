@@ -21,8 +21,8 @@ internal static class WorkerCapacity
     public static Func<Worker, ulong> ChooseCapacityFunction(
         ImmutableArray<Worker> eligibleWorkers, IEnumerable<Worker> allWorkers, int featureLevel) =>
         featureLevel >= FeatureLevels.CollectionSpread
-            ? CreateEstimatingMeasure(allWorkers)
-            : ChooseCommonMeasure(eligibleWorkers, featureLevel);
+            ? CreateCapacityFunction(allWorkers)
+            : CreateFunctionForOlderLevels(eligibleWorkers, featureLevel);
 
     /// <summary>The rounded sizes of a worker; 0 for a size that is missing or implausible.</summary>
     public static (ulong Memory, ulong Disk) Measure(WorkerResources resources)
@@ -34,7 +34,8 @@ internal static class WorkerCapacity
     }
 
     // A worker's capacity is its memory size. An unknown memory size is estimated from a typical (median) worker.
-    private static Func<Worker, ulong> CreateEstimatingMeasure(IEnumerable<Worker> workers)
+    // Example: if that worker has 16 GiB of memory and 1 TiB of disk, a worker with 2 TiB of disk counts as 32 GiB.
+    private static Func<Worker, ulong> CreateCapacityFunction(IEnumerable<Worker> workers)
     {
         // Workers that are not eligible now count too, so that maintenance changes no capacity.
         var possibleHosts = workers.Where(worker => worker is { IsRetired: false, IsSearchOnly: false });
@@ -92,7 +93,8 @@ internal static class WorkerCapacity
 
     // Uses the memory size if all workers report it, or else the disk size if all workers report that. Otherwise all
     // workers get the same capacity.
-    private static Func<Worker, ulong> ChooseCommonMeasure(ImmutableArray<Worker> workers, int featureLevel)
+    private static Func<Worker, ulong> CreateFunctionForOlderLevels(
+        ImmutableArray<Worker> workers, int featureLevel)
     {
         var minMemoryBytes = featureLevel >= FeatureLevels.IgnoreImplausibleMemory ? MinPlausibleMemoryBytes : 1;
         if (workers.All(worker => worker.Resources.MemoryBytes >= minMemoryBytes))

@@ -31,7 +31,7 @@ internal static class LeaderAbsence
         var updated = shard with { Outsiders = ComputeOutsiders(reporter) };
 
         // Leaderless is stored in the shard instead of being computed from the clock, because cached routes are rebuilt
-        // only when the shard changes.
+        // only when the shard changes. False is stored as null, which snapshots leave out.
         var isLeaderless = IsLeaderless(draft, updated, reporter);
         updated = updated with { Leaderless = isLeaderless ? true : null };
         if (updated != shard)

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 internal sealed class FrequentRestartDecider : IDecider
 {
     /// <inheritdoc/>
-    /// <remarks>Here and in the message codes, a "steady" worker is one that does not keep restarting.</remarks>
+    /// <remarks>"Steady" and "stable" both mean that a worker does not keep restarting.</remarks>
     public string Name => "steady";
 
     /// <inheritdoc/>
@@ -33,6 +33,7 @@ internal sealed class FrequentRestartDecider : IDecider
         var isForNewShard = request.Kind is null;
         if (isForNewShard)
         {
+            // PreferStableWorkers decides for new shards, because they may have to use an unstable worker.
             return Verdict.Yes;
         }
 
