@@ -20,12 +20,12 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
     private const long LogSizeThresholdBytes = 16 << 20;
     private const long LargeSnapshotBytes = LogSizeThresholdBytes;
     private const int SnapshotGrowthDivisor = 4;
-    private const int MinIdleAgeInSaveDurations = 10;
+    private const int MinOldAgeInSaveDurations = 10;
     private const int CopyBufferSize = 1 << 16;
 
-    private static readonly TimeSpan ReplayTimeLimit = TimeSpan.FromSeconds(4);
-    private static readonly TimeSpan IdleReplayTimeLimit = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan MinIdleSnapshotAge = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LongReplayTime = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan NoticeableReplayTime = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MinOldAge = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan SnapshotRetryDelay = TimeSpan.FromSeconds(5);
 
     private readonly IReplicatedState state;
@@ -231,23 +231,25 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
     private bool WouldReplayTakeTooLong()
     {
         var replayTime = applyTimeSinceCapture;
-        if (replayTime < IdleReplayTimeLimit)
+        if (replayTime < NoticeableReplayTime)
         {
             return false;
         }
 
         var snapshotAge = time.GetElapsedTime(captureTimestamp);
         var isSavingCheaper = lastSaveDuration <= replayTime;
-        if (replayTime >= ReplayTimeLimit && isSavingCheaper)
+        if (replayTime >= LongReplayTime && isSavingCheaper)
         {
             return true;
         }
 
-        // For an old and large snapshot, the lower idle limit is enough. This lets an idle cluster restart quickly.
-        var isSnapshotOld = snapshotAge >= MinIdleSnapshotAge
-            && snapshotAge >= MinIdleAgeInSaveDurations * lastSaveDuration;
-        return isSnapshotOld && IsSnapshotLarge();
+        // A large snapshot is otherwise rewritten only after much log, which an idle cluster is slow to produce.
+        // Rewriting it once it is old lets such a cluster restart quickly.
+        return IsSnapshotOld(snapshotAge) && IsSnapshotLarge();
     }
+
+    // The longer a save takes, the later a snapshot counts as old. This limits the share of time spent on saving.
+    private bool IsSnapshotOld(TimeSpan age) => age >= MinOldAge && age >= MinOldAgeInSaveDurations * lastSaveDuration;
 
     private bool HasLogOutgrownSnapshot() => bytesSinceCapture >= LogSizeThresholdBytes + snapshots.CurrentSizeBytes;
 

@@ -4,7 +4,10 @@ using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 
-/// <summary>Reads, verifies and repairs the segment files when the log is opened.</summary>
+/// <summary>
+/// Reads, verifies and repairs the segment files when the log is opened. A file consists of frames, one for each write.
+/// A position is a byte offset in the whole log, and each file is named after the position at which it starts.
+/// </summary>
 /// <remarks>
 /// Only the last frame can be incomplete after a power failure, because each write waits for the previous write. An
 /// incomplete last frame was never acknowledged, so it is removed. Any other invalid frame means that the log is
@@ -80,7 +83,20 @@ internal sealed partial class LogSegments
         var bytes = File.ReadAllBytes(path);
         var (validLength, baseIndex) = ReadFrames(path, bytes, position, log);
         EndPosition = position + validLength;
-        ThrowIfDamaged(path, bytes, validLength, isLast, knownEndPosition);
+        ThrowIfShorterThanEndMarker(path, bytes, validLength, isLast, knownEndPosition);
+        ThrowIfOldestFileHasNoFrame(path, position, validLength);
+        if (ContinuesAfterInvalidFrame(bytes, validLength, isLast))
+        {
+            throw CreateInvalidFrameError(path, validLength);
+        }
+
+        // Without the end marker, an interrupted write looks the same as damage to an acknowledged write.
+        if (knownEndPosition is null && !IsWhollyValid(bytes, validLength))
+        {
+            throw CreatePossibleLossError(path, validLength);
+        }
+
+        // Any invalid bytes that remain come from an interrupted last write, so they can be removed.
         if (validLength == 0)
         {
             File.Delete(path); // The power failed while this file was being created.
@@ -145,36 +161,35 @@ internal sealed partial class LogSegments
     }
 
     // EndPosition must already be the end of this file's valid frames.
-    private void ThrowIfDamaged(string path, byte[] bytes, int validLength, bool isLast, long? knownEndPosition)
+    private void ThrowIfShorterThanEndMarker(
+        string path, byte[] bytes, int validLength, bool isLast, long? knownEndPosition)
     {
-        var isWhollyValid = validLength > 0 && validLength == bytes.Length;
         var hasEndMarker = knownEndPosition is not null;
         var isEndLost = hasEndMarker && isLast && EndPosition < knownEndPosition;
-        if (isEndLost && isWhollyValid)
+        if (!isEndLost)
+        {
+            return;
+        }
+
+        if (IsWhollyValid(bytes, validLength))
         {
             throw DataDirectoryException.CreateForDamage(
                 $"the last {knownEndPosition - EndPosition} bytes of the log are lost: "
                 + $"{GetSegmentPath(EndPosition)} is missing, or {path} was truncated");
         }
 
-        // Old files are deleted only after a later file has a frame. So if files were deleted, the oldest remaining
-        // file must have a valid frame.
-        var followsDeletedFiles = segments.Count == 0 && EndPosition > 0;
-        var isOldestSegmentLost = followsDeletedFiles && validLength == 0;
-        if (isOldestSegmentLost || isEndLost || ContinuesAfterInvalidFrame(bytes, validLength, isLast))
-        {
-            throw DataDirectoryException.CreateForDamage(
-                $"the log is damaged: {path} is invalid after byte {validLength}");
-        }
+        throw CreateInvalidFrameError(path, validLength);
+    }
 
-        // Without the end marker, an interrupted write looks the same as damage to an acknowledged write.
-        if (!hasEndMarker && !isWhollyValid)
+    // Old files are deleted only after a later file has a frame. So if files were deleted, the oldest remaining file
+    // must have a valid frame.
+    private void ThrowIfOldestFileHasNoFrame(string path, long position, int validLength)
+    {
+        var isOldestFile = segments.Count == 0;
+        var followsDeletedFiles = isOldestFile && position > 0;
+        if (followsDeletedFiles && validLength == 0)
         {
-            var remedy = validLength == 0 ? $"remove {path}" : $"truncate {path} to {validLength} bytes";
-            throw DataDirectoryException.CreateForDamage(
-                $"{path} is invalid after byte {validLength}, and the log's end marker "
-                + $"{Path.Combine(folder, LogEndMarker.FileName)} is missing or damaged. "
-                + $"Acknowledged writes may be lost. To accept that loss, {remedy}");
+            throw CreateInvalidFrameError(path, validLength);
         }
     }
 
@@ -191,5 +206,19 @@ internal sealed partial class LogSegments
         }
 
         return LogFrame.ContainsLaterFrame(bytes.AsSpan(validLength), EndPosition);
+    }
+
+    private static bool IsWhollyValid(byte[] bytes, int validLength) => validLength > 0 && validLength == bytes.Length;
+
+    private static DataDirectoryException CreateInvalidFrameError(string path, int validLength) =>
+        DataDirectoryException.CreateForDamage($"the log is damaged: {path} is invalid after byte {validLength}");
+
+    private DataDirectoryException CreatePossibleLossError(string path, int validLength)
+    {
+        var remedy = validLength == 0 ? $"remove {path}" : $"truncate {path} to {validLength} bytes";
+        return DataDirectoryException.CreateForDamage(
+            $"{path} is invalid after byte {validLength}, and the log's end marker "
+            + $"{Path.Combine(folder, LogEndMarker.FileName)} is missing or damaged. "
+            + $"Acknowledged writes may be lost. To accept that loss, {remedy}");
     }
 }

@@ -3,7 +3,10 @@ using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
 
-/// <summary>Opens and verifies the log.</summary>
+/// <summary>
+/// Opens and verifies the log. A small file, the end marker, records how far the log was written, so that a truncated
+/// log is noticed.
+/// </summary>
 internal sealed partial class SegmentLog
 {
     /// <summary>Opens and verifies the whole log. No entries are applied yet.</summary>
@@ -23,7 +26,8 @@ internal sealed partial class SegmentLog
         LogSegments? segments = null;
         try
         {
-            // A new directory has no end marker yet, so only a used directory can have lost it.
+            // A missing or damaged end marker is "unknown" and has position 0. That position is right for a new
+            // directory. In a used directory, the marker was lost, and the log may have ended anywhere.
             var isEndMarkerLost = endMarker.IsUnknown && WasUsedBefore(directory, stateMachine);
             long? knownEndPosition = isEndMarkerLost ? null : endMarker.Position;
             segments = LogSegments.Open(folder, knownEndPosition, content, logger);

@@ -63,6 +63,7 @@ internal sealed partial class BackupService
     /// <inheritdoc/>
     public override async Task<AbandonRestoreResponse> AbandonRestore(AbandonRestoreRequest request, ServerCallContext context)
     {
+        // The command carries the current number of parts, so that it is rejected if another part arrives first.
         var snapshot = await calls.ReadAsync(context);
         var partCount = snapshot.IncomingBackup?.Parts.Length ?? 0;
         var command = new RequestValidator().EnsureValid(new AbandonRestore(request.RestoreId, partCount, request.Reason));

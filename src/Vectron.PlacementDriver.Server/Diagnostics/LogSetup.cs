@@ -13,11 +13,11 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 /// <summary>Configures logging to the console: text on a terminal, one JSON object per line otherwise.</summary>
 internal static class LogSetup
 {
-    private const string OutputTemplate = "{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u3} {Message:lj}{NewLine}{Exception}";
+    private const string LinePrefix = "{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u3} ";
 
-    // The template for PipeSink. It lacks the message format "j" (JSON), which would make PipeSink put enums, ids and
-    // durations in quotes. The console's sink prints them without quotes, and both outputs should look the same.
-    private const string PipeOutputTemplate = "{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u3} {Message:l}{NewLine}{Exception}";
+    // Both templates print the same text. In PipeSink, the format "j" (JSON) would quote enums, ids and durations.
+    private const string ConsoleTemplate = LinePrefix + "{Message:lj}{NewLine}{Exception}";
+    private const string PipeTemplate = LinePrefix + "{Message:l}{NewLine}{Exception}";
 
     // Log sources whose Information-level messages matter to developers, not to operators.
     private static readonly string[] FrameworkSources = ["Microsoft", "System", "Grpc", "OpenTelemetry"];
@@ -80,15 +80,16 @@ internal static class LogSetup
             _ => false,
         };
         ITextFormatter formatter = isText
-            ? new MessageTemplateTextFormatter(PipeOutputTemplate, CultureInfo.InvariantCulture)
+            ? new MessageTemplateTextFormatter(PipeTemplate, CultureInfo.InvariantCulture)
             : new RenderedCompactJsonFormatter();
         if (PipeSink.TryCreate(formatter) is { } pipe)
         {
+            // Standard output is a pipe or socket. Unlike the console's sink, PipeSink notices if the reader has gone.
             sink.Sink(pipe);
         }
         else if (isText)
         {
-            sink.Console(outputTemplate: OutputTemplate, formatProvider: CultureInfo.InvariantCulture);
+            sink.Console(outputTemplate: ConsoleTemplate, formatProvider: CultureInfo.InvariantCulture);
         }
         else
         {

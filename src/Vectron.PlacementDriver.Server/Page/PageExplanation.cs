@@ -64,7 +64,7 @@ internal sealed record PageExplanation(
             Health: HealthNames.Of(replica.Health),
             Copy: HealthNames.Of(replica.Copy),
             Leads: workerId == shard.LeaderId,
-            Names: replica.LeaderView,
+            Names: replica.LeaderView, // The id of the leader that the replica names.
             Founder: replica.IsInitialMember);
     }
 

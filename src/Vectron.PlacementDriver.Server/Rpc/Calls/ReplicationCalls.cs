@@ -55,6 +55,10 @@ internal sealed class ReplicationCalls(
     }
 
     /// <summary>Answers one of the reads that gateways route by. These may be <see cref="StaleReads">stale</see>.</summary>
+    /// <remarks>
+    /// A call that asks for a local or a linearizable read gets just that. For any other call, a node with stale reads
+    /// enabled tries three things in turn: a quick linearizable read, a stale answer, and waiting for a leader.
+    /// </remarks>
     /// <param name="call">The call.</param>
     /// <param name="answer">Builds the response from a state, or <see cref="RpcStatus.Refuse">refuses</see> the call.</param>
     /// <param name="collection">The collection whose <see cref="FirstRoutes">first routes</see> a linearizable read waits for; null for none.</param>
@@ -65,7 +69,7 @@ internal sealed class ReplicationCalls(
         var mayBeStale = staleReads.IsEnabled && !RpcMetadata.HasConsistency(call);
         if (mayBeStale)
         {
-            // This linearizable read does not wait for an election. It returns null if no leader confirms the state.
+            // The quick read does not wait for an election. It returns null if no leader confirms the state.
             snapshot = await staleReads.TryConfirmAsync(GetDeadlineToken(call));
             if (snapshot is null)
             {
@@ -84,7 +88,7 @@ internal sealed class ReplicationCalls(
             return answer(localState);
         }
 
-        // The normal linearizable read waits for a leader.
+        // Unless the quick read has confirmed a state, wait for a leader.
         snapshot ??= await replication.ReadAsync(call.Deadline, GetDeadlineToken(call));
         if (collection is not null)
         {
