@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Cli.Output;
 /// anything, which is too slow for a long history or for thousands of workers.
 /// </summary>
 /// <param name="columns">The headings. One that ends in <c>#</c> marks a right-aligned column of numbers.</param>
-internal sealed class TextTable(string[] columns)
+internal sealed class TextTable(params string[] columns)
 {
     private const string Margin = "  ";
     private const string ColumnGap = "   ";

@@ -68,7 +68,7 @@ internal sealed partial class ShardGroup(
         Leader,
         MemberCount: Members.Count,
         LiveCount: memberIds.Count(IsLive),
-        CompleteCopyCount: memberIds.Count(HasCaughtUp));
+        CaughtUpCount: memberIds.Count(HasCaughtUp));
 
     private bool HasLeader => Leader != NoLeader;
 
@@ -80,7 +80,7 @@ internal sealed partial class ShardGroup(
     // Only a live member can confirm writes: it is running and has finished its first catch-up.
     private bool CanCommit => HasLeader && memberIds.Count(IsLive) >= Majority;
 
-    // Stricter than Health.CompleteCopyCount, which also counts stopped replicas and replicas with gaps.
+    // Stricter than Health.CaughtUpCount, which also counts stopped replicas and replicas with gaps.
     private int CompleteReplicaCount => memberIds.Count(IsLiveWithoutGaps);
 
     /// <summary>

@@ -54,7 +54,7 @@ public sealed class RealisticShardGroupsTests
         groups.TryAddMember(1, Leader, 4, "r4:1").IsCommitted.Should().BeTrue();
 
         groups.GetAppliedIndex(1, 4).Should().Be(0);
-        groups.GetHealth(1)!.Value.Should().Be(new GroupHealth(Leader, MemberCount: 4, LiveCount: 3, CompleteCopyCount: 3));
+        groups.GetHealth(1)!.Value.Should().Be(new GroupHealth(Leader, MemberCount: 4, LiveCount: 3, CaughtUpCount: 3));
         Advance(seconds: 15);
         groups.GetAppliedIndex(1, 4).Should().Be(groups.GetView(1)!.LastIndex).And.NotBe(0);
         groups.GetHealth(1)!.Value.LiveCount.Should().Be(4);

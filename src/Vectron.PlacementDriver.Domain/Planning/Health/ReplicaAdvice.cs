@@ -21,13 +21,13 @@ namespace Vectron.PlacementDriver.Domain.Health;
 public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
 {
     /// <summary>Where the manual describes basic workers.</summary>
-    internal const string BasicManual = "see 'The programs of the specification' in docs/connect.md";
+    internal const string SeeBasicManual = "see 'The programs of the specification' in docs/connect.md";
 
     /// <summary>How a cluster gets its first workers.</summary>
     internal const string FirstWorkers =
         "start workers: see docs/connect.md for real ones, or docs/getting-started.md for simulated ones";
 
-    private const string BasicObstacle = "workers that report only shard leaders get no new replicas; " + BasicManual;
+    private const string BasicObstacle = "workers that report only shard leaders get no new replicas; " + SeeBasicManual;
 
     private const string EmptyObstacle =
         "without full_snapshots, new replicas start empty and need a refill; see docs/vectron-workers.md";
@@ -113,7 +113,7 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
         null => advice,
         BasicObstacle =>
             $"first use workers that report members and announce full_snapshots, and only then {advice}. "
-            + $"Until then, no replica can move; {BasicManual}",
+            + $"Until then, no replica can move; {SeeBasicManual}",
         _ => $"first use workers that announce full_snapshots, and only then {advice}. Until then, new replicas start "
             + "empty, and more workers can leave a refill without a donor; see docs/vectron-workers.md",
     };

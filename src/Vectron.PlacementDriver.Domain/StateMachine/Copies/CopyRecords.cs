@@ -134,7 +134,7 @@ public static class CopyRecords
     /// <param name="draft">The state.</param>
     /// <param name="workerId">The replica's worker.</param>
     /// <param name="isNewcomer">Whether the replica is expendable, because nothing has ever relied on it.</param>
-    internal static Shard WithNewReplica(this Shard shard, PlacementDraft draft, ulong workerId, bool isNewcomer = true)
+    internal static Shard WithUnprovenCopy(this Shard shard, PlacementDraft draft, ulong workerId, bool isNewcomer = true)
     {
         var updated = draft.FeatureLevel < FeatureLevels.CopyReasons
             ? shard

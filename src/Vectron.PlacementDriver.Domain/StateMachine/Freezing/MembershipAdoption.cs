@@ -108,7 +108,7 @@ internal static class MembershipAdoption
             // Newcomers are easier to remove, because nothing has relied on their copies. But a move that this state
             // does not know of may have relied on this copy. So it is a newcomer only if a snapshot can rebuild it.
             var canBeRebuilt = draft.FindWorker(member)!.HasFullSnapshots;
-            updated = updated.WithNewReplica(draft, member, isNewcomer: canBeRebuilt);
+            updated = updated.WithUnprovenCopy(draft, member, isNewcomer: canBeRebuilt);
         }
 
         return updated;

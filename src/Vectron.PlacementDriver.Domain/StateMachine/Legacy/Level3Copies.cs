@@ -104,7 +104,7 @@ internal static class Level3Copies
         }
 
         // If the target has caught up and was complete at level 3, the rules of level 4 now decide on its proof.
-        return target is { IsCatchingUp: false, IsRecordedAsComplete: true } ? Level4Proof.Evaluate(target) : shard;
+        return target is { IsCatchingUp: false, IsRecordedAsComplete: true } ? Level4Proof.ProveIfPossible(target) : shard;
     }
 
     private static bool AreOtherMembersProven(PlacementDraft draft, Shard shard, ulong targetId)

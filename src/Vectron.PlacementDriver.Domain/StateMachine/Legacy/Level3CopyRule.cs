@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// So a source that is still needed may be replaced only as follows. A live source stays until its replacement exists,
 /// so it is enough that vector counts can prove the replacement then (<see cref="NewReplicaMayBeEmpty"/>). A source
 /// that is not live leaves first, so an empty snapshot must be ruled out (<see cref="IsRemovingFirstRisky"/>).</para>
-/// <para>A replica's <c>WasComplete</c> means that it has its disk and is recorded as complete. <c>IsComplete</c> means
+/// <para>A replica's <c>IsCompleteAndHasDisk</c> means that it has its disk and is recorded as complete. <c>IsComplete</c> means
 /// that routes may use it now, which also depends on marks and restarts.</para>
 /// </remarks>
 internal static class Level3CopyRule
@@ -194,7 +194,7 @@ internal static class Level3CopyRule
 
     private static bool MayHoldAllVectors(in Replica replica)
     {
-        if (replica.WasComplete)
+        if (replica.IsCompleteAndHasDisk)
         {
             return true;
         }
@@ -207,12 +207,12 @@ internal static class Level3CopyRule
     // Whether a new replica could get all vectors only from this replica. Such a replica is never removed.
     private static bool IsOnlyCompleteCopy(IPlacementState state, Shard shard, ulong workerId)
     {
-        if (!CopyProof.IsRequired(state) || !state.GetReplica(shard, workerId).WasComplete)
+        if (!CopyProof.IsRequired(state) || !state.GetReplica(shard, workerId).IsCompleteAndHasDisk)
         {
             return false;
         }
 
-        if (state.GetReplicas(shard).Any(other => other.WasComplete, exceptId: workerId))
+        if (state.GetReplicas(shard).Any(other => other.IsCompleteAndHasDisk, exceptId: workerId))
         {
             return false;
         }

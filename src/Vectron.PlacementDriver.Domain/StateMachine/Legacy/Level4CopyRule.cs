@@ -20,13 +20,13 @@ internal static class Level4CopyRule
             return false;
         }
 
-        if (!IsCompleteAndHasDisk(replica))
+        if (!replica.IsCompleteAndHasDisk)
         {
             return true;
         }
 
         var replicas = replica.State.GetReplicas(replica.Shard);
-        return replicas.Any(other => IsCompleteAndHasDisk(other), exceptId: replica.WorkerId);
+        return replicas.Any(other => other.IsCompleteAndHasDisk, exceptId: replica.WorkerId);
     }
 
     /// <summary>
@@ -35,9 +35,9 @@ internal static class Level4CopyRule
     public static bool IsUnproven(in Replica target) => !target.HasProof;
 
     /// <summary>Whether a move's new replica is already proven, or may still be proven if the move waits.</summary>
-    public static bool MayYetBeProven(in Replica target, int maxAttempts)
+    public static bool IsOrMayBecomeProven(in Replica target, int maxAttempts)
     {
-        if (!IsCompleteAndHasDisk(target))
+        if (!target.IsCompleteAndHasDisk)
         {
             return false;
         }
@@ -57,8 +57,6 @@ internal static class Level4CopyRule
     /// </summary>
     public static bool NeedsFreshReports(in Replica replica) =>
         MayGainTrustFromReports(replica) || Level4Evidence.MayBeCutOff(replica);
-
-    private static bool IsCompleteAndHasDisk(in Replica replica) => replica.WasComplete;
 
     private static bool MayGainTrustFromReports(in Replica replica)
     {

@@ -248,7 +248,7 @@ internal static class Level4Evidence
     private static void CheckLagUnlessLastCopy(PlacementDraft draft, Worker worker, Shard shard)
     {
         if (FindAppliedIndex(draft, worker, shard) is { } appliedIndex
-            && draft.GetReplicas(shard).Any(other => other.WasComplete, exceptId: worker.Id))
+            && draft.GetReplicas(shard).Any(other => other.IsCompleteAndHasDisk, exceptId: worker.Id))
         {
             DistrustIfFarBehind(draft, worker.Id, shard.Id, appliedIndex);
         }
@@ -321,7 +321,7 @@ internal static class Level4Evidence
     {
         if (draft.GetReplica(shard, workerId) is { Shard.Retiring: false, IsCatchingUp: false } replica)
         {
-            PutIfChanged(draft, shard, Level4Proof.Evaluate(replica));
+            PutIfChanged(draft, shard, Level4Proof.ProveIfPossible(replica));
         }
     }
 

@@ -24,7 +24,7 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 internal static class Level4Proof
 {
     /// <summary>Records what is known about a replica that has caught up. Returns the updated shard.</summary>
-    public static Shard Evaluate(in Replica replica)
+    public static Shard ProveIfPossible(in Replica replica)
     {
         var state = replica.State;
         var shard = replica.Shard;

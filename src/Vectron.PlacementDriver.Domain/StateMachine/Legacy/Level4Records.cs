@@ -20,7 +20,7 @@ internal static class Level4Records
         /// Whether the copy has its disk and is recorded as complete, regardless of marks, restarts and
         /// <c>trust_replicas</c>.
         /// </summary>
-        public bool WasComplete => !replica.IsDiskLost && replica.IsRecordedAsComplete;
+        public bool IsCompleteAndHasDisk => !replica.IsDiskLost && replica.IsRecordedAsComplete;
 
         /// <summary>Whether the copy is recorded as complete, even if its disk is lost.</summary>
         public bool IsRecordedAsComplete => GetCompleteIds(replica.Shard).AsSpan().Contains(replica.WorkerId);

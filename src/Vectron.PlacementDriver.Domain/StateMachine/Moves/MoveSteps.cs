@@ -54,8 +54,7 @@ internal static class MoveSteps
     {
         var move = shard.Move!;
 
-        // WithNewReplica only records that the target's copy is not proven yet. ChangeMembership adds the target.
-        var updated = ShardLeadership.AddView(shard).WithNewReplica(draft, move.TargetId);
+        var updated = ShardLeadership.AddView(shard).WithUnprovenCopy(draft, move.TargetId);
         if (draft.FeatureLevel >= FeatureLevels.CompleteCopies)
         {
             // SentVectors means that the target is certain to receive all vectors. This requires the target to

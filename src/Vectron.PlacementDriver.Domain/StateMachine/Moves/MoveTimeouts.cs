@@ -165,7 +165,7 @@ public static class MoveTimeouts
             return new MoveVerdict(MoveAction.Wait);
         }
 
-        if (CopyRule.MayYetBeProven(state.GetReplica(shard, move.TargetId)))
+        if (CopyRule.IsOrMayBecomeProven(state.GetReplica(shard, move.TargetId)))
         {
             return new MoveVerdict(MoveAction.Retry);
         }

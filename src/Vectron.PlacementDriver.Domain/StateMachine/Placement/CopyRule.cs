@@ -161,11 +161,11 @@ internal static class CopyRule
     /// Whether a move's new replica is already proven, or may still be proven. An overdue move then keeps waiting,
     /// because a rollback would remove the replica from its group for good.
     /// </summary>
-    public static bool MayYetBeProven(in Replica target)
+    public static bool IsOrMayBecomeProven(in Replica target)
     {
         if (target.State.FeatureLevel < FeatureLevels.CopyReasons)
         {
-            return Level4CopyRule.MayYetBeProven(target, MaxWaitsForEqualCounts);
+            return Level4CopyRule.IsOrMayBecomeProven(target, MaxWaitsForEqualCounts);
         }
 
         if (target.IsDiskLost)

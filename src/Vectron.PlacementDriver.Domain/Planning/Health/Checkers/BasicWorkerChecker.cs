@@ -21,12 +21,11 @@ internal sealed class BasicWorkerChecker : ClusterChecker
             .ToArray();
         if (workerIds.Length > 0)
         {
-            const string SeeTheManual = ReplicaAdvice.BasicManual;
             yield return new Violation(
                 Severity.Warning,
                 $"repairs, drains and balancing are blocked for the shards on {Wording.FormatWorkers(workerIds)}: "
                     + "the heartbeats report only shard leaders, so membership changes cannot be verified",
-                $"{SeeTheManual} for the settings that these workers need, "
+                $"{ReplicaAdvice.SeeBasicManual} for the settings that these workers need, "
                     + "or use workers that send running_shards, shard_membership and shard_progress");
         }
     }

@@ -54,7 +54,7 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
         // Basic workers should use a single replica, because they crash when they must send a snapshot to another.
         if (advice.IsAnyPinnedByBasicWorker(snapshot.Shards.Keys))
         {
-            return $"{AdviseLowering(snapshot, workerCount, factor: 1)}; {ReplicaAdvice.BasicManual}";
+            return $"{AdviseLowering(snapshot, workerCount, factor: 1)}; {ReplicaAdvice.SeeBasicManual}";
         }
 
         // An even factor survives no more failures than the odd factor below it.

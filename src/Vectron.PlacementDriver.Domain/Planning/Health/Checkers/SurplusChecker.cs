@@ -33,7 +33,7 @@ internal sealed class SurplusChecker : ShardChecker
         if (context.Advice.IsAnyPinnedByBasicWorker(shardIds))
         {
             return new(Severity.Warning, problem, "load the vectors into a new collection and delete this one: "
-                + $"workers that report only shard leaders cannot give up a replica; {ReplicaAdvice.BasicManual}");
+                + $"workers that report only shard leaders cannot give up a replica; {ReplicaAdvice.SeeBasicManual}");
         }
 
         // A removal may need a scrub first. The shards are grouped by whether that check is due, done or waived.
