@@ -7,18 +7,22 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// What a shard remembers of its scrubs. Every scrub is a <em>visit</em>. It is also a <em>comparison</em> if it read every
 /// replica that has its disk, and the members did not change meanwhile. A comparison without differences is <em>clean</em>.
 /// </summary>
+/// <remarks>
+/// An <em>empty visit</em> found no vectors in any replica. It is not a comparison, because replicas that have lost
+/// their search indexes also look empty.
+/// </remarks>
 public sealed record ScrubRecord
 {
-    /// <summary>The replicas that the newest comparison read.</summary>
+    /// <summary>The replicas that the newest comparison or empty visit read.</summary>
     public required ImmutableArray<ulong> ComparedIds { get; init; }
 
-    /// <summary>The revision at which that comparison began; 0 for none.</summary>
+    /// <summary>The revision at which the newest comparison began; 0 for none, and after an empty visit.</summary>
     public long ComparedRevision { get; init; }
 
-    /// <summary>The shard's highest applied index at that revision.</summary>
+    /// <summary>The shard's highest applied index when the newest comparison or empty visit began.</summary>
     public ulong AppliedIndex { get; init; }
 
-    /// <summary>When that comparison was recorded, by the cluster clock.</summary>
+    /// <summary>When the newest comparison was recorded, by the cluster clock.</summary>
     public long ComparedUnixMs { get; init; }
 
     /// <summary>The revision at which the newest visit began.</summary>
@@ -41,11 +45,7 @@ public sealed record ScrubRecord
     /// </summary>
     public long? DifferencesRevision { get; init; }
 
-    /// <summary>
-    /// True if the last visit found every replica empty; otherwise null. Such a visit does not count as a comparison,
-    /// because replicas that have lost their search indexes also look empty. The visit still sets
-    /// <see cref="ComparedIds"/> and <see cref="AppliedIndex"/>, which are needed to schedule the next scrub.
-    /// </summary>
+    /// <summary>True if the last visit was an empty visit; otherwise null.</summary>
     [SinceLevel(FeatureLevels.EmptiedShards)]
     public bool? WasEmpty { get; init; }
 

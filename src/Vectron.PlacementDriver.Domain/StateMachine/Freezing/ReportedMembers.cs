@@ -150,16 +150,19 @@ internal static class ReportedMembers
             return;
         }
 
-        // A claimant that is among the reported members may really have led the shard earlier, so its claim is dropped.
-        var dropsClaim = shard.ClaimedById is { } claimantId && report.Members.Contains(claimantId);
         var group = new ReportedGroup(leaderId, report.Members);
         var isRecorded = group.Equals(shard.Reported) && report.ConfigChangeId == shard.ConfigChangeId;
-        if (isRecorded && !dropsClaim)
+        if (IsClaimantAmongMembers(shard, report))
         {
-            return;
+            // The claimant belongs to the group after all, so its claim no longer blocks the end of the freeze.
+            draft.Put(shard with { Reported = group, ConfigChangeId = report.ConfigChangeId, ClaimedById = null });
         }
-
-        var claimedById = dropsClaim ? null : shard.ClaimedById;
-        draft.Put(shard with { Reported = group, ConfigChangeId = report.ConfigChangeId, ClaimedById = claimedById });
+        else if (!isRecorded)
+        {
+            draft.Put(shard with { Reported = group, ConfigChangeId = report.ConfigChangeId });
+        }
     }
+
+    private static bool IsClaimantAmongMembers(Shard shard, ShardMembershipReport report) =>
+        shard.ClaimedById is { } claimantId && report.Members.Contains(claimantId);
 }

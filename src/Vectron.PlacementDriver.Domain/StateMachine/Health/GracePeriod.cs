@@ -8,6 +8,10 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// by one. An early repair would remove a replica that is about to return, and a removed replica can never rejoin its
 /// group.
 /// </summary>
+/// <remarks>
+/// A worker has been back "long enough" once it has been back for as long as it was silent, or for the time after which
+/// a silent worker counts as down, whichever is shorter.
+/// </remarks>
 internal static class GracePeriod
 {
     private const long NoDelay = 0;
@@ -37,8 +41,9 @@ internal static class GracePeriod
         var diedUnixMs = deadReplica.DeathDeadlineUnixMs;
         var replicaEndTimes = shard.Replicas.Select(id => GetReplicaEndUnixMs(state.GetReplica(shard, id), diedUnixMs));
 
-        // At the median of these times, a majority has been back long enough.
-        var endUnixMs = replicaEndTimes.Order().ElementAt(shard.Replicas.Length / 2);
+        // For example, of the times 10:01, 10:05 and Never, the first two make a majority, so the period ends at 10:05.
+        var majority = (shard.Replicas.Length / 2) + 1;
+        var endUnixMs = replicaEndTimes.Order().ElementAt(majority - 1);
         return endUnixMs > state.ClockUnixMs ? endUnixMs : NoDelay;
     }
 

@@ -8,23 +8,24 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 
 /// <summary>
 /// Decides which copies still count as proven to hold all vectors after the upgrade to feature level 4. Earlier levels
-/// also accepted a guess as proof, and did not record which proofs were guesses. So only initial members stay proven,
-/// unless a shard's Raft snapshots are known to have always carried vectors.
+/// also accepted a guess as proof, and did not record which proofs were guesses. So level 4 ignores the old proofs,
+/// except those of initial members. This class records the others again if a shard's Raft snapshots are known to have
+/// always carried vectors.
 /// </summary>
 internal static class Level3Copies
 {
-    /// <summary>Keeps the proofs that cannot rest on a guess. The draft must already be at level 4.</summary>
+    /// <summary>Renews the proofs that cannot rest on a guess. The draft must already be at level 4.</summary>
     public static void HandleUpgrade(PlacementDraft draft)
     {
-        KeepProofsByFullSnapshots(draft);
+        RenewProofsByFullSnapshots(draft);
         foreach (var shard in draft.AllShards.Where(shard => shard.Move is { SentVectors: true }).ToArray())
         {
             draft.Put(ReviewMove(draft, shard));
         }
     }
 
-    // Keeps the proofs of shards whose present and former members always had full_snapshots.
-    private static void KeepProofsByFullSnapshots(PlacementDraft draft)
+    // Renews the proofs of shards whose present and former members always had full_snapshots.
+    private static void RenewProofsByFullSnapshots(PlacementDraft draft)
     {
         var firstRegistrations = FindFirstRegistrations(draft);
         foreach (var shard in draft.AllShards.Where(HasKnownMemberChanges).ToArray())
@@ -45,7 +46,10 @@ internal static class Level3Copies
 
     private static bool HasKnownMemberChanges(Shard shard)
     {
+        // A shard at its first epoch has only initial members, whose proofs need no renewal.
         var haveMembersChanged = shard.Epoch > 1;
+
+        // An imported shard's earlier members are unknown. A restore raises the epoch too, so it looks like an import.
         var wasRestoredOrImported = shard.Epoch >= EpochBump.Increment;
         return haveMembersChanged && !wasRestoredOrImported;
     }

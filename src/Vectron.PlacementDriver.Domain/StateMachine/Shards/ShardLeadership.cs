@@ -52,6 +52,8 @@ internal static class ShardLeadership
             AcceptLeader(draft, shard, view);
         }
 
+        // The shard also records since when members have named no leader. A view without a leader may start such a
+        // record, and any view may end one. The shard is read again, because AcceptLeader may have changed it.
         var hasRecordOfMissingLeader = shard.Outsiders is not null || shard.Leaderless is not null;
         if (view == NoLeader || hasRecordOfMissingLeader)
         {
@@ -138,8 +140,8 @@ internal static class ShardLeadership
         }
 
         var endsBootstrap = !shard.Bootstrapped;
-        var endsTransfer = shard.PreferredLeaderId != NoLeader;
+        var endsLeadershipTransfer = shard.PreferredLeaderId != NoLeader;
         draft.Put(shard with { LeaderId = leaderId, Bootstrapped = true, PreferredLeaderId = NoLeader, Move = move });
-        draft.MarkListsChanged(shard, requiresAction: endsBootstrap || endsTransfer);
+        draft.MarkListsChanged(shard, requiresAction: endsBootstrap || endsLeadershipTransfer);
     }
 }

@@ -73,8 +73,8 @@ public sealed partial record Worker
     public long RegisteredUnixMs { get; init; }
 
     /// <summary>
-    /// The time of the worker's last heartbeat, by the cluster clock. A registration also updates this time, unless
-    /// the worker has replicas and has sent no heartbeat since its previous registration.
+    /// The time of the worker's last heartbeat, by the cluster clock. A registration counts as a heartbeat too,
+    /// except from a worker with replicas that is still Joining: a crash loop must not keep resetting its timeout.
     /// </summary>
     public long LastHeartbeatUnixMs { get; init; }
 
@@ -177,7 +177,10 @@ public sealed partial record Worker
     [SinceLevel(FeatureLevels.PlacementFixes)]
     public bool? DiskWasFull { get; init; }
 
-    /// <summary>When the worker first registered; null if balancing need not wait for it. See <see cref="Scheduling.NewcomerWait"/>.</summary>
+    /// <summary>
+    /// When the worker first registered. For a while after that, some balancing moves to the worker must wait (see
+    /// <see cref="Scheduling.NewcomerWait"/>). Null if the time was not recorded, or if the wait was ended early.
+    /// </summary>
     [SinceLevel(FeatureLevels.PatientPlanning)]
     public long? JoinedUnixMs { get; init; }
 

@@ -61,13 +61,14 @@ internal abstract class SpreadChecker : ShardChecker
 
     /// <summary>Whether too many replicas of a shard share a zone or rack.</summary>
     /// <param name="shard">The shard.</param>
-    /// <param name="workers">The workers that satisfy the rules of the shard's collection.</param>
+    /// <param name="workers">The zones and racks of the workers that satisfy the collection's rules.</param>
     /// <param name="colocated">How many of the shard's replicas share a zone, and how many share a named rack.</param>
     protected abstract bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated);
 
     /// <summary>
     /// Returns the neighbour limit for a move. A replica's neighbours are the shard's other replicas in the same zone
-    /// or rack. After the move, the replica must have fewer neighbours than this limit.
+    /// or rack. After the move, the replica must have fewer neighbours than this limit. The counts in the zone are
+    /// compared first, and those in the rack only break a tie: (1, 1) is below (2, 0), and (2, 0) is below (2, 1).
     /// </summary>
     /// <param name="neighbours">How many neighbours the replica has before the move.</param>
     protected abstract (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours);
@@ -96,8 +97,9 @@ internal abstract class SpreadChecker : ShardChecker
     // A quick test that spares most shards the search for crowded workers.
     private bool HasCrowdedLocation(HealthContext context, Shard shard)
     {
-        var workers = context.GetMatchingWorkers(shard).Known;
-        if (!HasEnoughLocations(workers))
+        // The known workers include those that cannot take a replica now, because they are down, draining or full.
+        var topology = context.GetMatchingWorkers(shard).Known;
+        if (!HasEnoughLocations(topology))
         {
             return false;
         }
@@ -108,13 +110,13 @@ internal abstract class SpreadChecker : ShardChecker
             return false;
         }
 
-        return IsCrowded(shard, workers, Topology.CountMaxColocated(context.Snapshot, shard));
+        return IsCrowded(shard, topology, Topology.CountMaxColocated(context.Snapshot, shard));
     }
 
     // Finds the workers whose replica is in a crowded zone or rack, and for which a less crowded location exists.
     private IEnumerable<Worker> FindCrowdedWorkers(HealthContext context, Shard shard)
     {
-        var workers = context.GetMatchingWorkers(shard).Known;
+        var topology = context.GetMatchingWorkers(shard).Known;
         foreach (var id in shard.Replicas)
         {
             var worker = context.Snapshot.Workers[id];
@@ -123,12 +125,12 @@ internal abstract class SpreadChecker : ShardChecker
 
             // A worker that names no rack counts as alone in its rack.
             var replicasInRack = worker.Location.Rack.Length == 0 ? 1 : neighbours.InRack + 1;
-            if (!IsCrowded(shard, workers, (replicasInZone, replicasInRack)))
+            if (!IsCrowded(shard, topology, (replicasInZone, replicasInRack)))
             {
                 continue;
             }
 
-            if (workers.HasLocationBelowNeighbourLimit(context.Snapshot, shard, id, GetNeighbourLimit(neighbours)))
+            if (topology.HasLocationBelowNeighbourLimit(context.Snapshot, shard, id, GetNeighbourLimit(neighbours)))
             {
                 yield return worker;
             }
