@@ -11,6 +11,11 @@ namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 /// <summary>
 /// <c>status</c>: shows an overview of the cluster. It works even if a majority of the nodes is down.
 /// </summary>
+/// <remarks>
+/// The command prefers a linearizable read, which needs a majority. Its fallback is the nodes' local status. The two
+/// reads overlap, so that both end within the timeout: of 4 seconds, the linearizable read may use all, and the
+/// fallback starts after 2 at the latest.
+/// </remarks>
 internal static class StatusCommand
 {
     // During an outage, an operator should not wait long for an election that never succeeds.
@@ -34,15 +39,16 @@ internal static class StatusCommand
         };
         var linearizableRead = session.Admin.GetClusterStatusAsync(callOptions, cancellationToken);
 
-        // If the linearizable read fails, the command shows a node's local status. Start the local read early enough
-        // that both reads end within the timeout.
-        var localTimeout = timeout < TimeoutPerNode ? timeout : TimeoutPerNode;
-        var headStart = timeout - localTimeout;
+        var fallbackTimeout = timeout < TimeoutPerNode ? timeout : TimeoutPerNode;
+        Task<GetClusterStatusResponse?>? fallback = null;
+        Task<GetClusterStatusResponse?> StartOrJoinFallbackAsync() =>
+            fallback ??= TryReadNewestLocalStatusAsync(session, fallbackTimeout, cancellationToken);
+
+        var headStart = timeout - fallbackTimeout;
         await Task.WhenAny(linearizableRead, Task.Delay(headStart, cancellationToken));
-        Task<GetClusterStatusResponse?>? localRead = null;
         if (!linearizableRead.IsCompletedSuccessfully)
         {
-            localRead = TryReadNewestLocalStatusAsync(session, localTimeout, cancellationToken);
+            _ = StartOrJoinFallbackAsync();
         }
 
         try
@@ -54,9 +60,7 @@ internal static class StatusCommand
         catch (PlacementDriverException failure)
             when (failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
         {
-            // No local read has started yet if the linearizable read was quick, and CompleteAsync then failed.
-            localRead ??= TryReadNewestLocalStatusAsync(session, localTimeout, cancellationToken);
-            var localStatus = await localRead;
+            var localStatus = await StartOrJoinFallbackAsync();
             if (localStatus is null)
             {
                 throw;
