@@ -43,6 +43,7 @@ internal sealed class LostFileMonitor(DataDirectory directory, INodeLog log, Mem
             await Task.Delay(SettleTime, time, CancellationToken.None);
             if (directory.IsDiscarded)
             {
+                // The node is stopping and its identity file is gone, as when an operator starts over.
                 StorageLog.DirectoryDiscarded(logger, directory.Path);
                 return;
             }
@@ -103,7 +104,8 @@ internal sealed class LostFileMonitor(DataDirectory directory, INodeLog log, Mem
             await log.RestoreLostFilesAsync();
             await members.RestoreLostFileAsync();
 
-            // The identity file comes last. Otherwise a crash could leave this member's identity without its log.
+            // The directory's own files come last, because the identity file is among them. Otherwise a crash could
+            // leave this member's identity without its log.
             directory.RestoreLostFiles();
             return null;
         }

@@ -1,9 +1,12 @@
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
-/// Tracks a member's match index and the last index that was sent to the member. Progress is valid only within one
-/// leader term. In a new term, it starts out unknown.
+/// Tracks the last entry that was sent to a member, and the last that the member has on disk (its match index).
 /// </summary>
+/// <remarks>
+/// Each position has two terms. If the leader of term 7 sends an entry that was written in term 5, <c>LeaderTerm</c>
+/// is 7 and <c>Term</c> is 5. Progress is valid only within one leader term, and starts out unknown in the next.
+/// </remarks>
 internal sealed class FollowerProgress
 {
     // Leader terms start at 1, so this position belongs to no leader term.

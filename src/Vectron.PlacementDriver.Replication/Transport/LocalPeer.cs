@@ -37,8 +37,8 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     public string ClusterUid => directory.BoundClusterUid ?? string.Empty;
 
     /// <summary>
-    /// The names of the other nodes' data directories next to this node's, leaving out those that are in use.
-    /// Empty unless this node's data directory is new.
+    /// The data directories of stopped nodes that lie next to this node's, such as "node-1 and node-3". They suggest
+    /// that volumes were swapped. Empty unless this node's data directory is new.
     /// </summary>
     public string UnusedSiblingDirectories => directory.UnusedSiblingNames;
 

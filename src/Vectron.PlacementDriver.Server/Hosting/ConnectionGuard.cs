@@ -11,18 +11,19 @@ using PlacementService = Vectron.PlacementDriver.Protocol.V1.PlacementService;
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// Protects the node from connections that cause load without making calls. A connection that sends many control frames
-/// is paused, and a connection that floods the node is closed (see <see cref="Http2FrameLimiter"/>).
+/// Protects the node from connections that cause load without making calls. Each connection has a
+/// <see cref="FrameBudget"/> of HTTP/2 control frames, which grows with time and with answered calls. A connection that
+/// exceeds its budget is paused. One that exceeds it by far (a flood) is closed.
 /// </summary>
 /// <remarks>
-/// If an address keeps misbehaving, its new connections are served with an increasing delay. Open connections are not
-/// delayed, so other clients behind the same address keep working. A connection that merely ends without a call does
-/// not count as misbehaving, because a proxy passes on hundreds of such connections during an outage.
+/// A client address that misbehaves collects strikes, which decay over time. Each strike beyond a tolerated number
+/// delays the address's new connections further. Open connections are not delayed, so other clients behind the same
+/// address keep working. A connection that merely ends without a call earns no strike, because a proxy passes on
+/// hundreds of such connections during an outage.
 /// </remarks>
 internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
 {
-    // A strike is a penalty point against a client address; strikes decay over time. Some strikes are tolerated, because
-    // many clients may share the address with one that misbehaves once.
+    // Some strikes are tolerated, because many clients may share the address with one that misbehaves once.
     private const double ToleratedStrikes = 20;
     private const double MaxStrikes = 120;
     private const double StrikesPerFlood = 20;
@@ -54,7 +55,7 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         var budget = new FrameBudget(time);
         connection.Features.Set(budget);
         var input = new Http2FrameLimiter(
-            connection.Transport.Input, budget, delay => PauseOrAbortAsync(connection, clientAddress, budget, delay));
+            connection.Transport.Input, budget, pause => PauseOrAbortAsync(connection, clientAddress, budget, pause));
         var output = new CountingPipeWriter(connection.Transport.Output, budget);
         connection.Transport = new MeteredPipe(input, output);
 
@@ -100,9 +101,9 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         connection.Features.Get<HeartbeatConnection>()?.Disregard();
 
     private async Task PauseOrAbortAsync(
-        ConnectionContext connection, IPAddress clientAddress, FrameBudget budget, TimeSpan delay)
+        ConnectionContext connection, IPAddress clientAddress, FrameBudget budget, TimeSpan pause)
     {
-        var isFlood = delay > MaxPause;
+        var isFlood = pause > MaxPause;
         if (isFlood)
         {
             GetOrAddRecord(clientAddress).AddStrikes(StrikesPerFlood, time);
@@ -119,11 +120,11 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         // earns strikes if no call was answered on the connection.
         if (budget.AnsweredCallCount == 0)
         {
-            var fractionOfFlood = delay / MaxPause;
+            var fractionOfFlood = pause / MaxPause;
             GetOrAddRecord(clientAddress).AddStrikes(StrikesPerFlood * fractionOfFlood, time);
         }
 
-        await WaitUnlessClosedAsync(connection, delay);
+        await WaitUnlessClosedAsync(connection, pause);
     }
 
     private async ValueTask<bool> AdmitAfterDelayAsync(ConnectionContext connection, IPAddress clientAddress)
