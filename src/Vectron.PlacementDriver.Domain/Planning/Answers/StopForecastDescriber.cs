@@ -127,7 +127,7 @@ internal static class StopForecastDescriber
             yield break;
         }
 
-        yield return $"If the stopped workers did not return, {DescribeTakeover(forecast, otherWorkers.Length)}.";
+        yield return $"If the stopped workers did not return, {DescribeReplacements(forecast, otherWorkers.Length)}.";
         if (DescribeDiskSpace(snapshot, forecast, otherWorkers) is { } diskSpace)
         {
             yield return diskSpace;
@@ -137,7 +137,7 @@ internal static class StopForecastDescriber
     private static bool WouldReplaceAnyReplica(StopForecast forecast) =>
         forecast.ShardsKeepingReplicas.Length != forecast.ShardCount;
 
-    private static string DescribeTakeover(StopForecast forecast, int otherWorkerCount)
+    private static string DescribeReplacements(StopForecast forecast, int otherWorkerCount)
     {
         var others = InvariantText.Of($"the other eligible workers ({otherWorkerCount})");
         if (!forecast.UnrepairableShards.IsEmpty)

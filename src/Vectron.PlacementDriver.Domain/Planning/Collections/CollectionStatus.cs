@@ -5,6 +5,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Collections;
 
 /// <summary>Reports the status of a collection.</summary>
+/// <remarks>
+/// If "books" is deleted and created again, workers may still run shards of the old "books". Such a shard is called
+/// <em>superseded</em>. A fan-out search names only the collection, so it covers the superseded shards too.
+/// </remarks>
 public static class CollectionStatus
 {
     /// <summary>
@@ -16,23 +20,21 @@ public static class CollectionStatus
     public static ImmutableArray<ShardStatus> Of(PlacementSnapshot snapshot, Collection collection)
     {
         var routes = GetRoutes(snapshot, collection);
-        var mayFindDeletedVectors = FindWorkersRunningNamesake(snapshot, collection, routes).Any();
+        var mayFindDeletedVectors = FindWorkersRunningSuperseded(snapshot, collection, routes).Any();
         return mayFindDeletedVectors ? [.. routes.Select(route => route with { IsReady = false })] : routes;
     }
 
     /// <summary>
-    /// Finds the workers that still run shards of a deleted collection of the same name, among those that are in a
-    /// collection's routes or about to enter them. A fan-out search names only the collection, so it covers those shards too.
+    /// Finds the workers that still run a collection's superseded shards, and are in its routes or about to enter them.
     /// </summary>
     /// <inheritdoc cref="Of"/>
     public static IEnumerable<Worker> FindWorkersWithDeletedShards(PlacementSnapshot snapshot, Collection collection) =>
-        FindWorkersRunningNamesake(snapshot, collection, GetRoutes(snapshot, collection));
+        FindWorkersRunningSuperseded(snapshot, collection, GetRoutes(snapshot, collection));
 
     private static ImmutableArray<ShardStatus> GetRoutes(PlacementSnapshot snapshot, Collection collection) =>
         [.. collection.Routes.ShardIds.Select(id => ShardRouter.GetRoute(snapshot, snapshot.Shards[id]))];
 
-    // A namesake is a shard of a deleted collection that had the same name.
-    private static IEnumerable<Worker> FindWorkersRunningNamesake(
+    private static IEnumerable<Worker> FindWorkersRunningSuperseded(
         PlacementSnapshot snapshot, Collection collection, ImmutableArray<ShardStatus> routes)
     {
         // A serving member that is not among a route's targets may enter the route at any time.
@@ -40,7 +42,7 @@ public static class CollectionStatus
         var candidates = workers
             .Where(worker => !worker.IsSearchOnly && HasDeletedShards(worker))
             .DistinctBy(worker => worker.Id);
-        return candidates.Where(worker => RunsNamesake(snapshot, worker, collection));
+        return candidates.Where(worker => RunsSupersededShard(snapshot, worker, collection));
     }
 
     private static IEnumerable<Worker> FindServingMembers(PlacementSnapshot snapshot, Shard shard)
@@ -58,21 +60,21 @@ public static class CollectionStatus
     private static bool HasDeletedShards(Worker worker) =>
         worker.LastShard is not null || !worker.RetiringShards.IsEmpty;
 
-    private static bool RunsNamesake(PlacementSnapshot snapshot, Worker worker, Collection collection)
+    private static bool RunsSupersededShard(PlacementSnapshot snapshot, Worker worker, Collection collection)
     {
         foreach (var id in worker.RetiringShards)
         {
             var shard = snapshot.Shards[id];
             var isInAssignmentList = ShardRetirement.IsListed(snapshot, shard, worker.Id);
-            if (isInAssignmentList && IsNamesake(snapshot, shard, collection))
+            if (isInAssignmentList && IsSupersededBy(snapshot, shard, collection))
             {
                 return true;
             }
         }
 
-        return worker.LastShard is { } lastShard && IsNamesake(snapshot, lastShard, collection);
+        return worker.LastShard is { } lastShard && IsSupersededBy(snapshot, lastShard, collection);
     }
 
-    private static bool IsNamesake(PlacementSnapshot snapshot, Shard shard, Collection collection) =>
+    private static bool IsSupersededBy(PlacementSnapshot snapshot, Shard shard, Collection collection) =>
         shard.Collection == collection.Name && ShardRetirement.IsSuperseded(snapshot, shard);
 }

@@ -11,7 +11,7 @@ public static class ShardContents
 
     /// <summary>
     /// Whether a replica may lack the writes from before it joined: a move added it and it was never proven, or it
-    /// started late. The second test is needed because an import lists late copies among the initial members.
+    /// started late. Even initial members can be late, because an import lists late copies among them.
     /// </summary>
     public static bool HasJoinedUnproven(in Replica replica) => replica.IsNewcomer || replica.Reason == CopyReason.Late;
 

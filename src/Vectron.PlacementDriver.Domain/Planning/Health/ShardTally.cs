@@ -103,14 +103,15 @@ public readonly record struct ShardTally(
     private static ReplicaHealth GetCountedHealth(in Replica replica)
     {
         var health = replica.Health;
-        if (health != ReplicaHealth.Stopped)
-        {
-            return health;
-        }
+        return health == ReplicaHealth.Stopped ? GetCountedHealthOfStopped(replica) : health;
+    }
 
-        // ExpectedHealth assumes that a replica runs as long as its shard has never had a leader.
+    private static ReplicaHealth GetCountedHealthOfStopped(in Replica replica)
+    {
+        // A replica is assumed to run before its shard's first election, or if it claims to lead.
         var expectedHealth = replica.ExpectedHealth;
-        if (expectedHealth != ReplicaHealth.Stopped)
+        var isAssumedToRun = expectedHealth != ReplicaHealth.Stopped;
+        if (isAssumedToRun)
         {
             return expectedHealth;
         }

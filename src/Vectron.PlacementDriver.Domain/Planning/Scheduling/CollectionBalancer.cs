@@ -11,6 +11,10 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// from donors with a high excess to workers with a low excess. A worker's excess is the number of replicas that it
 /// holds beyond its share (see <see cref="CollectionSpread"/>).
 /// </summary>
+/// <remarks>
+/// Each step plans one move for the best donor: the donor with the highest excess, and among those the most loaded.
+/// A donor is <em>throttled</em> if its move must wait for other moves. It is then set aside for the rest of the plan.
+/// </remarks>
 internal sealed class CollectionBalancer
 {
     // Planning for a collection stops once this many donors must wait for other moves. The remaining donors would most
@@ -47,6 +51,9 @@ internal sealed class CollectionBalancer
         targets = planning.Health.GetMatchingWorkers(collection.Placement).GetMoveTargets(MoveKind.Rebalance);
         lowestExcess = spread.FindLowestExcess(targets);
     }
+
+    // The sum is a long, because the lowest excess is int.MaxValue if there are no targets.
+    private long MinDonorExcess => (long)lowestExcess + MinExcessGap;
 
     /// <summary>Plans the moves for all collections.</summary>
     /// <param name="planning">The plan.</param>
@@ -87,9 +94,7 @@ internal sealed class CollectionBalancer
 
     private void CollectDonors()
     {
-        // The sum is a long, because the lowest excess is int.MaxValue if there are no targets.
-        var minDonorExcess = (long)lowestExcess + MinExcessGap;
-        foreach (var holder in spread.FindHoldersWithExcess(minDonorExcess))
+        foreach (var holder in spread.FindHoldersWithExcess(MinDonorExcess))
         {
             if (planning.Pool.Find(holder.WorkerId) is { } donor)
             {
@@ -108,20 +113,22 @@ internal sealed class CollectionBalancer
         }
 
         var best = donors.Max;
-        var isBalanced = best.Excess - MinExcessGap < lowestExcess;
+        var isBalanced = best.Excess < MinDonorExcess;
         if (isBalanced)
         {
             return false;
         }
 
-        if (best.Excess > MaxFairExcess || throttledDonors.Count == 0)
+        if (throttledDonors.Count == 0)
         {
             return true;
         }
 
-        // A donor with a fair excess leaves the targets to a waiting donor, unless the two rank equally.
-        var waiting = throttledDonors[0];
-        return best.Excess == waiting.Excess && best.Load == waiting.Load;
+        // The targets are saved for the best throttled donor, with two exceptions.
+        var bestThrottled = throttledDonors[0];
+        var hasUnfairExcess = best.Excess > MaxFairExcess;
+        var isEquallyUrgent = best.Excess == bestThrottled.Excess && best.Load == bestThrottled.Load;
+        return hasUnfairExcess || isEquallyUrgent;
     }
 
     private void PlanForBestDonor(ILookup<ulong, Shard> shardsByWorker)

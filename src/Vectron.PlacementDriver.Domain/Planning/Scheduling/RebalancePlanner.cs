@@ -66,14 +66,15 @@ internal static class RebalancePlanner
 
     // Skips workers that cannot take replicas. Otherwise such a worker would remain the least loaded, and every plan
     // would needlessly try to move every shard of every other worker to it.
-    private static Candidate? FindLeastLoadedReceiver(MovePlanning planning, SortedSet<Candidate> candidates)
+    private static Candidate? FindLeastLoadedReceiver(MovePlanning planning, SortedSet<Candidate> donorsByLoad)
     {
         if (CanReceive(planning, planning.Pool.LeastLoaded))
         {
             return planning.Pool.LeastLoaded;
         }
 
-        return candidates.FirstOrDefault(candidate => CanReceive(planning, candidate));
+        // Every worker starts out as a possible donor, so the remaining donors include the lightly loaded workers.
+        return donorsByLoad.FirstOrDefault(candidate => CanReceive(planning, candidate));
     }
 
     private static bool CanReceive(MovePlanning planning, Candidate candidate) =>

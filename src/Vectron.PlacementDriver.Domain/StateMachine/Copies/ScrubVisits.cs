@@ -5,9 +5,18 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>Updates a shard's <see cref="ScrubRecord"/> with the result of a scrub.</summary>
+/// <remarks>
+/// Every scrub records its visit and its differences. An empty result or a comparison then records more.
+/// Scrubs can overlap, so they are ordered by <see cref="ScrubResult.Revision"/>: the revision at which a scrub began.
+/// </remarks>
 internal static class ScrubVisits
 {
     /// <summary>Returns the shard with a visit recorded. A comparison may also prove copies.</summary>
+    /// <param name="draft">The state.</param>
+    /// <param name="shard">The shard as it is now.</param>
+    /// <param name="scrubbed">Which workers the scrub checked, and the shard's epoch at that time.</param>
+    /// <param name="result">What the scrub found.</param>
+    /// <param name="isComparison">Whether the scrub read all replicas with a disk, and no member changed.</param>
     public static Shard Record(
         PlacementDraft draft, Shard shard, ScrubbedShard scrubbed, ScrubResult result, bool isComparison)
     {
@@ -27,17 +36,28 @@ internal static class ScrubVisits
             return ApplyEmptyResult(draft, shard, record, result);
         }
 
-        if (!isComparison)
+        if (isComparison)
         {
-            return shard with { Scrub = record };
+            return ApplyComparison(draft, shard, record, result, scrubbed.CheckedWorkerIds, isNewest);
         }
 
+        return shard with { Scrub = record };
+    }
+
+    private static Shard ApplyComparison(
+        PlacementDraft draft,
+        Shard shard,
+        ScrubRecord record,
+        ScrubResult result,
+        ImmutableArray<ulong> checkedIds,
+        bool isNewest)
+    {
         if (isNewest)
         {
             record = record with
             {
                 ComparedRevision = result.Revision,
-                ComparedIds = shard.Replicas.RemoveAll(id => !scrubbed.CheckedWorkerIds.Contains(id)),
+                ComparedIds = shard.Replicas.RemoveAll(id => !checkedIds.Contains(id)),
                 AppliedIndex = result.AppliedIndex,
                 ComparedUnixMs = draft.ClockUnixMs,
             };

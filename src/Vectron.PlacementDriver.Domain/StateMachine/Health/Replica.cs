@@ -192,8 +192,8 @@ public readonly struct Replica
                 return CopyHealth.Incomplete;
             }
 
-            var needsProof = CopyProof.IsRequired(State) && Reason > CopyReason.Doubt;
-            return needsProof ? CopyHealth.Unverified : CopyHealth.Complete;
+            var mayLackVectors = CopyProof.IsRequired(State) && Reason > CopyReason.Doubt;
+            return mayLackVectors ? CopyHealth.Unverified : CopyHealth.Complete;
         }
     }
 
@@ -234,8 +234,7 @@ public readonly struct Replica
     internal bool IsStarting =>
         this is { Health: ReplicaHealth.Stopped, IsInitialMember: true, HighestAppliedIndex: 0 }
         && State.IsNew(Shard)
-        && !RunsNeighbour(offset: -1)
-        && !RunsNeighbour(offset: 1);
+        && !HasWorkerTriedToStartShard;
 
     /// <summary>
     /// Whether the worker has run without a restart since the shard was created. After a restore or import, which the
@@ -291,9 +290,12 @@ public readonly struct Replica
         _ => ReplicaHealth.Live,
     };
 
-    // Whether the worker runs the previous (-1) or next (1) shard of the same collection. A worker gets all shards of a
-    // new collection together. So if it runs a neighbour, it has already tried to start this shard too.
-    private bool RunsNeighbour(int offset)
+    // A worker gets all shards of a new collection together. So if it runs the shard before or after this shard in its
+    // list, it has already tried to start this shard too.
+    private bool HasWorkerTriedToStartShard =>
+        RunsShardOfSameCollection(offset: -1) || RunsShardOfSameCollection(offset: 1);
+
+    private bool RunsShardOfSameCollection(int offset)
     {
         var position = Worker!.Shards.IndexOf(Shard.Id) + offset;
         if (position < 0 || position >= Worker.Shards.Count)
@@ -301,9 +303,9 @@ public readonly struct Replica
             return false;
         }
 
-        return State.FindShard(Worker.Shards[position]) is { } neighbour
-            && neighbour.Collection == Shard.Collection
-            && !State.GetReplica(neighbour, Worker).IsStopped;
+        return State.FindShard(Worker.Shards[position]) is { } adjacent
+            && adjacent.Collection == Shard.Collection
+            && !State.GetReplica(adjacent, Worker).IsStopped;
     }
 
     private bool HasStoppedTooLong(Worker worker)
@@ -313,7 +315,8 @@ public readonly struct Replica
     }
 
     // A stopped replica counts as dead after the down timeout. A restart of the worker resets the timer, but the total
-    // wait is at most twice the timeout.
+    // wait is at most twice the timeout. With a timeout of 10 minutes, a replica that stops at 12:00 is dead at 12:10.
+    // If its worker restarts and registers at 12:04, it is dead at 12:14. No restart moves the deadline past 12:20.
     private long GetStoppedDeadlineUnixMs(Worker worker)
     {
         var downAfterMs = State.Settings.DownAfterMs;

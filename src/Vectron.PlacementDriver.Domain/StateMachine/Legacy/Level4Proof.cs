@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// <remarks>
 /// An initial member is proven from the start. Any other replica is proven by one of these facts:
 /// <list type="bullet">
-/// <item>It was filled by proven leaders, and they and its worker have <see cref="WorkerCapability.FullSnapshots"/>.</item>
+/// <item>Only proven leaders filled it, and both sides have <see cref="WorkerCapability.FullSnapshots"/>.</item>
 /// <item>It holds as many vectors as a proven replica at the same log index.</item>
 /// <item>Its shard was still unwritten after it had joined.</item>
 /// <item>An operator has confirmed it.</item>
@@ -23,7 +23,10 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// </remarks>
 internal static class Level4Proof
 {
-    /// <summary>Records what is known about a replica that has caught up. Returns the updated shard.</summary>
+    /// <summary>
+    /// Records a proof for a replica that has caught up. If no fact proves the replica but it is probably complete,
+    /// records that guess instead. Returns the updated shard.
+    /// </summary>
     public static Shard ProveIfPossible(in Replica replica)
     {
         var state = replica.State;
@@ -138,23 +141,23 @@ internal static class Level4Proof
         }
 
         // A replica that waits for its first start is exempt here, because Level4Evidence handles a late start.
-        if (before.IsStopped && !IsFirstStart(before))
+        if (before.IsStopped && !AwaitsFirstStart(before))
         {
             return true;
         }
 
-        var namedLeader = before.LeaderView != 0;
-        if (namedLeader)
-        {
-            return false;
-        }
+        var namedNoLeader = before.LeaderView == 0;
+        var wasCutOffFromGroup = namedNoLeader && HasAppliedNothingSince(before);
+        return wasCutOffFromGroup;
+    }
 
-        // A replica that named no leader, and has applied nothing since, was cut off from its group.
+    private static bool HasAppliedNothingSince(in Replica before)
+    {
         var now = before.State.GetReplica(before.Shard, before.WorkerId);
         return now.AppliedIndex == before.AppliedIndex;
     }
 
-    private static bool IsFirstStart(in Replica before) =>
+    private static bool AwaitsFirstStart(in Replica before) =>
         before.AppliedIndex == 0 && before.IsInitialMember && Level4Evidence.WasRegisteredBeforeShardCreation(before);
 
     private static bool IsProvenSender(Replica replica) => replica.HasProof || WasSentAllVectors(replica);

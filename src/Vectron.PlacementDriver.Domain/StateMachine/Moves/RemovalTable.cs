@@ -15,12 +15,12 @@ internal static class RemovalTable
     /// <summary>Finds the first row that applies.</summary>
     /// <remarks>
     /// A proven replacement holds all vectors by the time of the removal. An assured replacement is added only after
-    /// the removal, but is certain to get all vectors.
+    /// the removal, but is certain to get all vectors. Other proven replicas count only while they are live.
     /// </remarks>
     public static RemovalVerdict Decide(in Replica replica, Replacement replacement) => replica switch
     {
         { IsDiskLost: true } => RemovalVerdict.DiskLost,
-        _ when IsUnprovenRollBack(replica) => RemovalVerdict.RolledBack,
+        _ when MayLeaveByRollBack(replica) => RemovalVerdict.RolledBack,
         _ when SurplusRule.IsLossAccepted(replica) => RemovalVerdict.LossAccepted,
         _ when IsKeptForMark(replica) => RemovalVerdict.KeptForMark,
         _ when replica.State.Settings.TrustsReplicas => RemovalVerdict.Trusted,
@@ -48,7 +48,7 @@ internal static class RemovalTable
         return replicas.Count(other => other.IsProven && other.IsLive, exceptId: replica.WorkerId);
     }
 
-    private static bool IsUnprovenRollBack(in Replica replica)
+    private static bool MayLeaveByRollBack(in Replica replica)
     {
         // The source of a rollback is the replica that the move had added.
         var move = replica.Shard.Move;
@@ -69,7 +69,8 @@ internal static class RemovalTable
             return HasCompleteOther(replica);
         }
 
-        return replica.Reason > CopyReason.Doubt;
+        var hasEvidenceAgainstCopy = replica.Reason > CopyReason.Doubt;
+        return hasEvidenceAgainstCopy;
     }
 
     // A copy is complete if there is no evidence against it.
@@ -95,15 +96,13 @@ internal static class RemovalTable
 
     private static bool HasProvenOthers(in Replica replica, int atLeast)
     {
-        var replicaIds = replica.Shard.Replicas;
-        var ownCount = replicaIds.AsSpan().Count(replica.WorkerId);
-        var otherCount = replicaIds.Length - ownCount;
-        if (otherCount < atLeast)
-        {
-            // This common case is only a shortcut. It matters because health reports ask about every shard.
-            return false;
-        }
+        // The first test is only a shortcut. It matters because health reports ask about every shard.
+        return CountAllOthers(replica) >= atLeast && CountProvenOthers(replica) >= atLeast;
+    }
 
-        return CountProvenOthers(replica) >= atLeast;
+    private static int CountAllOthers(in Replica replica)
+    {
+        var replicaIds = replica.Shard.Replicas;
+        return replicaIds.Length - replicaIds.AsSpan().Count(replica.WorkerId);
     }
 }

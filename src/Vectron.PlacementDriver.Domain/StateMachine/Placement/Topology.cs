@@ -5,6 +5,11 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>A set of workers, grouped by zone and rack.</summary>
+/// <remarks>
+/// A replica's <em>neighbours</em> are the shard's other replicas in the same zone or rack. A move that spreads a shard
+/// needs a target below a <em>neighbour limit</em>. The zone count decides, and the rack count breaks a tie. For
+/// example, (InZone: 1, InRack: 1) and (2, 0) are below the limit (2, 1), but (2, 1) and (3, 0) are not.
+/// </remarks>
 internal sealed class Topology
 {
     private readonly WorkerIndex index;
@@ -118,15 +123,11 @@ internal sealed class Topology
 
     /// <summary>
     /// Whether any of these workers could take a new replica of the shard without reaching the neighbour limit.
-    /// A replica's neighbours are the shard's other replicas in the same zone or rack.
     /// </summary>
     /// <param name="state">The state.</param>
     /// <param name="shard">The shard.</param>
     /// <param name="sourceId">The worker whose replica would leave.</param>
-    /// <param name="limit">
-    /// The number of neighbours must be below this limit; null for no limit. The number in the zone is compared first.
-    /// If it equals the zone limit, the number in the rack must be below the rack limit.
-    /// </param>
+    /// <param name="limit">The neighbour limit; null for no limit.</param>
     public bool HasLocationBelowNeighbourLimit(
         IPlacementState state, Shard shard, ulong sourceId, (int InZone, int InRack)? limit)
     {
@@ -136,6 +137,7 @@ internal sealed class Topology
             {
                 if (limit is not null && IsWholeZoneAtLimit(state, shard, location, sourceId, limit.Value))
                 {
+                    // This is only a shortcut: every rack of this zone would fail the next check.
                     break;
                 }
 
@@ -162,12 +164,12 @@ internal sealed class Topology
     public static bool IsBelowNeighbourLimit(
         IPlacementState state, Shard shard, WorkerLocation location, ulong sourceId, (int InZone, int InRack)? limit)
     {
-        if (limit is not { } maxNeighbours)
+        if (limit is not { } exclusiveLimit)
         {
             return true;
         }
 
-        var (inZone, inRack) = CountNeighbours(state, shard, location, sourceId);
+        var (inZone, inRack) = CountNeighbours(state, shard, location, excludedId: sourceId);
 
         // A replica must not move from a named zone to an unnamed zone.
         var isZoneUnnamed = location.Zone.Length == 0;
@@ -176,13 +178,13 @@ internal sealed class Topology
             return false;
         }
 
-        if (inZone != maxNeighbours.InZone)
+        if (inZone != exclusiveLimit.InZone)
         {
-            return inZone < maxNeighbours.InZone;
+            return inZone < exclusiveLimit.InZone;
         }
 
         var isRackNamed = location.Rack.Length > 0;
-        return isRackNamed && inRack < maxNeighbours.InRack;
+        return isRackNamed && inRack < exclusiveLimit.InRack;
     }
 
     private static bool IsWholeZoneAtLimit(

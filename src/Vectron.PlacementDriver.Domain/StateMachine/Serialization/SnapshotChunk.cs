@@ -134,9 +134,10 @@ public sealed class SnapshotChunk
         return (JsonTypeInfo<SnapshotLine>)options.GetTypeInfo(typeof(SnapshotLine));
     }
 
-    // Generated code assigns every "init" property, so a property that is missing from the JSON would become null or
-    // zero. This modifier sets only the properties that are present. The reflection works with Native AOT, because the
-    // generated code references each constructor and property.
+    // Generated code reads an object as "new T { A = a, B = b }". If the JSON lacks B, that overwrites B's initial
+    // value with null or zero. This modifier makes the serializer call "new T()", and then a setter for each property
+    // in the JSON. It calls the "init" setters by reflection. That works with Native AOT, because the generated code
+    // references each constructor and property.
     private static void KeepInitialValues(JsonTypeInfo type)
     {
         if (type.ConstructorAttributeProvider is not ConstructorInfo constructor)

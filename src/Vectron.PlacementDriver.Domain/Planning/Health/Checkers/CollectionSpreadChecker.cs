@@ -110,9 +110,14 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
         }
 
         // The move must not worsen the shard's spread over zones and racks.
-        var neighboursAtTarget = Topology.CountNeighbours(context.Snapshot, shard, target.Location, source.Id);
-        var neighboursAtSource = Topology.CountNeighbours(context.Snapshot, shard, source.Location, source.Id);
-        return neighboursAtTarget.CompareTo(neighboursAtSource) <= 0;
+        var atTarget = Topology.CountNeighbours(context.Snapshot, shard, target.Location, excludedId: source.Id);
+        var atSource = Topology.CountNeighbours(context.Snapshot, shard, source.Location, excludedId: source.Id);
+        if (atTarget.InZone != atSource.InZone)
+        {
+            return atTarget.InZone < atSource.InZone;
+        }
+
+        return atTarget.InRack <= atSource.InRack;
     }
 
     private static Violation Describe(HealthContext context, Collection collection, Worker fullest, Worker emptier)
