@@ -202,20 +202,20 @@ public sealed class MemberAdministration
             return UnknownNode(nodeId);
         }
 
-        if (dryRun || hasTarget)
+        if (dryRun)
         {
-            // Look for the successor before the transfer, because this search has a time limit. The transfer itself
-            // would wait for a dead node until the caller cancels.
             var successorId = await node.LeadershipTransfer.FindSuccessorIdAsync(nodeId, cancellationToken);
             var hasSuccessor = successorId != 0;
-            if (!hasSuccessor)
+            return hasSuccessor ? Done($"node {successorId} is up to date and can lead") : RefuseTransfer(nodeId);
+        }
+
+        if (hasTarget)
+        {
+            // The transfer would wait for a dead target until the caller cancels. This check has a time limit.
+            var canTargetLead = await node.LeadershipTransfer.FindSuccessorIdAsync(nodeId, cancellationToken) != 0;
+            if (!canTargetLead)
             {
                 return RefuseTransfer(nodeId);
-            }
-
-            if (dryRun)
-            {
-                return Done($"node {successorId} is up to date and can lead");
             }
         }
 
@@ -242,6 +242,7 @@ public sealed class MemberAdministration
         return Refuse($"{subject} both reachable and up to date, so node {node.Local.Identity.NodeId} keeps leading");
     }
 
+    // Asks all other members for their terms. A witness would be a member that need not be asked.
     private async Task<bool> LeadsMajorityAsync(CancellationToken cancellationToken) =>
         await node.ProveLeadershipAsync(witness: default, cancellationToken) is not null;
 

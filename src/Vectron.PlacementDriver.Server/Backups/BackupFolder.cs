@@ -10,6 +10,14 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// the placement changes. The folder may also hold other nodes' backups and unrelated files, so only files with this
 /// node's name pattern are touched.
 /// </summary>
+/// <remarks>
+/// The caller runs <see cref="Save"/>, and then <see cref="DeleteOldBackups"/>. If a scheduled backup fails because the
+/// volume is full, the caller runs <see cref="MakeRoom"/> and saves again.
+/// <para>
+/// After the cluster was reset to older data, a backup may be the only record of the lost changes. So a backup is never
+/// deleted while it is ahead of the state, either by its log index or by its ids.
+/// </para>
+/// </remarks>
 /// <param name="path">The folder.</param>
 /// <param name="nodeId">This node's id.</param>
 /// <param name="createFile">Creates a file for writing; null to use the file system directly.</param>
@@ -22,9 +30,9 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     private const int BlockBytes = 4096;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    // Set by Save when it fails, and read by MakeRoom. It measures the available room better than the volume's free
-    // space does, because it also reflects a quota.
-    private long bytesWrittenByFailedBackup;
+    // How much the last failed Save wrote. On a full volume, that is the room that was left. Unlike the volume's free
+    // space, this number also reflects a quota.
+    private long bytesThatFitInFailedSave;
 
     /// <summary>
     /// Returns the time of this node's newest scheduled backup of the given state or an earlier state; null if there is
@@ -67,7 +75,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
         catch
         {
             var unfinished = new FileInfo(temporaryPath);
-            bytesWrittenByFailedBackup = unfinished.Exists ? unfinished.Length : 0;
+            bytesThatFitInFailedSave = unfinished.Exists ? unfinished.Length : 0;
             File.Delete(temporaryPath);
             throw;
         }
@@ -150,8 +158,8 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
             .Select(backup => backup.Path)
             .Where(file => BackupContent.BelongsTo(file, state.Identity!));
 
-        // Ids never go back, so a backup with newer ids shows that the cluster was reset to older data. Such a backup
-        // must be kept. Its log index alone does not reveal the reset, because the cluster may reach that index again.
+        // Backups that are ahead by their log index are not listed. But a reset cluster may reach that index again,
+        // so the ids are compared too.
         return [.. filesOfCluster.Where(file => !BackupContent.HasNewerIds(file, state))];
     }
 
@@ -190,7 +198,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
         }
 
         // The extra backup has the newest state, so give it up only if the new backup will then fit.
-        var roomAfterDeletion = bytesWrittenByFailedBackup + extras.Sum(GetSizeOnDisk);
+        var roomAfterDeletion = bytesThatFitInFailedSave + extras.Sum(GetSizeOnDisk);
         return roomAfterDeletion >= SnapshotCodec.GetLength(state);
     }
 
@@ -220,10 +228,8 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
                 continue;
             }
 
-            // After the cluster was reset to older data, a later backup may be the only record of the lost changes.
-            // It is left out, so that it is never deleted.
-            var isLaterThanState = backup.Index > state.AppliedIndex;
-            if (!isLaterThanState)
+            var isAheadOfState = backup.Index > state.AppliedIndex;
+            if (!isAheadOfState)
             {
                 backups.Add(backup);
             }

@@ -25,7 +25,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     /// </summary>
     public HealthReportCache? Health { get; init; }
 
-    private bool IsFullView => Kind == WatchKind.Everything;
+    private bool ShowsMoreThanRoutes => Kind == WatchKind.Everything;
 
     private bool ShowsAllCollections => Collection.Length == 0;
 
@@ -53,7 +53,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
 
         // The last part is returned even if it is empty, so that every snapshot has a part.
         var lastPart = new StateView();
-        if (IsFullView)
+        if (ShowsMoreThanRoutes)
         {
             lastPart.Nodes.AddRange(snapshot.Peers.Values.Select(StateMessages.Of));
             lastPart.Settings.Add(StateMessages.Of(snapshot.Settings));
@@ -74,7 +74,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
             ToCollectionView,
             view.Collections,
             removed => view.RemovedCollections.Add(removed.Name));
-        if (IsFullView)
+        if (ShowsMoreThanRoutes)
         {
             AddChanges(changes.Shards, ToShardView, view.Shards, removed => view.RemovedShardIds.Add(removed.Id));
             AddChanges(changes.Peers, StateMessages.Of, view.Nodes, removed => view.RemovedNodeIds.Add(removed.NodeId));
@@ -110,7 +110,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     private IEnumerable<ShardView> GetShardViews(PlacementSnapshot snapshot)
     {
         var shards = snapshot.Shards.Values;
-        if (!IsFullView)
+        if (!ShowsMoreThanRoutes)
         {
             return ToVisibleMessages(shards, shard => ToRouteView(ShardRouter.GetRoute(snapshot, shard)));
         }
@@ -170,7 +170,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
             return null;
         }
 
-        return IsFullView ? StateMessages.Of(worker) : StateMessages.ToRouteView(worker);
+        return ShowsMoreThanRoutes ? StateMessages.Of(worker) : StateMessages.ToRouteView(worker);
     }
 
     private CollectionView? ToCollectionView(Domain.Collections.Collection collection) =>
