@@ -9,6 +9,11 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// Finds the best balancing move for one donor: which of its replicas to move, and where. A worker's excess is the
 /// number of a collection's replicas that it holds beyond its share.
 /// </summary>
+/// <remarks>
+/// Each movable shard gets its best target, which makes an <em>option</em>. The best option keeps a spare worker for
+/// its shard, then has the best target, then moves a follower. Shards that are busy with other moves are skipped. If
+/// a skipped shard may give a better option later, the search returns nothing for now.
+/// </remarks>
 /// <param name="planning">The plan.</param>
 /// <param name="donor">The worker that gives up a replica.</param>
 /// <param name="evensTotals">
@@ -17,7 +22,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// </param>
 internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bool evensTotals)
 {
-    // The search compares at most this many options. An option is a shard with its best target.
+    // The search compares at most this many options.
     private const int MaxOptions = 32;
 
     // The shards of a collection have consecutive ids and similar targets, so a few of them are enough.
@@ -28,11 +33,17 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
     private const int IdleBelowShareRank = -2;
     private const int BusyBelowShareRank = -1;
 
+    // Set by FindOption when it skips a busy shard.
+    private bool skippedBusyShard;
+
     // Set by FindOption when it skips a busy shard that would still have a spare worker after a move.
     private bool skippedShardThatKeepsSpare;
 
+    // Set by Find when the target of the best option is throttled.
+    private bool bestOptionMustWait;
+
     /// <summary>Whether a move may be possible, or a better one, once other moves have finished.</summary>
-    public bool IsThrottled { get; private set; }
+    public bool IsThrottled => skippedBusyShard || bestOptionMustWait;
 
     /// <summary>Returns the best move among the given shards of the donor; null if there is none or it must wait.</summary>
     public (Shard Shard, Candidate Target)? Find(IEnumerable<Shard> shards)
@@ -44,7 +55,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
 
         if (best.MustWait)
         {
-            IsThrottled = true;
+            bestOptionMustWait = true;
             return null;
         }
 
@@ -109,7 +120,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
         var keepsSpare = planning.Health.GetMatchingWorkers(shard).HasSpareWorkerAfterMove(shard);
         if (planning.HasPendingMove(shard) || planning.IsMoveThrottled(shard, MoveKind.Rebalance, donor.Id))
         {
-            IsThrottled = true;
+            skippedBusyShard = true;
             skippedShardThatKeepsSpare |= keepsSpare;
             return null;
         }
@@ -179,14 +190,15 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
         return !evensTotals && spread.GetExcess(target.Id) >= 0;
     }
 
-    // The lowest rank is the best.
-    private (int Excess, UInt128 Load, bool IsBusy) RankTarget(Shard shard, CollectionSpread spread, Candidate target)
+    // Ranks are compared field by field, and the lowest rank is the best.
+    private (int ExcessRank, UInt128 Load, bool IsBusy) RankTarget(
+        Shard shard, CollectionSpread spread, Candidate target)
     {
         var isBusy = IsBusy(shard, target);
         if (evensTotals)
         {
             // The excess does not matter for this goal.
-            return (Excess: 0, target.RelativeLoad, isBusy);
+            return (ExcessRank: 0, target.RelativeLoad, isBusy);
         }
 
         var excess = spread.GetExcess(target.Id);
@@ -199,7 +211,8 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
         return (belowShareRank, target.RelativeLoad, isBusy);
     }
 
-    // Whether the target must get a replica whatever other moves are made.
+    // Whether the target must get a replica whatever other moves are made: it has the lowest load in its zone or, when
+    // one collection is balanced, less than its share.
     private bool IsInNeed(CollectionSpread spread, Candidate target) => evensTotals
         ? target.RelativeLoad == target.Rack.Zone.LeastLoaded.RelativeLoad
         : spread.GetExcess(target.Id) < 0;
@@ -213,7 +226,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
 
     private bool MaySkippedShardBeBetter(Option best)
     {
-        var mayFindTargetInNeed = IsThrottled && !best.IsTargetInNeed;
+        var mayFindTargetInNeed = skippedBusyShard && !best.IsTargetInNeed;
         var mayKeepSpare = skippedShardThatKeepsSpare && best.UsesLastSpare;
         return mayFindTargetInNeed || mayKeepSpare;
     }
@@ -221,7 +234,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
     private sealed record Option(
         Shard Shard,
         Candidate Target,
-        (int Excess, UInt128 Load, bool IsBusy) TargetRank,
+        (int ExcessRank, UInt128 Load, bool IsBusy) TargetRank,
         bool IsTargetInNeed,
         bool UsesLastSpare,
         bool MustWait,

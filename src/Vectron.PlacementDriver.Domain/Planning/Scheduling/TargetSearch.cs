@@ -20,9 +20,15 @@ internal sealed class TargetSearch(MovePlanning planning)
     // The workers that full searches have rejected during this plan. The count stops once sampling begins.
     private int rejectionCount;
 
+    /// <summary>Searches all workers, and returns the best worker that is acceptable; null if there is none.</summary>
+    public delegate Candidate? FullSearch(Func<Candidate, bool> isAcceptable);
+
     private bool IsSampling => rejectionCount >= RejectionsBeforeSampling;
 
-    /// <summary>Finds the best worker for a replica; null if there is none.</summary>
+    /// <summary>
+    /// Finds the best worker for a replica; null if there is none. Two cheap checks come first, and the caller's full
+    /// search runs only if both pass.
+    /// </summary>
     /// <param name="shard">The shard.</param>
     /// <param name="kind">The kind of move.</param>
     /// <param name="sourceId">The worker whose replica leaves; 0 for none.</param>
@@ -31,14 +37,14 @@ internal sealed class TargetSearch(MovePlanning planning)
     /// the same zone or rack. The zone counts are compared first, and the rack counts break a tie.
     /// </param>
     /// <param name="isAcceptable">Whether a worker is acceptable.</param>
-    /// <param name="search">Runs the full search with the given predicate.</param>
+    /// <param name="search">The full search.</param>
     public Candidate? Find(
         Shard shard,
         MoveKind kind,
         ulong sourceId,
         (int InZone, int InRack)? neighbourLimit,
         Func<Candidate, bool> isAcceptable,
-        Func<Func<Candidate, bool>, Candidate?> search)
+        FullSearch search)
     {
         var eligibleWorkers = planning.Health.GetMatchingWorkers(shard).GetMoveTargets(kind);
         if (!eligibleWorkers.HasLocationBelowNeighbourLimit(planning.Snapshot, shard, sourceId, neighbourLimit))
@@ -51,7 +57,9 @@ internal sealed class TargetSearch(MovePlanning planning)
             return null;
         }
 
-        return search(candidate =>
+        return search(CheckAndCount);
+
+        bool CheckAndCount(Candidate candidate)
         {
             planning.Budget.CountStep();
             var isAccepted = isAcceptable(candidate);
@@ -61,7 +69,7 @@ internal sealed class TargetSearch(MovePlanning planning)
             }
 
             return isAccepted;
-        });
+        }
     }
 
     /// <summary>Looks for an acceptable worker with a lower rank than a given target. A large cluster is only sampled.</summary>
@@ -93,15 +101,20 @@ internal sealed class TargetSearch(MovePlanning planning)
     /// <param name="mustBeLighter">Whether the move must even out the loads of donor and target.</param>
     /// <param name="canReceive">Whether a worker is acceptable.</param>
     public Candidate? FindForBalancing(
-        Shard shard, Candidate donor, bool mustBeLighter, Func<Candidate, bool> canReceive) =>
-        Find(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, canReceive, search: isAcceptable =>
+        Shard shard, Candidate donor, bool mustBeLighter, Func<Candidate, bool> canReceive)
+    {
+        return Find(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, canReceive, SearchPool);
+
+        // Find passes canReceive back, wrapped so that its calls are counted.
+        Candidate? SearchPool(Func<Candidate, bool> countedCanReceive)
         {
             var pool = planning.GetPool(shard);
             var others = GetOtherReplicaLocations(shard, donor.Id);
             var minSeparation = GetSeparation(pool.FindCandidateAtLocationOf(donor.Worker), others);
             var donorToCompareWith = mustBeLighter ? donor : null;
-            return pool.FindBest(others, minSeparation, donorToCompareWith, isAcceptable);
-        });
+            return pool.FindBest(others, minSeparation, donorToCompareWith, countedCanReceive);
+        }
+    }
 
     /// <summary>
     /// Returns the locations of the shard's replicas, except the source replica. Each location is represented by a
@@ -131,7 +144,7 @@ internal sealed class TargetSearch(MovePlanning planning)
     // worker.
     private static Separation GetSeparation(Candidate? replica, List<Candidate> others)
     {
-        // The replica's zone has no candidates, so none of the listed locations is in that zone.
+        // Null stands for a replica in a zone without candidates. The list of others leaves out such zones.
         if (replica is null)
         {
             return Separation.Zone;

@@ -77,6 +77,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             }
         }
 
+        // Record the worker as caught up with the logs of its shards, so that a later outage shows what it has missed.
         draft.Put(ReplicaIndexes.ResetToCurrent(draft, worker));
         var confirmation = MessageCode.CopiesConfirmed.With(WorkerId, heldShards.Length);
         draft.AddHistoryEntry(HistorySubject.Worker, confirmation, WorkerId);
@@ -112,6 +113,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
     {
         if (entry.Text.Code == MessageCode.IndexGoodAgain)
         {
+            // This entry only says that a search index is no longer poor.
             return false;
         }
 

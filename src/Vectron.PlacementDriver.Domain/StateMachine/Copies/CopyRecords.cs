@@ -9,6 +9,10 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// Reads and updates what a shard records about its copies, chiefly the reasons to distrust them
 /// (<see cref="CopyReason"/>). A <em>mark</em> is a reason that a scrub found: the copy is stale or lacks vectors.
 /// </summary>
+/// <remarks>
+/// Below feature level 5 (<see cref="FeatureLevels.CopyReasons"/>), a shard has no records, but lists of its complete,
+/// proven and marked copies. <see cref="Level4Records"/> updates those lists.
+/// </remarks>
 public static class CopyRecords
 {
     private const int MostOfSamplePercent = 90;
@@ -22,7 +26,7 @@ public static class CopyRecords
             return shard.MarkedCopies ?? [];
         }
 
-        var marks = records.Where(record => record.Reason >= CopyReason.Stale);
+        var marks = records.Where(record => IsMark(record.Reason));
         return [.. marks.Select(mark => mark.WorkerId)];
     }
 
@@ -66,8 +70,7 @@ public static class CopyRecords
     /// </summary>
     internal static Shard WithReason(this Shard shard, PlacementDraft draft, ulong workerId, CopyReason reason)
     {
-        // Every scrub so far began at or before the current revision, so the next revision outdates them all.
-        var nextRevision = draft.CurrentRevision + 1;
+        var nextRevision = GetNextRevision(draft);
         var record = new CopyRecord(workerId, reason, nextRevision);
         if (shard.FindRecord(workerId) is { } earlier && earlier.Reason >= reason)
         {
@@ -91,15 +94,15 @@ public static class CopyRecords
         var heldMost = finding.HeldPercent >= MostOfSamplePercent;
         if (finding.Verdict == CopyVerdict.None)
         {
-            return shard.FindRecord(workerId) is { Reason: >= CopyReason.Stale } mark
-                ? shard.WithRecord(workerId, mark with { HeldMost = heldMost })
+            return shard.FindRecord(workerId) is { } earlier && IsMark(earlier.Reason)
+                ? shard.WithRecord(workerId, earlier with { HeldMost = heldMost })
                 : shard;
         }
 
         var reason = finding.Verdict == CopyVerdict.Stale ? CopyReason.Stale : CopyReason.Lacking;
         var marked = draft.FeatureLevel < FeatureLevels.CopyReasons
             ? shard.WithListedMark(workerId, isMarked: true)
-            : shard.WithRecord(workerId, new CopyRecord(workerId, reason, draft.CurrentRevision + 1, heldMost));
+            : shard.WithRecord(workerId, new CopyRecord(workerId, reason, GetNextRevision(draft), heldMost));
 
         // A mark on any replica means that a move's target may not have got all vectors. The marked replica may have
         // sent the snapshot, even if another replica leads now.
@@ -189,6 +192,11 @@ public static class CopyRecords
 
     /// <summary>Converts a list to its stored form: a shard stores null in place of most empty lists.</summary>
     internal static ImmutableArray<T>? NullIfEmpty<T>(ImmutableArray<T> items) => items.IsEmpty ? null : items;
+
+    private static bool IsMark(CopyReason reason) => reason >= CopyReason.Stale;
+
+    // Every scrub so far began at or before the current revision, so the next revision outdates them all.
+    private static long GetNextRevision(PlacementDraft draft) => draft.CurrentRevision + 1;
 
     // Replaces a worker's record. Null removes the record.
     private static Shard WithRecord(this Shard shard, ulong workerId, CopyRecord? record)

@@ -68,6 +68,7 @@ public readonly struct MessageArgument : IEquatable<MessageArgument>
     public override bool Equals(object? obj) => obj is MessageArgument other && Equals(other);
 
     /// <inheritdoc/>
+    /// <remarks>Uses the length, because Domain bans the hash code of a string: it differs in each process.</remarks>
     public override int GetHashCode() => ToString().Length;
 
     /// <summary>The argument as text.</summary>

@@ -11,6 +11,8 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>Decides what to do with moves that are overdue or can no longer succeed. Has no side effects.</summary>
 /// <remarks>
+/// A retry extends the deadline. GiveUp and Cancel end a move that has not changed the shard's Raft group. A rollback
+/// removes the target, which may already have joined the group.
 /// A retry is preferred to a rollback. A retry costs nothing, because assignment lists are resent in every heartbeat
 /// response. After a rollback, the target worker can never rejoin the shard's Raft group. A removal is never undone
 /// once it has been sent to the shard's leader.
@@ -104,7 +106,8 @@ public static class MoveTimeouts
             return new MoveVerdict(MoveAction.RollBack, reason);
         }
 
-        // A removed member cannot rejoin. So if no other worker can take the replica, wait for the target to restart.
+        // The target has joined, but has not caught up. A removed member cannot rejoin, so a hung target is removed
+        // only if another worker can take its place. Otherwise the move waits for the target to restart.
         if (state.GetReplica(shard, move.TargetId).IsHung && CanAnotherWorkerJoin(state, shard))
         {
             return new MoveVerdict(MoveAction.RollBack, MessageCode.TargetHangs.With(move.TargetId));
@@ -165,6 +168,7 @@ public static class MoveTimeouts
             return new MoveVerdict(MoveAction.Wait);
         }
 
+        // Keep waiting if the new replica can replace the source. This is false for a move without a target.
         if (CopyRule.IsOrMayBecomeProven(state.GetReplica(shard, move.TargetId)))
         {
             return new MoveVerdict(MoveAction.Retry);

@@ -135,20 +135,22 @@ public sealed record Shard
     public ImmutableArray<Copies.CopyRecord>? CopyRecords { get; init; }
 
     /// <summary>
-    /// The conditions for removing replicas beyond the replication factor. If null, the scrub that a removal needs may
-    /// have begun at any revision.
+    /// Before a replica beyond the replication factor is removed, a scrub must show that no vectors would be lost. This
+    /// says how recent the scrub must be, and whether an operator has waived it. Null sets no earliest revision.
     /// </summary>
     [SinceLevel(FeatureLevels.CopyReasons)]
     public Copies.Surplus? Surplus { get; init; }
 
     /// <summary>
-    /// Below feature level 5: the replicas that probably hold all vectors, ascending. If null, these are the initial members.
+    /// Feature levels 2 to 4 only: the replicas that probably hold all vectors, ascending. If null, these are the
+    /// initial members.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public ImmutableArray<ulong>? CompleteCopies { get; init; }
 
     /// <summary>
-    /// Below feature level 5: the <see cref="CompleteCopies"/> that are proven, ascending. If null, at most the initial members are proven.
+    /// Feature level 4 only: the <see cref="CompleteCopies"/> that are proven, ascending. If null, at most the
+    /// initial members are proven.
     /// </summary>
     [SinceLevel(FeatureLevels.ProvenRemovals)]
     public ImmutableArray<ulong>? ProvenCopies { get; init; }
@@ -157,7 +159,9 @@ public sealed record Shard
     [SinceLevel(FeatureLevels.ProvenRemovals)]
     public ImmutableArray<ulong>? Newcomers { get; init; }
 
-    /// <summary>Below feature level 5: the workers whose copies a scrub has marked, ascending; null for none.</summary>
+    /// <summary>
+    /// Feature levels 3 and 4 only: the workers whose copies a scrub has marked, ascending; null for none.
+    /// </summary>
     [SinceLevel(FeatureLevels.MarkedCopies)]
     public ImmutableArray<ulong>? MarkedCopies { get; init; }
 
@@ -177,13 +181,17 @@ public sealed record Shard
     [SinceLevel(FeatureLevels.ContinuousScrubs)]
     public Copies.ScrubRecord? Scrub { get; init; }
 
-    /// <summary>The search-only workers whose copy can be complete, ascending. Null means those that have run since the shard's creation.</summary>
+    /// <summary>
+    /// The search-only workers whose copies count as complete, ascending. Such a worker gets only the writes that are
+    /// made while it is connected. Null stands for all that have run since the shard's creation.
+    /// </summary>
     [SinceLevel(FeatureLevels.SearchCopies)]
     public ImmutableArray<ulong>? SearchCopies { get; init; }
 
     /// <summary>
     /// When a move was last rolled back after its new replica had caught up but was not proven to hold all vectors, by
-    /// the cluster clock; null for none. While this is set, plans do not expect vector counts to prove a new replica.
+    /// the cluster clock; null for none. A new replica can be proven by reporting as many vectors as a proven replica.
+    /// While this is set, plans do not expect that to succeed.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public long? CopyFailedUnixMs { get; init; }

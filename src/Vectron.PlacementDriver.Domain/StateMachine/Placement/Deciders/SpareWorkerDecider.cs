@@ -53,10 +53,15 @@ internal sealed class SpareWorkerDecider : IDecider
             return MessageCode.DeciderMayUseLast.With();
         }
 
-        // A rebalancing move must leave one spare worker unused, but only if the cluster reserves one.
-        var isReserved = ReservesSpareWorker(request.Context.State);
-        var code = isReserved ? MessageCode.DeciderUnused : MessageCode.DeciderMayUseSpare;
-        return code.With(CountSpareWorkers(request.Context, request.Shard!), request.Shard!.Id);
+        var shard = request.Shard!;
+        var spareCount = CountSpareWorkers(request.Context, shard);
+        if (ReservesSpareWorker(request.Context.State))
+        {
+            // Balancing must leave one spare worker unused.
+            return MessageCode.DeciderUnused.With(spareCount, shard.Id);
+        }
+
+        return MessageCode.DeciderMayUseSpare.With(spareCount, shard.Id);
     }
 
     // Below the level LastSpareWorker, a worker is always reserved. From that level on, a setting decides (1 is on).
