@@ -136,7 +136,7 @@ internal sealed partial class RaftEngine
 
     private async Task ApplyMemberListAsync(MemberConfiguration list, CancellationToken cancellationToken)
     {
-        // This node remembers the new addresses of members that have moved, until the list changes for those members.
+        // An address at which a member was found after a move is outdated once the list changes for that member.
         local.ForgetPublishedMoves(list);
         var wasMember = TryGetMember(local.Identity.MemberId) is not null;
         await using (var scope = await ChangeConfigurationAsync(cancellationToken))
@@ -152,6 +152,7 @@ internal sealed partial class RaftEngine
                 }
                 else
                 {
+                    // Tell both our own member object and DotNext.
                     member.MarkAsRemoved();
                     scope.MarkAsRemoved(member);
                 }

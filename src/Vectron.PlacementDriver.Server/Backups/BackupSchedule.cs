@@ -104,13 +104,9 @@ internal sealed partial class BackupSchedule : BackgroundService
 
         // While no scheduled backup is due, an extra backup may be due.
         var isExtra = !IsScheduledBackupDue();
-        if (isExtra)
+        if (isExtra && !PollExtraTrigger(replication.Current))
         {
-            extraTrigger.NoteChanges(replication.Current);
-            if (!extraTrigger.IsDue())
-            {
-                return;
-            }
+            return;
         }
 
         if (HasFailedRecently(isExtra))
@@ -122,7 +118,7 @@ internal sealed partial class BackupSchedule : BackgroundService
         {
             var state = await replication.ReadAsync(deadline: DateTime.MaxValue, cancellationToken);
             var timeout = MinHangTimeout + TimeSpan.FromSeconds(state.Shards.Count / ShardsPerSecond);
-            await RunAndReportHangAsync(() => SaveIfDue(folder, state, isExtra), timeout, cancellationToken);
+            await RunAndReportHangAsync(() => SaveIfStillDue(folder, state, isExtra), timeout, cancellationToken);
         }
         catch (ReplicationException)
         {
@@ -163,6 +159,13 @@ internal sealed partial class BackupSchedule : BackgroundService
         var age = time.GetUtcNow() - newest;
         var wasClockSetBack = age < TimeSpan.Zero;
         return age >= options.BackupInterval || wasClockSetBack;
+    }
+
+    // Lets the trigger note the changes in a state, and returns whether an extra backup is due.
+    private bool PollExtraTrigger(PlacementSnapshot state)
+    {
+        extraTrigger.NoteChanges(state);
+        return extraTrigger.IsDue();
     }
 
     private bool HasFailedRecently(bool isExtra)
@@ -206,7 +209,7 @@ internal sealed partial class BackupSchedule : BackgroundService
         await work;
     }
 
-    private void SaveIfDue(BackupFolder backups, PlacementSnapshot state, bool isExtra)
+    private void SaveIfStillDue(BackupFolder backups, PlacementSnapshot state, bool isExtra)
     {
         var now = time.GetUtcNow();
         if (newestBackupTime is null)
@@ -221,23 +224,23 @@ internal sealed partial class BackupSchedule : BackgroundService
         }
 
         // A stopping node must not bring back a folder that an operator is deleting.
-        if (gate.IsClosed)
+        var isNodeStopping = gate.IsClosed;
+        if (isNodeStopping)
         {
             return;
         }
 
-        if (isExtra)
+        // The caller decided from memory alone. A file that was found above may have made this backup unnecessary.
+        var isStillDue = isExtra ? PollExtraTrigger(state) : IsScheduledBackupDue();
+        if (isStillDue)
         {
-            extraTrigger.NoteChanges(state);
+            SaveAndDeleteOldBackups(backups, state, now, isExtra);
         }
+    }
 
-        // Check again, because an existing file may have made this backup unnecessary.
-        var isDue = isExtra ? extraTrigger.IsDue() : IsScheduledBackupDue();
-        if (!isDue)
-        {
-            return;
-        }
-
+    private void SaveAndDeleteOldBackups(
+        BackupFolder backups, PlacementSnapshot state, DateTimeOffset now, bool isExtra)
+    {
         var file = SaveMakingRoom(backups, state, now, isExtra);
         extraTrigger.Reset(state, isSaved: true);
         if (isExtra)
@@ -292,6 +295,7 @@ internal sealed partial class BackupSchedule : BackgroundService
             }
             finally
             {
+                // The longer this attempt took, the longer the next extra backup waits, even if the attempt failed.
                 extraTrigger.PauseAfter(time.GetElapsedTime(startTimestamp));
             }
         }

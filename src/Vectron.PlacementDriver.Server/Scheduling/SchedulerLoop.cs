@@ -20,8 +20,8 @@ internal sealed partial class SchedulerLoop(
 
     private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(500);
 
-    // Keep this short. If a task backed off for longer, its ObservationPeriod would assume that this node had missed
-    // heartbeats, and would begin a new period.
+    // Keep this below 5 s (ObservationPeriod.MaxCheckGap). After a longer gap, a task that looks for silent workers
+    // assumes that this node was paused, and counts their silence from zero again.
     private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(5);
 
@@ -92,7 +92,8 @@ internal sealed partial class SchedulerLoop(
     {
         using var timeout = new CancellationTokenSource(ProposalTimeout, time);
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stoppingToken);
-        var (outcome, _) = await replication.ProposeAsync(command, key: null, DateTime.MaxValue, linkedSource.Token);
+        var (outcome, _) = await replication.ProposeAsync(
+            command, key: null, deadline: DateTime.MaxValue, linkedSource.Token);
 
         if (!outcome.IsAccepted)
         {
