@@ -65,8 +65,11 @@ internal static class SearchOnlyCheck
     private static CopyProbe? FindBestReplica(IReadOnlyList<CopyProbe> replicas) => replicas
         .Where(replica => replica.Failure is null)
         .OrderBy(replica => replica.Findings.Missing.Count + replica.Findings.Stale.Count)
-        .ThenBy(replica => replica.Recall.IsPoor(wasPoor: false))
+        .ThenBy(HasClearlyPoorIndex)
         .FirstOrDefault();
+
+    // Judges by this scrub's searches alone, whatever earlier scrubs have found.
+    private static bool HasClearlyPoorIndex(CopyProbe replica) => replica.Recall.IsPoor(wasPoor: false);
 
     // Chooses the ids to look for, each with its query vector. With the dot product metric, a search for a vector may
     // not return that vector. In that case, the id of the top result is used instead.

@@ -8,6 +8,10 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
 
 /// <summary><c>plan</c>: shows what would move. <c>plan apply</c>: starts these moves.</summary>
+/// <remarks>
+/// A <see cref="DryRunRequest"/> only wraps a change. With <c>--dry-run</c> the change is simulated. Otherwise
+/// <see cref="ChangeCommand.Execute"/> unwraps it and carries it out.
+/// </remarks>
 internal static class PlanCommand
 {
     /// <summary>Builds the command and its subcommands.</summary>
@@ -25,7 +29,7 @@ internal static class PlanCommand
                     DrainingWorkerIds = { session.Get(draining) ?? [] },
                     DownWorkerIds = { session.Get(down) ?? [] },
                 };
-                var response = await session.Admin.PlanMovesAsync(request, null, cancellationToken);
+                var response = await session.Admin.PlanMovesAsync(request, call: null, cancellationToken);
                 return PlanReport.Of(request, response.Value);
             });
     }
@@ -53,11 +57,11 @@ internal static class PlanCommand
         {
             // Fetch the plan before applying it, because a plan omits moves that have already started. The hash
             // guarantees that the fetched plan is the plan being applied.
-            var plan = await session.Admin.PlanMovesAsync(new PlanMovesRequest(), null, cancellationToken);
+            var plan = await session.Admin.PlanMovesAsync(new PlanMovesRequest(), call: null, cancellationToken);
             shardIdsToWaitFor.UnionWith(plan.Value.Moves.Select(move => move.ShardId));
         }
 
-        var response = await session.Admin.ApplyPlanAsync(change.ApplyPlan, null, cancellationToken);
+        var response = await session.Admin.ApplyPlanAsync(change.ApplyPlan, call: null, cancellationToken);
         var moveCount = response.Value.Begun;
         if (moveCount == 0)
         {

@@ -9,6 +9,10 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 
 /// <summary><c>worker drain|undrain|maintenance|remove|disk-lost|confirm ID</c>: changes the state of one worker.</summary>
+/// <remarks>
+/// A <see cref="DryRunRequest"/> only wraps a change. With <c>--dry-run</c> the change is simulated. Otherwise
+/// <see cref="ChangeCommand.Execute"/> unwraps it and carries it out.
+/// </remarks>
 internal static class WorkerCommand
 {
     private const int MaxListedShards = 5;
@@ -40,7 +44,7 @@ internal static class WorkerCommand
             }),
             Execute = async (session, change, cancellationToken) =>
             {
-                await session.Admin.UndrainWorkerAsync(change.UndrainWorker, null, cancellationToken);
+                await session.Admin.UndrainWorkerAsync(change.UndrainWorker, call: null, cancellationToken);
                 return new ChangeCommand.Result($"worker {change.UndrainWorker.WorkerId} is no longer draining");
             },
             ShouldShowWarnings = true,
@@ -62,7 +66,7 @@ internal static class WorkerCommand
             }),
             Execute = async (session, change, cancellationToken) =>
             {
-                await session.Client.RemoveWorkerAsync(change.RemoveWorker, null, cancellationToken);
+                await session.Client.RemoveWorkerAsync(change.RemoveWorker, call: null, cancellationToken);
                 return new ChangeCommand.Result($"worker {change.RemoveWorker.WorkerId} is removed");
             },
         }.AttachTo(command);
@@ -102,7 +106,7 @@ internal static class WorkerCommand
         Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
         var worker = change.DeclareDiskLost.WorkerId;
-        await session.Admin.DeclareDiskLostAsync(change.DeclareDiskLost, null, cancellationToken);
+        await session.Admin.DeclareDiskLostAsync(change.DeclareDiskLost, call: null, cancellationToken);
         return new ChangeCommand.Result(
             Message: $"worker {worker} is retired; {RestartAdvice}",
             ProgressLabel: $"replicas on worker {worker}",
@@ -141,7 +145,8 @@ internal static class WorkerCommand
     {
         try
         {
-            var response = await session.Admin.CanStopAsync(new CanStopRequest { WorkerIds = { id } }, null, cancellationToken);
+            var request = new CanStopRequest { WorkerIds = { id } };
+            var response = await session.Admin.CanStopAsync(request, call: null, cancellationToken);
             return DescribeLoss(response.Value);
         }
         catch (PlacementDriverException notFound) when (notFound.StatusCode == StatusCode.NotFound)
