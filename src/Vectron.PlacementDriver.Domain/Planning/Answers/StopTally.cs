@@ -9,9 +9,15 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Answers;
 
 /// <summary>Sorts shards by what stopping some workers would do to them.</summary>
+/// <remarks>
+/// <see cref="Add"/> asks three questions about each shard on the stopping workers, and adds the shard's id to the
+/// matching lists. Does its group keep a majority? Does it keep complete copies? Could other workers replace the
+/// stopped replicas? The placement context already excludes the stopping workers as targets.
+/// </remarks>
 internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext context, IdDictionary<Worker> stopping)
 {
-    // After this many rejected targets in all, only a few workers are tried for each further shard.
+    // These limit the search for replacements. Once the deciders have rejected this many targets over all shards, only
+    // a small sample of workers is tried for each further shard.
     private const int MaxRejections = 100_000;
     private const int SampleSize = 4;
 
@@ -21,17 +27,23 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
     private readonly Predicate<ulong> keepsRunning = id => !stopping.ContainsKey(id);
     private readonly Func<Replica, bool> isLost = each => each.IsLive && stopping.ContainsKey(each.WorkerId);
     private readonly Func<Replica, bool> remains = each => each.TakesPart && !stopping.ContainsKey(each.WorkerId);
-    private readonly Func<Replica, bool> remainsDuringMaintenance = each =>
+    private readonly Func<Replica, bool> remainsIfMaintenanceStopsToo = each =>
         each.TakesPart && !stopping.ContainsKey(each.WorkerId) && !each.Worker!.MayBeStoppedForMaintenance;
 
+    // CheckQuorum fills these lists.
     private readonly List<ulong> withoutQuorum = [];
     private readonly List<ulong> losingQuorum = [];
     private readonly List<ulong> losingRedundancy = [];
     private readonly List<ulong> losingWithMaintenance = [];
+
+    // CheckCopies fills these lists.
     private readonly List<ulong> losingLastCopy = [];
     private readonly List<ulong> keepingOneCopy = [];
+
+    // CheckReplacements fills these lists.
     private readonly List<ulong> keepingSilentReplicas = [];
     private readonly List<ulong> unrepairable = [];
+
     private int shardCount;
     private int routedCount;
     private int rejectionCount;
@@ -74,11 +86,14 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
         Sentences = [],
     };
 
+    // While a member joins or leaves, the group is counted with and without that member. A majority is "possible" if
+    // it holds in either count, and "certain" if it holds in both.
     private void CheckQuorum(Shard shard)
     {
-        // The present majority includes live members that take no part. Otherwise their shard would seem to have no
+        // Count every live member here, even one that takes no part. Otherwise its shard might seem to have no
         // majority to lose, and the stop would be allowed.
-        if (!GroupMajority.IsPossible(snapshot, shard, replica => replica.IsLive))
+        var hasMajorityNow = GroupMajority.IsPossible(snapshot, shard, replica => replica.IsLive);
+        if (!hasMajorityNow)
         {
             withoutQuorum.Add(shard.Id);
             return;
@@ -93,7 +108,9 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
             losingRedundancy.Add(shard.Id);
         }
 
-        if (!GroupMajority.IsCertain(snapshot, shard, remainsDuringMaintenance))
+        // An operator may stop a worker in maintenance at any moment. After its maintenance has ended, the worker may
+        // still be stopped, until a heartbeat shows otherwise.
+        if (!GroupMajority.IsCertain(snapshot, shard, remainsIfMaintenanceStopsToo))
         {
             losingWithMaintenance.Add(shard.Id);
         }
@@ -184,6 +201,8 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
     // Finds the other workers in maintenance that would cost a shard its majority if they stopped too.
     private ImmutableArray<ulong> FindConflictingWorkers()
     {
+        // Unlike CheckQuorum, count a worker as running once its maintenance has ended, because its next heartbeat may
+        // be only seconds away. Some of the shards then keep their majority, so each shard is checked again.
         Func<ulong, bool> mayStopToo = IsOtherWorkerInMaintenance;
         Func<Replica, bool> surelyRemains = replica => remains(replica) && !mayStopToo(replica.WorkerId);
         var endangeredShards = losingWithMaintenance
@@ -194,8 +213,6 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
         return [.. workerIds.Distinct().Order()];
     }
 
-    // A worker whose maintenance has ended counts as MayBeStoppedForMaintenance until its next heartbeat. Such a worker
-    // is left out here, because that heartbeat may be only seconds away.
     private bool IsOtherWorkerInMaintenance(ulong workerId) =>
         !isStopping(workerId) && snapshot.FindWorker(workerId) is { IsInMaintenance: true };
 }

@@ -84,7 +84,7 @@ public static class ReshapePlanner
         foreach (var shard in loads.Shards)
         {
             var load = GetLoad(loads, shard);
-            if (FindExceededSplitLimit(settings, shard.Id, load, limitDivisor: 1) is { } reason)
+            if (FindSplitReason(settings, shard.Id, load) is { } reason)
             {
                 shardsToSplit.Add((shard, load.Vectors, reason));
             }
@@ -96,6 +96,7 @@ public static class ReshapePlanner
             .Select(entry => CreateSplit(entry.Shard, entry.Reason));
     }
 
+    // Both halves stay on the workers of the shard that is split.
     private static ReshapeStart CreateSplit(Shard shard, CodedMessage reason) =>
         new(ReshapeKind.Split, [shard.Id], [shard.Epoch], HostsOfId: shard.Id, reason);
 
@@ -134,34 +135,34 @@ public static class ReshapePlanner
     private static bool WouldExceedHalfOfSplitLimit(LoadMap loads, ClusterSettings settings, Shard left, Shard right)
     {
         var mergedLoad = GetLoad(loads, left).Plus(GetLoad(loads, right));
-        return FindExceededSplitLimit(settings, left.Id, mergedLoad, limitDivisor: 2) is not null;
+        var limits = GetSplitLimits(settings);
+        return ExceedsHalf(mergedLoad.Vectors, limits.Vectors)
+            || ExceedsHalf(mergedLoad.Bytes, limits.Bytes)
+            || ExceedsHalf(mergedLoad.MilliQueryRate, limits.MilliQueryRate);
     }
 
     private static ReshapeStart CreateMerge(LoadMap loads, Shard left, Shard right, CodedMessage reason)
     {
+        // The merged shard stays on the workers of the larger shard.
         var larger = loads.GetVectorCount(left.Id) >= loads.GetVectorCount(right.Id) ? left : right;
         return new(ReshapeKind.Merge, [left.Id, right.Id], [left.Epoch, right.Epoch], HostsOfId: larger.Id, reason);
     }
 
-    // Each limit is first divided by the divisor. A limit of 0 is switched off.
-    private static CodedMessage? FindExceededSplitLimit(
-        ClusterSettings settings, ulong shardId, Load load, int limitDivisor)
+    private static CodedMessage? FindSplitReason(ClusterSettings settings, ulong shardId, Load load)
     {
-        var maxVectors = settings.SplitVectors;
-        if (maxVectors > 0 && load.Vectors > maxVectors / limitDivisor)
+        var limits = GetSplitLimits(settings);
+        if (Exceeds(load.Vectors, limits.Vectors))
         {
-            return MessageCode.PlanSplitByVectors.With(shardId, load.Vectors, maxVectors);
+            return MessageCode.PlanSplitByVectors.With(shardId, load.Vectors, limits.Vectors);
         }
 
-        var maxBytes = settings.SplitMebibytes * BytesPerMebibyte;
-        if (maxBytes > 0 && load.Bytes > maxBytes / limitDivisor)
+        if (Exceeds(load.Bytes, limits.Bytes))
         {
             var size = Wording.FormatBytes(load.Bytes);
-            return MessageCode.PlanSplitByBytes.With(shardId, size, Wording.FormatBytes(maxBytes));
+            return MessageCode.PlanSplitByBytes.With(shardId, size, Wording.FormatBytes(limits.Bytes));
         }
 
-        var maxMilliQueryRate = settings.SplitQueriesPerSecond * 1_000;
-        if (maxMilliQueryRate > 0 && load.MilliQueryRate > maxMilliQueryRate / limitDivisor)
+        if (Exceeds(load.MilliQueryRate, limits.MilliQueryRate))
         {
             var queryRate = Wording.FormatQueryRate(load.MilliQueryRate);
             return MessageCode.PlanSplitByQueries.With(shardId, queryRate, settings.SplitQueriesPerSecond);
@@ -169,6 +170,16 @@ public static class ReshapePlanner
 
         return null;
     }
+
+    // A limit of 0 is switched off.
+    private static Load GetSplitLimits(ClusterSettings settings) => new(
+        Vectors: settings.SplitVectors,
+        Bytes: settings.SplitMebibytes * BytesPerMebibyte,
+        MilliQueryRate: settings.SplitQueriesPerSecond * 1_000);
+
+    private static bool Exceeds(long value, long limit) => limit > 0 && value > limit;
+
+    private static bool ExceedsHalf(long value, long limit) => limit > 0 && value > limit / 2;
 
     private static Load GetLoad(LoadMap loads, Shard shard) =>
         new(loads.GetVectorCount(shard.Id), loads.GetBytes(shard.Id), loads.GetMilliQueryRate(shard.Id));

@@ -72,7 +72,7 @@ public sealed record FreezeReview
 
             if (shard.Reported is not { } group)
             {
-                if (AwaitsReport(state, shard, freeze) && !CompletedReshapes.IsRedundantSuccessor(state, shard))
+                if (MustWaitForReport(state, shard, freeze))
                 {
                     unreported.Add(shard.Id);
                 }
@@ -98,24 +98,36 @@ public sealed record FreezeReview
         return review with { Obstacles = [.. review.FindObstacles(state, freeze, isRestoring)] };
     }
 
-    private static bool AwaitsReport(IPlacementState state, Shard shard, ClusterFreeze freeze)
+    private static bool MustWaitForReport(IPlacementState state, Shard shard, ClusterFreeze freeze)
     {
-        var mayHaveMoved = shard.Bootstrapped && !HasFixedMembers(state, shard);
-        if (mayHaveMoved)
+        if (!IsReportExpected(state, shard, freeze))
         {
+            return false;
+        }
+
+        // A successor in an unfinished split or merge needs no report while its origins still serve its data.
+        return !CompletedReshapes.IsRedundantSuccessor(state, shard);
+    }
+
+    private static bool IsReportExpected(IPlacementState state, Shard shard, ClusterFreeze freeze)
+    {
+        var hasEverHadLeader = shard.Bootstrapped;
+        if (hasEverHadLeader && !RunsOnlyOnBasicWorkers(state, shard))
+        {
+            // The members may have changed since the backup, so wait however long the report takes.
             return true;
         }
 
+        // A report may never come, so wait only until every replica has had time to report:
+        // - A shard that has never elected a leader has nobody to report its members.
+        // - Basic workers cannot report members. But their shards never move, so the stored members are still right.
         return !HaveAllReplicasHadTimeToReport(state, shard, freeze);
     }
 
-    // Basic workers cannot report members. But their shards never move, so the members cannot have changed since the
-    // backup.
-    private static bool HasFixedMembers(IPlacementState state, Shard shard) =>
+    // A basic worker shows that it runs a shard by naming the shard's leader.
+    private static bool RunsOnlyOnBasicWorkers(IPlacementState state, Shard shard) =>
         state.GetReplicas(shard).All(replica => replica is { Worker.IsBasic: true, LeaderView: not 0 });
 
-    // Whether every replica has had time to report since the freeze began. If so, and no leader has been reported, then
-    // the shard has never elected a leader.
     private static bool HaveAllReplicasHadTimeToReport(IPlacementState state, Shard shard, ClusterFreeze freeze)
     {
         var reportsDueUnixMs = freeze.SinceUnixMs + ReportPeriodMs;

@@ -4,6 +4,7 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 /// <remarks>
 /// The names of message codes are persisted, so some of them still use older terms. A <c>Workers...</c> text is shown
 /// after a count of ineligible workers. A <c>Decider...</c> text explains one decider's verdict.
+/// In a template, {1:replica} adds a noun to a count: "1 replica", "3 replicas".
 /// </remarks>
 internal static partial class EnglishMessages
 {

@@ -9,6 +9,10 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <summary>Advances moves based on what workers report in heartbeats.</summary>
 /// <remarks>
 /// <para>
+/// A move adds its target (the phases Starting, Adding and CatchingUp), and then removes its source (RemovalDue and
+/// Removing). If the source is dead, the removal comes first.
+/// </para>
+/// <para>
 /// Shard leaders report their Raft group's members every 15 s. When a worker builds a heartbeat, it reads the member
 /// list first and the shard's epoch afterwards, so the list may be older than the epoch. A member list therefore
 /// confirms a membership change only if the worker already reported the change's epoch in an earlier heartbeat. A list
@@ -23,6 +27,9 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// </remarks>
 internal static class MoveEvidence
 {
+    // The value of Shard.Published while gateways get the shard's current members and epoch, and not earlier ones.
+    private const Membership? CurrentMembership = null;
+
     /// <summary>
     /// Applies a heartbeat to the worker's moving shards. The caller must first record the heartbeat's shard leaders.
     /// </summary>
@@ -49,9 +56,10 @@ internal static class MoveEvidence
 
             var noEvidence = new ReplicaEvidence(worker.Id, ShownEpoch: 0, AppliedIndex: 0, RunningSinceUnixMs: 0);
             var clearedMove = move.WithEvidence(noEvidence);
-            if (move.ServedLeaderId == worker.Id)
+            var wasNewestEpochSentToWorker = move.ServedLeaderId == worker.Id;
+            if (wasNewestEpochSentToWorker)
             {
-                // The newest epoch was sent to the worker's previous process, so it counts as unsent again.
+                // Only the worker's previous process got the epoch, so the epoch counts as unsent again.
                 clearedMove = clearedMove with { ServedLeaderId = 0 };
             }
 
@@ -167,7 +175,7 @@ internal static class MoveEvidence
         return wasRunning ? merged : merged with { RunningSinceUnixMs = nowUnixMs };
     }
 
-    // Chooses the epoch that gateways get. They get the newest epoch while Shard.Published is null.
+    // Gateways and workers must agree on a shard's epoch, so gateways get the newest epoch that has reached the leader.
     private static Shard PublishEpoch(Shard shard, ulong leaderId, ulong reportedEpoch)
     {
         var move = shard.Move!;
@@ -175,7 +183,7 @@ internal static class MoveEvidence
         if (!wasNewestEpochSentToLeader)
         {
             // The response to this heartbeat delivers the newest epoch, so gateways can have it at once.
-            return shard with { Published = null, Move = move with { ServedLeaderId = leaderId } };
+            return shard with { Published = CurrentMembership, Move = move with { ServedLeaderId = leaderId } };
         }
 
         // A heartbeat without an epoch does not show whether the earlier response arrived.
@@ -190,7 +198,7 @@ internal static class MoveEvidence
             return shard with { Published = FindMembership(move, reportedEpoch) };
         }
 
-        return shard with { Published = null };
+        return shard with { Published = CurrentMembership };
     }
 
     // Finds the newest earlier membership at or below the epoch. If all are above it, returns the oldest.

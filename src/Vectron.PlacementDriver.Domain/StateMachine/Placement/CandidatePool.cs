@@ -198,9 +198,8 @@ internal sealed class CandidatePool
     public Candidate? FindBest(
         IReadOnlyList<Candidate> others, Separation minSeparation, Candidate? donor, Func<Candidate, bool> isAcceptable)
     {
-        // Try the widest separation first: another zone, then another rack, then just another worker. The enum has
-        // this order, so a wider separation has a lower value.
-        for (var separation = Separation.Zone; separation <= minSeparation; separation++)
+        // Try the widest separation first: another zone, then another rack, then just another worker.
+        for (var separation = Separation.Zone; IsAtLeastAsWide(separation, minSeparation); separation++)
         {
             if (FindBestWithSeparation(others, separation, donor, isAcceptable) is { } best)
             {
@@ -210,6 +209,9 @@ internal sealed class CandidatePool
 
         return null;
     }
+
+    // The enum's values go from the widest separation to the narrowest.
+    private static bool IsAtLeastAsWide(Separation separation, Separation other) => separation <= other;
 
     /// <summary>Lists all candidates of a small pool, or a few lightly loaded ones from each zone of a large pool.</summary>
     /// <param name="others">Candidates that represent the locations of a shard's other replicas.</param>

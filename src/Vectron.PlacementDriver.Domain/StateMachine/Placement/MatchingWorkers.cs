@@ -102,8 +102,8 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     private bool HasEnoughSpareWorkers(Shard shard, int needed)
     {
         // In a large cluster, a lower bound is enough and saves counting.
-        const int WorkersPerMove = 2;
-        var maxUsedCount = shard.Replicas.Length + shard.FormerHosts.Length + WorkersPerMove;
+        const int SourceAndTargetOfMove = 2;
+        var maxUsedCount = shard.Replicas.Length + shard.FormerHosts.Length + SourceAndTargetOfMove;
         var minSpareCount = EligibleWorkers.Length - maxUsedCount;
         return minSpareCount >= needed || CountSpareWorkers(shard) >= needed;
     }

@@ -4,6 +4,7 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Reports shards whose Raft group cannot commit.</summary>
+/// <remarks>This includes shards without any live replica, whose health is <see cref="ShardHealth.None"/>.</remarks>
 internal sealed class MajorityChecker : ShardChecker
 {
     public override string Name => "shards-no-majority";

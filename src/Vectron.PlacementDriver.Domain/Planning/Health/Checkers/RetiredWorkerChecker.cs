@@ -26,8 +26,15 @@ internal sealed class RetiredWorkerChecker : WorkerChecker
         return new Violation(Severity.Warning, problem, advice);
     }
 
-    // A shard on basic workers cannot be repaired at all, so the advice then begins with switching to other workers.
-    private static string AdviseRepair(ReplicaAdvice advice, Worker worker) => advice.IsAnyPinnedByBasicWorker(worker.Shards)
-        ? advice.ForRepairs(worker.Shards, RepairAdvice)
-        : advice.ForLostDisk(worker, RepairAdvice);
+    private static string AdviseRepair(ReplicaAdvice advice, Worker worker)
+    {
+        if (advice.IsAnyPinnedByBasicWorker(worker.Shards))
+        {
+            // Basic workers block the repair, so the advice begins with "first use workers that report members".
+            return advice.ForRepairs(worker.Shards, RepairAdvice);
+        }
+
+        // Any other obstacle follows the advice, such as "But without full_snapshots, new replicas start empty".
+        return advice.ForLostDisk(worker, RepairAdvice);
+    }
 }

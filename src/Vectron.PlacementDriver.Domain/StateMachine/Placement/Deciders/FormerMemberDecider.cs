@@ -57,7 +57,7 @@ internal sealed class FormerMemberDecider : IDecider
         return false;
     }
 
-    // A worker may have taken over the address of a retired member. That member must leave the group first.
+    // Whether another host of the shard has the worker's address, as when the worker has succeeded a retired worker.
     private static bool IsAddressInUse(in PlacementRequest request)
     {
         foreach (var hostId in request.Shard!.Hosts)
