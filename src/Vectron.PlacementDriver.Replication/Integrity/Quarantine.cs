@@ -24,7 +24,10 @@ internal sealed class Quarantine(
     /// <summary>Why this node must not serve; empty if it is not quarantined.</summary>
     public string Reason => Volatile.Read(ref reason);
 
-    /// <summary>Answers the leader's comparison request.</summary>
+    /// <summary>
+    /// Returns this node's recent hashes to the leader. The request may ask for a new hash first. It may also carry a
+    /// verdict: the majority's hash, if a hash that this node returned earlier differs from it.
+    /// </summary>
     public async Task<CompareStateResponse> HandleCompareStateAsync(CompareStateRequest request, ServerCallContext context)
     {
         await HashIfAppliedAsync(request.WantedIndex).WaitAsync(context.CancellationToken);

@@ -43,6 +43,7 @@ internal readonly record struct AppendOverlap(int SkippedCount, long PrevIndex, 
             return overlap;
         }
 
+        // The log needs nothing up to the commit index, so PrevIndex moves there even if the request ends earlier.
         var commitTerm = await HistoryCheck.ReadTermAsync(engine, commitIndex, cancellationToken);
         var skipped = (int)Math.Min(commitIndex - request.PrevIndex, request.Entries.Count);
         return new AppendOverlap(skipped, commitIndex, commitTerm);

@@ -83,11 +83,13 @@ internal static class HistoryCheck
         return terms[0];
     }
 
-    // Returns a conflict if this node's committed entries rule out an entry with this index and term.
+    // Returns a conflict if this node's committed entries rule out the leader's entry with this index and term.
     private static async ValueTask<HistoryConflict?> FindTermConflictAsync(
         IRaftEngine engine, long index, long term, ulong leaderNodeId, CancellationToken cancellationToken)
     {
         var commitIndex = engine.CommitIndex;
+
+        // Compare with the local entry at the same index, or with the last committed entry if that comes earlier.
         var nearestCommittedIndex = Math.Min(index, commitIndex);
         var localTerm = await ReadTermAsync(engine, nearestCommittedIndex, cancellationToken);
         var isBeforeFirstEntry = index <= 0;
@@ -100,21 +102,22 @@ internal static class HistoryCheck
         return new HistoryConflict(commitIndex, commitTerm, leaderNodeId, index, term);
     }
 
-    private static bool IsTermPossible(long index, long term, long commitIndex, long localTerm)
+    private static bool IsTermPossible(long index, long leaderEntryTerm, long commitIndex, long localTerm)
     {
-        if (index < commitIndex)
-        {
-            // The local term may be too high: entries that a snapshot has replaced all report the snapshot's term.
-            return term <= localTerm;
-        }
-
         if (index > commitIndex)
         {
-            // The local term is that of the last committed entry, and terms never decrease within a log.
-            return term >= localTerm;
+            // The leader's entry comes after the local entry, and terms never decrease within a log.
+            return leaderEntryTerm >= localTerm;
         }
 
-        return term == localTerm;
+        if (index == commitIndex)
+        {
+            return leaderEntryTerm == localTerm;
+        }
+
+        // Both entries have the same index, but the local term may be too high: entries that a snapshot has replaced
+        // all report the snapshot's term.
+        return leaderEntryTerm <= localTerm;
     }
 
     // Compares the entries' bytes, because equal terms are not enough. A node that lost its vote record can help elect

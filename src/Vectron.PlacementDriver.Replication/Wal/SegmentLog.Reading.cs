@@ -22,6 +22,7 @@ internal sealed partial class SegmentLog
     }
 
     /// <inheritdoc/>
+    /// <remarks>Hides the method of DotNext's base class, whose own log is empty and never used.</remarks>
     public new async ValueTask<TResult> ReadAsync<TResult>(
         ILogEntryConsumer<IRaftLogEntry, TResult> reader, long startIndex, long endIndex, CancellationToken cancellationToken)
     {
