@@ -40,7 +40,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     private readonly Action<string>? addOperatorNotice;
     private readonly TimeProvider time;
     private readonly TimeSpan transferTimeout;
-    private readonly TimeSpan maxElectionTime;
+    private readonly TimeSpan maxLeaderlessTime;
     private bool isDisposed;
 
     private ReplicationHost(
@@ -54,9 +54,12 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
 
         // At shutdown, wait for the leadership transfer only long enough for one election. If the whole cluster is
         // stopping, no node will take over.
-        transferTimeout = options.Timings.ElectionTimeoutMax * 2;
+        var timeForOneElection = options.Timings.ElectionTimeoutMax * 2;
+        transferTimeout = timeForOneElection;
+
+        // Once the node has had no leader for this long, new calls fail at once instead of waiting.
         var leaderWaitTimeout = ProposalBatcher.LeaderWaitTimeout;
-        maxElectionTime = transferTimeout > leaderWaitTimeout ? transferTimeout : leaderWaitTimeout;
+        maxLeaderlessTime = timeForOneElection > leaderWaitTimeout ? timeForOneElection : leaderWaitTimeout;
 
         // These parts watch the node's health.
         leaderMonitor = new LeaderMonitor(time);
@@ -263,7 +266,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
             throw new ReplicationException(ReplicationFailure.Unavailable, firstStartProblem);
         }
 
-        var isElectionOverdue = leaderMonitor.IsLeaderlessFor(maxElectionTime);
+        var isElectionOverdue = leaderMonitor.IsLeaderlessFor(maxLeaderlessTime);
         if (isElectionOverdue || unreachableLeader.HasProblem)
         {
             throw new ReplicationException(ReplicationFailure.Unavailable, statusReporter.UnavailableReason);

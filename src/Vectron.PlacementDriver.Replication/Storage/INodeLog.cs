@@ -48,12 +48,12 @@ internal interface INodeLog : IPersistentState, IAsyncDisposable
     /// <exception cref="IOException">The files cannot be written. The log still works as before.</exception>
     Task RestoreLostFilesAsync();
 
-    /// <summary>Whether a term or a vote is being written.</summary>
+    /// <summary>Whether a term or a vote is being written. The legacy log does not track this.</summary>
     bool IsWritingVote => false;
 
     /// <summary>
     /// Called before a vote request is handled, so that the log can store the candidate's term and the vote in a single
-    /// write.
+    /// write. The legacy log ignores the call.
     /// </summary>
     void BeginVoteRequest(VoteCandidate candidate)
     {
@@ -64,7 +64,10 @@ internal interface INodeLog : IPersistentState, IAsyncDisposable
     {
     }
 
-    /// <summary>Called after this node has voted and the vote is in the log.</summary>
+    /// <summary>
+    /// Called after this node has voted and the vote is in the log. Only the legacy log uses the call, to store a
+    /// second copy of the vote.
+    /// </summary>
     void OnVoted(long term, ClusterMemberId candidate)
     {
     }

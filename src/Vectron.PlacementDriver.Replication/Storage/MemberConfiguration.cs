@@ -32,7 +32,7 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
 
     /// <summary>
     /// The index of the log entry that contains this list. It is 0 for the initial list, and
-    /// <see cref="MemberListStore.NoVersion"/> if there is no list yet.
+    /// <see cref="MemberListStore.NoVersion"/> if there is no list yet, or if the list was created without an index.
     /// </summary>
     public long Version { get; }
 
@@ -95,7 +95,7 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
         return null;
     }
 
-    /// <inheritdoc />
+    /// <summary>Returns the list with a member added. DotNext calls a member's identity its address.</summary>
     public IClusterConfiguration<PeerIdentity> Add(PeerIdentity address)
     {
         if (members.ContainsKey(GetKey(address)))
@@ -131,6 +131,7 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
     ValueTask IDataTransferObject.WriteToAsync<TWriter>(TWriter writer, CancellationToken cancellationToken) =>
         writer.WriteAsync(bytes, lengthFormat: null, cancellationToken);
 
+    // The node id is padded with zeros, so that the keys sort by node id.
     private static string GetKey(PeerIdentity member) => $"{member.NodeId:D20}/{member.Incarnation:N}";
 
     /// <summary>The content of a log entry.</summary>

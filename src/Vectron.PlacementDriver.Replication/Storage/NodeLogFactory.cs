@@ -24,34 +24,41 @@ internal static class NodeLogFactory
         Func<CancellationToken, Task>? beforeFlush = null, TimeProvider? time = null)
     {
         var disk = new DiskMonitor(options, time ?? TimeProvider.System, logger);
-        if (!LogSegments.HasSegments(directory.LogPath))
+        if (LogSegments.HasSegments(directory.LogPath))
         {
-            var hasLegacyLog = Directory.Exists(directory.LegacyLogPath);
-            var canUseSegments = hasLegacyLog
-                ? CanConvert(directory, stateMachine, logger)
-                : options.MaxFeatureLevel >= FeatureLevels.SegmentLog;
-            if (!canUseSegments)
-            {
-                // DurableLog is the log in the legacy format.
-                return DurableLog.Open(directory, stateMachine, disk, options.LogPageSize, logger, beforeFlush);
-            }
-
-            if (hasLegacyLog)
-            {
-                LogConversion.Run(directory, stateMachine, disk, options.LogPageSize, logger);
-            }
+            return OpenCurrentFormat();
         }
 
-        var log = SegmentLog.Open(directory, stateMachine, disk, logger, beforeFlush);
-        DeleteLegacyLog(directory);
-        return log;
+        var isNewLog = !Directory.Exists(directory.LegacyLogPath);
+        if (isNewLog)
+        {
+            return options.MaxFeatureLevel >= FeatureLevels.SegmentLog ? OpenCurrentFormat() : OpenLegacyFormat();
+        }
+
+        if (!CanConvert(directory, stateMachine, logger))
+        {
+            return OpenLegacyFormat();
+        }
+
+        LogConversion.Run(directory, stateMachine, disk, options.LogPageSize, logger);
+        return OpenCurrentFormat();
+
+        DurableLog OpenLegacyFormat() =>
+            DurableLog.Open(directory, stateMachine, disk, options.LogPageSize, logger, beforeFlush);
+
+        SegmentLog OpenCurrentFormat()
+        {
+            var log = SegmentLog.Open(directory, stateMachine, disk, logger, beforeFlush);
+            DeleteLegacyLog(directory);
+            return log;
+        }
     }
 
     private static bool CanConvert(DataDirectory directory, ReplicatedStateMachine stateMachine, ILogger logger) =>
         stateMachine.FeatureLevel >= FeatureLevels.SegmentLog && LogConversion.HasEnoughDiskSpace(directory, logger);
 
-    // Deletes the legacy log, including any leftovers from a crash. The data directory is flushed first, so that the
-    // new log is certain to exist on disk before the legacy log is deleted.
+    // Deletes the legacy log and its seal (the file that records where that log ends), or what a crash left of them.
+    // The data directory is flushed first, so that the new log is certain to exist on disk before anything is deleted.
     private static void DeleteLegacyLog(DataDirectory directory)
     {
         if (File.Exists(directory.SealPath) || Directory.Exists(directory.LegacyLogPath))

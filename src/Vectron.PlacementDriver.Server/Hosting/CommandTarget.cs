@@ -41,7 +41,7 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
         return target.DoesCertificateOverrideToken(values) ? target with { TokenFile = null } : target;
     }
 
-    /// <summary>Opens a channel to a node.</summary>
+    /// <summary>Opens a channel to a node: either <see cref="Address"/>, or the leader that it redirects to.</summary>
     /// <exception cref="CredentialException">The certificates cannot be used.</exception>
     public GrpcChannel Connect(string address)
     {
@@ -82,7 +82,8 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
         }
     }
 
-    // An operator's certificate that is given as a flag wins over a token from the environment.
+    // An operator's certificate that is given as a flag wins over a token from the environment. Otherwise the user
+    // would get only the token's rights, although they asked to act as an operator.
     private bool DoesCertificateOverrideToken(SettingValues values)
     {
         var isCertificateFromFlag = values[NodeSettings.TlsCert].Source == SettingSource.CommandLine;
