@@ -11,6 +11,11 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <summary>
 /// Scrubs shards: compares their copies, and tells the driver the results. The scrubber never writes to workers.
 /// </summary>
+/// <remarks>
+/// Several shards are scrubbed at once, and every search passes through one <see cref="SearchGate"/>. The gate cancels
+/// all running shards if a search breaks a connection, or would go to one of the <see cref="NeededWorkers"/>.
+/// <see cref="EndsAfter"/> can also end a scrub early, but lets the running shards finish.
+/// </remarks>
 /// <param name="client">The driver's client.</param>
 /// <param name="options">The sample size and the rate limit.</param>
 /// <param name="time">The clock.</param>
@@ -45,7 +50,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     /// </summary>
     public async Task<ScrubReport> RunAsync(ImmutableArray<ShardCopies> shards, Action<int> reportRemaining, CancellationToken cancellationToken)
     {
-        await FillInDistancesAsync(shards, cancellationToken);
+        await FillInDistanceMetricsAsync(shards, cancellationToken);
         var recorder = new ScrubRecorder(client.Admin);
         using var gate = new SearchGate(time, cancellationToken) { NeededWorkers = NeededWorkers };
 
@@ -60,8 +65,9 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         return CreateReport(outcomes, recorder, gate, skippedShards: allOutcomes.Length - outcomes.Length);
     }
 
-    // Nodes before version 1.1 leave the distance out of their list.
-    private async Task FillInDistancesAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken)
+    // Nodes before version 1.1 list shards without their distance metric, so it is read from the collection.
+    private async Task FillInDistanceMetricsAsync(
+        ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken)
     {
         var withoutDistance = shards.Where(shard => shard.Distance.Length == 0);
         foreach (var collectionShards in withoutDistance.GroupBy(shard => shard.Collection, StringComparer.Ordinal))

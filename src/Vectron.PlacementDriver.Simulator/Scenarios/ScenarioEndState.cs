@@ -24,6 +24,7 @@ internal sealed record ScenarioEndState
     public int? MostShards { get; init; }
 
     /// <summary>Number of operator requests that the driver must refuse as impossible; null for any number.</summary>
+    /// <remarks>A null is written to the JSON, because a missing value would be read back as 0.</remarks>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public int? Refusals { get; init; } = 0;
 

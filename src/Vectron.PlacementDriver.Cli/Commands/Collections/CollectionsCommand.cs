@@ -6,6 +6,10 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 
 /// <summary><c>collections</c>: lists, creates, protects and deletes collections.</summary>
+/// <remarks>
+/// Every change is wrapped in a <see cref="DryRunRequest"/>. With <c>--dry-run</c> the driver simulates it. Otherwise
+/// <c>Execute</c> unwraps the real request and sends it.
+/// </remarks>
 internal static class CollectionsCommand
 {
     /// <summary>Builds the command.</summary>
@@ -35,7 +39,7 @@ internal static class CollectionsCommand
             }),
             Execute = async (session, change, cancellationToken) =>
             {
-                await session.Admin.SetDeleteProtectionAsync(change.SetDeleteProtection, null, cancellationToken);
+                await session.Admin.SetDeleteProtectionAsync(change.SetDeleteProtection, call: null, cancellationToken);
                 var state = isProtected ? "is protected from deletion" : "can be deleted";
                 return new ChangeCommand.Result($"{session.GetRequired(name)} {state}");
             },
@@ -56,7 +60,7 @@ internal static class CollectionsCommand
             {
                 // Check that the collection exists before asking for confirmation.
                 var request = new GetCollectionStatusRequest { Name = session.GetRequired(name) };
-                await session.Client.GetCollectionStatusAsync(request, null, cancellationToken);
+                await session.Client.GetCollectionStatusAsync(request, call: null, cancellationToken);
                 return $"{request.Name} and all its vectors will be permanently deleted.";
             },
             Execute = DeleteAsync,
@@ -68,7 +72,7 @@ internal static class CollectionsCommand
         Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
         var name = change.DeleteCollection.Name;
-        await session.Client.DeleteCollectionAsync(change.DeleteCollection, null, cancellationToken);
+        await session.Client.DeleteCollectionAsync(change.DeleteCollection, call: null, cancellationToken);
         return new ChangeCommand.Result(
             Message: $"{name} is deleted; its workers are removing its shards",
             ProgressLabel: $"retiring shards of {name}",
