@@ -22,9 +22,8 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     /// <summary>Whether planning stopped early to limit its cost, so that more moves may be needed.</summary>
     public bool IsPartial { get; init; }
 
-    // Whether planning used up its PlanBudget. CreateForAllMoves then stops, and its plan is partial.
-    // CreateForNextMoves goes on, so its plan can be over budget without being partial.
-    private bool IsOverBudget { get; init; }
+    // Whether planning finished, but was so costly that Describe skips the health findings, which are costly too.
+    private bool OmitsFindings { get; init; }
 
     /// <summary>Plans the moves that could start now, ignoring any pauses that operators have set.</summary>
     public static MovePlan CreateForNextMoves(
@@ -43,13 +42,16 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         var plan = CreateForAllMoves(after, cancellationToken);
         var mayDiffer = plan.IsPartial || plan.Hash != CreateForAllMoves(before, cancellationToken).Hash;
 
-        // The description assumes that the change is made, so the hypothetical state is also the current state.
+        // Passing the same state twice describes everything as a forecast, even the moves in progress.
         return mayDiffer ? plan.Describe(snapshot: after, hypothetical: after) : [];
     }
 
     /// <summary>Describes the plan in sentences.</summary>
     /// <param name="snapshot">The current state.</param>
-    /// <param name="hypothetical">The hypothetical state that the plan was made for; null if there is none.</param>
+    /// <param name="hypothetical">
+    /// The state that the plan was made for, such as "worker 3 is down"; null if that is the real state. Pass the same
+    /// object as <paramref name="snapshot"/> if even the moves in progress are hypothetical.
+    /// </param>
     public ImmutableArray<string> Describe(PlacementSnapshot snapshot, PlacementSnapshot? hypothetical = null)
     {
         var plannedState = hypothetical ?? snapshot;
@@ -59,7 +61,6 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         sentences.Add(Summarize(snapshot, needsMoves));
         if (!snapshot.MovingShards.IsEmpty)
         {
-            // DescribeChange passes the hypothetical state as both arguments.
             var areMovesHypothetical = ReferenceEquals(snapshot, hypothetical);
             var status = areMovesHypothetical ? "that would be in progress" : "already in progress";
             sentences.Add($"Not counted: {Plural.Of(snapshot.MovingShards.Count, "move")} {status}.");
@@ -96,7 +97,7 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         return new MovePlan(snapshot.Revision, ComputeHash(moves), moves)
         {
             IsPartial = planning.IsPartial,
-            IsOverBudget = planning.Budget.IsExhausted,
+            OmitsFindings = planning.Budget.IsExhausted && !planning.IsPartial,
         };
     }
 
@@ -116,9 +117,9 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
 
     private (string[] Lines, bool NeedsMoves) DescribeFindings(PlacementSnapshot plannedState, bool isHypothetical)
     {
-        // A complete plan that is over budget skips the costly findings, and assumes that moves are needed.
-        if (IsOverBudget && !IsPartial)
+        if (OmitsFindings)
         {
+            // Without the findings, assume that moves are needed.
             return (Lines: [MoveFindings.OmittedFindingsNote], NeedsMoves: true);
         }
 

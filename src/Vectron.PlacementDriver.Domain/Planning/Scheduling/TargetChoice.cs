@@ -9,8 +9,15 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
 /// Chooses the target of one move that fixes a violation. A target's neighbours are the shard's other replicas in the
-/// same zone or rack, so fewer neighbours mean a better spread.
+/// same zone or rack, so fewer neighbours mean a better spread. Counts of neighbours are compared by zone first, and
+/// then by rack.
 /// </summary>
+/// <remarks>
+/// A worker is <em>free</em> if the limits on concurrent moves let it start this move, and otherwise <em>busy</em>. It
+/// is <em>reliable</em> unless it recently failed to start a shard, is slow with one, or has just changed its location
+/// or size. Such a change may be a mistake, so it is <em>held</em> for a while (<see cref="WorkerChange"/>): the worker
+/// still counts at its former location, and gets no move that can wait.
+/// </remarks>
 /// <param name="planning">The plan.</param>
 /// <param name="shard">The shard.</param>
 /// <param name="kind">The kind of move.</param>
@@ -41,9 +48,7 @@ internal sealed class TargetChoice(
     private static bool HasJustChanged(PlacementSnapshot state, ulong workerId) =>
         state.FindWorker(workerId) is { } worker && WorkerChange.HoldsMoves(state, worker);
 
-    // Chooses the target with the fewest neighbours. Ties go to a reliable worker (see ShouldAvoid), then to a worker
-    // that is free to start a move, then to the worker furthest below its share of the collection, and then to the
-    // worker with the fewest replicas for its capacity.
+    // Chooses a target with the fewest neighbours. Three steps decide among the workers with equally few.
     private Candidate? ChooseBySpread()
     {
         if (FindBestSpread() is not { } target)
@@ -51,13 +56,15 @@ internal sealed class TargetChoice(
             return null;
         }
 
+        // First, prefer a reliable worker.
         var neighbours = CountNeighbours(target);
-        if (ShouldAvoid(target))
+        if (!IsReliable(target))
         {
             target = FindReliable(neighbours) ?? target;
         }
 
-        var needsReliable = !ShouldAvoid(target);
+        // Second, find a free worker. Only a reliable worker may take the place of a reliable target.
+        var needsReliable = IsReliable(target);
         bool IsAcceptable(Candidate other) => IsFreeAndAsGood(other, neighbours, needsReliable);
 
         var isTargetFree = Evaluate(target) == Verdict.Yes;
@@ -68,6 +75,7 @@ internal sealed class TargetChoice(
             return FindWorseSpreadIfUrgent(busyTarget: target);
         }
 
+        // Third, prefer the worker furthest below its share, and then the one with the fewest replicas for its size.
         return planning.SpreadsCollections ? PreferLowestExcess(free, needsReliable, IsAcceptable) : free;
     }
 
@@ -87,8 +95,8 @@ internal sealed class TargetChoice(
         return target;
     }
 
-    // The pool is sorted by the locations that workers report, but a worker that has just changed its location still
-    // counts at its former location. In that case, the pool's first choice may not have the fewest neighbours.
+    // Find searches a pool of workers that is sorted by reported location. While a change is held, the former location
+    // counts instead, so the pool's first choice may not have the fewest neighbours.
     private Candidate? FindHiddenBetterTarget(Candidate target)
     {
         var isChangeHeld = hasChangedReplica || WorkerChange.HoldsMoves(snapshot, target.Worker);
@@ -120,7 +128,7 @@ internal sealed class TargetChoice(
             return false;
         }
 
-        if (needsReliable && ShouldAvoid(candidate))
+        if (needsReliable && !IsReliable(candidate))
         {
             return false;
         }
@@ -135,7 +143,7 @@ internal sealed class TargetChoice(
         var isReplicaMissing = kind is MoveKind.Repair or MoveKind.FillUp;
         if (isReplicaMissing && planning.Context.InFlight.IsSlowTarget(busyTarget.Id))
         {
-            return Find(other => !ShouldAvoid(other) && Evaluate(other) == Verdict.Yes);
+            return Find(other => IsReliable(other) && Evaluate(other) == Verdict.Yes);
         }
 
         return null;
@@ -159,7 +167,7 @@ internal sealed class TargetChoice(
     private Candidate? ChooseFirstFree()
     {
         var target = FindFreeAndUpdateThrottled(filter: _ => true);
-        if (target is null || !ShouldAvoid(target))
+        if (target is null || IsReliable(target))
         {
             return target;
         }
@@ -196,15 +204,14 @@ internal sealed class TargetChoice(
     }
 
     private bool IsReliableAndAsGood(Candidate candidate, (int InZone, int InRack) neighbours) =>
-        !ShouldAvoid(candidate) && HasAtMostNeighbours(candidate, neighbours);
+        IsReliable(candidate) && HasAtMostNeighbours(candidate, neighbours);
 
     private bool HasAtMostNeighbours(Candidate candidate, (int InZone, int InRack) neighbours) =>
         CountNeighbours(candidate).CompareTo(neighbours) <= 0;
 
-    // A worker is unreliable if it failed to start a shard, is slow with one, or has just changed its location or size.
-    private bool ShouldAvoid(Candidate candidate) => FailedStartDecider.ShouldAvoid(snapshot, candidate.Worker)
-        || planning.Context.InFlight.IsSlowTarget(candidate.Id)
-        || WorkerChange.HoldsMoves(snapshot, candidate.Worker);
+    private bool IsReliable(Candidate candidate) => !FailedStartDecider.ShouldAvoid(snapshot, candidate.Worker)
+        && !planning.Context.InFlight.IsSlowTarget(candidate.Id)
+        && !WorkerChange.HoldsMoves(snapshot, candidate.Worker);
 
     private (int InZone, int InRack) CountNeighbours(Candidate candidate)
     {
@@ -252,7 +259,7 @@ internal sealed class TargetChoice(
     // Whether the search can skip the zones that hold another replica of the shard.
     private bool NeedsOwnZone((int InZone, int InRack)? neighboursToMatch)
     {
-        // The limit is exclusive, so this limit allows no neighbour in the zone.
+        // The target must stay below the limit, and the only count below (1, 0) is (0, 0).
         if (neighbourLimit is (InZone: 1, InRack: 0))
         {
             return true;

@@ -156,8 +156,8 @@ internal static class CopyEvidence
         return shard;
     }
 
-    // After a start, a replica reports no index until the next write. Without a reset of its stored index, the replica
-    // would seem far behind at every heartbeat.
+    // After a start, a replica reports no index until the next write, so its stored index would seem far behind at
+    // every heartbeat. A reset prevents that: it raises the stored index to the highest index in the shard.
     private static bool NeedsIndexReset(in Replica replica, in Replica earlier)
     {
         var isIndexUnknown = replica.AppliedIndex == 0;
@@ -232,8 +232,10 @@ internal static class CopyEvidence
         return !HasStartedInTime(earlier);
     }
 
-    // Whether an initial member got the new shard before gateways could write to it, and started it at once. Such a
-    // member has missed nothing, so it does not count as having been away.
+    // Whether this is the normal start of a new shard, in which an initial member misses nothing:
+    // 1. The collection is created. Gateways wait for its routes, for at most FirstRoutesWaitMs.
+    // 2. The worker sends a heartbeat without the shard, and gets the shard in the answer.
+    // 3. The worker starts the shard. Gateways wait for another ElectionMs before they write.
     private static bool HasStartedInTime(in Replica earlier)
     {
         var isFirstStart =
@@ -243,9 +245,10 @@ internal static class CopyEvidence
             return false;
         }
 
-        var heardUnixMs = earlier.Worker.LastHeartbeatUnixMs;
+        var previousHeartbeatUnixMs = earlier.Worker.LastHeartbeatUnixMs;
         var createdUnixMs = earlier.State.FindCollection(earlier.Shard.Collection)!.CreatedUnixMs;
-        if (heardUnixMs - createdUnixMs > FirstRoutesWaitMs)
+        var hadGatewaysStoppedWaiting = previousHeartbeatUnixMs - createdUnixMs > FirstRoutesWaitMs;
+        if (hadGatewaysStoppedWaiting)
         {
             return false;
         }
@@ -255,10 +258,16 @@ internal static class CopyEvidence
             return true;
         }
 
-        // The previous heartbeat lacked the shard. The start is still in time if that was the first such heartbeat, and
-        // no replica was far ahead before the time for an election had passed.
-        var hasJustGotShard = earlier.StoppedSinceUnixMs == heardUnixMs;
-        return hasJustGotShard && !WasAnyReplicaFarAhead(earlier.State, earlier.Shard, heardUnixMs + ElectionMs);
+        // Only one heartbeat may lack the shard: the heartbeat whose answer delivers it.
+        var hasJustGotShard = earlier.StoppedSinceUnixMs == previousHeartbeatUnixMs;
+        if (!hasJustGotShard)
+        {
+            return false;
+        }
+
+        // If a replica was far ahead before this time, the writes did not wait for this worker.
+        var firstWriteDueUnixMs = previousHeartbeatUnixMs + ElectionMs;
+        return !WasAnyReplicaFarAhead(earlier.State, earlier.Shard, beforeUnixMs: firstWriteDueUnixMs);
     }
 
     private static bool WasAnyReplicaFarAhead(IPlacementState state, Shard shard, long beforeUnixMs)

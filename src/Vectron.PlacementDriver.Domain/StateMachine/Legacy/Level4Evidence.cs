@@ -13,6 +13,13 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// Below feature level 5, updates which of a worker's replicas are known to hold all vectors
 /// (<see cref="Level4Proof"/>), and which probably do (<see cref="Level4Guess"/>). Both kinds count as complete.
 /// </summary>
+/// <remarks>
+/// A replica that falls far behind gets a Raft snapshot, which may contain no vectors. Most methods here notice one way
+/// of falling behind: the worker restarted or was silent, or the replica was stopped, hung or cut off from its group.
+/// They all end in <see cref="DistrustIfFarBehind"/>. A restart takes two steps: the worker's indexes are saved in
+/// <see cref="Worker.EarlierIndexes"/>, and <see cref="FinishRestartCheck"/> later compares them with those of the
+/// other replicas. Between the two steps, <see cref="Worker.HasJustRestarted"/> is true.
+/// </remarks>
 internal static class Level4Evidence
 {
     // How long to wait after a worker restarts before checking its replicas. Heartbeats come every 5 s, so this gives
@@ -66,7 +73,6 @@ internal static class Level4Evidence
 
         RevokeOutdatedProofs(draft, before, worker);
 
-        // HasJustRestarted stays true until the restart check has run.
         var uptimeMs = draft.ClockUnixMs - worker.RegisteredUnixMs;
         if (worker.HasJustRestarted && uptimeMs >= RestartCheckDelayMs)
         {
@@ -74,7 +80,8 @@ internal static class Level4Evidence
         }
 
         CheckPreviouslyStoppedReplicas(draft, before);
-        CheckStalledReplicas(draft, before, worker);
+        CheckHungReplicas(draft, before, worker);
+        CheckSilentOrCutOffReplicas(draft, before, worker);
         foreach (var stopped in worker.StoppedShards)
         {
             DistrustIfStartingLate(draft, worker, stopped.ShardId);
@@ -101,14 +108,15 @@ internal static class Level4Evidence
     /// received snapshots without vectors. So before the new capability takes effect, this method checks whether the
     /// recently restarted replicas of the worker's shards still count as complete.
     /// </summary>
-    public static void HandleUpgrade(PlacementDraft draft, Worker before)
+    public static void HandleUpgrade(PlacementDraft draft, Worker upgrading)
     {
-        foreach (var worker in draft.AllWorkers.Where(worker => worker.HasJustRestarted).ToArray())
+        foreach (var restarted in draft.AllWorkers.Where(worker => worker.HasJustRestarted).ToArray())
         {
-            var sharedIndexes = worker.EarlierIndexes!.Value.Where(index => before.Shards.Contains(index.ShardId));
-            foreach (var (shardId, appliedIndex) in sharedIndexes)
+            var earlierIndexes = restarted.EarlierIndexes!.Value;
+            var indexesOfSharedShards = earlierIndexes.Where(index => upgrading.Shards.Contains(index.ShardId));
+            foreach (var (shardId, appliedIndex) in indexesOfSharedShards)
             {
-                DistrustIfFarBehind(draft, worker.Id, shardId, appliedIndex);
+                DistrustIfFarBehind(draft, restarted.Id, shardId, appliedIndex);
             }
         }
     }
@@ -213,15 +221,19 @@ internal static class Level4Evidence
         }
     }
 
-    private static void CheckStalledReplicas(PlacementDraft draft, Worker before, Worker worker)
+    private static void CheckHungReplicas(PlacementDraft draft, Worker before, Worker worker)
     {
         // A hung replica does not fall behind until the other replicas accept writes, which may happen later. So keep
         // checking the hung replica for as long as it makes no progress.
         if (before.HungShards is { } hung)
         {
-            HandleStalledReplicas(draft, worker, hung.Where(IsStalled));
+            HandleStalledReplicas(draft, worker, hung.Where(id => IsIndexUnchanged(before, worker, id)));
         }
+    }
 
+    private static void CheckSilentOrCutOffReplicas(PlacementDraft draft, Worker before, Worker worker)
+    {
+        var wasSilent = !before.Healthy;
         foreach (var id in worker.Shards)
         {
             if (draft.FindShard(id) is not { } shard)
@@ -229,19 +241,20 @@ internal static class Level4Evidence
                 continue;
             }
 
-            if (!before.Healthy && FindAppliedIndex(draft, worker, shard) is { } appliedIndex)
+            if (wasSilent && FindAppliedIndex(draft, worker, shard) is { } appliedIndex)
             {
-                // The worker was silent. If it merely could not reach the driver, its new index shows no lag.
+                // If the worker merely could not reach the driver, its new index shows no lag.
                 DistrustIfFarBehind(draft, worker.Id, id, appliedIndex);
             }
-            else if (MayBeCutOff(draft.GetReplica(shard, worker)) && IsStalled(id))
+            else if (MayBeCutOff(draft.GetReplica(shard, worker)) && IsIndexUnchanged(before, worker, id))
             {
                 CheckLagUnlessLastCopy(draft, worker, shard);
             }
         }
-
-        bool IsStalled(ulong id) => ReplicaIndexes.Find(before.Indexes, id) == ReplicaIndexes.Find(worker.Indexes, id);
     }
+
+    private static bool IsIndexUnchanged(Worker before, Worker after, ulong shardId) =>
+        ReplicaIndexes.Find(before.Indexes, shardId) == ReplicaIndexes.Find(after.Indexes, shardId);
 
     // A shard's only complete replica keeps that status even if it stalls, because it has the most data. Requests to
     // that replica may fail, but that is better than empty results from an incomplete replica.

@@ -89,7 +89,8 @@ internal sealed class FairShares
         var maxPerDomain = (uint)DivideRoundingUp((uint)replicationFactor, (uint)namedDomainCount);
 
         // All domains start in one pool, and share its replicas by capacity. A domain that would get more than the
-        // maximum leaves the pool with exactly the maximum.
+        // maximum leaves the pool with exactly the maximum. For example, take 3 replicas and zones of capacity 6, 2, 1
+        // and 1. The first zone would get 1.8, so it leaves with 1. The rest stay, and share 2 as 1, 0.5 and 0.5.
         var poolReplicas = (uint)replicationFactor;
         var poolCapacity = domains.Aggregate(UInt128.Zero, (sum, domain) => sum + domain.Capacity);
 

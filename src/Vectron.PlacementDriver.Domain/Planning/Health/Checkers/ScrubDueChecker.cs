@@ -31,6 +31,7 @@ internal sealed class ScrubDueChecker : ShardChecker
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
         tally.Shard.NeedsScrub && ScrubSchedule.HasSeveralCopies(context.Snapshot, tally.Shard);
 
+    // Shard listings do not show this violation.
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => null;
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)

@@ -28,7 +28,7 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
         var hasRegions = topology.Workers.Any(worker => worker.Location.Region != firstRegion);
         var zones = GroupByZone(topology.Workers, hasRegions);
 
-        // Workers without a zone form one group here, although ZoneCount counts a zone for each of their regions.
+        // If the workers are in several regions but none reports a zone, they pass the check above, yet form one group.
         if (zones.Length < 2)
         {
             yield break;

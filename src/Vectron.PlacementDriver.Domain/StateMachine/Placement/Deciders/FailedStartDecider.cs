@@ -6,8 +6,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>
-/// Rejects workers on which a shard recently failed to start. Such a worker cannot get the same shard for
-/// <c>FailureCooldownMs</c>. Balancing gives it no shard at all for the longer <c>BalancingCooldownMs</c>.
+/// Rejects the targets of recently aborted moves. After a failed start or an operator's cancellation, the target
+/// cannot get the same shard for <c>FailureCooldownMs</c>, so that the move is not planned again at once. After a
+/// failed start, balancing also gives that worker no shard at all for the longer <c>BalancingCooldownMs</c>.
 /// </summary>
 internal sealed class FailedStartDecider : IDecider
 {
@@ -72,8 +73,7 @@ internal sealed class FailedStartDecider : IDecider
     private static bool HasRecentFailure(Worker worker, long nowUnixMs) =>
         worker.StartFailedUnixMs != 0 && nowUnixMs - worker.StartFailedUnixMs < MoveLimits.BalancingCooldownMs;
 
-    // After a move is cancelled, its target cannot get that shard for a while, so that the same move is not planned
-    // again at once. But a cancellation does not count as a failed start.
+    // A cancellation does not count as a failed start.
     private static bool WasOnlyCancelled(in PlacementRequest request) =>
         request.Context.State.FeatureLevel >= FeatureLevels.ManualMoves
         && !HasRecentFailure(request.Worker, request.Context.State.ClockUnixMs);
