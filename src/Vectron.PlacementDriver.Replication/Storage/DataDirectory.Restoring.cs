@@ -1,6 +1,9 @@
 namespace Vectron.PlacementDriver.Replication.Storage;
 
-/// <summary>Writes the directory's own files again if they are deleted while the node runs.</summary>
+/// <summary>
+/// Writes the directory's own files again if they are deleted while the node runs. These are the node's identity, the
+/// cluster's id, the lock file, and the marker, which records that the log and the member list exist.
+/// </summary>
 internal sealed partial class DataDirectory
 {
     private volatile bool isStopping;

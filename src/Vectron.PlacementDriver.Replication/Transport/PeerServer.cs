@@ -157,6 +157,8 @@ internal sealed class PeerServer(
         var caller = guard.RequireMember(context);
         var handler = handlers.ReadIndex ?? throw CreateNotServingError();
         var response = await handler(new TermWitness(caller.FromNodeId, request.Term), context);
+
+        // The caller now waits to apply the log up to this index, so tell it at once that those entries are committed.
         engine.Pipeline.SendCommitIndex(caller.FromNodeId, response.CommitIndex);
         return response;
     }
@@ -177,6 +179,8 @@ internal sealed class PeerServer(
         var caller = guard.RequireMember(context);
         var handler = handlers.Propose ?? throw CreateNotServingError();
         var response = await handler(request, context);
+
+        // The caller now waits to apply its entry, so send it the commit index at once.
         engine.Pipeline.SendCommitIndex(caller.FromNodeId, response.Index);
         return response;
     }

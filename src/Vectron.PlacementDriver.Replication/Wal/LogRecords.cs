@@ -166,7 +166,8 @@ internal static class LogRecords
 
         if (index <= log.BaseIndex)
         {
-            // This entry overwrote an entry in an earlier segment. A snapshot has since replaced both entries.
+            // For example, the oldest remaining segment starts after entry 10, but a new leader then overwrote entry 9.
+            // A snapshot has since replaced entry 9, so the log only needs to continue after it.
             log.Reset(index, term);
             return EntryHeaderSize + length;
         }

@@ -16,7 +16,7 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// </summary>
 /// <remarks>
 /// DotNext accepts only logs that derive from its own log class. The base class therefore gets its own empty log,
-/// in a separate folder. That log is never used.
+/// in a separate folder. That log is never used: the members marked <c>new</c> take the place of the base class's.
 /// </remarks>
 internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
 {
@@ -32,15 +32,21 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
 
     private readonly string folder;
     private readonly LogContent content;
+
+    // A small file with the log's last known end and commit index.
     private readonly LogEndMarker endMarker;
+
     private readonly LogSegments segments;
     private readonly LogApplier applier;
     private readonly LogCleaner cleaner;
     private readonly ReplicatedStateMachine stateMachine;
-    private readonly Func<CancellationToken, Task>? beforeFlush;
     private readonly FreeSpaceGuard freeSpace;
 
-    // New records collect in the pending frame while the active frame is written to disk. Each write swaps the two.
+    // An optional hook, awaited before a follower's entries are written.
+    private readonly Func<CancellationToken, Task>? beforeFlush;
+
+    // A frame holds the records of one write. New records collect in the pending frame while the active frame is
+    // written to disk. Each write swaps the two.
     private ArrayBufferWriter<byte> pendingFrame = LogFrame.Create();
     private ArrayBufferWriter<byte> activeFrame = LogFrame.Create();
     private List<(LogEntry Entry, int PayloadOffset)> pendingEntries = [];
@@ -50,7 +56,8 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     private SegmentStart nextSegmentStart;
     private long commitIndex;
 
-    // Entries are numbered as they are added, because an index can be reused. Those up to durableSequence are on disk.
+    // A new leader may overwrite the entry at an index, so an index cannot tell whether an entry is on disk. Each added
+    // entry therefore gets the next sequence number. The entries up to durableSequence are on disk.
     private long lastSequence;
     private long durableSequence;
 
