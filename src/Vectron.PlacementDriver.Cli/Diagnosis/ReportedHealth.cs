@@ -9,6 +9,14 @@ namespace Vectron.PlacementDriver.Cli.Diagnosis;
 /// Adds missing findings to the health that a node reported. Nodes of earlier releases lack some checks, so this class
 /// runs those checks. It also adds a finding if this client's linearizable read failed, which no node can report.
 /// </summary>
+/// <remarks>
+/// Depending on its release, a node sends one of three things:
+/// <list type="bullet">
+/// <item>No health at all. Basic checks of workers and shards run here instead.</item>
+/// <item>Findings without an overall status. The checks of nodes and addresses, and the status, are added here.</item>
+/// <item>Findings and an overall status. Nothing is missing.</item>
+/// </list>
+/// </remarks>
 internal static class ReportedHealth
 {
     /// <summary>The status to show if nothing was found, but not every check could run.</summary>
@@ -87,6 +95,8 @@ internal static class ReportedHealth
 
         var hasOnlyBasicChecks = status.Health is null;
         status.Health ??= RunBasicChecks(picture, scheduling, status.Counts);
+
+        // The overall status is derived from the Degrades flags, and every error must make the cluster degraded.
         foreach (var error in status.Health.Findings.Where(Findings.IsError))
         {
             error.Degrades = true;

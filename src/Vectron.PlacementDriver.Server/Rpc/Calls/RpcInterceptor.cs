@@ -28,6 +28,7 @@ internal sealed partial class RpcInterceptor(
         where TRequest : class
         where TResponse : class
     {
+        // Calls are only counted here. LoadSheddingMiddleware refuses them under overload.
         var limiter = limiters.FindRule(method.FullName)?.Limiter;
 
         // A failed call must return a response too. CompleteCall keeps this placeholder from being sent.
@@ -36,10 +37,10 @@ internal sealed partial class RpcInterceptor(
         {
             var startTimestamp = time.GetTimestamp();
             limiter?.Enter();
-            var isAdmitted = gate.TryEnter();
+            var hasEnteredGate = gate.TryEnter();
             try
             {
-                if (!isAdmitted)
+                if (!hasEnteredGate)
                 {
                     throw CallGate.CreateStoppingException();
                 }
@@ -55,7 +56,7 @@ internal sealed partial class RpcInterceptor(
             }
             finally
             {
-                if (isAdmitted)
+                if (hasEnteredGate)
                 {
                     gate.Leave();
                 }
