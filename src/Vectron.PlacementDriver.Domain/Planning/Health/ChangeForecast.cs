@@ -21,9 +21,9 @@ internal sealed class ChangeForecast
     private readonly int affectedShardCount;
     private readonly bool isPartial;
 
-    // The predicted states once all moves are done. An "old" shard is from the first, a "new" shard from the second.
-    private readonly HealthContext withoutChange;
-    private readonly HealthContext withChange;
+    // The predicted states once all moves are done, without and with the operator's change.
+    private readonly HealthContext baseline;
+    private readonly HealthContext changed;
 
     public ChangeForecast(
         PlacementSnapshot before,
@@ -42,8 +42,8 @@ internal sealed class ChangeForecast
             isPartial = affectedShardCount > MaxPredictedShards;
         }
 
-        withoutChange = new HealthContext(PlacementForecast.Predict(before, scope, cancellationToken));
-        withChange = new HealthContext(PlacementForecast.Predict(after, scope, cancellationToken));
+        baseline = new HealthContext(PlacementForecast.Predict(before, scope, cancellationToken));
+        changed = new HealthContext(PlacementForecast.Predict(after, scope, cancellationToken));
     }
 
     /// <summary>Warns about weakened shards, problems that moves cannot fix, and a freeze or pause.</summary>
@@ -55,8 +55,8 @@ internal sealed class ChangeForecast
         Func<MovePlanning, IEnumerable<Finding>> findRemainingProblems,
         CancellationToken cancellationToken)
     {
-        var changedShards = FindChangedShards();
-        var warnings = FindWeakShards(changedShards).Describe(withChange.Advice).ToList();
+        var shardPairs = FindChangedShards();
+        var warnings = FindWeakShards(shardPairs).Describe(changed.Advice).ToList();
         if (isPartial)
         {
             warnings.Add(InvariantText.Of(
@@ -64,14 +64,14 @@ internal sealed class ChangeForecast
         }
         else
         {
-            var planning = new MovePlanning(withChange.Snapshot, enforcesMoveLimits: false, cancellationToken);
+            var planning = new MovePlanning(changed.Snapshot, enforcesMoveLimits: false, cancellationToken);
             foreach (var finding in findRemainingProblems(planning))
             {
                 warnings.Add($"Moves cannot fix this yet: {finding.Problem}. {finding.Outlook}".TrimEnd());
             }
         }
 
-        var needsMoves = changedShards.Any(pair => !pair.New.Replicas.SequenceEqual(pair.Old.Replicas));
+        var needsMoves = shardPairs.Any(pair => !pair.Changed.Replicas.SequenceEqual(pair.Baseline.Replicas));
         if (needsMoves && WaitExplainer.DescribeFreezeOrPause(stateAfterCommand, kindOfMoves) is { } freezeOrPause)
         {
             warnings.Add(freezeOrPause);
@@ -80,87 +80,88 @@ internal sealed class ChangeForecast
         return warnings;
     }
 
-    private List<(Shard Old, Shard New)> FindChangedShards()
+    private List<(Shard Baseline, Shard Changed)> FindChangedShards()
     {
-        var pairs = new List<(Shard Old, Shard New)>();
-        foreach (var (oldShard, newShard) in withChange.Snapshot.Shards.FindChangesSince(withoutChange.Snapshot.Shards))
+        var pairs = new List<(Shard Baseline, Shard Changed)>();
+        var differences = changed.Snapshot.Shards.FindChangesSince(baseline.Snapshot.Shards);
+        foreach (var (baselineShard, changedShard) in differences)
         {
-            if (oldShard is null || newShard is null)
+            if (baselineShard is null || changedShard is null)
             {
                 continue;
             }
 
-            if (HealthContext.ShouldCheck(newShard))
+            if (HealthContext.ShouldCheck(changedShard))
             {
-                pairs.Add((oldShard, newShard));
+                pairs.Add((baselineShard, changedShard));
             }
         }
 
         return pairs;
     }
 
-    private WeakShards FindWeakShards(List<(Shard Old, Shard New)> changedShards)
+    private WeakShards FindWeakShards(List<(Shard Baseline, Shard Changed)> shardPairs)
     {
         var weakShards = new WeakShards();
-        foreach (var (oldShard, newShard) in changedShards)
+        foreach (var (baselineShard, changedShard) in shardPairs)
         {
-            if (newShard.Replicas.Length < oldShard.Replicas.Length)
+            if (changedShard.Replicas.Length < baselineShard.Replicas.Length)
             {
-                weakShards.WithFewReplicas.Add(newShard);
+                weakShards.WithFewReplicas.Add(changedShard);
             }
 
             // Comparing the arrays by reference is enough to skip the shards that no move has touched.
-            var isUntouched = newShard.Replicas == oldShard.Replicas;
-            if (isUntouched || newShard.Replicas.Length <= 1)
+            var isUntouched = changedShard.Replicas == baselineShard.Replicas;
+            if (isUntouched || changedShard.Replicas.Length <= 1)
             {
                 continue;
             }
 
-            if (BecomesVulnerableToZoneLoss(oldShard, newShard))
+            if (BecomesVulnerableToZoneLoss(baselineShard, changedShard))
             {
-                weakShards.VulnerableToZoneLoss.Add(newShard);
+                weakShards.VulnerableToZoneLoss.Add(changedShard);
             }
-            else if (BecomesMoreColocated(oldShard, newShard))
+            else if (BecomesMoreColocated(baselineShard, changedShard))
             {
-                weakShards.MoreColocated.Add(newShard);
+                weakShards.MoreColocated.Add(changedShard);
             }
         }
 
-        weakShards.WithoutSpare.AddRange(withChange.Shards.Where(LosesLastSpare));
+        weakShards.WithoutSpare.AddRange(changed.Shards.Where(LosesLastSpare));
         return weakShards;
     }
 
-    private bool BecomesVulnerableToZoneLoss(Shard oldShard, Shard newShard) =>
-        Topology.SurvivesAnyZoneFailure(withoutChange.Snapshot, oldShard)
-        && !Topology.SurvivesAnyZoneFailure(withChange.Snapshot, newShard);
+    private bool BecomesVulnerableToZoneLoss(Shard baselineShard, Shard changedShard) =>
+        Topology.SurvivesAnyZoneFailure(baseline.Snapshot, baselineShard)
+        && !Topology.SurvivesAnyZoneFailure(changed.Snapshot, changedShard);
 
-    private bool BecomesMoreColocated(Shard oldShard, Shard newShard)
+    private bool BecomesMoreColocated(Shard baselineShard, Shard changedShard)
     {
         // Additional replicas need no warning, even if they share a zone or rack.
-        if (newShard.Replicas.Length > oldShard.Replicas.Length)
+        if (changedShard.Replicas.Length > baselineShard.Replicas.Length)
         {
             return false;
         }
 
-        var newCounts = Topology.CountMaxColocated(withChange.Snapshot, newShard);
-        var oldCounts = Topology.CountMaxColocated(withoutChange.Snapshot, oldShard);
-        if (newCounts.InZone != oldCounts.InZone)
+        var changedCounts = Topology.CountMaxColocated(changed.Snapshot, changedShard);
+        var baselineCounts = Topology.CountMaxColocated(baseline.Snapshot, baselineShard);
+        if (changedCounts.InZone != baselineCounts.InZone)
         {
-            return newCounts.InZone > oldCounts.InZone;
+            return changedCounts.InZone > baselineCounts.InZone;
         }
 
-        return newCounts.InRack > oldCounts.InRack;
+        return changedCounts.InRack > baselineCounts.InRack;
     }
 
-    private bool LosesLastSpare(Shard newShard)
+    private bool LosesLastSpare(Shard changedShard)
     {
-        var lacksSpare = newShard.ReplicationFactor > 1 && !withChange.HasSpareWorker(newShard);
+        var lacksSpare = changedShard.ReplicationFactor > 1 && !changed.HasSpareWorker(changedShard);
         if (!lacksSpare)
         {
             return false;
         }
 
-        var oldShard = withoutChange.Snapshot.FindShard(newShard.Id) ?? newShard;
-        return withoutChange.HasSpareWorker(oldShard);
+        var baselineShard = baseline.Snapshot.FindShard(changedShard.Id) ?? changedShard;
+        return baseline.HasSpareWorker(baselineShard);
     }
 }

@@ -11,6 +11,10 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// Turns violations into findings. A finding's outlook says what the driver will do about the problem. The outlook
 /// is computed by the checker's own planning code, so it always matches the real plan.
 /// </summary>
+/// <remarks>
+/// An outlook gives the progress first ("2 moves are in progress."), and then the obstacles, which say why other moves
+/// cannot start ("Shard 7 is waiting. No eligible worker: ..."). A finding also keeps the obstacles separately.
+/// </remarks>
 /// <param name="planning">A scratch plan that ignores the move limits and is never executed.</param>
 internal sealed class FindingBuilder(MovePlanning planning)
 {
@@ -155,7 +159,6 @@ internal sealed class FindingBuilder(MovePlanning planning)
         return new PlannedFixes(hasMove, waits);
     }
 
-    // The obstacles are the last sentences of the outlook. They say why a move cannot start.
     private MoveOutlook DescribeOutlook(SchedulingKind kind, int movingCount, PlannedFixes fixes)
     {
         var progress = new List<string>();
@@ -202,7 +205,8 @@ internal sealed class FindingBuilder(MovePlanning planning)
     private bool EndsByItself(Wait wait)
     {
         var endsWithTime = wait.Reason is WaitReason.NotDeadYet or WaitReason.GracePeriod;
-        return endsWithTime || planning.IsPlanned(wait.Shard);
+        var hasAnotherMovePlanned = planning.IsPlanned(wait.Shard);
+        return endsWithTime || hasAnotherMovePlanned;
     }
 
     private readonly record struct PlannedFixes(bool HasMove, List<Wait> Waits);

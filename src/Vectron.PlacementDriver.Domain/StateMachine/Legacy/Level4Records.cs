@@ -55,7 +55,11 @@ internal static class Level4Records
         }
     }
 
-    /// <summary>The workers whose copies are recorded as proven. Below feature level 4, a guess counts as proof.</summary>
+    /// <summary>The workers whose copies are recorded as proven.</summary>
+    /// <remarks>
+    /// The list of proven copies is written only since feature level 4. For a shard without that list, the answer is
+    /// derived from the list of complete copies, which mixes proven copies with guesses.
+    /// </remarks>
     public static ImmutableArray<ulong> GetProvenIds(this Shard shard, IPlacementState state)
     {
         if (shard.ProvenCopies is { } provenIds)
@@ -70,17 +74,19 @@ internal static class Level4Records
 
         if (state.FeatureLevel < FeatureLevels.ProvenRemovals)
         {
+            // Below level 4, a guess counts as proof.
             return completeIds;
         }
 
-        // After an import, even the recorded initial members may have joined late. A restore looks like an import.
-        var wasRestoredOrImported = shard.Epoch >= EpochBump.Increment;
-        if (wasRestoredOrImported)
+        // An import raises the epoch by this large amount. So do a restore and the end of a freeze.
+        var mayBeImported = shard.Epoch >= EpochBump.Increment;
+        if (mayBeImported)
         {
+            // An import records all replicas as initial members, even those that joined late, so none is proven.
             return [];
         }
 
-        // The list dates from before level 4 and may contain guesses, so only its initial members count as proven.
+        // Only the initial members count as proven. The other entries may be guesses.
         return completeIds.RemoveAll(id => !shard.BootstrapMembers.Contains(id));
     }
 

@@ -19,6 +19,7 @@ public sealed record IncomingBackup
     public required long SinceUnixMs { get; init; }
 
     /// <summary>The parts of the compressed file, in order; no part is empty.</summary>
+    /// <remarks>A snapshot stores each part on a line of its own, outside this record's JSON.</remarks>
     [JsonIgnore]
     public ImmutableArray<ImmutableArray<byte>> Parts { get; init; } = [];
 

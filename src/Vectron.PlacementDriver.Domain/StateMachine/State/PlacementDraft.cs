@@ -18,6 +18,10 @@ namespace Vectron.PlacementDriver.Domain;
 /// The mutable state that the commands of one log entry work on. Its methods keep the indexes, the revision and the
 /// assignments epoch consistent.
 /// </summary>
+/// <remarks>
+/// This file reads and stores records, and notes what has changed. After each command, <see cref="EndCommand"/> in
+/// PlacementDraft.Publication.cs turns those notes into new revisions.
+/// </remarks>
 internal sealed partial class PlacementDraft : IPlacementState
 {
     private const int MaxReservedIds = 1_000;
@@ -295,8 +299,8 @@ internal sealed partial class PlacementDraft : IPlacementState
         shards[shard.Id] = shard;
         hasChanges = true;
 
-        // The assignment lists of search-only workers name the replica to copy from. That replica can change even if
-        // the shard's leader stays the same.
+        // The assignment lists of search-only workers name the replica to copy from, which is usually the leader.
+        // A caller that changes the leader marks the lists as changed itself. Other changes of source are caught here.
         if (before is not null && before.LeaderId == shard.LeaderId)
         {
             var oldSourceId = SearchCopies.FindCopySource(this, before);

@@ -7,9 +7,13 @@ internal sealed class AtRiskChecker : ShardChecker
 {
     public override string Name => "shards-at-risk";
 
-    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
-        tally.Majority > 1 && tally.LiveCount == tally.Majority;
+    public override bool IsViolated(HealthContext context, in ShardTally tally)
+    {
+        var hasSeveralMembers = tally.Majority > 1;
+        return hasSeveralMembers && tally.LiveCount == tally.Majority;
+    }
 
+    // Shard listings do not mention this violation.
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => null;
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(

@@ -13,8 +13,8 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// <summary>
 /// Moves replicas off workers whose disk is above the high-water mark, until the expected usage is below that mark.
 /// </summary>
-/// <remarks>These are balancing moves, so they go only to workers below the low-water mark, and never put
-/// too many of a shard's replicas in one zone or rack.</remarks>
+/// <remarks>These are balancing moves, so their targets must stay a margin below the high-water mark (see
+/// <see cref="DiskSpaceDecider"/>), and they never put too many of a shard's replicas in one zone or rack.</remarks>
 internal sealed class DiskChecker : WorkerChecker
 {
     private const int CriticalMilliPercent = 95_000;

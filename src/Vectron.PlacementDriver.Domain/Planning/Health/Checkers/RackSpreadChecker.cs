@@ -26,8 +26,8 @@ internal sealed class RackSpreadChecker : SpreadChecker
     protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated) =>
         colocated.InRack > 1;
 
-    // After the move, the replica must have fewer neighbours than it has now. Its neighbours are the shard's other
-    // replicas in the same zone or rack.
+    // A replica's neighbours are the shard's other replicas in its zone or rack. The limit is exclusive, so the move
+    // must leave the replica with fewer neighbours than it has now.
     protected override (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours) => neighbours;
 
     protected override CodedMessage DescribeMoveReason(

@@ -8,13 +8,12 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>Rejects a move that would fill the target's disk, counting the replicas that are already being moved there.</summary>
 /// <remarks>
-/// <para>Balancing must not refill a worker whose replicas were moved away to free space. So balancing stops adding
-/// replicas at a lower disk usage than other moves do. If the disk was full before, balancing also stops when one more
-/// replica of average size would fill the disk again.</para>
-/// <para>Apart from these balancing rules, the decision uses the two sizes in <see cref="ReplicaSize"/>: the reported
-/// size, which is a lower bound, and an estimate. A move is rejected only if even the lower bound does not fit. If the
-/// lower bound fits but the estimate does not, the move waits until earlier moves to the same worker have finished. The
-/// disk usage then shows how much space they really took.</para>
+/// <para>A replica's size on disk is not known exactly. <see cref="ReplicaSize"/> has the reported size, which is a
+/// lower bound, and an estimate. A move is rejected if even the lower bound does not fit. If only the estimate does not
+/// fit, the move waits for earlier moves to the same worker. The disk usage then shows how much space they took.</para>
+/// <para>Balancing has stricter rules, because it must not refill a worker whose replicas were moved away to free
+/// space. It stops at a lower disk usage than other moves do. If the disk was full before, balancing also stops when
+/// one more replica of average size would fill the disk again.</para>
 /// </remarks>
 internal sealed class DiskSpaceDecider : IDecider
 {

@@ -149,8 +149,6 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
         DiffersSignificantly(before.Vectors, after.Vectors, MinVectorChange)
         || DiffersSignificantly(before.MilliQueriesPerSecond, after.MilliQueriesPerSecond, MinMilliQpsChange);
 
-    // A stored index must not fall far behind, because it is used to estimate how many log entries a restarted worker
-    // missed.
     private static bool IsSignificantIndexChange(ReplicaIndex before, ReplicaIndex after)
     {
         if (after.Applied < before.Applied)
@@ -158,7 +156,10 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
             return true;
         }
 
+        // The stored index is used to estimate how many entries a restarted worker missed, so it must not lag far.
         var hasAdvancedFar = after.Applied - before.Applied >= CopyEvidence.MaxMissedEntries / 2;
+
+        // The stored index also tells whether the log may be compacted, so that a new replica would need a snapshot.
         var hasReachedCompaction = IsBeforeCompaction(before) && !IsBeforeCompaction(after);
         return hasAdvancedFar || hasReachedCompaction;
     }
