@@ -14,16 +14,25 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
     // When the last message arrived. Before the first message, when the watch began.
     private long lastUpdateTimestamp = time.GetTimestamp();
 
-    // True from a message until the next failure.
-    private bool isConnected;
-    private bool hasEverConnected;
+    private State state = State.AwaitingFirstMessage;
     private string lastFailureDetail = "";
 
-    // Set by ShouldGiveUp if the first message does not arrive in time.
-    private bool hasGivenUp;
+    private enum State
+    {
+        AwaitingFirstMessage,
 
-    // Set when the operator is told about an outage, and cleared by the next message.
-    private bool isLossReported;
+        // The first message did not arrive in time. This state is final.
+        GivenUp,
+
+        // A message has arrived, and no failure has followed it.
+        Connected,
+
+        // A failure has followed the last message. The operator has not been told yet.
+        Interrupted,
+
+        // The interruption has outlasted the timeout, and the operator was told.
+        LossReported,
+    }
 
     /// <summary>Why changes may be missing from the output; null while the watch is connected.</summary>
     public string? Problem
@@ -32,7 +41,7 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
         {
             lock (sync)
             {
-                if (isConnected)
+                if (state == State.Connected)
                 {
                     return null;
                 }
@@ -49,20 +58,18 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
         lock (sync)
         {
             // The watch is already being cancelled. A late first message must not hide the failure.
-            if (hasGivenUp)
+            if (state == State.GivenUp)
             {
                 return;
             }
 
-            if (isLossReported)
+            if (state == State.LossReported)
             {
                 writeNote("a node answers again");
             }
 
             lastUpdateTimestamp = time.GetTimestamp();
-            isConnected = true;
-            hasEverConnected = true;
-            isLossReported = false;
+            state = State.Connected;
         }
     }
 
@@ -71,8 +78,11 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
     {
         lock (sync)
         {
-            isConnected = false;
             lastFailureDetail = reason.Detail;
+            if (state == State.Connected)
+            {
+                state = State.Interrupted;
+            }
         }
     }
 
@@ -84,20 +94,18 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
     {
         lock (sync)
         {
-            var isLost = !isConnected && time.GetElapsedTime(lastUpdateTimestamp) >= timeout;
-            if (!hasEverConnected)
+            var hasTimedOut = time.GetElapsedTime(lastUpdateTimestamp) >= timeout;
+            if (hasTimedOut && state == State.AwaitingFirstMessage)
             {
-                hasGivenUp = isLost;
-                return hasGivenUp;
+                state = State.GivenUp;
             }
-
-            if (isLost && !isLossReported)
+            else if (hasTimedOut && state == State.Interrupted)
             {
-                isLossReported = true;
+                state = State.LossReported;
                 writeNote($"{Problem}; still trying");
             }
 
-            return false;
+            return state == State.GivenUp;
         }
     }
 }

@@ -23,18 +23,17 @@ internal static class RebalanceCommand
     {
         var response = (await session.Client.RebalanceAsync(change.Rebalance, null, cancellationToken)).Value;
         var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
-        if (DescribeRound(response.Started, picture) is not { } round)
+        if (DescribeRound(response.Started, picture) is not { } roundDescription)
         {
             return new ChangeCommand.Result(ExplainNotStarted(response));
         }
 
-        var hasNoteOnNewRound = response.Started && response.Message.Length > 0;
-        var note = hasNoteOnNewRound ? $". {response.Message}" : "";
+        var driverNote = FormatNoteOnNewRound(response);
         return new ChangeCommand.Result(
-            Message: round + note,
+            Message: roundDescription + driverNote,
             ProgressLabel: "balancing moves",
             CountRemaining: CountBalancingMoves,
-            FinalMessage: $"{round}, and nothing is left to balance{note}")
+            FinalMessage: $"{roundDescription}, and nothing is left to balance{driverNote}")
         {
             HasMoreWork = async token =>
             {
@@ -43,6 +42,10 @@ internal static class RebalanceCommand
             },
         };
     }
+
+    // Returns the driver's message as a sentence to append; empty if there is no message or no new round.
+    private static string FormatNoteOnNewRound(RebalanceResponse response) =>
+        response.Started && response.Message.Length > 0 ? $". {response.Message}" : "";
 
     /// <summary>
     /// Describes the round of balancing in progress; null if no round is running. The driver also starts rounds by

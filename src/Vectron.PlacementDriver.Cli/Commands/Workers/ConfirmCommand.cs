@@ -112,6 +112,8 @@ internal static class ConfirmCommand
 
         CommandOutput.Show(report, session.IsJsonOutput);
         CommandOutput.WriteError(refusal);
+
+        // After a break, this command exits with the same code as 'scrub': No, which means "a check found a problem".
         var mayHaveCrashedWorker = report.Break is not null;
         return mayHaveCrashedWorker ? ExitCode.No : ExitCode.Refused;
     }

@@ -21,12 +21,12 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
     public async Task<string?> FindRefusalAsync(CancellationToken cancellationToken)
     {
         var stopImpact = await ForecastStopAsync(cancellationToken);
-        if (FindLoss(stopImpact) is not { } loss)
+        if (FindLastingObstacle(stopImpact) is not { } obstacle)
         {
             return null;
         }
 
-        return $"do not stop worker {workerId}: {loss}. Nothing was changed. Run 'vectron-pd can-stop {workerId}' "
+        return $"do not stop worker {workerId}: {obstacle}. Nothing was changed. Run 'vectron-pd can-stop {workerId}' "
             + "for details, or omit --wait to start the maintenance anyway";
     }
 
@@ -120,7 +120,8 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
 
     private (ExitCode Code, string Message) DecideWhetherToStop(CanStopResponse stopImpact, long untilUnixMs)
     {
-        if (FindObstacle(stopImpact) is { } obstacle)
+        var obstacle = FindLastingObstacle(stopImpact) ?? FindTransientObstacle(stopImpact);
+        if (obstacle is not null)
         {
             return (ExitCode.No, $"do not stop worker {workerId}: {obstacle}. {HowToEnd}");
         }
@@ -130,30 +131,8 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
         return (ExitCode.Done, message);
     }
 
-    private static string? FindObstacle(CanStopResponse stopImpact)
-    {
-        if (FindLoss(stopImpact) is { } loss)
-        {
-            return loss;
-        }
-
-        // Another worker still counts as away after its maintenance has ended, until it sends a heartbeat.
-        if (stopImpact.ShardsLosingQuorumWithMaintenance > 0)
-        {
-            return $"{Plural.Of(stopImpact.ShardsLosingQuorumWithMaintenance, "shard")} would have no majority, "
-                + "because another worker is in maintenance too";
-        }
-
-        if (stopImpact.ShardsRouted > 0)
-        {
-            return $"it is still in the routes of {Plural.Of(stopImpact.ShardsRouted, "shard")} "
-                + "with no other complete, serving replica";
-        }
-
-        return null;
-    }
-
-    private static string? FindLoss(CanStopResponse stopImpact)
+    // Finds an obstacle that a short wait is not expected to remove.
+    private static string? FindLastingObstacle(CanStopResponse stopImpact)
     {
         if (stopImpact.ShardsLosingQuorum > 0)
         {
@@ -172,6 +151,26 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
             var shards = Plural.Of(stopImpact.ShardsLosingQuorumWithMaintenance, "shard");
             var otherWorkerId = stopImpact.ConflictingWorkerIds[0];
             return $"{shards} would have no majority, because worker {otherWorkerId} is in maintenance";
+        }
+
+        return null;
+    }
+
+    // Finds an obstacle that usually passes during the wait, so it counts only once the wait is over.
+    private static string? FindTransientObstacle(CanStopResponse stopImpact)
+    {
+        // Unlike ConflictingWorkerIds, this count also considers workers whose maintenance has ended, but which have
+        // not sent a heartbeat since.
+        if (stopImpact.ShardsLosingQuorumWithMaintenance > 0)
+        {
+            return $"{Plural.Of(stopImpact.ShardsLosingQuorumWithMaintenance, "shard")} would have no majority, "
+                + "because another worker is in maintenance too";
+        }
+
+        if (stopImpact.ShardsRouted > 0)
+        {
+            return $"it is still in the routes of {Plural.Of(stopImpact.ShardsRouted, "shard")} "
+                + "with no other complete, serving replica";
         }
 
         return null;
