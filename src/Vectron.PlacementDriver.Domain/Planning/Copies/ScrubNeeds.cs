@@ -27,8 +27,8 @@ public static class ScrubNeeds
         {
             if (CanScrubProve(state, shard, record.WorkerId) && !WasComparedSince(shard, record))
             {
-                highestRevision ??= FirstRevision;
-                highestRevision = Math.Max(highestRevision.Value, record.Revision);
+                var highestSoFar = highestRevision ?? FirstRevision;
+                highestRevision = Math.Max(highestSoFar, record.Revision);
             }
         }
 
@@ -109,18 +109,18 @@ public static class ScrubNeeds
             return null;
         }
 
-        // The removals are making progress, so the next removal asks for a scrub that is newer than the last.
-        if (HasLostReplicaSinceComparison(state, shard))
+        // One removal has followed the last scrub, and the next removal needs a newer scrub.
+        if (WasReplicaRemovedSinceComparison(state, shard))
         {
             return shard.Scrub!.ComparedRevision + 1;
         }
 
-        // Without progress, the revision stays the same even if its scrub has expired. ScrubSchedule gives priority
-        // once for each revision, so newer revisions would give a paused removal priority again and again.
+        // Keep asking for the same revision, even if its scrub has expired. Each newer revision puts the shard at the
+        // front of the ScrubSchedule, so a shard whose removal is paused would jump the queue again and again.
         return shard.Surplus is { } surplus ? Math.Max(FirstRevision, surplus.Revision) : FirstRevision;
     }
 
-    private static bool HasLostReplicaSinceComparison(IPlacementState state, Shard shard) =>
+    private static bool WasReplicaRemovedSinceComparison(IPlacementState state, Shard shard) =>
         SurplusRule.WasCompared(state, shard) && !shard.Scrub!.ComparedIds.All(shard.Replicas.Contains);
 
     private static bool CanScrubProve(IPlacementState state, Shard shard, ulong workerId)

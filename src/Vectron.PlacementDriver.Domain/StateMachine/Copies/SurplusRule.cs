@@ -36,8 +36,8 @@ internal static class SurplusRule
     }
 
     /// <summary>
-    /// Whether a scrub has compared all replicas that have their disks, and began at or after
-    /// <see cref="Surplus.Revision"/>.
+    /// Whether a scrub has compared all replicas that have their disks. Events such as a replica's restart make earlier
+    /// scrubs worthless, so the scrub must have begun since the last such event (<see cref="Surplus.Revision"/>).
     /// </summary>
     public static bool WasCompared(IPlacementState state, Shard shard)
     {
@@ -52,11 +52,7 @@ internal static class SurplusRule
         return scrub.Covers(sinceRevision, workerIdsWithDisk);
     }
 
-    /// <summary>
-    /// Whether a scrub has compared the replicas and is still fresh. A scrub is fresh while so few writes have followed
-    /// it that no member can have needed a snapshot, which might be empty. A busy shard exceeds that number at once, so
-    /// a scrub also stays fresh for the time that one removal takes.
-    /// </summary>
+    /// <summary>Whether a scrub has compared the replicas, and few writes or little time have followed it.</summary>
     public static bool HasFreshScrub(IPlacementState state, Shard shard)
     {
         if (!WasCompared(state, shard))
@@ -64,6 +60,7 @@ internal static class SurplusRule
             return false;
         }
 
+        // Up to lastFreshIndex, a member can catch up from the log. Later it may need a snapshot, which might be empty.
         var scrub = shard.Scrub!;
         var lastFreshIndex = scrub.AppliedIndex + CopyEvidence.MaxMissedEntries;
         if (CopyProof.GetHighestAppliedIndex(state, shard) <= lastFreshIndex)
@@ -71,7 +68,8 @@ internal static class SurplusRule
             return true;
         }
 
-        // A removal also waits for the gateways' cached routes to expire, so that wait is added.
+        // A busy shard passes that index at once. So a scrub also stays fresh for the time that one removal takes,
+        // including the wait for the gateways' cached routes to expire.
         var lifetimeMs = ScrubLifetimeMs + RouteGrace.GetDurationMs(state);
         var ageMs = state.ClockUnixMs - scrub.ComparedUnixMs;
         return ageMs <= lifetimeMs;

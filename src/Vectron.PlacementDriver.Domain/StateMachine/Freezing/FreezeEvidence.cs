@@ -24,23 +24,23 @@ internal static class FreezeEvidence
     private const ulong None = 0;
 
     /// <summary>Freezes the cluster if a heartbeat shows a state that is newer than the driver's.</summary>
-    /// <remarks>
-    /// A single worker may be wrong, or belong to another cluster. So at <see cref="FeatureLevels.ConfirmedFreezes"/>
-    /// and above, a second worker must also show a newer state, unless there is only one worker. At those levels,
-    /// heartbeats from unregistered ids do not count as evidence, except while a backup is being restored.
-    /// </remarks>
     /// <returns>
     /// Whether the sender must get an empty assignment list because it shows a newer state; always false below
     /// <see cref="FeatureLevels.ConfirmedFreezes"/>.
     /// </returns>
     public static bool FreezeIfOutdated(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
-        var needsConfirmation = draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes;
-        if (needsConfirmation && !IsKnownWorker(draft, heartbeat.WorkerId))
+        if (draft.FeatureLevel < FeatureLevels.ConfirmedFreezes)
+        {
+            FreezeOnAnyEvidence(draft, heartbeat);
+            return false;
+        }
+
+        if (!IsKnownWorker(draft, heartbeat.WorkerId))
         {
             draft.ReserveUnregisteredId(heartbeat.WorkerId);
 
-            // During a restore, the unknown sender may be one of the workers in the backup.
+            // An unknown sender counts only during a restore, when it may be one of the workers in the backup.
             var isRestoring = draft.IncomingBackup is not null;
             if (!isRestoring)
             {
@@ -49,22 +49,33 @@ internal static class FreezeEvidence
         }
 
         var unknown = FindUnknownValues(draft, heartbeat);
-        if (unknown.ShowsNewerState)
+        if (unknown.ShowsNewerState && IsEvidenceConfirmed(draft, heartbeat.WorkerId))
         {
-            var mayFreeze = !needsConfirmation || IsEvidenceConfirmed(draft, heartbeat.WorkerId);
-            if (mayFreeze)
-            {
-                StartOrUpdateFreeze(draft, heartbeat.WorkerId, unknown);
-            }
+            StartOrUpdateFreeze(draft, heartbeat.WorkerId, unknown);
         }
 
+        RecordMembersIfFrozen(draft, heartbeat);
+        return unknown.ShowsNewerState;
+    }
+
+    // The rule of earlier feature levels: one heartbeat is enough, even from an unknown sender.
+    private static void FreezeOnAnyEvidence(PlacementDraft draft, RecordHeartbeat heartbeat)
+    {
+        var unknown = FindUnknownValues(draft, heartbeat);
+        if (unknown.ShowsNewerState)
+        {
+            StartOrUpdateFreeze(draft, heartbeat.WorkerId, unknown);
+        }
+
+        RecordMembersIfFrozen(draft, heartbeat);
+    }
+
+    private static void RecordMembersIfFrozen(PlacementDraft draft, RecordHeartbeat heartbeat)
+    {
         if (draft.Freeze is not null)
         {
             ReportedMembers.Record(draft, heartbeat);
         }
-
-        var mustWithholdAssignments = needsConfirmation && unknown.ShowsNewerState;
-        return mustWithholdAssignments;
     }
 
     private static bool IsKnownWorker(PlacementDraft draft, ulong workerId) =>
@@ -132,6 +143,8 @@ internal static class FreezeEvidence
         return draft.FindShard(report.ShardId) is { } shard && report.ShardEpoch > shard.Epoch;
     }
 
+    // A single worker may be wrong, or belong to another cluster. So a freeze begins only if a second worker also shows
+    // a newer state, or if there is no other worker.
     private static bool IsEvidenceConfirmed(PlacementDraft draft, ulong senderId)
     {
         if (draft.Freeze is not null)
@@ -147,7 +160,6 @@ internal static class FreezeEvidence
                 continue;
             }
 
-            // The evidence is confirmed if another worker has also reported a newer state.
             if (worker.ShowsLaterState == true)
             {
                 return true;

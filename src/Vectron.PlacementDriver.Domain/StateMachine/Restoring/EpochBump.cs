@@ -68,13 +68,11 @@ internal static class EpochBump
         NextRerankerId = backup.NextRerankerId + Increment,
         AssignmentsEpoch = backup.AssignmentsEpoch + Increment,
         SkippedShardIds = IdRange.Add(backup.SkippedShardIds, backup.NextShardId, backup.NextShardId + Increment),
-        Shards = backup.Shards.SetItems(backup.Shards.Select(RaiseShardEpoch)),
+        Shards = backup.Shards.SetItems(backup.Shards.Select(RaiseEpochAndClearObservations)),
         IncomingBackup = null,
     };
 
-    // Raises a shard's epoch, and clears what may have become untrue since the backup. Workers may have restarted in
-    // the meantime. A restart empties the copies on search-only workers, and makes earlier scrub results outdated.
-    private static KeyValuePair<ulong, Shard> RaiseShardEpoch(KeyValuePair<ulong, Shard> entry)
+    private static KeyValuePair<ulong, Shard> RaiseEpochAndClearObservations(KeyValuePair<ulong, Shard> entry)
     {
         var (id, shard) = entry;
 
@@ -83,9 +81,16 @@ internal static class EpochBump
         return KeyValuePair.Create(id, shard with
         {
             Epoch = shard.Epoch + Increment,
+
+            // Gateways get the raised epoch, not an older one.
             Published = null,
+
+            // These reports belong to an earlier freeze.
             Reported = null,
             ReportedEpochs = null,
+
+            // Workers may have restarted since the backup. A restart empties the copies on search-only workers, and
+            // makes earlier scrub results outdated.
             SearchCopies = null,
             Surplus = null,
             Scrub = scrubWithoutComparison,

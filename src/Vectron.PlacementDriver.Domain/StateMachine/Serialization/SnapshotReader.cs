@@ -5,6 +5,11 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>Reads the cluster state from a snapshot in JSON Lines format.</summary>
+/// <remarks>
+/// A snapshot has a header line, the lines of the state, and a footer line with a checksum. After the header, the lines
+/// are read in chunks, so that the caller can parse several chunks in parallel. The parsed lines are then added to the
+/// state in their original order.
+/// </remarks>
 /// <param name="input">The stream, which is read to its end.</param>
 /// <param name="maxBytes">The maximum size of the snapshot.</param>
 /// <param name="maxFeatureLevel">The highest feature level that is accepted.</param>
@@ -19,8 +24,7 @@ internal sealed class SnapshotReader(
     // Read puts each finished chunk here, and ReadChunks, which runs lazily, fills it again.
     private readonly Stack<SnapshotChunk> reusableChunks = [];
 
-    // The feature level that the header states. ReadHeader sets it.
-    private int version;
+    private int headerLevel;
 
     // Null until ProcessLine has reached the footer.
     private PlacementSnapshot? completeState;
@@ -55,7 +59,7 @@ internal sealed class SnapshotReader(
             throw new UnreadableStateException("snapshot: the file is not a snapshot");
         }
 
-        version = header.Version;
+        headerLevel = header.Version;
     }
 
     private IEnumerable<SnapshotChunk> ReadChunks()
@@ -75,7 +79,7 @@ internal sealed class SnapshotReader(
 
     private SnapshotChunk ReuseOrCreateChunk() => reusableChunks.TryPop(out var chunk)
         ? chunk
-        : new SnapshotChunk(omitsInitialValues: version >= FeatureLevels.CompactSnapshots);
+        : new SnapshotChunk(omitsInitialValues: headerLevel >= FeatureLevels.CompactSnapshots);
 
     private void Fill(SnapshotChunk chunk)
     {
@@ -153,9 +157,10 @@ internal sealed class SnapshotReader(
         try
         {
             var snapshot = builder.Build();
-            if (snapshot.FeatureLevel != version)
+            if (snapshot.FeatureLevel != headerLevel)
             {
-                var problem = $"the state is at feature level {snapshot.FeatureLevel}, but the header says {version}";
+                var problem =
+                    $"the state is at feature level {snapshot.FeatureLevel}, but the header says {headerLevel}";
                 throw chunk.CreateDamageError(lineIndex, problem);
             }
 

@@ -6,14 +6,15 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>Removes the shards of a deleted collection from the workers.</summary>
 /// <remarks>
-/// <para>A worker stops a shard and deletes its data when the shard is missing from a non-empty assignment list. Until
-/// then, the worker keeps serving gateways that have cached routes. To invalidate these routes, a deletion first raises
-/// the shard's epoch and leaves the shard in the assignment lists.</para>
-/// <para>The driver then waits for each replica to "release" the shard, which a replica does by reporting the new
-/// epoch. If a replica is not running, the driver waits for a timeout and then assumes the release. The timeout begins
-/// again when the worker restarts, because a worker's first heartbeat never lists running shards. A released shard
-/// leaves that worker's list. When every healthy replica has released it, it leaves the state. No tombstone is needed:
-/// if an id was allocated earlier but its shard no longer exists, that shard was deleted.</para>
+/// <para>A worker deletes a shard that is missing from its assignment list. But gateways may still have cached routes
+/// to the shard, so it is removed in steps:</para>
+/// <list type="number">
+/// <item>The shard's epoch is raised, which invalidates the cached routes. The shard stays in the lists.</item>
+/// <item>Each worker "releases" the shard by reporting the new epoch, and the shard leaves that worker's list. If a
+/// worker does not run the shard, its release is assumed after a timeout.</item>
+/// <item>Once all healthy hosts have released the shard, it leaves the state. No tombstone is needed: an allocated id
+/// without a shard means that the shard was deleted.</item>
+/// </list>
 /// <para>A worker ignores an empty assignment list, so it would keep running its shards if all of them were removed at
 /// once. To prevent that, the last shard stays in the list, at an epoch that no gateway uses, until the worker gets
 /// another shard (see <see cref="Worker.LastShard"/>).</para>
@@ -117,7 +118,7 @@ internal static class ShardRetirement
 
             if (hasRetiringShards && draft.FindShard(worker.RetiringShards.Max) is { } newestRetiringShard)
             {
-                KeepIfListWouldBeEmpty(draft, newestRetiringShard, worker.Id);
+                SetLastShardIfNoOtherIsListed(draft, newestRetiringShard, worker.Id);
             }
         }
     }
@@ -127,7 +128,8 @@ internal static class ShardRetirement
     {
         if (worker.LastShard is not null)
         {
-            ForgetLastShardIfReplaced(draft, draft.FindWorker(worker.Id)!);
+            var currentWorker = draft.FindWorker(worker.Id)!;
+            ForgetLastShardIfReplaced(draft, currentWorker);
         }
 
         if (worker.RetiringShards.IsEmpty)
@@ -214,6 +216,7 @@ internal static class ShardRetirement
     // The timeout outlasts the gateways' route caches.
     private static bool HasReleaseTimedOut(PlacementDraft draft, Worker worker, Shard shard)
     {
+        // A restart begins the wait again, because a worker's first heartbeat never lists running shards.
         var waitingSinceUnixMs = Math.Max(worker.RegisteredUnixMs, shard.RetiringSinceUnixMs);
         return draft.ClockUnixMs - waitingSinceUnixMs >= draft.Settings.UnhealthyAfterMs;
     }
@@ -229,7 +232,7 @@ internal static class ShardRetirement
         draft.Put(released);
         if (!IsListed(draft, released, workerId))
         {
-            KeepIfListWouldBeEmpty(draft, released, workerId);
+            SetLastShardIfNoOtherIsListed(draft, released, workerId);
             draft.MarkListChanged(workerId);
         }
 
@@ -247,7 +250,7 @@ internal static class ShardRetirement
         {
             if (IsListed(draft, shard, hostId))
             {
-                KeepIfListWouldBeEmpty(draft, shard, hostId);
+                SetLastShardIfNoOtherIsListed(draft, shard, hostId);
             }
         }
 
@@ -260,7 +263,7 @@ internal static class ShardRetirement
             }
         }
 
-        // The hosts that have not released the shard may leave its folder on their disks.
+        // The shard's folder may stay on the hosts' disks. Record skips the hosts that have released the shard.
         LeftFolders.Record(draft, shard, shard.Hosts);
         draft.RemoveShard(shard);
         draft.MarkListsChanged(shard, requiresAction: true);
@@ -279,7 +282,7 @@ internal static class ShardRetirement
         return false;
     }
 
-    private static void KeepIfListWouldBeEmpty(PlacementDraft draft, Shard shard, ulong workerId)
+    private static void SetLastShardIfNoOtherIsListed(PlacementDraft draft, Shard shard, ulong workerId)
     {
         if (draft.FeatureLevel < FeatureLevels.NonEmptyAssignmentLists)
         {
