@@ -26,6 +26,11 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 /// <item>Any number of callers may wait for a flush. In DotNext's log, a second waiter crashes the process.</item>
 /// </list>
 /// </summary>
+/// <remarks>
+/// A <i>replacement</i> overwrites the end of the log with a leader's entries. The seal marks it as open until the new
+/// entries are on disk, and while it is open, a restart discards all entries from its start on. A cancelled call or a
+/// power failure can leave a replacement open, so every append finishes any open replacement first.
+/// </remarks>
 internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, INodeLog
 {
     private readonly DotNextStateMachineAdapter stateMachine;
@@ -188,9 +193,9 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         }
     }
 
+    // The explicit interface methods below wrap the base class's methods of the same name. They do not call themselves.
+
     // Appends a leader's own entry at the end of the log.
-    // Every append first finishes any replacement of entries that a cancelled call or a power failure left open.
-    // Otherwise a restart would discard the appended entries.
     async ValueTask<long> IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
     {
         await appendLock.WaitAsync(cancellationToken);

@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <summary>Handles this node's part in elections, as a candidate and as a voter.</summary>
 internal sealed partial class RaftEngine
 {
-    // Neither this value nor the next higher value is a real term, so WasAskedToStand matches no election.
-    private const long NoTransferRequest = -2;
+    // Far below every real term.
+    private const long NoTransferRequest = long.MinValue;
 
     // The term in which a leader last asked this node to take over.
     private long transferRequestTerm = NoTransferRequest;

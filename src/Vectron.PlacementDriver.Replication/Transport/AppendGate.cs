@@ -137,6 +137,7 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
                 }
             }
 
+            // The engine rejects a snapshot from the leader of an earlier term.
             var result = await engine.ReceiveSnapshotAsync(caller, header, snapshot);
             if (result.Value is not HeartbeatResult.Rejected)
             {
@@ -185,12 +186,14 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
 
     private long ChooseLastIndexToReport(AppendEntriesRequest request, Result<ReplicationStatus> result)
     {
-        var rejectedCurrentLeader = result.Value.Result is HeartbeatResult.Rejected && result.Term <= request.Term;
+        var isFromCurrentLeader = request.Term >= result.Term;
+        var rejectedCurrentLeader = isFromCurrentLeader && result.Value.Result is HeartbeatResult.Rejected;
         var logReachesPrevIndex = request.PrevIndex <= result.Value.LastIndex;
         if (rejectedCurrentLeader && logReachesPrevIndex)
         {
-            // The logs differ, so send the leader straight back to the commit index. Otherwise the leader would go back
-            // one entry per round, and a round takes a second whenever another member is unresponsive.
+            // This log has an entry at PrevIndex, but not the leader's entry. Let the leader resume at the commit
+            // index, up to which the logs agree. Otherwise the leader would go back one entry per round, and a round
+            // takes a second whenever another member is unresponsive.
             return engine.CommitIndex;
         }
 

@@ -10,7 +10,10 @@ using Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 namespace Vectron.PlacementDriver.Server.Backups;
 
-/// <summary>Streams a backup: a snapshot of the state in its on-disk format.</summary>
+/// <summary>
+/// Takes and restores backups. A backup is a snapshot of the state in its on-disk format. This file streams a backup to
+/// the caller, and BackupService.Restore.cs has the calls of a restore.
+/// </summary>
 internal sealed partial class BackupService(
     ReplicationCalls calls, UnusedCluster unusedCluster, ILogger<BackupService> logger)
     : Protocol.Admin.V1.BackupService.BackupServiceBase
@@ -51,12 +54,12 @@ internal sealed partial class BackupService(
         }
     }
 
-    private static async Task WriteSnapshotAsync(PlacementSnapshot snapshot, int maxFeatureLevel, PipeWriter writer)
+    private static async Task WriteSnapshotAsync(PlacementSnapshot snapshot, int formatLevel, PipeWriter writer)
     {
         Exception? failure = null;
         try
         {
-            SnapshotCodec.Write(snapshot, writer.AsStream(leaveOpen: true), maxFeatureLevel);
+            SnapshotCodec.Write(snapshot, writer.AsStream(leaveOpen: true), formatLevel);
         }
 #pragma warning disable CA1031 // Every exception is passed to the reader, which ends the call with it.
         catch (Exception exception)

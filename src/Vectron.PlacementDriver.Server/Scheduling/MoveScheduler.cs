@@ -100,15 +100,15 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
 
         lastPlannedRevision = snapshot.Revision;
         var areLoadsDue = time.GetElapsedTime(loadsComputedTimestamp) >= LoadRefreshInterval;
-        if (!areLoadsDue)
+        if (areLoadsDue)
         {
-            // Plan only moves. Balancing leaders by their count alone would undo the earlier balancing by load.
-            return PlanMoves(snapshot, LoadMap.None);
+            loadsComputedTimestamp = time.GetTimestamp();
+            var loads = LoadMap.Of(snapshot);
+            return PlanMoves(snapshot, loads) ?? PlanReshapesOrLeaders(snapshot, loads);
         }
 
-        loadsComputedTimestamp = time.GetTimestamp();
-        var loads = LoadMap.Of(snapshot);
-        return PlanMoves(snapshot, loads) ?? PlanReshapesOrLeaders(snapshot, loads);
+        // Without loads, plan only moves. Leaders would be balanced by count alone, which undoes the balancing by load.
+        return PlanMoves(snapshot, LoadMap.None);
     }
 
     private static StartMoves? PlanMoves(PlacementSnapshot snapshot, LoadMap loads)

@@ -10,19 +10,19 @@ namespace Vectron.PlacementDriver.Server.Security;
 /// </summary>
 internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> logger) : IDisposable
 {
-    // Log lines are counted per source. A source is usually the address of a client.
-    private const int MaxLinesPerSource = 20;
-    private const int MaxSources = 200;
+    private const int MaxLinesPerQuota = 20;
+    private const int MaxQuotas = 200;
     private const int MaxMethodLength = 256;
     private const string OtherAddresses = "other addresses";
 
     private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
 
-    // Guards sources and windowTimer.
+    // Guards quotas and windowTimer.
     private readonly Lock sync = new();
 
-    // What each source has logged in the current window.
-    private readonly Dictionary<string, Source> sources = new(StringComparer.Ordinal);
+    // The quotas of the current window, by name. Each allows MaxLinesPerQuota different lines. There is a quota for
+    // each client ("10.0.0.7"), each node ("node 2") and each event ("10.0.0.7 floods").
+    private readonly Dictionary<string, Quota> quotas = new(StringComparer.Ordinal);
 
     // Ends the current window. It is null until a refusal starts a window.
     private ITimer? windowTimer;
@@ -40,7 +40,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     /// <summary>Logs that this node connected to another node, but rejected the certificate it received.</summary>
     public void NodeRefused(ulong nodeId, string reason)
     {
-        if (TryReserveLine($"node {nodeId}", reason, isSubjectToMaxSources: false))
+        if (TryReserveLine($"node {nodeId}", reason, isSubjectToMaxQuotas: false))
         {
             Log.NodeRefused(logger, nodeId, reason);
         }
@@ -61,7 +61,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void Flood(EndPoint? from)
     {
         var address = FormatAddress(from);
-        if (TryMarkEventLogged($"{address} floods"))
+        if (TryReserveEventLine($"{address} floods"))
         {
             Log.Flood(logger, address);
         }
@@ -74,7 +74,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void Tarpit(EndPoint? from)
     {
         var address = FormatAddress(from);
-        if (TryMarkEventLogged($"{address} waits"))
+        if (TryReserveEventLine($"{address} waits"))
         {
             Log.Tarpit(logger, address);
         }
@@ -84,7 +84,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void Handshake(EndPoint? from, ListenerKind kind)
     {
         var address = FormatAddress(from);
-        if (TryMarkEventLogged($"{address} {kind} handshake"))
+        if (TryReserveEventLine($"{address} {kind} handshake"))
         {
             Log.Handshake(logger, address, GetFlagName(kind));
         }
@@ -94,7 +94,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void PlainText(EndPoint? from, ListenerKind kind)
     {
         var address = FormatAddress(from);
-        if (TryMarkEventLogged($"{address} {kind} plain text"))
+        if (TryReserveEventLine($"{address} {kind} plain text"))
         {
             Log.PlainText(logger, address, GetFlagName(kind));
         }
@@ -103,7 +103,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     /// <summary>Logs that a connection was closed because too many connections are open.</summary>
     public void TooMany(int limit)
     {
-        if (TryMarkEventLogged("too many connections", isSubjectToMaxSources: false))
+        if (TryReserveEventLine("too many connections", isSubjectToMaxQuotas: false))
         {
             Log.TooMany(logger, limit);
         }
@@ -123,71 +123,72 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     private static string FormatAddress(EndPoint? from) =>
         from is IPEndPoint endPoint ? endPoint.Address.ToString() : "an unknown address";
 
-    // Treats an event, such as "ADDRESS floods", as a source with one line. The address's own lines are not used up.
-    private bool TryMarkEventLogged(string eventName, bool isSubjectToMaxSources = true) =>
-        TryReserveLine(sourceName: eventName, entryKey: "", isSubjectToMaxSources);
+    // Returns false if the event was already logged in this window. The event gets its own quota, with a single line,
+    // so it does not use up the client's quota.
+    private bool TryReserveEventLine(string eventName, bool isSubjectToMaxQuotas = true) =>
+        TryReserveLine(quotaName: eventName, lineKey: "", isSubjectToMaxQuotas);
 
-    // Returns false if the source has already logged this entry in the current window, or has no lines left.
-    private bool TryReserveLine(string sourceName, string entryKey, bool isSubjectToMaxSources = true)
+    // Returns false if the same line was already logged in this window, or if the quota is used up.
+    private bool TryReserveLine(string quotaName, string lineKey, bool isSubjectToMaxQuotas = true)
     {
         lock (sync)
         {
             windowTimer ??= time.CreateTimer(_ => EndWindow(), state: null, Window, Timeout.InfiniteTimeSpan);
-            var hasRoomForSource = sources.ContainsKey(sourceName) || sources.Count < MaxSources;
-            if (isSubjectToMaxSources && !hasRoomForSource)
+            var hasRoomForQuota = quotas.ContainsKey(quotaName) || quotas.Count < MaxQuotas;
+            if (isSubjectToMaxQuotas && !hasRoomForQuota)
             {
-                // All sources beyond MaxSources share the lines of one source.
-                return GetOrAddSource(OtherAddresses).TryReserveLine($"{sourceName} {entryKey}");
+                // Once MaxQuotas is reached, all further clients and events share one quota.
+                return GetOrAddQuota(OtherAddresses).TryReserveLine($"{quotaName} {lineKey}");
             }
 
-            return GetOrAddSource(sourceName).TryReserveLine(entryKey);
+            return GetOrAddQuota(quotaName).TryReserveLine(lineKey);
         }
     }
 
-    private Source GetOrAddSource(string name)
+    private Quota GetOrAddQuota(string name)
     {
-        if (!sources.TryGetValue(name, out var source))
+        if (!quotas.TryGetValue(name, out var quota))
         {
-            source = new Source();
-            sources[name] = source;
+            quota = new Quota();
+            quotas[name] = quota;
         }
 
-        return source;
+        return quota;
     }
 
     private void EndWindow()
     {
-        KeyValuePair<string, Source>[] endedSources;
+        KeyValuePair<string, Quota>[] endedQuotas;
         lock (sync)
         {
-            endedSources = [.. sources];
-            sources.Clear();
+            endedQuotas = [.. quotas];
+            quotas.Clear();
             windowTimer?.Dispose();
             windowTimer = null;
         }
 
-        foreach (var (from, source) in endedSources.Where(entry => entry.Value.SuppressedCount > 0))
+        foreach (var (name, quota) in endedQuotas.Where(entry => entry.Value.SuppressedCount > 0))
         {
-            Log.LeftOut(logger, source.SuppressedCount, from);
+            Log.LeftOut(logger, quota.SuppressedCount, name);
         }
     }
 
-    private sealed class Source
+    private sealed class Quota
     {
         private readonly HashSet<string> loggedKeys = new(StringComparer.Ordinal);
 
         public long SuppressedCount { get; private set; }
 
-        public bool TryReserveLine(string entryKey)
+        public bool TryReserveLine(string lineKey)
         {
-            if (loggedKeys.Contains(entryKey))
+            if (loggedKeys.Contains(lineKey))
             {
                 return false;
             }
 
-            if (loggedKeys.Count < MaxLinesPerSource)
+            if (loggedKeys.Count < MaxLinesPerQuota)
             {
-                loggedKeys.Add(entryKey);
+                loggedKeys.Add(lineKey);
                 return true;
             }
 

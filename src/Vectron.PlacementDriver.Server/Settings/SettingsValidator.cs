@@ -31,6 +31,8 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
             (NodeSettings.GrpcAddr, options.GrpcListen),
             (NodeSettings.RaftAddr, options.RaftListen),
         };
+
+        // The default HTTP address needs no check: it is on localhost, and the node runs without HTTP if it is taken.
         if (options is { HttpListen: { } http, HttpIsOptional: false })
         {
             listeners.Add((NodeSettings.HttpAddr, http));
