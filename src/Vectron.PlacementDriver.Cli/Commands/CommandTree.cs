@@ -28,8 +28,8 @@ internal static class CommandTree
 
         try
         {
-            // The library's handler prints a stack trace, which suits a bug in a command. Help and version, the
-            // library's synchronous actions, run without it, so that a failed write reaches the catch below.
+            // System.CommandLine's exception handler prints a stack trace, which suits a bug in a command. It is off
+            // for --help and --version, so that an error while printing their text reaches the catch below.
             var isHelpOrVersion = parsed.Action is SynchronousCommandLineAction;
             var configuration = new InvocationConfiguration { EnableDefaultExceptionHandler = !isHelpOrVersion };
             return (ExitCode)await parsed.InvokeAsync(configuration);

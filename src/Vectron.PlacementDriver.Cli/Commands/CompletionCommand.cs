@@ -6,6 +6,7 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 internal static class CompletionCommand
 {
     // Each script gets its candidates by running vectron-pd with System.CommandLine's [suggest:POSITION] directive.
+    // The bash script hides options (candidates that begin with - or /) until the typed word begins with a dash.
     private const string BashScript = """
         # Load it with: source <(vectron-pd completion bash)
         _vectron_pd() {

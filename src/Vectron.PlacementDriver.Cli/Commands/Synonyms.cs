@@ -60,7 +60,8 @@ internal static class Synonyms
         var (words, options, remainder) = Split(args);
         var typed = string.Join(' ', words);
         var meant = ApplyRules(typed);
-        var hasSynonym = meant != typed || options.Contains("--wide");
+        var hasTranslatedOption = options.Contains("--wide"); // Split turns kubectl's "-o wide" into "--wide".
+        var hasSynonym = meant != typed || hasTranslatedOption;
         if (!hasSynonym)
         {
             return null;

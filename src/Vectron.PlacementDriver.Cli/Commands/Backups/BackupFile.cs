@@ -73,25 +73,18 @@ internal static class BackupFile
                 {
                     var sha256 = Convert.ToHexStringLower(hash.GetHashAndReset());
                     ValidateTrailer(trailer, lineCount: lineNumber - 1, sha256, name);
-                    var hasMoreLines = lines.MoveNext();
-                    if (hasMoreLines)
-                    {
-                        throw new InvalidDataException($"{name} is damaged: it has data after its checksum");
-                    }
-
+                    ThrowIfMoreLines(lines, name);
                     return summary with { Sha256 = sha256 };
                 }
 
+                // The checksum covers the header and the content, but the summary counts only the content.
                 hash.AppendData(line);
                 if (!isHeader)
                 {
                     summary = summary.WithLine(json.RootElement);
                 }
 
-                // The cluster would find duplicate ids and missing shards only after the whole upload.
-                RecordUniqueId(json.RootElement, "worker", seenIds);
-                RecordUniqueId(json.RootElement, "shard", seenIds);
-                ValidateShardsOfCollection(json.RootElement, seenIds);
+                ValidateAndRecordIds(json.RootElement, seenIds);
             }
             catch (Exception exception)
                 when (exception is InvalidOperationException or KeyNotFoundException or FormatException)
@@ -139,6 +132,22 @@ internal static class BackupFile
         line.ValueKind == JsonValueKind.Object
         && line.TryGetProperty("format", out var format)
         && format.GetString() == FormatName;
+
+    private static void ThrowIfMoreLines(IEnumerator<byte[]> lines, string name)
+    {
+        if (lines.MoveNext())
+        {
+            throw new InvalidDataException($"{name} is damaged: it has data after its checksum");
+        }
+    }
+
+    // The cluster would find duplicate ids and missing shards only after the whole upload.
+    private static void ValidateAndRecordIds(JsonElement line, HashSet<(string Kind, ulong Id)> seenIds)
+    {
+        RecordUniqueId(line, "worker", seenIds);
+        RecordUniqueId(line, "shard", seenIds);
+        ValidateShardsOfCollection(line, seenIds);
+    }
 
     private static void RecordUniqueId(JsonElement line, string kind, HashSet<(string Kind, ulong Id)> seenIds)
     {

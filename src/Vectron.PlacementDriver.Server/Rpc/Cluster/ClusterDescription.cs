@@ -40,7 +40,7 @@ internal static class ClusterDescription
         response.Nodes.AddRange(DescribeNodes(snapshot, members).OrderBy(node => node.NodeId));
 
         var self = response.Nodes.FirstOrDefault(node => node.NodeId == localNode.NodeId);
-        if (self is not null && HasReported(self))
+        if (self is not null && self.HasAnswered())
         {
             // This node's report may date from before an election, so use its current reason for not serving.
             self.WaitingFor = localNode.WaitingFor;
@@ -50,8 +50,6 @@ internal static class ClusterDescription
         ClusterVerdict.Complete(response, state.AddressFindings, isServing: localNode.WaitingFor.Length == 0);
         return response;
     }
-
-    private static bool HasReported(NodeStatus node) => node.Problem.Length == 0;
 
     private static ClusterCounts GetCounts(EvaluatedState state) => new()
     {

@@ -22,6 +22,8 @@ internal sealed class DryRunService(
     /// <inheritdoc/>
     public override async Task<DryRunResponse> DryRun(DryRunRequest request, ServerCallContext context)
     {
+        // Begin attaches the dry run to the call. The real methods below find it there, change nothing, and record in
+        // its response what they would have done.
         var dryRun = DryRunContext.Begin(context, includePlan: !request.SkipPlan);
         var snapshot = await calls.ReadAsync(context);
         dryRun.Response.Revision = snapshot.Revision;
