@@ -202,6 +202,7 @@ public static class ShardExplainer
             return (InvariantText.Of($"Worker {candidate.Id} {DescribeAssignment(snapshot, candidate)}."), []);
         }
 
+        // The deciders judge moves, so they are asked about an imagined move of the shard to the candidate.
         var context = new PlacementContext(snapshot);
         var (kind, sourceId) = ChooseMoveToJudge(snapshot, context, shard);
         var request = new PlacementRequest(context, candidate, shard, kind, sourceId);

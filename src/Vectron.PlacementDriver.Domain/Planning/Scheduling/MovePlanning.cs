@@ -14,16 +14,22 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <summary>
 /// Collects the moves of one plan, and tracks their effect on the workers' replica counts and on the limits on
 /// concurrent moves. A plan that does not enforce those limits is called a forecast.
+/// A checker asks for a move with <see cref="AddReplicaOrWait"/> or <see cref="RemoveReplicaOrWait"/>. Either the move
+/// is added to <see cref="Moves"/>, or the checker gets a <see cref="Wait"/> that says why not. Some moves, such as
+/// repairs, are <em>necessary</em>. An <em>optional</em> move only improves the placement of an intact shard. The
+/// <see cref="Budget"/> counts the work of planning. Once it is used up, a forecast stops, and an ordinary plan looks
+/// for optional moves only in a sample of the shards and workers.
 /// </summary>
 internal sealed class MovePlanning
 {
     // Once this many moves have found their targets busy, planning leaves the remaining shards to a later plan.
     private const int MaxBusyTargets = 1_000;
 
-    // Once the budget is used up, optional moves are tried for only one id in this many.
+    // The sample has one shard or worker in this many.
     private const int SamplingRatio = 64;
     private const int MovesPerSwap = 2;
 
+    // One pool of possible targets for each set of placement rules. A worker can be in several pools.
     private readonly List<(MatchingWorkers Workers, CandidatePool Pool)> pools = [];
     private readonly SortedSet<ulong> plannedShardIds = [];
     private readonly CachedPredicate isCutOff;
@@ -73,7 +79,7 @@ internal sealed class MovePlanning
     /// <summary>The workers that may get replicas; created when the first target is needed.</summary>
     public CandidatePool Pool => GetOrCreatePool(Context.GetMatchingWorkers(CollectionPlacement.Anywhere));
 
-    /// <summary>Whether no further move may start.</summary>
+    /// <summary>Whether no further move may start, not even a repair, which has the highest limit.</summary>
     public bool IsMoveLimitReached => IsPartial || AreTooManyTargetsBusy || IsLimitReachedFor(MoveKind.Repair);
 
     /// <summary>
@@ -119,8 +125,8 @@ internal sealed class MovePlanning
     }
 
     /// <summary>
-    /// Whether automatic balancing may make a move. It must not move a replica that an operator placed, nor use a new
-    /// worker that is the shard's last spare worker.
+    /// Whether automatic balancing may make a move. It must not move a replica that an operator placed. Nor may it use
+    /// the shard's last spare worker if that worker has just joined, because a coming drain may need it as its target.
     /// </summary>
     public bool MayBalance(Shard shard, ulong sourceId, Worker target) =>
         !WasPlacedByHand(shard, sourceId)
@@ -166,10 +172,7 @@ internal sealed class MovePlanning
         return null;
     }
 
-    /// <summary>
-    /// Returns why an optional move must wait; null if it may start. An optional move only improves the placement of an
-    /// intact shard.
-    /// </summary>
+    /// <summary>Returns why an optional move must wait; null if it may start.</summary>
     public Wait? FindWaitForOptionalMove(Shard shard)
     {
         if (Snapshot.FeatureLevel < FeatureLevels.PlacementFixes)
@@ -233,10 +236,10 @@ internal sealed class MovePlanning
             return RecordThrottledMove(shard);
         }
 
-        // A held worker could be the target if it had not just changed its location or size.
-        if (choice.HeldWorkerId is { } heldWorkerId)
+        // This worker could be the target if it had not just changed its location or size.
+        if (choice.HeldWorkerId is { } changedWorkerId)
         {
-            return new Wait(WaitReason.WorkerChanged, shard, heldWorkerId);
+            return new Wait(WaitReason.WorkerChanged, shard, changedWorkerId);
         }
 
         return new Wait(WaitReason.NoTarget, shard, sourceId, kind) { NeighbourLimit = neighbourLimit };

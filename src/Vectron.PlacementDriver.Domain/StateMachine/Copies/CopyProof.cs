@@ -13,6 +13,15 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// (<see cref="CopyReason"/>). Proof is needed because many workers write Raft snapshots without vectors, and a member
 /// that gets such a snapshot still reports the right index. Only an operator can clear a scrub's mark.
 /// </summary>
+/// <remarks>
+/// There are four ways to a proof:
+/// <list type="bullet">
+/// <item>A move sent the copy only snapshots with all vectors (<see cref="WasSentAllVectors"/>).</item>
+/// <item>A late copy reports as many vectors as a proven copy (<see cref="HasEqualVectorCount"/>).</item>
+/// <item>The shard was never written to, so there is nothing to miss (<see cref="ApplyReport"/>).</item>
+/// <item>A scrub found no difference that counts against the copy (<see cref="ApplyScrub"/>).</item>
+/// </list>
+/// </remarks>
 internal static class CopyProof
 {
     /// <summary>Whether replicas have to be proven at all.</summary>
@@ -61,6 +70,8 @@ internal static class CopyProof
         {
             // A replica that names a leader is in contact with its group.
             var isInContact = replica is { IsLive: true, LeaderView: not 0 };
+
+            // In the Adding phase, the leader has not yet reported the move's target as a member.
             var isBeingAdded = replica.IsCatchingUp && shard.Move!.Phase == MovePhase.Adding;
             if (isInContact && !isBeingAdded && IsProvable(replica))
             {
@@ -82,7 +93,8 @@ internal static class CopyProof
 
     /// <summary>
     /// Proves the copies in which a scrub of all replicas found no difference. The scrub began at the given revision,
-    /// so it cannot clear a reason that was recorded later. Returns the updated shard.
+    /// so it cannot clear a reason that was recorded later. <see cref="Shard.Scrub"/> must already hold the result of
+    /// this scrub. Returns the updated shard.
     /// </summary>
     public static Shard ApplyScrub(IPlacementState state, Shard shard, long revision)
     {
@@ -273,6 +285,7 @@ internal static class CopyProof
             return false;
         }
 
+        // The scrub cannot clear a reason that was recorded after it began.
         var reasonRevision = replica.Shard.FindRecord(replica.WorkerId)!.Value.Revision;
         if (reasonRevision > scrubRevision)
         {
@@ -290,6 +303,7 @@ internal static class CopyProof
         return true;
     }
 
+    // A difference names two copies: one lacks a vector, and the other holds it.
     private static bool CountsAgainst(CopyDifference difference, in Replica replica)
     {
         var lackingId = difference.WorkerId;
@@ -305,6 +319,6 @@ internal static class CopyProof
 
         // If the copy that lacks the vector is trusted, the holder may be the wrong one: it may have missed a delete.
         var lackingCopy = replica.State.GetReplica(replica.Shard, lackingId);
-        return lackingCopy.Reason <= CopyReason.Doubt;
+        return lackingCopy.Reason is CopyReason.None or CopyReason.Doubt;
     }
 }

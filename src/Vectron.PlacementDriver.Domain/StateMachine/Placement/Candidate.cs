@@ -31,8 +31,8 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     /// </summary>
     public int Load { get; private set; } = load;
 
-    /// <summary>How many of the candidate's replicas belong to the collection that is being placed.</summary>
-    public int CollectionReplicaCount { get; private set; }
+    /// <summary>How many replicas <see cref="AddReplica"/> has given the candidate in this placement or plan.</summary>
+    public int AddedReplicaCount { get; private set; }
 
     /// <summary>
     /// The number of replicas that the candidate holds beyond its share of the collection that is being placed. The
@@ -40,7 +40,10 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     /// </summary>
     public int? Excess { get; set; }
 
-    /// <summary>The load divided by the capacity, as a fixed-point number with 96 fraction bits.</summary>
+    /// <summary>
+    /// The load divided by the capacity, for ranking candidates. The load is first multiplied by 2^96, so that the
+    /// integer division keeps the fraction.
+    /// </summary>
     public UInt128 RelativeLoad => ((UInt128)(uint)Math.Max(Load, 0) << 96) / capacity;
 
     /// <summary>Whether the candidate's existing replica sets were added with <see cref="AddReplicaSet"/>.</summary>
@@ -81,7 +84,7 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     public void AddReplica()
     {
         Load++;
-        CollectionReplicaCount++;
+        AddedReplicaCount++;
         if (Excess is not null)
         {
             Excess++;
@@ -89,8 +92,8 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     }
 
     /// <summary>
-    /// Removes one replica from the load. The caller must first take the candidate out of every
-    /// <see cref="SortedSet{T}"/>.
+    /// Lowers the load of a planned move's source, and leaves the other counters as they are. The caller must first
+    /// take the candidate out of every <see cref="SortedSet{T}"/>.
     /// </summary>
     public void RemoveReplica() => Load--;
 
@@ -108,7 +111,7 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
 
     /// <summary>
     /// Compares by <see cref="Excess"/>, then by load relative to capacity, then by
-    /// <see cref="CollectionReplicaCount"/>. The lower candidate is the better choice for a new replica.
+    /// <see cref="AddedReplicaCount"/>. The lower candidate is the better choice for a new replica.
     /// </summary>
     public int CompareLoad(Candidate other)
     {
@@ -126,7 +129,7 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
         }
 
         var comparison = CompareRelativeLoads(Load, Capacity, other.Load, other.Capacity);
-        return comparison != 0 ? comparison : CollectionReplicaCount.CompareTo(other.CollectionReplicaCount);
+        return comparison != 0 ? comparison : AddedReplicaCount.CompareTo(other.AddedReplicaCount);
     }
 
     // Compares load / capacity with otherLoad / otherCapacity. Cross-multiplying avoids rounding.

@@ -16,7 +16,7 @@ internal sealed partial class PlacementDraft
 
     /// <summary>Marks the assignment lists of a shard's hosts as changed.</summary>
     /// <param name="shard">The shard. Its <see cref="Shard.Hosts"/> are the workers whose lists changed.</param>
-    /// <param name="requiresAction">True if the hosts must act on the change; false if it is only informational.</param>
+    /// <param name="requiresAction">Whether the hosts must act. If so, the assignments epoch is raised.</param>
     public void MarkListsChanged(Shard shard, bool requiresAction)
     {
         foreach (var host in shard.Hosts)
@@ -122,7 +122,13 @@ internal sealed partial class PlacementDraft
         // ToChanges covers the workers and shards, and ignores their heartbeat data.
         var result = ToSnapshot(initial.AppliedIndex);
         var changes = ToChanges(result);
-        if (changes is null || changes.Count > 0)
+        if (changes is null)
+        {
+            // A restore has replaced the whole state.
+            return false;
+        }
+
+        if (changes.Count > 0)
         {
             return false;
         }
