@@ -112,19 +112,23 @@ internal sealed class SteadyHeartbeatHandler
         ImmutableArray<Proposal> proposals, CancellationToken cancellationToken)
     {
         var localState = getState();
-        var outcomes = new CommandOutcome?[proposals.Length];
 
-        // This array has an item for each proposal: the updated worker for a steady heartbeat, and otherwise null.
-        var steadyWorkers = node.IsLeader ? EvaluateAll(localState, proposals) : null;
-        if (steadyWorkers is null)
+        // Every proposal goes through the log, unless it gets an outcome below.
+        var outcomes = new CommandOutcome?[proposals.Length];
+        if (!node.IsLeader)
         {
-            // This node is not the leader, or no heartbeat is steady. Every outcome stays null.
+            return (outcomes, localState.AppliedIndex);
+        }
+
+        var steadyProposals = FindSteadyProposals(localState, proposals);
+        if (steadyProposals.Count == 0)
+        {
             return (outcomes, localState.AppliedIndex);
         }
 
         // Only steady heartbeats can afford to wait for the next shared leadership check. A batch that contains any
         // other proposal gets its own check immediately.
-        var hasOtherProposals = steadyWorkers.AsSpan().Contains(null);
+        var hasOtherProposals = steadyProposals.Count < proposals.Length;
         var confirmedState = hasOtherProposals
             ? await GetConfirmedStateAsync()
             : await leadershipChecks.JoinAsync(cancellationToken);
@@ -136,12 +140,17 @@ internal sealed class SteadyHeartbeatHandler
         var hasStateChanged = !ReferenceEquals(confirmedState, localState);
         if (hasStateChanged)
         {
-            steadyWorkers = EvaluateAll(confirmedState, proposals);
+            steadyProposals = FindSteadyProposals(confirmedState, proposals);
         }
 
-        if (steadyWorkers is not null)
+        foreach (var (position, worker) in steadyProposals)
         {
-            RecordAndFillOutcomes(confirmedState, proposals, steadyWorkers, outcomes);
+            var heartbeat = (RecordHeartbeat)proposals[position].Command;
+            var previousBufferedUnixMs = buffer.Record(heartbeat, worker);
+            if (!WasSilentTooLong(confirmedState, worker.Id, previousBufferedUnixMs))
+            {
+                outcomes[position] = SteadyHeartbeat.GetOutcome(confirmedState, worker);
+            }
         }
 
         var answeredCount = outcomes.Count(outcome => outcome is not null);
@@ -167,43 +176,23 @@ internal sealed class SteadyHeartbeatHandler
         return getState();
     }
 
-    // Returns the updated worker for each steady heartbeat, and null for each other proposal. The array itself is null
-    // if no heartbeat is steady.
-    private Worker?[]? EvaluateAll(PlacementSnapshot current, ImmutableArray<Proposal> proposals)
+    private ArraySegment<SteadyProposal> FindSteadyProposals(
+        PlacementSnapshot state, ImmutableArray<Proposal> proposals)
     {
-        Worker?[]? steadyWorkers = null;
+        // A batch without steady heartbeats allocates no array.
+        SteadyProposal[]? found = null;
+        var count = 0;
         for (var i = 0; i < proposals.Length; i++)
         {
-            if (buffer.Evaluate(current, proposals[i].Command, proposals[i].Key, clock.NowUnixMs) is { } worker)
+            if (buffer.Evaluate(state, proposals[i].Command, proposals[i].Key, clock.NowUnixMs) is { } worker)
             {
-                steadyWorkers ??= new Worker?[proposals.Length];
-                steadyWorkers[i] = worker;
+                found ??= new SteadyProposal[proposals.Length];
+                found[count] = new SteadyProposal(i, worker);
+                count++;
             }
         }
 
-        return steadyWorkers;
-    }
-
-    private void RecordAndFillOutcomes(
-        PlacementSnapshot confirmedState,
-        ImmutableArray<Proposal> proposals,
-        Worker?[] steadyWorkers,
-        CommandOutcome?[] outcomes)
-    {
-        for (var i = 0; i < proposals.Length; i++)
-        {
-            if (steadyWorkers[i] is not { } worker)
-            {
-                continue;
-            }
-
-            var heartbeat = (RecordHeartbeat)proposals[i].Command;
-            var previousBufferedUnixMs = buffer.Record(heartbeat, worker);
-            if (!WasSilentTooLong(confirmedState, worker.Id, previousBufferedUnixMs))
-            {
-                outcomes[i] = SteadyHeartbeat.GetOutcome(confirmedState, worker);
-            }
-        }
+        return found is null ? ArraySegment<SteadyProposal>.Empty : new ArraySegment<SteadyProposal>(found, 0, count);
     }
 
     // After a long silence, an entry that marks the worker as unhealthy may already be pending. The heartbeat must then
@@ -215,4 +204,6 @@ internal sealed class SteadyHeartbeatHandler
         var silenceMs = clock.NowUnixMs - previousUnixMs;
         return silenceMs >= confirmedState.Settings.UnhealthyAfterMs;
     }
+
+    private readonly record struct SteadyProposal(int PositionInBatch, Worker UpdatedWorker);
 }

@@ -8,9 +8,9 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Integrity;
 
 /// <summary>
-/// Protects committed entries that may exist only on this node. After a conflict with the leader's log, the node stays
-/// out of the cluster, even after a restart. This class also backs up the log before the node installs a snapshot that
-/// may come from a diverged log history.
+/// Protects committed entries that the other nodes have lost, for example because one of them was reset to an older
+/// copy of its data directory. If the leader's log contradicts such an entry, this node stays out of the cluster, even
+/// after a restart. If the leader sends a snapshot that might lack such entries, this node first backs up its log.
 /// </summary>
 internal sealed class LogHistoryGuard
 {

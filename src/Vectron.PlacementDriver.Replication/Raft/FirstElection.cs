@@ -58,6 +58,8 @@ internal sealed class FirstElection(RaftNode node, ElectionControl elections, Ti
         {
             var response = await node.HelloClient.SendHelloAsync(
                 voter.Identity.NodeId, voter.Identity.Address, isEmpty: false, cancellationToken);
+
+            // The response has one incarnation for each member in the voter's list.
             return response.KnownIncarnations.Count > 0;
         }
         catch (RpcException)

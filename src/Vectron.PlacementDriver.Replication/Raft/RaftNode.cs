@@ -65,6 +65,8 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
             new FreeSpaceGuard(Directory.Path).ThrowIfDiskFull();
             StateMachine = new ReplicatedStateMachine(state, Snapshots, members, options.SnapshotInterval, time, logger);
             log = NodeLogFactory.Open(Directory, StateMachine, options, logger, beforeFlush, time);
+
+            // Record in the directory's marker file that the log now exists.
             Directory.UpdateMarker(hasMembers: false); // If the marker already records members, it keeps doing so.
         }
         catch (Exception e)
@@ -159,7 +161,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// <param name="state">The state to apply the log to; must be empty.</param>
     /// <param name="loggerFactory">Where to log.</param>
     /// <param name="time">The clock for timeouts.</param>
-    /// <param name="beforeFlush">Awaited before a follower flushes; may be null.</param>
+    /// <param name="beforeFlush">Lets tests delay a follower's flush; null outside tests.</param>
     /// <exception cref="DataDirectoryException">The directory cannot be used; the message says why.</exception>
     /// <exception cref="ArgumentException">There are not one, three or five initial members, or this node is not one of them.</exception>
     public static RaftNode Open(

@@ -28,6 +28,7 @@ internal readonly record struct PageShardHealth(string Status, bool HasLeader, u
         var mask = 0UL;
         for (var i = 0; i < shard.Replicas.Length; i++)
         {
+            // The expected health assumes that a replica runs if it claims to lead, or if its shard was never led.
             var health = state.GetReplica(shard, shard.Replicas[i]).ExpectedHealth;
             if (health is ReplicaHealth.Stopped or ReplicaHealth.Silent or ReplicaHealth.Dead)
             {

@@ -14,12 +14,18 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// leader is hung if it stops sending its membership report, which is due every 15 s. A shard's follower is hung if it
 /// makes no progress while other replicas do. This task runs only on the driver's leader.
 /// </summary>
-/// <remarks>Observations are kept in memory. A command is proposed only when a worker's hung replicas change.</remarks>
+/// <remarks>
+/// A replica's <em>stall</em> begins when a check finds that it is a leader with an overdue report, or a follower far
+/// behind. Any progress ends or restarts the stall. If the stall lasts too long, the replica is hung. Stalls are kept
+/// in memory, and a command is proposed only when a worker's hung replicas change.
+/// </remarks>
 internal sealed class HungReplicaMonitor : IScheduledTask
 {
     // Twice the 15 s interval between reports. A report may be late if the shard's leader is new or is changing the
     // shard's members.
     private const long ReportOverdueMs = 30_000;
+
+    // How long a leader's stall may last. This time comes on top of ReportOverdueMs.
     private const long LeaderStallMs = 60_000;
 
     // Followers get more time, because the driver may record a replica's applied index a minute late. That happens
@@ -36,7 +42,7 @@ internal sealed class HungReplicaMonitor : IScheduledTask
     private readonly ObservationPeriod observationPeriod;
     private readonly MembershipReportTimes reportTimes = new();
 
-    // The replicas that may be hung, each with the point at which it stopped making progress.
+    // The replicas that are in a stall.
     private readonly Dictionary<ReplicaKey, Stall> stalls = [];
 
     // The start of the observation period to which reportTimes and stalls belong.
@@ -160,17 +166,19 @@ internal sealed class HungReplicaMonitor : IScheduledTask
             var replica = new ReplicaKey(worker.Id, shardId);
             var isMarkedHung = state.GetReplica(shard, worker).IsHung;
             var isShardLeader = shard.LeaderId == worker.Id;
-            var stallPoint = isShardLeader
+
+            // A leader shows progress by the time of its last report, and a follower by its applied index.
+            var lastProgress = isShardLeader
                 ? FindLastReportTimeIfOverdue(worker, shardId, isMarkedHung)
                 : (long?)ReplicaLag.FindLaggingIndex(state, shard, worker);
-            if (stallPoint is null)
+            if (lastProgress is null)
             {
                 // The replica is neither an overdue leader nor a lagging follower.
                 stalls.Remove(replica);
                 continue;
             }
 
-            var stall = StartOrContinueStall(replica, stallPoint.Value);
+            var stall = StartOrContinueStall(replica, lastProgress.Value);
             var stalledMs = observationPeriod.NowUnixMs - stall.SinceUnixMs;
             var limitMs = isShardLeader ? LeaderStallMs : FollowerStallMs;
 
@@ -198,20 +206,20 @@ internal sealed class HungReplicaMonitor : IScheduledTask
         return isReportExpected ? lastReportUnixMs : null;
     }
 
-    private Stall StartOrContinueStall(ReplicaKey replica, long stallPoint)
+    private Stall StartOrContinueStall(ReplicaKey replica, long lastProgress)
     {
-        if (stalls.TryGetValue(replica, out var knownStall) && knownStall.Point == stallPoint)
+        if (stalls.TryGetValue(replica, out var knownStall) && knownStall.LastProgress == lastProgress)
         {
             return knownStall;
         }
 
-        var newStall = new Stall(stallPoint, SinceUnixMs: observationPeriod.NowUnixMs);
+        var newStall = new Stall(lastProgress, SinceUnixMs: observationPeriod.NowUnixMs);
         stalls[replica] = newStall;
         return newStall;
     }
 
     private readonly record struct ReplicaKey(ulong WorkerId, ulong ShardId);
 
-    // Point changes with any progress: it is the time of a leader's last report, or a follower's applied index.
-    private readonly record struct Stall(long Point, long SinceUnixMs);
+    // LastProgress is a time or a log index, so it is only compared for equality.
+    private readonly record struct Stall(long LastProgress, long SinceUnixMs);
 }

@@ -101,25 +101,25 @@ internal static class PlainTextRefusal
     // reason in that frame to its caller.
     private static async Task SkipToRequestAsync(PipeReader input, CancellationToken cancellationToken)
     {
-        // The preface precedes the first frame header. The previous frame's payload precedes each later header.
-        var headerStart = Http2PrefaceLength;
+        // Each round skips some bytes and reads a frame header. It skips the preface first, and later a payload.
+        var bytesToSkip = Http2PrefaceLength;
         while (true)
         {
-            var headerEnd = headerStart + FrameHeaderLength;
+            var headerEnd = bytesToSkip + FrameHeaderLength;
             var read = await input.ReadAtLeastAsync(headerEnd, cancellationToken);
             if (read.Buffer.Length < headerEnd)
             {
                 throw new IOException("the client disconnected");
             }
 
-            var header = read.Buffer.Slice(headerStart, FrameHeaderLength).ToArray();
+            var header = read.Buffer.Slice(bytesToSkip, FrameHeaderLength).ToArray();
             input.AdvanceTo(read.Buffer.GetPosition(headerEnd));
             if (header[FrameTypeOffset] == HeadersFrameType)
             {
                 return;
             }
 
-            headerStart = ReadPayloadLength(header);
+            bytesToSkip = ReadPayloadLength(header);
         }
     }
 

@@ -13,6 +13,9 @@ namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 internal sealed class ImportService(ReplicationCalls calls, UnusedCluster unusedCluster)
     : Protocol.Admin.V1.ImportService.ImportServiceBase
 {
+    // Unlike the restore of a backup, an import demands no minimum feature level.
+    private const uint NoMinimumLevel = 0;
+
     /// <inheritdoc/>
     public override async Task<ImportClusterResponse> ImportCluster(ImportClusterRequest request, ServerCallContext context)
     {
@@ -21,7 +24,7 @@ internal sealed class ImportService(ReplicationCalls calls, UnusedCluster unused
         // An import arrives in parts. Before the first part, the new cluster's feature level is raised.
         var isFirstPart = request.Part == 0;
         var snapshot = isFirstPart
-            ? await unusedCluster.PrepareAsync(backupLevel: 0, request.DryRun, context)
+            ? await unusedCluster.PrepareAsync(NoMinimumLevel, request.DryRun, context)
             : await calls.ReadAsync(context);
         if (!request.DryRun)
         {
@@ -29,6 +32,7 @@ internal sealed class ImportService(ReplicationCalls calls, UnusedCluster unused
             return new ImportClusterResponse { Revision = committed.Snapshot.Revision };
         }
 
+        // A dry run only checks the command against the snapshot.
         if (command.FindObstacle(snapshot) is { } obstacle)
         {
             throw RpcStatus.Rejected(CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle));
