@@ -71,7 +71,7 @@ internal static class InvariantChecks
             }
         }
 
-        if (!HaveSameKeys(picture, reference))
+        if (!HaveSameEntities(picture, reference))
         {
             yield return CreateError(
                 MismatchCheck,
@@ -97,7 +97,7 @@ internal static class InvariantChecks
         return hasSameEpoch && !hasSamePlacement;
     }
 
-    private static bool HaveSameKeys(ClusterPicture picture, ClusterPicture reference) =>
+    private static bool HaveSameEntities(ClusterPicture picture, ClusterPicture reference) =>
         picture.Shards.Keys.SequenceEqual(reference.Shards.Keys)
         && picture.Workers.Keys.SequenceEqual(reference.Workers.Keys)
         && picture.Collections.Keys.SequenceEqual(reference.Collections.Keys);

@@ -1,6 +1,14 @@
 namespace Vectron.PlacementDriver.Cli.Proxying;
 
 /// <summary>Writes a configuration for HAProxy 2.6 and later. Its comments give the reason for each setting.</summary>
+/// <remarks>
+/// Each node is listed in three roles. For node 1, these are:
+/// <list type="bullet">
+/// <item>Ready: <c>pd1</c> may get clients while its <c>/readyz</c> succeeds.</item>
+/// <item>Running: <c>running/pd1</c> gets no clients, and only checks <c>/healthz</c>.</item>
+/// <item>Stale: <c>pd1-stale</c> may get clients while no node is ready and <c>running/pd1</c> is up.</item>
+/// </list>
+/// </remarks>
 internal static class HaproxyConfig
 {
     private const string Resolvers = """

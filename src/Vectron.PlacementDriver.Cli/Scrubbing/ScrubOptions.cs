@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <param name="DryRun">Whether to only report, and tell the driver nothing.</param>
 internal sealed record ScrubOptions(int Searches, int Rate, TimeSpan Timeout, bool DryRun)
 {
-    /// <summary>The default rate of a scrub that never ends.</summary>
+    /// <summary>The default rate of <c>scrub --follow</c>, which runs until it is interrupted.</summary>
     public const int FollowRate = 200;
 
     private const int MaxSearches = 1_000;
@@ -31,17 +31,16 @@ internal sealed record ScrubOptions(int Searches, int Rate, TimeSpan Timeout, bo
     };
 
     /// <summary>Reads the options from the command line.</summary>
+    /// <param name="session">The command's session.</param>
+    /// <param name="follows">Whether <c>--follow</c> was given.</param>
     /// <exception cref="UsageException">A value is out of bounds.</exception>
     public static ScrubOptions Of(Session session, bool follows = false)
     {
         var searches = ReadInRange(session, SearchesOption, MaxSearches);
-        var usesFollowRate = follows && !IsRateGiven(session);
+        var usesFollowRate = follows && !session.IsGiven(RateOption);
         var rate = usesFollowRate ? FollowRate : ReadInRange(session, RateOption, MaxRate);
         return new ScrubOptions(searches, rate, session.Timeout, session.Get(ChangeCommand.DryRun));
     }
-
-    private static bool IsRateGiven(Session session) =>
-        session.ParseResult.GetResult(RateOption) is { Implicit: false };
 
     private static int ReadInRange(Session session, Option<int> option, int maxValue)
     {

@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <remarks>
 /// Reads are linearizable, so a difference that a concurrent write causes is gone at the next read. Only a client that
 /// keeps writing and deleting the same value could repeat the difference, and hardly <see cref="ThoroughReads"/> times
-/// in a row. A "pattern" says which replicas agree and which lack the vector. Once a few vectors have confirmed a
-/// pattern, further vectors with that pattern are read only twice.
+/// in a row. The same <em>pattern</em> of answers, such as "only the third replica lacks the vector", may recur for
+/// many vectors. Once three vectors have kept a pattern through all reads, further vectors with it are read only twice.
 /// </remarks>
 internal sealed class VectorReader(IReadOnlyList<CopyProbe> replicas)
 {

@@ -113,6 +113,8 @@ internal sealed class CallRunner : IDisposable
         return call?.IdempotencyKey ?? Guid.NewGuid().ToString("N");
     }
 
+    // An attempt calls one node, and normally sends one request. Only if the node answers that workers are still
+    // starting a new collection, the attempt asks the same node again. Failures are left to the retry pipeline.
     private async ValueTask<PlacementAnswer<TResponse>> AttemptAsync<TRequest, TResponse>(
         ResilienceContext context, AttemptInput<TRequest, TResponse> input)
     {
@@ -121,21 +123,14 @@ internal sealed class CallRunner : IDisposable
         pending.BeginAttempt(node);
         try
         {
-            // The request is repeated only while the answer says that workers are still starting a new collection.
-            // Such an answer is no failure, so the same node is asked again.
             while (true)
             {
                 var requestDeadline = time.GetUtcNow() + input.AttemptTimeout;
-                var earlierDeadline = requestDeadline < input.CallDeadline ? requestDeadline : input.CallDeadline;
-                var rpcOptions = new CallOptions(input.Headers, earlierDeadline.UtcDateTime, context.CancellationToken);
+                var rpcOptions = input.CreateCallOptions(requestDeadline, context.CancellationToken);
                 using var call = input.Send(node, input.Request, rpcOptions);
                 var response = await call.ResponseAsync.ConfigureAwait(false);
                 var trailers = call.GetTrailers();
-
-                // The node may hold such an answer back, so assume that the request took until its deadline.
-                var nextRequestTime = requestDeadline + options.InitialBackoff;
-                var hasTimeToAskAgain = nextRequestTime < input.CallDeadline;
-                if (CallMetadata.IsStarting(trailers) && hasTimeToAskAgain)
+                if (CallMetadata.IsStarting(trailers) && HasTimeToAskAgain(requestDeadline, input.CallDeadline))
                 {
                     await Task.Delay(options.InitialBackoff, time, context.CancellationToken).ConfigureAwait(false);
                     continue;
@@ -156,6 +151,10 @@ internal sealed class CallRunner : IDisposable
         }
     }
 
+    // A node waits for a starting collection before it answers, so the last request is assumed to have used its time.
+    private bool HasTimeToAskAgain(DateTimeOffset lastRequestDeadline, DateTimeOffset callDeadline) =>
+        lastRequestDeadline + options.InitialBackoff < callDeadline;
+
     private DriverNode ChooseNode(PendingCall pending)
     {
         if (pending.RedirectAddress is not { } leader)
@@ -174,5 +173,13 @@ internal sealed class CallRunner : IDisposable
         PendingCall Pending,
         Metadata Headers,
         TimeSpan AttemptTimeout,
-        DateTimeOffset CallDeadline);
+        DateTimeOffset CallDeadline)
+    {
+        /// <summary>Creates the options of one request, which must not outlast the call.</summary>
+        public CallOptions CreateCallOptions(DateTimeOffset requestDeadline, CancellationToken cancellationToken)
+        {
+            var earlierDeadline = requestDeadline < CallDeadline ? requestDeadline : CallDeadline;
+            return new CallOptions(Headers, earlierDeadline.UtcDateTime, cancellationToken);
+        }
+    }
 }

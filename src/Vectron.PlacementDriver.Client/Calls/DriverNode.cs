@@ -10,9 +10,13 @@ namespace Vectron.PlacementDriver.Client.Calls;
 /// <summary>
 /// The address and gRPC channel of one driver node. All calls to the node share the channel's connections.
 /// </summary>
+/// <remarks>
+/// While DNS is stale, the node's host name can lead to the wrong server. After an answer that suggests this,
+/// <see cref="ReconnectingHandler"/> resolves the name again and reconnects.
+/// </remarks>
 internal sealed class DriverNode : IDisposable
 {
-    // During an outage every call is refused, and the nodes must not be flooded with TLS handshakes.
+    // During an outage every call is refused. Reconnecting after each one would flood the nodes with TLS handshakes.
     private static readonly TimeSpan MinReconnectInterval = TimeSpan.FromSeconds(5);
 
     private readonly GrpcChannel channel;

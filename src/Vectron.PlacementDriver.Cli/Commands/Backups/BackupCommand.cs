@@ -83,6 +83,7 @@ internal static class BackupCommand
             throw;
         }
 
+        // The summary of the first check names the temporary file, but the report must name the final file.
         return new BackupReport(BackupFile.Check(path));
     }
 
@@ -165,7 +166,7 @@ internal static class BackupCommand
             return Console.OpenStandardOutput();
         }
 
-        // Disposing of the stream blocks until the handle is closed, so the stream must own the handle.
+        // The stream's Dispose waits until the handle is closed, so it would hang if the stream did not own the handle.
         const int standardOutputDescriptor = 1;
         var descriptor = new SafePipeHandle(standardOutputDescriptor, ownsHandle: true);
         try

@@ -22,7 +22,7 @@ internal static class LeaderCommand
         });
     }
 
-    /// <summary>Transfers leadership to another node.</summary>
+    /// <summary>Transfers leadership for real, by sending the request inside <paramref name="change"/>.</summary>
     internal static async Task<ChangeCommand.Result> TransferAsync(
         Session session, DryRunRequest change, CancellationToken cancellationToken)
     {

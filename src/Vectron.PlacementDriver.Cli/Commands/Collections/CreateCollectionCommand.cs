@@ -77,6 +77,7 @@ internal static class CreateCollectionCommand
         }.AttachTo(command);
     }
 
+    // ChangeCommand wraps every change in a DryRunRequest. Without --dry-run, ExecuteAsync sends the request inside it.
     private static DryRunRequest BuildRequest(Session session)
     {
         if (CustomOptions.Any(session.IsGiven))
