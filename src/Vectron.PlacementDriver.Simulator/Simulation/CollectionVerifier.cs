@@ -52,6 +52,8 @@ internal sealed class CollectionVerifier(CheckedDriverClient calls, ContractInsp
     {
         while (true)
         {
+            // Several callers may ask at once. The version grows whenever one of them records an answer, and our answer
+            // is recorded only if the version is still the same.
             var version = inspector.GetCollectionVersion(name);
             var (status, code, _) = await calls.CallWithStatusAsync(
                 "GetCollectionStatus",
@@ -74,7 +76,7 @@ internal sealed class CollectionVerifier(CheckedDriverClient calls, ContractInsp
                 return (exists, status);
             }
 
-            // The version has changed: another caller recorded a response meanwhile, so ours may be outdated. Retry.
+            // Another caller was faster, so our answer may be outdated. Ask again.
         }
     }
 
@@ -85,10 +87,10 @@ internal sealed class CollectionVerifier(CheckedDriverClient calls, ContractInsp
             triggeringResponse,
             deletedShardIds => groups.RecordShardsDeleted(name, deletedShardIds));
 
-    // The former shards belong to a deleted collection of the same name.
+    // If the collection was deleted and created again, the callback gets the shards of the deleted collection.
     private bool TryRecordExists(string name, int expectedVersion, GetCollectionStatusResponse status) =>
         inspector.TryRecordExists(
             expectedVersion,
             status,
-            formerShardIds => groups.RecordCollectionExists(name, formerShardIds));
+            deletedShardIds => groups.RecordCollectionExists(name, deletedShardIds));
 }

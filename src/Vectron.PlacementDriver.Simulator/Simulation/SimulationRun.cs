@@ -10,6 +10,10 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Simulation;
 
 /// <summary>Runs simulated workers and gateways against a real driver.</summary>
+/// <remarks>
+/// They normally share a few instances of the client library. With <see cref="SimulationOptions.Probes"/>, each gets
+/// its own <see cref="ProbingClient"/>, which chooses a node as Vectron's Go programs do.
+/// </remarks>
 internal sealed class SimulationRun : IAsyncDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);

@@ -47,7 +47,7 @@ internal sealed class AssignmentRetentionCheck : IContractCheck
             return false;
         }
 
-        // Only a worker that was once a replica can have been removed.
+        // A move's target also gets the shard without being a replica. Only a former replica has been removed.
         return cluster.Shards.TryGetValue(previous.ShardId, out var shard) && shard.FormerReplicas.Contains(worker.Id);
     }
 }
