@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Shared;
 internal static class OperatorCertificate
 {
     /// <summary>Whether a PEM file's first certificate names an operator. Only a node checks its validity.</summary>
-    public static bool IsIn(string? file)
+    public static bool IsInFile(string? file)
     {
         if (string.IsNullOrEmpty(file))
         {

@@ -128,7 +128,7 @@ internal static class GlobalOptions
         // Ignore a token from the environment if --cert names an operator's certificate. A node that gets both grants
         // only the token's rights.
         var isTokenOnCommandLine = parsed.GetValue(TokenFile) is not null;
-        if (!isTokenOnCommandLine && OperatorCertificate.IsIn(parsed.GetValue(Cert)))
+        if (!isTokenOnCommandLine && OperatorCertificate.IsInFile(parsed.GetValue(Cert)))
         {
             return null;
         }

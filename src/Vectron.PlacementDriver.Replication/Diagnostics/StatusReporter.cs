@@ -25,7 +25,7 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
                 return quarantineReason;
             }
 
-            if (node.Local.CopyReason is { } copiedDirectoryReason)
+            if (node.Local.CopiedDirectoryReason is { } copiedDirectoryReason)
             {
                 return copiedDirectoryReason;
             }

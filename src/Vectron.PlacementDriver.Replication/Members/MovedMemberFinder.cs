@@ -19,14 +19,14 @@ namespace Vectron.PlacementDriver.Replication.Members;
 internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions options, TimeProvider time, ILogger logger)
 {
     // The former address, if it turned out to lead to this very process, as a second name of the same host does.
-    // DetectCopyAsync sets it, and does not call that address again.
+    // DetectCopiedDirectoryAsync sets it, and does not call that address again.
     private PeerAddress? ownAlias;
 
     /// <summary>
     /// Returns whether another process answers as this node at this node's former address. If so, this process runs on
-    /// a copy of the data directory, and the method sets and logs <c>LocalPeer.CopyReason</c>.
+    /// a copy of the data directory, and the method sets and logs <c>LocalPeer.CopiedDirectoryReason</c>.
     /// </summary>
-    public async Task<bool> DetectCopyAsync(CancellationToken cancellationToken)
+    public async Task<bool> DetectCopiedDirectoryAsync(CancellationToken cancellationToken)
     {
         var local = node.Local;
         if (local.FormerAddress is not { } former)
@@ -52,11 +52,11 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
             return false;
         }
 
-        local.CopyReason = $"another process answers as node {options.NodeId} at its former address {former}, so the "
+        local.CopiedDirectoryReason = $"another process answers as node {options.NodeId} at its former address {former}, so the "
             + $"node at {options.Address} is a copy, and stays out of the cluster until it is restarted. "
             + "To move a node, stop it before you copy its data directory. "
             + "To rehearse, use a network that cannot reach the cluster, because a stopped original goes unnoticed";
-        TransportLog.OriginalAnswers(logger, local.CopyReason);
+        TransportLog.OriginalAnswers(logger, local.CopiedDirectoryReason);
         return true;
     }
 
@@ -67,7 +67,7 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
             // The check for a copy runs in parallel with the search for the other members.
-            var isCopyTask = DetectCopyAsync(cancellationToken);
+            var isCopyTask = DetectCopiedDirectoryAsync(cancellationToken);
             var hasAnyAddressChanged = await UpdateAllAddressesAsync(cancellationToken);
             if (await isCopyTask)
             {
@@ -118,7 +118,7 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
         }
 
         TransportLog.MemberFound(logger, member.NodeId, found.Address);
-        node.Local.RecordMove(member, found.Address);
+        node.Local.RecordNewAddress(member, found.Address);
         return true;
     }
 

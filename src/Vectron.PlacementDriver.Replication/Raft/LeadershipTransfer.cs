@@ -238,7 +238,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
             return false;
         }
 
-        if (replicator.Sender.GetMatchIndex(engine.LeadershipTerm) < lastIndex)
+        if (replicator.Sender.GetCommittableIndex(engine.LeadershipTerm) < lastIndex)
         {
             return false;
         }

@@ -137,7 +137,7 @@ internal sealed partial class RaftEngine
     private async Task ApplyMemberListAsync(MemberConfiguration list, CancellationToken cancellationToken)
     {
         // An address at which a member was found after a move is outdated once the list changes for that member.
-        local.ForgetPublishedMoves(list);
+        local.ForgetOutdatedAddresses(list);
         var wasMember = TryGetMember(local.Identity.MemberId) is not null;
         await using (var scope = await ChangeConfigurationAsync(cancellationToken))
         {

@@ -181,7 +181,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     {
         // A process that runs on a copy of a running node's data stays out of Raft, because both would vote as the same
         // member.
-        if (await movedMembers.DetectCopyAsync(cancellationToken))
+        if (await movedMembers.DetectCopiedDirectoryAsync(cancellationToken))
         {
             return;
         }

@@ -102,7 +102,7 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
         var count = 0;
         foreach (var member in members)
         {
-            buffer[count] = member.IsRemote ? GetMatchIndex(member, term) : localIndex;
+            buffer[count] = member.IsRemote ? GetCommittableIndex(member, term) : localIndex;
             count++;
         }
 
@@ -119,8 +119,8 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
 
     // Returns the last entry that the follower has stored if that entry is of this term, and otherwise 0. Only entries
     // of the leader's own term may be committed by counting members (Raft, section 5.4.2).
-    private static long GetMatchIndex(IVotingMember follower, long term) =>
-        follower.Replicator?.Sender.GetMatchIndex(term) ?? 0;
+    private static long GetCommittableIndex(IVotingMember follower, long term) =>
+        follower.Replicator?.Sender.GetCommittableIndex(term) ?? 0;
 
     private async Task CommitAsync(long index)
     {

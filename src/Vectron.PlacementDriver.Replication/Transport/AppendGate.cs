@@ -42,7 +42,7 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
 
     /// <summary>Throws if a conflict has been found, so that the peer's call is refused.</summary>
     /// <exception cref="RpcException">FAILED_PRECONDITION, with the conflict.</exception>
-    public void RequireNoConflict()
+    public void RequireNoHistoryConflict()
     {
         if (conflict is { } knownConflict)
         {
@@ -164,7 +164,7 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
             ConflictFound?.Invoke(newConflict);
         }
 
-        RequireNoConflict();
+        RequireNoHistoryConflict();
     }
 
     private void AdvanceSequenceOrThrowIfStale(AppendEntriesRequest request)

@@ -66,8 +66,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     /// <summary>The highest commit index that was sent to the member.</summary>
     public long SentCommitIndex => Interlocked.Read(ref sentCommitIndex);
 
-    /// <inheritdoc cref="FollowerProgress.GetMatchIndex"/>
-    public long GetMatchIndex(long term) => progress.GetMatchIndex(term);
+    /// <inheritdoc cref="FollowerProgress.GetCommittableIndex"/>
+    public long GetCommittableIndex(long term) => progress.GetCommittableIndex(term);
 
     /// <inheritdoc cref="FollowerProgress.GetLastSentPosition"/>
     public long? GetSentIndex(long term) => progress.GetLastSentPosition(term)?.Index;

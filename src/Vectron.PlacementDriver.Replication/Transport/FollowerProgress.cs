@@ -41,7 +41,7 @@ internal sealed class FollowerProgress
     /// Returns the member's match index in a leader term. It is 0 unless the matched entry has that term, because only
     /// such entries may be committed by counting replicas (Raft, section 5.4.2).
     /// </summary>
-    public long GetMatchIndex(long term)
+    public long GetCommittableIndex(long term)
     {
         lock (sync)
         {

@@ -28,7 +28,7 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     /// The message for the operator if this process runs on a copy of a running node's data directory, and therefore
     /// stays out of Raft. Otherwise null.
     /// </summary>
-    public string? CopyReason { get; set; }
+    public string? CopiedDirectoryReason { get; set; }
 
     /// <summary>The cluster's number.</summary>
     public ulong ClusterNumber => directory.Identity.ClusterNumber;
@@ -96,14 +96,14 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     }
 
     /// <summary>Records that a member answers at another address than the listed one.</summary>
-    public void RecordMove(PeerIdentity member, PeerAddress address) =>
+    public void RecordNewAddress(PeerIdentity member, PeerAddress address) =>
         movedMembers[member.NodeId] = new MovedMember(member, address);
 
     /// <summary>
-    /// Forgets each address from <see cref="RecordMove"/> whose member has since been changed in the member list or
+    /// Forgets each address from <see cref="RecordNewAddress"/> whose member has since been changed in the member list or
     /// removed from it.
     /// </summary>
-    public void ForgetPublishedMoves(MemberConfiguration list)
+    public void ForgetOutdatedAddresses(MemberConfiguration list)
     {
         foreach (var (nodeId, moved) in movedMembers)
         {

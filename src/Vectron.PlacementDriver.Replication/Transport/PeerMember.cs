@@ -274,7 +274,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
             return;
         }
 
-        var hasAcknowledgedEntryOfTerm = appendSender.GetMatchIndex(term) != 0;
+        var hasAcknowledgedEntryOfTerm = appendSender.GetCommittableIndex(term) != 0;
         if (!hasAcknowledgedEntryOfTerm)
         {
             replicationState.NextIndex = startIndex;
@@ -297,7 +297,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
             return;
         }
 
-        var deliveredIndex = Math.Min(sentIndex, appendSender.GetMatchIndex(term));
+        var deliveredIndex = Math.Min(sentIndex, appendSender.GetCommittableIndex(term));
         replicationState.NextIndex = Math.Max(replicationState.NextIndex, deliveredIndex + 1);
     }
 

@@ -256,13 +256,13 @@ internal sealed class PeerServer(
             throw CreateNotServingError();
         }
 
-        gate.RequireNoConflict();
+        gate.RequireNoHistoryConflict();
     }
 
-    // CopyReason is set if this process stays out of Raft because it runs on a copy of a running node's data directory.
+    // CopiedDirectoryReason is set if this process stays out of Raft because it runs on a copy of a running node's data directory.
     private RpcException CreateNotServingError()
     {
-        var reason = local.CopyReason ?? $"node {local.Identity.NodeId} is starting or stopping";
+        var reason = local.CopiedDirectoryReason ?? $"node {local.Identity.NodeId} is starting or stopping";
         return new RpcException(new Status(StatusCode.Unavailable, reason));
     }
 }

@@ -88,7 +88,7 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
     {
         var isCertificateFromFlag = values[NodeSettings.TlsCert].Source == SettingSource.CommandLine;
         var isTokenFromFlag = values[NodeSettings.TokenFile].Source == SettingSource.CommandLine;
-        return isCertificateFromFlag && !isTokenFromFlag && OperatorCertificate.IsIn(CertificateFile);
+        return isCertificateFromFlag && !isTokenFromFlag && OperatorCertificate.IsInFile(CertificateFile);
     }
 
     private SslStreamCertificateContext? ReadCertificate()

@@ -13,7 +13,7 @@ public sealed class WatchConnectionTests
         var clock = new ManualClock();
         var connection = new WatchConnection(TimeSpan.FromSeconds(10), clock, _ => { });
         clock.Seconds = 10;
-        connection.ShouldGiveUp().Should().BeTrue();
+        connection.ReportOutageOrGiveUp().Should().BeTrue();
 
         connection.RecordUpdate();
 
@@ -31,7 +31,7 @@ public sealed class WatchConnectionTests
         foreach (var seconds in (long[])[9, 10, 11])
         {
             clock.Seconds = seconds;
-            connection.ShouldGiveUp().Should().BeFalse();
+            connection.ReportOutageOrGiveUp().Should().BeFalse();
         }
 
         connection.Problem.Should().NotBeNull();

@@ -80,7 +80,7 @@ public sealed class CopiedNodeTests : IDisposable
         await node.RestartAsync();
 
         await TestWait.UntilAsync(() => node.Raft.IsLeader && node.Log.HasLineContaining("still answers at localhost"));
-        node.Raft.Local.CopyReason.Should().BeNull();
+        node.Raft.Local.CopiedDirectoryReason.Should().BeNull();
     }
 
     // Returns the options for a copy of the first node.

@@ -72,7 +72,7 @@ public sealed partial class PipelineTests
 
         firstFollower.Respond();
 
-        await TestWait.UntilAsync(() => firstFollower.Sender.GetMatchIndex(5) == 2);
+        await TestWait.UntilAsync(() => firstFollower.Sender.GetCommittableIndex(5) == 2);
         log.CommitIndex.Should().Be(1);
     }
 
@@ -112,7 +112,7 @@ public sealed partial class PipelineTests
         firstFollower.Respond();
 
         await TestWait.UntilAsync(() => firstFollower.Sender.RequestsInFlight == 0);
-        firstFollower.Sender.GetMatchIndex(7).Should().Be(0);
+        firstFollower.Sender.GetCommittableIndex(7).Should().Be(0);
         pipeline.CanReachMajority(7).Should().BeFalse();
     }
 }

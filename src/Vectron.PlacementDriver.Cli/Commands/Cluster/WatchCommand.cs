@@ -76,7 +76,7 @@ internal static class WatchCommand
 
     private static void StopIfDisconnected(WatchConnection connection, CancellationTokenSource stopSource)
     {
-        if (OutputPipe.IsBroken() || connection.ShouldGiveUp())
+        if (OutputPipe.IsBroken() || connection.ReportOutageOrGiveUp())
         {
             stopSource.Cancel();
         }

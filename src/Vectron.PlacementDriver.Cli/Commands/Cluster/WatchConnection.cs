@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 /// <param name="writeNote">Tells the operator that the connection is lost or back.</param>
 internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Action<string> writeNote)
 {
-    // Guards all fields, because the watch records messages and failures while a timer calls ShouldGiveUp.
+    // Guards all fields, because the watch records messages and failures while a timer calls ReportOutageOrGiveUp.
     private readonly Lock sync = new();
 
     // When the last message arrived. Before the first message, when the watch began.
@@ -90,7 +90,7 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
     /// Returns true if the timeout has passed and no node has ever answered. A watch that has received a message never
     /// gives up: this method then only tells the operator about the outage, once.
     /// </summary>
-    public bool ShouldGiveUp()
+    public bool ReportOutageOrGiveUp()
     {
         lock (sync)
         {

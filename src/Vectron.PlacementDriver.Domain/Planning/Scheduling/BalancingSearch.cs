@@ -16,11 +16,11 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// </remarks>
 /// <param name="planning">The plan.</param>
 /// <param name="donor">The worker that gives up a replica.</param>
-/// <param name="evensTotals">
+/// <param name="balancesTotalCounts">
 /// The goal of the move. True: even out the workers' total replica counts, without making any collection less even.
 /// False: bring the workers closer to their shares of one collection.
 /// </param>
-internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bool evensTotals)
+internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bool balancesTotalCounts)
 {
     // The search compares at most this many options.
     private const int MaxOptions = 32;
@@ -78,7 +78,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
         {
             // The limit per collection applies only to evening out totals. Otherwise all shards are of one collection.
             var isSameCollection = shard.Collection == lastCollection;
-            if (evensTotals && isSameCollection && optionsInCollection == MaxOptionsPerCollection)
+            if (balancesTotalCounts && isSameCollection && optionsInCollection == MaxOptionsPerCollection)
             {
                 continue;
             }
@@ -144,7 +144,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
     private Candidate? ChooseTarget(Shard shard, CollectionSpread spread)
     {
         // A target whose excess is 1 below the donor's leaves the collection as even as before. A gap of 2 improves it.
-        var minExcessGap = evensTotals ? 1 : 2;
+        var minExcessGap = balancesTotalCounts ? 1 : 2;
         var maxExcess = spread.GetExcess(donor.Id) - minExcessGap;
         if (!planning.CanPlanMove(shard))
         {
@@ -154,7 +154,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
         bool CanReceive(Candidate candidate) =>
             spread.GetExcess(candidate.Id) <= maxExcess && IsAllowed(shard, candidate);
 
-        var target = planning.Targets.FindForBalancing(shard, donor, mustBeLighter: evensTotals, CanReceive);
+        var target = planning.Targets.FindForBalancing(shard, donor, mustBeLighter: balancesTotalCounts, CanReceive);
         if (target is null)
         {
             return null;
@@ -171,7 +171,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
 
     private bool IsAllowed(Shard shard, Candidate target)
     {
-        if (evensTotals && !donor.CanOffloadTo(target))
+        if (balancesTotalCounts && !donor.CanOffloadTo(target))
         {
             return false;
         }
@@ -187,7 +187,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
         }
 
         // The target was chosen by its total load, so it may already have its share of the collection.
-        return !evensTotals && spread.GetExcess(target.Id) >= 0;
+        return !balancesTotalCounts && spread.GetExcess(target.Id) >= 0;
     }
 
     // Ranks are compared field by field, and the lowest rank is the best.
@@ -195,7 +195,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
         Shard shard, CollectionSpread spread, Candidate target)
     {
         var isBusy = IsBusy(shard, target);
-        if (evensTotals)
+        if (balancesTotalCounts)
         {
             // The excess does not matter for this goal.
             return (ExcessRank: 0, target.RelativeLoad, isBusy);
@@ -213,7 +213,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
 
     // Whether the target must get a replica whatever other moves are made: it has the lowest load in its zone or, when
     // one collection is balanced, less than its share.
-    private bool IsInNeed(CollectionSpread spread, Candidate target) => evensTotals
+    private bool IsInNeed(CollectionSpread spread, Candidate target) => balancesTotalCounts
         ? target.RelativeLoad == target.Rack.Zone.LeastLoaded.RelativeLoad
         : spread.GetExcess(target.Id) < 0;
 

@@ -137,7 +137,7 @@ internal sealed class CollectionBalancer
         donors.Remove(best);
 
         var donor = planning.Pool.Find(best.Id)!;
-        var search = new BalancingSearch(planning, donor, evensTotals: false);
+        var search = new BalancingSearch(planning, donor, balancesTotalCounts: false);
         var found = planning.ShouldTry(donor.Id) ? search.Find(shardsByWorker[donor.Id]) : null;
         if (found is { } move)
         {

@@ -237,7 +237,7 @@ internal sealed class MovePlanning
         }
 
         // This worker could be the target if it had not just changed its location or size.
-        if (choice.HeldWorkerId is { } changedWorkerId)
+        if (choice.ChangedWorkerId is { } changedWorkerId)
         {
             return new Wait(WaitReason.WorkerChanged, shard, changedWorkerId);
         }

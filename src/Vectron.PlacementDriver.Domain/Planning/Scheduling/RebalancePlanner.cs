@@ -99,7 +99,7 @@ internal static class RebalancePlanner
             return firstMove;
         }
 
-        var search = new BalancingSearch(planning, donor, evensTotals: true);
+        var search = new BalancingSearch(planning, donor, balancesTotalCounts: true);
         var bestMove = search.Find(donor.Worker.Shards.Select(id => planning.Snapshot.Shards[id]));
         isThrottled = search.IsThrottled;
         return bestMove;

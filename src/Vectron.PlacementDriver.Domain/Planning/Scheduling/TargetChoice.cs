@@ -39,7 +39,7 @@ internal sealed class TargetChoice(
     /// A worker that could be the target if it had not just changed its location or size; null for none. See
     /// <see cref="WorkerChange"/>. <see cref="Evaluate"/> sets this when it rejects such a worker.
     /// </summary>
-    public ulong? HeldWorkerId { get; private set; }
+    public ulong? ChangedWorkerId { get; private set; }
 
     /// <summary>Returns the target; null if the move must wait.</summary>
     public Candidate? Choose() =>
@@ -236,7 +236,7 @@ internal sealed class TargetChoice(
         var canWait = kind is MoveKind.Rule or MoveKind.Rebalance;
         if (canWait && WorkerChange.HoldsMoves(snapshot, candidate.Worker))
         {
-            HeldWorkerId = candidate.Id;
+            ChangedWorkerId = candidate.Id;
             return Verdict.No;
         }
 

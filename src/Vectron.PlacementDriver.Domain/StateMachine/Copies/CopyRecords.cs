@@ -101,7 +101,7 @@ public static class CopyRecords
 
         var reason = finding.Verdict == CopyVerdict.Stale ? CopyReason.Stale : CopyReason.Lacking;
         var marked = draft.FeatureLevel < FeatureLevels.CopyReasons
-            ? shard.WithListedMark(workerId, isMarked: true)
+            ? shard.WithLegacyMark(workerId, isMarked: true)
             : shard.WithRecord(workerId, new CopyRecord(workerId, reason, GetNextRevision(draft), heldMost));
 
         // A mark on any replica means that a move's target may not have got all vectors. The marked replica may have
@@ -116,7 +116,7 @@ public static class CopyRecords
     /// </summary>
     internal static Shard WithoutMark(this Shard shard, ulong workerId) =>
         shard.WithRecord(workerId, record: null)
-            .WithListedMark(workerId, isMarked: false)
+            .WithLegacyMark(workerId, isMarked: false)
             .WithMissingVector(workerId, vectorId: null);
 
     /// <summary>Returns the shard with a replica recorded as proven.</summary>
@@ -124,7 +124,7 @@ public static class CopyRecords
     {
         if (state.FeatureLevel < FeatureLevels.CopyReasons)
         {
-            return shard.WithListedProof(state, workerId);
+            return shard.WithLegacyProof(state, workerId);
         }
 
         return shard.WithRecord(workerId, record: null).WithoutNewcomer(workerId);
@@ -162,7 +162,7 @@ public static class CopyRecords
     internal static Shard WithoutCopy(this Shard shard, ulong workerId)
     {
         var cleared = shard.WithoutMark(workerId)
-            .WithoutListing(workerId)
+            .WithoutLegacyEntries(workerId)
             .WithPoorIndex(workerId, isPoor: false)
             .WithoutNewcomer(workerId);
 

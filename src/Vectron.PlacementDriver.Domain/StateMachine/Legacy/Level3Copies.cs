@@ -90,7 +90,7 @@ internal static class Level3Copies
         {
             if (replica.IsRecordedAsComplete)
             {
-                updated = updated.WithListedProof(draft, replica.WorkerId);
+                updated = updated.WithLegacyProof(draft, replica.WorkerId);
             }
         }
 

@@ -40,7 +40,7 @@ internal static class Level4Proof
         var recordsProofs = state.FeatureLevel >= FeatureLevels.ProvenRemovals;
         if (recordsProofs && IsShownToHoldAllVectors(replica))
         {
-            return shard.WithListedProof(state, replica.WorkerId) with { CopyFailedUnixMs = null };
+            return shard.WithLegacyProof(state, replica.WorkerId) with { CopyFailedUnixMs = null };
         }
 
         if (!replica.IsRecordedAsComplete && Level4Guess.IsProbablyComplete(replica))
@@ -78,7 +78,7 @@ internal static class Level4Proof
             var hasJoined = namesLeader && !isBeingAdded;
             if (hasJoined && replica is { HasProof: false, IsLive: true })
             {
-                shard = shard.WithListedProof(state, replica.WorkerId);
+                shard = shard.WithLegacyProof(state, replica.WorkerId);
             }
         }
 

@@ -91,7 +91,7 @@ internal static class Level4Records
     }
 
     /// <summary>Returns the shard with a replica recorded as proven, and therefore as complete.</summary>
-    public static Shard WithListedProof(this Shard shard, IPlacementState state, ulong workerId) =>
+    public static Shard WithLegacyProof(this Shard shard, IPlacementState state, ulong workerId) =>
         shard.WithStatus(state, workerId, isComplete: true, isProven: true).WithoutNewcomer(workerId);
 
     /// <summary>
@@ -101,7 +101,7 @@ internal static class Level4Records
         shard.WithStatus(state, workerId, isComplete, isProven: false);
 
     /// <summary>Returns the shard with the given worker's copy marked as lacking vectors, or unmarked.</summary>
-    public static Shard WithListedMark(this Shard shard, ulong workerId, bool isMarked)
+    public static Shard WithLegacyMark(this Shard shard, ulong workerId, bool isMarked)
     {
         var otherMarkedIds = (shard.MarkedCopies ?? []).Remove(workerId);
         var markedIds = isMarked ? otherMarkedIds.Add(workerId).Sort() : otherMarkedIds;
@@ -109,9 +109,9 @@ internal static class Level4Records
     }
 
     /// <summary>Returns the shard with a leaving replica removed from all three lists.</summary>
-    public static Shard WithoutListing(this Shard shard, ulong workerId)
+    public static Shard WithoutLegacyEntries(this Shard shard, ulong workerId)
     {
-        var unmarked = shard.WithListedMark(workerId, isMarked: false);
+        var unmarked = shard.WithLegacyMark(workerId, isMarked: false);
         return unmarked with
         {
             CompleteCopies = shard.CompleteCopies?.Remove(workerId),
