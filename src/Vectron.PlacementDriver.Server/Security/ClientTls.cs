@@ -30,11 +30,7 @@ internal static class ClientTls
                 CertificateChainPolicy = TlsConnector.CreateOfflinePolicy(),
                 ClientCertificateContext = certificate,
                 RemoteCertificateValidationCallback = (_, presented, chain, _) =>
-                {
-                    // An exception, unlike a result of false, tells the user why the certificate is refused.
-                    RequireNodeCertificate(presented, chain, trustedAuthorities, clusterId);
-                    return true;
-                },
+                    AcceptNodeOrThrow(presented, chain, trustedAuthorities, clusterId),
             };
         }
 
@@ -67,7 +63,8 @@ internal static class ClientTls
         }
     }
 
-    private static void RequireNodeCertificate(
+    // An exception, unlike a result of false, tells the user why the certificate is refused.
+    private static bool AcceptNodeOrThrow(
         X509Certificate? certificate, X509Chain? chain, TrustedAuthorities trustedAuthorities, ulong clusterId)
     {
         if (certificate is not X509Certificate2 presented)
@@ -87,6 +84,8 @@ internal static class ClientTls
         {
             throw CreateNotANodeException($"its certificate is for {result.Identity}");
         }
+
+        return true;
     }
 
     private static AuthenticationException CreateNotANodeException(string reason) =>
