@@ -33,12 +33,12 @@ public static class BalanceExplainer
                 $"worker {changed.Id} has just changed its location or size, so balancing waits until {holdEnd}");
         }
 
-        // A candidate's Load is its replica count. The source is the fullest worker that could give the target a
-        // replica.
+        // Find the move that would help most: from the fullest worker to the emptiest. Load counts replicas.
         var target = pool.LeastLoaded;
         var source = pool.All.Where(candidate => candidate.CanOffloadTo(target)).Max(LoadComparer.Instance);
         if (source is null)
         {
+            // No move would make the counts more even.
             return DescribeBalance(pool) + DescribeIneligible(planning) + DescribeLopsidedCollection(planning);
         }
 

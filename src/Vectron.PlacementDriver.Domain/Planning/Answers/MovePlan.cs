@@ -41,18 +41,25 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     {
         var plan = CreateForAllMoves(after, cancellationToken);
         var mayDiffer = plan.IsPartial || plan.Hash != CreateForAllMoves(before, cancellationToken).Hash;
+        if (!mayDiffer)
+        {
+            return [];
+        }
 
-        // Passing the same state twice describes everything as a forecast, even the moves in progress.
-        return mayDiffer ? plan.Describe(snapshot: after, hypothetical: after) : [];
+        return plan.BuildSentences(after, hypothetical: after, areStartedMovesHypothetical: true);
     }
 
     /// <summary>Describes the plan in sentences.</summary>
     /// <param name="snapshot">The current state.</param>
     /// <param name="hypothetical">
-    /// The state that the plan was made for, such as "worker 3 is down"; null if that is the real state. Pass the same
-    /// object as <paramref name="snapshot"/> if even the moves in progress are hypothetical.
+    /// The state that the plan was made for, such as "worker 3 is down"; null if that is the real state. If
+    /// <paramref name="snapshot"/> is this same state, its moves in progress are hypothetical too.
     /// </param>
-    public ImmutableArray<string> Describe(PlacementSnapshot snapshot, PlacementSnapshot? hypothetical = null)
+    public ImmutableArray<string> Describe(PlacementSnapshot snapshot, PlacementSnapshot? hypothetical = null) =>
+        BuildSentences(snapshot, hypothetical, areStartedMovesHypothetical: ReferenceEquals(snapshot, hypothetical));
+
+    private ImmutableArray<string> BuildSentences(
+        PlacementSnapshot snapshot, PlacementSnapshot? hypothetical, bool areStartedMovesHypothetical)
     {
         var plannedState = hypothetical ?? snapshot;
         var (findings, needsMoves) = DescribeFindings(plannedState, isHypothetical: hypothetical is not null);
@@ -61,8 +68,7 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
         sentences.Add(Summarize(snapshot, needsMoves));
         if (!snapshot.MovingShards.IsEmpty)
         {
-            var areMovesHypothetical = ReferenceEquals(snapshot, hypothetical);
-            var status = areMovesHypothetical ? "that would be in progress" : "already in progress";
+            var status = areStartedMovesHypothetical ? "that would be in progress" : "already in progress";
             sentences.Add($"Not counted: {Plural.Of(snapshot.MovingShards.Count, "move")} {status}.");
         }
 

@@ -22,7 +22,8 @@ public static class CollectionStart
     private const long NothingToWaitFor = 0;
 
     /// <summary>
-    /// Finds when the last of the collection's shards was delivered. The server's wait for elections starts then.
+    /// Finds the time of the last heartbeat answer that delivered a shard of the collection. The server's wait for
+    /// elections starts then.
     /// </summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="collection">A collection of that state.</param>
@@ -95,21 +96,23 @@ public static class CollectionStart
             return null;
         }
 
-        // A stopped replica was missing from a heartbeat, and the answer to that heartbeat delivered the shard.
-        // If the worker has restarted since, the wait starts over at its new registration.
+        // A new replica goes through three stages:
+        // 1. The worker has sent no heartbeat since the creation, so it has not got the shard.
+        // 2. Its next heartbeat lacks the shard, so the replica counts as stopped. The answer delivers the shard.
+        // 3. A later heartbeat reports the shard as running.
         if (replica.IsStopped)
         {
+            // Stage 2. If the worker has restarted since, the wait starts over at its new registration.
             return Math.Max(replica.StoppedSinceUnixMs, worker.RegisteredUnixMs);
         }
 
-        // Only a heartbeat can show that a replica is stopped. So "not stopped" proves nothing until the worker has
-        // sent one since the creation.
         if (!HasReportedSinceCreation(replica, collection))
         {
+            // Stage 1.
             return null;
         }
 
-        // The worker runs the shard, so the shard was delivered by the last heartbeat at the latest.
+        // Stage 3. The shard was delivered by the last heartbeat at the latest.
         var hasElectedLeader = replica.Shard.Bootstrapped;
         return hasElectedLeader ? NothingToWaitFor : worker.LastHeartbeatUnixMs;
     }

@@ -11,6 +11,10 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// Plans the next moves: moves that fix violations come first, in the order of <see cref="CheckerList"/>. Balancing
 /// waits until no other move is due. Planning has no side effects, and depends only on its arguments.
 /// </summary>
+/// <remarks>
+/// A <em>forecast</em> is a plan that enforces no limits on concurrent moves. A <em>newcomer</em> is a worker that has
+/// just joined: for a while, automatic balancing does not use it for a shard that has no other spare worker.
+/// </remarks>
 public static class MovePlanner
 {
     /// <summary>Plans the moves that may start now.</summary>
@@ -116,7 +120,8 @@ public static class MovePlanner
     {
         PlanViolationFixes(planning, planning.Snapshot.MaySchedule);
         var areFixesDue = planning.Moves.Count > 0 || planning.HasThrottledMoves;
-        var waitsForFixes = areFixesDue && planning.Context.EnforcesMoveLimits;
+        var isForecast = !planning.Context.EnforcesMoveLimits;
+        var waitsForFixes = areFixesDue && !isForecast;
         if (planning.Snapshot.MaySchedule(SchedulingKind.Rebalance) && !waitsForFixes)
         {
             Balance(planning, loads);
@@ -127,7 +132,7 @@ public static class MovePlanner
 
     /// <summary>
     /// Spreads the collections, then evens out the replica counts, then the loads. A later step may have to wait for
-    /// an earlier one, so that they do not interfere. A forecast, which enforces no move limits, runs all three steps.
+    /// an earlier one, so that they do not interfere. A forecast runs all three steps.
     /// </summary>
     internal static void Balance(MovePlanning planning, LoadMap? loads)
     {

@@ -68,6 +68,8 @@ public sealed record MarkCopies(ulong WorkerId, ImmutableArray<ulong> ShardIds, 
             if (holdsCopy && !draft.GetReplica(shard, worker).IsMarked)
             {
                 var vectorId = FindStorableVectorId(position);
+
+                // This command does not say how much of the sample the copy held, so assume the worst.
                 var finding = new CopyFinding(WorkerId, CopyVerdict.Lacking, HeldPercent: 0, vectorId);
                 draft.Put(shard.WithFinding(draft, finding));
                 markedShardIds.Add(id);

@@ -108,7 +108,7 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         var isComparison = IsComparison(draft, shard, scrubbed);
         if (isComparison && shard.NeedsScrub)
         {
-            // This is the comparison that a shard needs after a restore, an import or a freeze.
+            // A restore, an import or a freeze has made a comparison necessary. Recording the epoch clears NeedsScrub.
             updated = shard with { ScrubbedEpoch = shard.Epoch };
         }
 

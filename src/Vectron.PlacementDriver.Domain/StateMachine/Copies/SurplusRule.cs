@@ -60,7 +60,8 @@ internal static class SurplusRule
             return false;
         }
 
-        // Up to lastFreshIndex, a member can catch up from the log. Later it may need a snapshot, which might be empty.
+        // A copy can lose vectors after the scrub if it falls so far behind that it gets an empty Raft snapshot.
+        // Within MaxMissedEntries writes, it can still catch up from the log instead.
         var scrub = shard.Scrub!;
         var lastFreshIndex = scrub.AppliedIndex + CopyEvidence.MaxMissedEntries;
         if (CopyProof.GetHighestAppliedIndex(state, shard) <= lastFreshIndex)

@@ -107,6 +107,7 @@ internal sealed class FairShares
             }
             else
             {
+                // The domain stays in the pool, so each member gets its fraction of the whole pool.
                 SetProportionalShares(domain.Members, poolReplicas, poolCapacity);
             }
         }

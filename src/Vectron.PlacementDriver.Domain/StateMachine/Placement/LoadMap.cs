@@ -25,7 +25,6 @@ public sealed class LoadMap
     internal const long MaxBytes = 1L << 44;
 
     // The size of the stack buffer for one shard's reports. It is well above the highest replication factor.
-    // The size of the stack buffer for one shard's reports. It is well above the highest replication factor.
     private const int MaxReportsPerShard = 16;
 
     // The shards are sorted by id. The other arrays hold each shard's values at the same position.

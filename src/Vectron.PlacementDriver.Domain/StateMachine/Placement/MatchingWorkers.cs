@@ -12,10 +12,10 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
 {
     // All fields are caches, which are filled on first use.
     private readonly SortedDictionary<int, FairShares> sharesByReplicationFactor = [];
-    private ImmutableArray<Worker>? eligible;
+    private ImmutableArray<Worker>? eligibleWorkers;
     private WorkerIndex? eligibleIndex;
     private Topology? known;
-    private Topology? eligibleTopology;
+    private Topology? eligible;
     private Topology? stable;
     private Topology? withDiskSpace;
 
@@ -27,10 +27,10 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     public Topology Known => known ??= CreateKnownTopology();
 
     /// <summary>The matching workers that may get replicas now, in order of their ids.</summary>
-    public ImmutableArray<Worker> EligibleWorkers => eligible ??= rules.Filter(context.Eligible);
+    public ImmutableArray<Worker> EligibleWorkers => eligibleWorkers ??= rules.Filter(context.Eligible);
 
     /// <summary>The <see cref="EligibleWorkers"/> by zone and rack.</summary>
-    public Topology Eligible => eligibleTopology ??= Narrow(Known, subset: EligibleWorkers);
+    public Topology Eligible => eligible ??= Narrow(Known, subset: EligibleWorkers);
 
     /// <summary>The eligible workers that could be the target of this kind of move, regardless of the shard.</summary>
     /// <remarks>No move goes to a worker that keeps restarting. Balancing also avoids nearly full disks.</remarks>

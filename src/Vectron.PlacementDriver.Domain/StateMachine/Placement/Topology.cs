@@ -133,14 +133,15 @@ internal sealed class Topology
     {
         foreach (var racks in racksByZone)
         {
+            // As a shortcut, skip a zone in which no rack can be below the limit.
+            var locationInZone = racks[0].Location;
+            if (limit is not null && IsWholeZoneAtLimit(state, shard, locationInZone, sourceId, limit.Value))
+            {
+                continue;
+            }
+
             foreach (var (location, workerCount) in racks)
             {
-                if (limit is not null && IsWholeZoneAtLimit(state, shard, location, sourceId, limit.Value))
-                {
-                    // This is only a shortcut: every rack of this zone would fail the next check.
-                    break;
-                }
-
                 if (!IsBelowNeighbourLimit(state, shard, location, sourceId, limit))
                 {
                     continue;

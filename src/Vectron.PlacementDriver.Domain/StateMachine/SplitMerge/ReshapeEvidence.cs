@@ -31,8 +31,7 @@ internal static class ReshapeEvidence
         }
     }
 
-    // Sealing gives an origin a new epoch. Until the origin's leader has reported that epoch, gateways get the older
-    // epoch and members from Shard.Published. Clearing that property publishes the current epoch and members.
+    // Sealing gives an origin a new epoch. Gateways get that epoch only once the origin's leader has reported it.
     private static void PublishSealedEpoch(
         PlacementDraft draft, ShardReshape reshape, Worker worker, RecordHeartbeat heartbeat)
     {
@@ -45,6 +44,7 @@ internal static class ReshapeEvidence
 
             if (origin.LeaderId == worker.Id && ReportsCurrentEpoch(heartbeat, origin))
             {
+                // Published holds the older epoch and members. Without it, gateways get the current ones.
                 draft.Put(origin with { Published = null });
             }
         }

@@ -60,6 +60,7 @@ public sealed record RaiseFeatureLevel(int Level) : Command
         draft.RaiseFeatureLevel(Level);
         if (IsNewlyReached(FeatureLevels.PromptDeletion))
         {
+            // This conversion applies the new level's rules, so it must follow the raise.
             ShardRetirement.HandleUpgrade(draft);
         }
     }

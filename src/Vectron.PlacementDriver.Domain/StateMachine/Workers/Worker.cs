@@ -171,8 +171,8 @@ public sealed partial record Worker
     public WorkerRestartHistory? LastReturn { get; init; }
 
     /// <summary>
-    /// Set to true when the worker's disk usage reaches the high-water mark. Reset to null when the usage falls below
-    /// half of that mark.
+    /// True from when the disk usage reaches the high-water mark until it falls below half of it; otherwise null.
+    /// Meanwhile, balancing gives the worker at most one replica at a time.
     /// </summary>
     [SinceLevel(FeatureLevels.PlacementFixes)]
     public bool? DiskWasFull { get; init; }
