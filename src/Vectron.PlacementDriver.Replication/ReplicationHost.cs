@@ -242,6 +242,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         };
     }
 
+    // A blocked node no longer takes part in the cluster, so its lost files are not written again.
     private Task MonitorLostFilesAsync(CancellationToken stoppingToken) =>
         node.Files.RunAsync(isTrusted: () => !statusReporter.IsBlocked, addOperatorNotice, stoppingToken);
 

@@ -27,7 +27,7 @@ public sealed class HeartbeatBuffer
     private const int MaxBytesPerCommand = 3 << 20;
 
     /// <summary>
-    /// Small changes in a worker's load are written only once every three intervals (see <see cref="GetWriteIntervalMs"/>).
+    /// Minor changes in a worker's load are written only once in this many write intervals.
     /// </summary>
     private const int IntervalsPerLoadWrite = 3;
 
@@ -37,7 +37,7 @@ public sealed class HeartbeatBuffer
     // Each worker with its latest steady heartbeat applied, by id. An entry stays after it is written to the log.
     private readonly ConcurrentDictionary<ulong, Worker> buffered = new();
 
-    // When a command last included even the small changes of a worker's load, by worker id. BuildCommand sets it.
+    // When a command last included even the minor changes of a worker's load, by worker id. BuildCommand sets it.
     private readonly ConcurrentDictionary<ulong, long> lastLoadWriteUnixMs = new();
 
     /// <summary>
@@ -121,8 +121,9 @@ public sealed class HeartbeatBuffer
     }
 
     /// <summary>
-    /// Updates proposals with the buffered heartbeats just before they are appended, because the state machine cannot
-    /// see this buffer. Also raises <see cref="Received"/> for each heartbeat among the proposals.
+    /// Corrects proposals just before they are appended, because the state machine cannot see this buffer. A worker
+    /// with a newer heartbeat here is not marked as suspect. A worker that registers again has its buffered heartbeat
+    /// written first. Also raises <see cref="Received"/> for each heartbeat among the proposals.
     /// </summary>
     public ImmutableArray<Proposal> PrepareForLog(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
     {
@@ -159,7 +160,7 @@ public sealed class HeartbeatBuffer
         // replicas. So the buffered heartbeats of such workers go first.
         var proposalId = Guid.CreateVersion7();
         var command = BuildCommand(
-            reregisteringWorkers.Values, unixMs, maxBytes: long.MaxValue, shouldIncludeSmallChanges: _ => true);
+            reregisteringWorkers.Values, unixMs, maxBytes: long.MaxValue, shouldIncludeMinorChanges: _ => true);
         return proposals.Insert(0, new Proposal(proposalId, command));
     }
 
@@ -200,7 +201,7 @@ public sealed class HeartbeatBuffer
             oldestFirst,
             unixMs,
             MaxBytesPerCommand,
-            shouldIncludeSmallChanges: workerId => IsLoadWriteDue(workerId, unixMs, intervalMs));
+            shouldIncludeMinorChanges: workerId => IsLoadWriteDue(workerId, unixMs, intervalMs));
     }
 
     private bool HasUnwrittenHeartbeat(PlacementSnapshot state, ulong workerId) =>
@@ -245,7 +246,7 @@ public sealed class HeartbeatBuffer
 
     // Adds workers in the given order until the command is full.
     private RecordSteadyBeats BuildCommand(
-        IEnumerable<WorkerVersions> workers, long unixMs, long maxBytes, Func<ulong, bool> shouldIncludeSmallChanges)
+        IEnumerable<WorkerVersions> workers, long unixMs, long maxBytes, Func<ulong, bool> shouldIncludeMinorChanges)
     {
         var heartbeats = new SortedDictionary<ulong, (long AgeMs, WorkerLoadUpdate? Load)>();
         var loadBytes = 0L;
@@ -257,8 +258,8 @@ public sealed class HeartbeatBuffer
             }
 
             var workerId = worker.Buffered.Id;
-            var includesSmallChanges = shouldIncludeSmallChanges(workerId);
-            var load = WorkerLoadUpdate.Find(worker.Stored, worker.Buffered, includesSmallChanges);
+            var includesMinorChanges = shouldIncludeMinorChanges(workerId);
+            var load = WorkerLoadUpdate.Find(worker.Stored, worker.Buffered, includesMinorChanges);
             var ageMs = Math.Max(0, unixMs - worker.Buffered.LastHeartbeatUnixMs);
             heartbeats[workerId] = (ageMs, load);
             if (load is not null)
@@ -266,7 +267,7 @@ public sealed class HeartbeatBuffer
                 loadBytes += load.EstimateBytes();
             }
 
-            if (includesSmallChanges)
+            if (includesMinorChanges)
             {
                 lastLoadWriteUnixMs[workerId] = unixMs;
             }

@@ -81,8 +81,8 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     public long LeadershipTerm => Volatile.Read(ref leadershipTerm);
 
     /// <summary>
-    /// The log index at which this leader's first replication round starts. <c>DotNextStartIndex</c> is DotNext's
-    /// default, and <c>StartIndex</c> is the index that we use instead.
+    /// Where this leader's first replication round starts. A <see cref="PeerMember"/> that is still at DotNext's
+    /// default, <c>DotNextStartIndex</c>, goes back to <c>StartIndex</c>.
     /// </summary>
     public (long DotNextStartIndex, long StartIndex) FirstRound { get; private set; }
 

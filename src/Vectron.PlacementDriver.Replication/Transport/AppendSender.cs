@@ -89,14 +89,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             try
             {
                 // Skip the entries that the FollowerReplicator has already sent.
-                if (GetSentIndex(term) is { } sentIndex)
-                {
-                    var sentCount = Math.Min(sentIndex - prevIndex, entries.Count);
-                    if (sentCount > nextOffset)
-                    {
-                        nextOffset = (int)sentCount;
-                    }
-                }
+                nextOffset = Math.Max(nextOffset, CountAlreadySent(term, prevIndex, entries.Count));
 
                 var termBeforeRequest = nextOffset == 0 ? prevTerm : entries[nextOffset - 1].Term;
                 var request = new AppendEntriesRequest
@@ -213,6 +206,17 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         }
     }
 
+    // For example, if a list holds the entries 11 to 15 (prevIndex is 10) and 12 was sent last, the count is 2.
+    private int CountAlreadySent(long term, long prevIndex, int entryCount)
+    {
+        if (GetSentIndex(term) is not { } sentIndex)
+        {
+            return 0;
+        }
+
+        return (int)Math.Clamp(sentIndex - prevIndex, min: 0, max: entryCount);
+    }
+
     // A request needs its own copy, because the log may unmap the entry's pages after the read.
     private static async ValueTask<LogEntry> CopyEntryAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
         where TEntry : IRaftLogEntry
@@ -242,6 +246,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     }
 
     // Call this only while holding the send lock, so that requests are sent in the order of their sequence numbers.
+    // The returned task waits for the response, so await it only after releasing the lock.
     private async Task<Result<ReplicationStatus>> StartRequestAsync(AppendEntriesRequest request, CancellationToken cancellationToken)
     {
         request.Sequence = nextSequence();

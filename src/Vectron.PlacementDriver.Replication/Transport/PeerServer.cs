@@ -259,7 +259,7 @@ internal sealed class PeerServer(
         gate.RequireNoHistoryConflict();
     }
 
-    // CopiedDirectoryReason is set if this process stays out of Raft because it runs on a copy of a running node's data directory.
+    // A process that runs on a copy of a running node's data directory stays out of Raft, and says so.
     private RpcException CreateNotServingError()
     {
         var reason = local.CopiedDirectoryReason ?? $"node {local.Identity.NodeId} is starting or stopping";

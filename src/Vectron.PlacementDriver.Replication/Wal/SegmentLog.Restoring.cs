@@ -35,22 +35,22 @@ internal sealed partial class SegmentLog
     private async ValueTask RewriteAsync()
     {
         applier.ThrowIfStopped();
-        var index = applier.AppliedIndex;
-        long term;
+        var snapshotIndex = applier.AppliedIndex;
+        long snapshotTerm;
         lock (sync)
         {
-            term = content.GetTerm(index);
+            snapshotTerm = content.GetTerm(snapshotIndex);
         }
 
         // At index 0, no entry has been applied, so there is no state to save.
-        if (index > 0)
+        if (snapshotIndex > 0)
         {
-            await stateMachine.SaveSnapshotAsync(term);
+            await stateMachine.SaveSnapshotAsync(snapshotTerm);
         }
 
         lock (writeLock)
         {
-            RewriteSegments(index, term);
+            RewriteSegments(snapshotIndex, snapshotTerm);
             endMarker.Recreate(segments.EndPosition);
         }
 
@@ -59,9 +59,9 @@ internal sealed partial class SegmentLog
         WriteToDiskIgnoringErrors();
     }
 
-    // Replaces all segments with a new segment, which must hold exactly what the old segments held. So the loop first
-    // writes pending records to the old segments, and repeats if more records have arrived meanwhile.
-    private void RewriteSegments(long index, long term)
+    // Replaces all segments with one that holds the entries after the snapshot. No record may be pending at that
+    // moment. So the loop first writes pending records to the old segments, and repeats if more have arrived meanwhile.
+    private void RewriteSegments(long snapshotIndex, long snapshotTerm)
     {
         while (true)
         {
@@ -72,9 +72,9 @@ internal sealed partial class SegmentLog
             {
                 if (!HasPendingRecords)
                 {
-                    content.RemoveUpTo(index);
-                    var unappliedEntries = content.GetRange(index + 1, content.LastIndex);
-                    segments.ReplaceAll(new SegmentStart(index, term, content.Vote), unappliedEntries);
+                    content.RemoveUpTo(snapshotIndex);
+                    var unappliedEntries = content.GetRange(snapshotIndex + 1, content.LastIndex);
+                    segments.ReplaceAll(new SegmentStart(snapshotIndex, snapshotTerm, content.Vote), unappliedEntries);
                     return;
                 }
             }

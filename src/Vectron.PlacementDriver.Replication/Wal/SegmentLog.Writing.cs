@@ -4,8 +4,8 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
 /// Writes records to disk, and commits entries. New records collect in the pending frame, under the <c>sync</c> lock.
-/// One thread at a time takes <c>writeLock</c> and writes them all. Each added entry gets the next sequence number,
-/// because an index can be reused. The entries up to <c>durableSequence</c> are on disk.
+/// One thread at a time takes <c>writeLock</c> and writes them all. A new leader can replace the entry at an index, so
+/// each added entry also gets a sequence number. The entries up to <c>durableSequence</c> are on disk.
 /// </summary>
 internal sealed partial class SegmentLog
 {
