@@ -17,7 +17,9 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
     public override void Render(IAnsiConsole console)
     {
         // A "#" right-aligns its column. The last column has no heading, and shows the node's problem.
-        var table = new TextTable("node#", "clients", "nodes", "role", "term#", "index#", "lag#", "clock#", "disk free#", "version", "level#", "");
+        var table = new TextTable(
+            "node#", "clients", "nodes", "role", "term#", "index#", "lag#", "clock#", "disk free#", "version",
+            "level#", "");
         foreach (var node in Nodes)
         {
             table.AddTextRow(FormatCells(node));

@@ -38,6 +38,8 @@ internal sealed class RefillPlan
         foreach (var dispute in report.Disputes)
         {
             wrongCopies.UnionWith(GetWrongWorkerIds(dispute, assumesDeletes).Select(id => (dispute.ShardId, id)));
+
+            // A tie over a vector's value matters only if the vector should still exist.
             if (!CountsAsDeleted(dispute, assumesDeletes))
             {
                 tiedCopies.UnionWith(dispute.TiedIds.Select(id => (dispute.ShardId, id)));
@@ -83,7 +85,7 @@ internal sealed class RefillPlan
             return (RefillOutlook.Tied, NoDonorId);
         }
 
-        // The driver suspects that an unproven copy lacks vectors, and the sample may have missed the loss.
+        // Prefer the donor with the fewest unproven copies, which may lack vectors outside the sample.
         var bestFirst = untied.OrderBy(candidate => candidate.UnprovenCopies).ThenBy(candidate => candidate.WorkerId);
         return (RefillOutlook.Possible, bestFirst.First().WorkerId);
     }

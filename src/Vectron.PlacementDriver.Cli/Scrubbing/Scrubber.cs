@@ -54,7 +54,8 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         var recorder = new ScrubRecorder(client.Admin);
         using var gate = new SearchGate(time, cancellationToken) { NeededWorkers = NeededWorkers };
 
-        // The recorder sends outcomes to the driver while the comparison runs. A dry run gives it no outcomes.
+        // The recorder sends the outcomes that it is given to the driver, until the comparison task ends.
+        // In a dry run it is given none, so it sends nothing.
         var recorderUnlessDryRun = options.DryRun ? null : recorder;
         var comparison = CompareAsync(shards, recorderUnlessDryRun, gate, reportRemaining);
         var recording = recorder.RunAsync(comparison, time, cancellationToken);

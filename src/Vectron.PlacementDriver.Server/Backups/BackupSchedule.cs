@@ -86,10 +86,12 @@ internal sealed partial class BackupSchedule : BackgroundService
         }
     }
 
+    private bool IsClusterInitialized => replication.Current.Identity is not null;
+
     /// <summary>Saves a backup if one is due, and then deletes old ones.</summary>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
     {
-        if (folder is null || replication.Current.Identity is null)
+        if (folder is null || !IsClusterInitialized)
         {
             return;
         }
@@ -102,14 +104,10 @@ internal sealed partial class BackupSchedule : BackgroundService
             return;
         }
 
-        // While no scheduled backup is due, an extra backup may be due.
-        var isExtra = !IsScheduledBackupDue();
-        if (isExtra && !PollExtraTrigger(replication.Current))
-        {
-            return;
-        }
-
-        if (HasFailedRecently(isExtra))
+        var isScheduled = IsScheduledBackupDue();
+        var isExtra = !isScheduled && PollExtraTrigger(replication.Current);
+        var isDue = isScheduled || isExtra;
+        if (!isDue || HasFailedRecently(isExtra))
         {
             return;
         }
@@ -230,7 +228,7 @@ internal sealed partial class BackupSchedule : BackgroundService
             return;
         }
 
-        // The caller decided from memory alone. A file that was found above may have made this backup unnecessary.
+        // Check again, because ResumeFromExistingFiles may have found a recent backup.
         var isStillDue = isExtra ? PollExtraTrigger(state) : IsScheduledBackupDue();
         if (isStillDue)
         {

@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 
 /// <summary>
 /// <c>placement show COLLECTION</c> and <c>placement set COLLECTION</c>: show and change a collection's replication
-/// factor and placement rules.
+/// factor and placement rules. A lower factor leaves surplus replicas, whose removal may need a scrub. So <c>set</c>
+/// also runs that scrub.
 /// </summary>
 internal static class PlacementCommand
 {
@@ -148,6 +149,7 @@ internal static class PlacementCommand
     private static void UpdateRule(
         Session session, RepeatedField<string> rule, Option<string[]> option, string ruleName)
     {
+        // A rule that only --clear names has no new values, so it ends up empty.
         var newValues = session.Get(option) ?? [];
         var clearedRules = session.Get(Clear) ?? [];
         var isMentioned = newValues.Length > 0 || clearedRules.Contains(ruleName);

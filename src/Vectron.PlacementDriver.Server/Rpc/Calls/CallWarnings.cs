@@ -66,7 +66,7 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
     public void Record(Command command, ImmutableArray<string> forecast, PlacementSnapshot after, ServerCallContext call)
     {
         var warnings = forecast;
-        if (ShouldCheckWithoutForecast(command, call))
+        if (IsAlwaysCheckedWithoutForecast(command, call) || TryTakeCreationSample(command))
         {
             // Checks without a forecast never read the earlier state, so the later state fills both parameters.
             warnings = ChangeWarnings.Of(command, before: after, after: after);
@@ -87,19 +87,23 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
         }
     }
 
-    private bool ShouldCheckWithoutForecast(Command command, ServerCallContext call) => command switch
+    private static bool IsAlwaysCheckedWithoutForecast(Command command, ServerCallContext call) => command switch
     {
         DeclareDiskLost => true,
 
         // A creation with options comes from an operator, not from a gateway.
         CreateCollection { Options: not null } => true,
-        CreateCollection when DryRunContext.IsDryRun(call) => true,
-        CreateCollection => TryTakeCreationSample(),
+        CreateCollection => DryRunContext.IsDryRun(call),
         _ => false,
     };
 
-    private bool TryTakeCreationSample()
+    private bool TryTakeCreationSample(Command command)
     {
+        if (command is not CreateCollection)
+        {
+            return false;
+        }
+
         lock (sync)
         {
             if (lastCreationSampleTimestamp is { } last && time.GetElapsedTime(last) < CreationSampleInterval)

@@ -19,10 +19,10 @@ internal sealed class CollectionStatusCache
     private const int OverheadBytesPerResponse = 1_024;
     private const int OverheadBytesPerShard = 80;
 
-    private readonly ConcurrentDictionary<string, Entry> entries = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, CachedResponse> responses = new(StringComparer.Ordinal);
     private readonly long maxBytes;
 
-    // Guards all changes of entries, latestState and Bytes. Lookups in entries take no lock.
+    // Guards all changes of responses, latestState and Bytes. Lookups in responses take no lock.
     private readonly Lock sync = new();
 
     // The last state that Invalidate has processed.
@@ -46,7 +46,7 @@ internal sealed class CollectionStatusCache
     public GetCollectionStatusResponse GetStatus(PlacementSnapshot snapshot, Collection collection)
     {
         // A cached response is valid from the log index at which it was built, so a call with an older state skips it.
-        if (entries.TryGetValue(collection.Name, out var cached) && cached.AppliedIndex <= snapshot.AppliedIndex)
+        if (responses.TryGetValue(collection.Name, out var cached) && cached.AppliedIndex <= snapshot.AppliedIndex)
         {
             return cached.Response;
         }
@@ -63,7 +63,7 @@ internal sealed class CollectionStatusCache
         var serialized = response.Preserialize();
         var overheadBytes = OverheadBytesPerResponse + (OverheadBytesPerShard * response.Shards.Count);
         var bytes = serialized.CalculateSize() + overheadBytes;
-        Store(snapshot, collection.Name, new Entry(serialized, snapshot.AppliedIndex, bytes));
+        Store(snapshot, collection.Name, new CachedResponse(serialized, snapshot.AppliedIndex, bytes));
         return serialized;
     }
 
@@ -73,7 +73,7 @@ internal sealed class CollectionStatusCache
         return hasLeader && !shard.Replicas.Contains(shard.LeaderId);
     }
 
-    private void Store(PlacementSnapshot snapshot, string name, Entry entry)
+    private void Store(PlacementSnapshot snapshot, string name, CachedResponse cached)
     {
         lock (sync)
         {
@@ -84,19 +84,19 @@ internal sealed class CollectionStatusCache
                 return;
             }
 
-            if (entry.Bytes > maxBytes)
+            if (cached.Bytes > maxBytes)
             {
                 return;
             }
 
-            if (Bytes + entry.Bytes > maxBytes)
+            if (Bytes + cached.Bytes > maxBytes)
             {
                 Clear();
             }
 
-            if (entries.TryAdd(name, entry))
+            if (responses.TryAdd(name, cached))
             {
-                Bytes += entry.Bytes;
+                Bytes += cached.Bytes;
             }
         }
     }
@@ -173,17 +173,17 @@ internal sealed class CollectionStatusCache
 
     private void Remove(string name)
     {
-        if (entries.TryRemove(name, out var entry))
+        if (responses.TryRemove(name, out var cached))
         {
-            Bytes -= entry.Bytes;
+            Bytes -= cached.Bytes;
         }
     }
 
     private void Clear()
     {
-        entries.Clear();
+        responses.Clear();
         Bytes = 0;
     }
 
-    private sealed record Entry(GetCollectionStatusResponse Response, long AppliedIndex, long Bytes);
+    private sealed record CachedResponse(GetCollectionStatusResponse Response, long AppliedIndex, long Bytes);
 }
