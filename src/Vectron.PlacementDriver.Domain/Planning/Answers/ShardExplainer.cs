@@ -123,13 +123,15 @@ public static class ShardExplainer
             return " Its copy is stale: a scrub found old values or deleted vectors.";
         }
 
+        var isUnverified = replica.HasEvidence;
+
         // Earlier feature levels do not record why a copy is unverified.
         if (replica.State.FeatureLevel < FeatureLevels.CopyReasons)
         {
-            return replica.HasEvidence ? " Its copy is unverified and might lack vectors." : "";
+            return isUnverified ? " Its copy is unverified and might lack vectors." : "";
         }
 
-        if (replica.HasEvidence)
+        if (isUnverified)
         {
             var cause = replica.Reason == CopyReason.Late ? "it started late" : "it has a gap";
             return $" Its copy is unverified and might lack vectors: {cause}.";

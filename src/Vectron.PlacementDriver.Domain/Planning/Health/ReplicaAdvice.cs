@@ -27,7 +27,8 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     internal const string FirstWorkers =
         "start workers: see docs/connect.md for real ones, or docs/getting-started.md for simulated ones";
 
-    private const string BasicObstacle = "workers that report only shard leaders get no new replicas; " + SeeBasicManual;
+    private const string BasicObstacle =
+        "workers that report only shard leaders get no new replicas; " + SeeBasicManual;
 
     private const string EmptyObstacle =
         "without full_snapshots, new replicas start empty and need a refill; see docs/vectron-workers.md";
@@ -114,6 +115,7 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
         BasicObstacle =>
             $"first use workers that report members and announce full_snapshots, and only then {advice}. "
             + $"Until then, no replica can move; {SeeBasicManual}",
+        // The only other obstacle is EmptyObstacle.
         _ => $"first use workers that announce full_snapshots, and only then {advice}. Until then, new replicas start "
             + "empty, and more workers can leave a refill without a donor; see docs/vectron-workers.md",
     };
@@ -176,8 +178,9 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
             return false;
         }
 
-        var hasBlockingHost = BasicWorkers.FindBasicHost(snapshot, shard) != 0;
-        return hasBlockingHost || shard.Replicas.All(id => snapshot.Workers[id].IsBasic);
+        // A dead replica on a basic worker pins the shard only if all its replicas are on basic workers.
+        var hasLivingBasicHost = BasicWorkers.FindBasicHost(snapshot, shard) != 0;
+        return hasLivingBasicHost || shard.Replicas.All(id => snapshot.Workers[id].IsBasic);
     }
 
     private bool MayGetEmptyReplica(Shard shard) =>

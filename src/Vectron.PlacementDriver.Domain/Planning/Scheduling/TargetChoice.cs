@@ -8,15 +8,19 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Chooses the target of one move that fixes a violation. A target's neighbours are the shard's other replicas in the
-/// same zone or rack, so fewer neighbours mean a better spread. Counts of neighbours are compared by zone first, and
-/// then by rack.
+/// Chooses the target of one move that fixes a violation. In order of importance, the target should:
+/// <list type="number">
+/// <item>have the fewest <em>neighbours</em>, which are the shard's other replicas in its zone or rack. The zone counts
+/// first, so (InZone: 1, InRack: 1) is fewer than (InZone: 2, InRack: 0);</item>
+/// <item>be <em>reliable</em>: it has no recent failed start, no stalled move waits for it, and it has not just
+/// changed its location or size;</item>
+/// <item>be <em>free</em> to start a move. If it has reached a limit on concurrent moves, it is <em>busy</em>;</item>
+/// <item>be furthest below its share of the collection.</item>
+/// </list>
 /// </summary>
 /// <remarks>
-/// A worker is <em>free</em> if the limits on concurrent moves let it start this move, and otherwise <em>busy</em>. It
-/// is <em>reliable</em> unless it recently failed to start a shard, is slow with one, or has just changed its location
-/// or size. Such a change may be a mistake, so it is <em>held</em> for a while (<see cref="WorkerChange"/>): the worker
-/// still counts at its former location, and gets no move that can wait.
+/// A change of a worker's location or size may be a mistake (see <see cref="WorkerChange"/>). So for a while, the
+/// worker still counts at its former location, and gets no move that can wait.
 /// </remarks>
 /// <param name="planning">The plan.</param>
 /// <param name="shard">The shard.</param>
@@ -87,7 +91,7 @@ internal sealed class TargetChoice(
             return null;
         }
 
-        while (FindHiddenBetterTarget(target) is { } better)
+        while (FindBetterSpreadAfterChange(target) is { } better)
         {
             target = better;
         }
@@ -95,12 +99,12 @@ internal sealed class TargetChoice(
         return target;
     }
 
-    // Find searches a pool of workers that is sorted by reported location. While a change is held, the former location
-    // counts instead, so the pool's first choice may not have the fewest neighbours.
-    private Candidate? FindHiddenBetterTarget(Candidate target)
+    // Find ranks workers by their reported locations, but a worker that has just changed counts at its former location.
+    // So after a change, the first choice of Find may not have the fewest neighbours.
+    private Candidate? FindBetterSpreadAfterChange(Candidate target)
     {
-        var isChangeHeld = hasChangedReplica || WorkerChange.HoldsMoves(snapshot, target.Worker);
-        if (!isChangeHeld)
+        var hasRecentChange = hasChangedReplica || WorkerChange.HoldsMoves(snapshot, target.Worker);
+        if (!hasRecentChange)
         {
             return null;
         }
@@ -111,7 +115,7 @@ internal sealed class TargetChoice(
             return null;
         }
 
-        return Find(other => CountNeighbours(other).CompareTo(neighbours) < 0 && Evaluate(other) != Verdict.No);
+        return Find(other => HasFewerNeighbours(other, neighbours) && Evaluate(other) != Verdict.No);
     }
 
     private Candidate? FindReliable((int InZone, int InRack) neighbours)
@@ -206,6 +210,9 @@ internal sealed class TargetChoice(
     private bool IsReliableAndAsGood(Candidate candidate, (int InZone, int InRack) neighbours) =>
         IsReliable(candidate) && HasAtMostNeighbours(candidate, neighbours);
 
+    private bool HasFewerNeighbours(Candidate candidate, (int InZone, int InRack) neighbours) =>
+        CountNeighbours(candidate).CompareTo(neighbours) < 0;
+
     private bool HasAtMostNeighbours(Candidate candidate, (int InZone, int InRack) neighbours) =>
         CountNeighbours(candidate).CompareTo(neighbours) <= 0;
 
@@ -248,11 +255,13 @@ internal sealed class TargetChoice(
     private Candidate? Find(Func<Candidate, bool> canReceive, (int InZone, int InRack)? neighboursToMatch = null)
     {
         var minSeparation = NeedsOwnZone(neighboursToMatch) ? Separation.Zone : Separation.Worker;
-        return planning.Targets.Find(shard, kind, sourceId, neighbourLimit, canReceive, search: isAcceptable =>
+
+        // Targets.Find runs the search only if its cheap checks pass. It wraps canReceive to count the planning steps.
+        return planning.Targets.Find(shard, kind, sourceId, neighbourLimit, canReceive, search: countedCanReceive =>
         {
             var pool = planning.GetPool(shard);
             var others = planning.Targets.GetOtherReplicaLocations(shard, sourceId);
-            return pool.FindBest(others, minSeparation, donor: null, isAcceptable);
+            return pool.FindBest(others, minSeparation, donor: null, countedCanReceive);
         });
     }
 

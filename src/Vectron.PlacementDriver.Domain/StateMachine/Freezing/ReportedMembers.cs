@@ -20,7 +20,7 @@ internal static class ReportedMembers
         var needsConfirmation = draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes;
         if (needsConfirmation)
         {
-            RecordLeaders(draft, heartbeat);
+            RecordConfirmedLeaders(draft, heartbeat);
         }
 
         // Epochs are recorded only after a restore, because routes then use the workers' epochs (see RestoredRoute).
@@ -48,8 +48,8 @@ internal static class ReportedMembers
         }
     }
 
-    // Records the leaders that a known member names, but that are not known members themselves.
-    private static void RecordLeaders(PlacementDraft draft, RecordHeartbeat heartbeat)
+    // A known member confirms a stranger's claim by naming it as leader. NamedLeaderId stores that stranger.
+    private static void RecordConfirmedLeaders(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
         foreach (var (shardId, leaderId) in LeaderViews.Of(heartbeat))
         {

@@ -7,11 +7,14 @@ using Registration = (ulong WorkerId, long UnixMs);
 namespace Vectron.PlacementDriver.Domain.Legacy;
 
 /// <summary>
-/// Decides which copies still count as proven to hold all vectors after the upgrade to feature level 4. Earlier levels
-/// also accepted a guess as proof, and did not record which proofs were guesses. So level 4 ignores the old proofs,
-/// except those of initial members. This class records the others again if a shard's Raft snapshots are known to have
-/// always carried vectors.
+/// Decides which copies stay proven after the upgrade to feature level 4.
 /// </summary>
+/// <remarks>
+/// Earlier levels could guess from applied indexes that a copy was complete, and stored that guess like a real proof.
+/// So level 4 trusts the old proofs only for initial members. The upgrade takes two steps. First, it renews the proofs
+/// of later members in shards whose Raft snapshots have always carried vectors. Then it checks that no move in progress
+/// relies on a proof that was dropped.
+/// </remarks>
 internal static class Level3Copies
 {
     /// <summary>Renews the proofs that cannot rest on a guess. The draft must already be at level 4.</summary>
@@ -108,7 +111,9 @@ internal static class Level3Copies
         }
 
         // If the target has caught up and was complete at level 3, the rules of level 4 now decide on its proof.
-        return target is { IsCatchingUp: false, IsRecordedAsComplete: true } ? Level4Proof.ProveIfPossible(target) : shard;
+        return target is { IsCatchingUp: false, IsRecordedAsComplete: true }
+            ? Level4Proof.ProveIfPossible(target)
+            : shard;
     }
 
     private static bool AreOtherMembersProven(PlacementDraft draft, Shard shard, ulong targetId)

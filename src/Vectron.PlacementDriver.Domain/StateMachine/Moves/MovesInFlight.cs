@@ -16,8 +16,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <item>If slots are reserved for repairs, an optional move may start only while fewer than 3 moves run.</item>
 /// <item>A repair may <em>bypass</em> stalled moves: if they hold all 4 slots, it gets a fifth. If that repair stalls
 /// too, the next gets a sixth, and so on up to 8.</item>
-/// <item>The limit per leader adds slots instead of reserving them. Optional moves get all 4, and another for each of
-/// them that has added its target, up to 8. Repairs and drains get at least 1 more than optional moves hold.</item>
+/// <item>The limit per leader reserves no slots, but has extra ones; see <see cref="GetLeaderLimit"/>.</item>
 /// </list>
 /// </remarks>
 public sealed class MovesInFlight
@@ -96,6 +95,7 @@ public sealed class MovesInFlight
     /// <returns>The limit that is reached; null if there is none.</returns>
     internal CodedMessage? FindReachedLimit(MoveKind? kind, ulong leaderId = 0, ulong sourceId = 0, Worker? target = null)
     {
+        // The counts of the stalled moves that this move may bypass; null if there are none.
         var bypassed = MayBypassStalledMoves(kind, target) ? stalled : null;
         var totalLimit = GetLimit(kind, state.Settings.MaxMoves, bypassed?.Total);
         if (Total >= totalLimit)
@@ -177,12 +177,14 @@ public sealed class MovesInFlight
         var optionalMoves = optionalMovesByLeader.GetValueOrDefault(leaderId);
         if (IsOptional(kind))
         {
-            // Each optional move that has added its target and is not stalled makes room for another.
+            // Each optional move that has added its target and is not stalled makes room for another. With a
+            // setting of 4 and two such moves, the limit is 6. It never exceeds 8.
             var extraSlots = Math.Min(optionalMoves.PastAdding, setting);
             return setting + extraSlots;
         }
 
-        // Repairs and drains always have a quarter of the setting beyond the slots that optional moves hold.
+        // Optional moves must not crowd out repairs and drains. With a setting of 4 and six optional moves, the limit
+        // is at least 6 + 1.
         var quarterRoundedUp = (setting + 3) / 4;
         return Math.Max(usualLimit, optionalMoves.All + quarterRoundedUp);
     }

@@ -20,8 +20,8 @@ public sealed record SettingDefinition(
     Func<ClusterSettings, long, ClusterSettings> WithValue)
 {
     /// <summary>
-    /// Some defaults are derived from other settings: the default of <c>suspect_after_ms</c> grows with
-    /// <c>unhealthy_after_ms</c>. An explicit value pins such a setting. This value makes it follow its default again.
+    /// The value that resets a setting whose default is derived from other settings. For example, after this reset,
+    /// <c>suspect_after_ms</c> grows with <c>unhealthy_after_ms</c> again.
     /// </summary>
     internal const long FollowDefault = 0;
 

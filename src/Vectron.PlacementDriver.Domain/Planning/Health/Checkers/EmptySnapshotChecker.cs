@@ -29,6 +29,7 @@ internal sealed class EmptySnapshotChecker : ShardChecker
         return cannotMove && !NeedsOnlyAnElection(snapshot, shard);
     }
 
+    // Shard listings omit this violation.
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) => null;
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(

@@ -6,7 +6,7 @@ internal static class LeaderViews
     /// <summary>
     /// Returns the worker's view of who leads each shard, in order of shard id. A worker that reports a shard's members
     /// implicitly claims to be its leader. An explicit leader report takes precedence because it is more recent: the
-    /// worker collects leader reports last. If two leader reports conflict, the higher leader id wins.
+    /// worker collects leader reports last.
     /// </summary>
     public static List<ShardLeaderReport> Of(RecordHeartbeat heartbeat)
     {
@@ -27,6 +27,7 @@ internal static class LeaderViews
             views.Sort(CompareByShardThenLeader);
         }
 
+        // If two reports for a shard conflict, the higher leader id wins, because it is sorted last.
         KeepLastOfEachShard(views);
         return views;
     }

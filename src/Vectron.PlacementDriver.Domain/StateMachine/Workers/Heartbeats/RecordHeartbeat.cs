@@ -82,15 +82,18 @@ public sealed record RecordHeartbeat(
             return CommandOutcome.Rejected(RejectionReason.NotFound, reason);
         }
 
-        var heartbeat = this;
         var protocol = BasicWorkers.DetectProtocol(draft, worker, this);
         if (protocol == WorkerProtocol.Basic)
         {
             // A basic worker does not list its running shards, so they are derived from its leader reports.
-            heartbeat = this with { RunningShards = BasicWorkers.FindRunningShards(this) };
+            var completedHeartbeat = this with { RunningShards = BasicWorkers.FindRunningShards(this) };
+            completedHeartbeat.Record(draft, worker, protocol, showsNewerState);
+        }
+        else
+        {
+            Record(draft, worker, protocol, showsNewerState);
         }
 
-        heartbeat.Record(draft, worker, protocol, showsNewerState);
         return CommandOutcome.Accepted(WorkerId);
     }
 
@@ -215,8 +218,8 @@ public sealed record RecordHeartbeat(
             return shard.IsFormerHost(worker.Id);
         }
 
-        // A worker may not yet have dropped a deleted shard. A shard whose id a restore skipped does not count as
-        // deleted, because it may hold data that was written after the backup was taken.
+        // A worker may not yet have dropped a deleted shard. But a restore skips a range of ids, and an unknown shard
+        // in that range may have been created after the backup was taken.
         var wasDeleted = !IdRange.Contains(draft.SkippedShardIds, shardId);
         return wasDeleted;
     }
