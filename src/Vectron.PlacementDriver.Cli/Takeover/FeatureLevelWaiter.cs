@@ -5,12 +5,14 @@ using Vectron.PlacementDriver.Shared.Health;
 namespace Vectron.PlacementDriver.Cli.Takeover;
 
 /// <summary>
-/// Waits before an import until the new cluster has raised its feature level. At level 1, an import cannot record which
-/// replicas joined late and may be empty. A node normally raises the level when it receives an import. The wait is
-/// needed if another node is still starting, or if the nodes run an earlier release.
+/// Delays an import while the new cluster's feature level may still rise. This matters most at the first level, where
+/// an import cannot record which replicas joined late and may be empty. A node normally raises the level when it
+/// receives an import, but not if another node is still starting, or if the nodes run an earlier release.
 /// </summary>
 internal static class FeatureLevelWaiter
 {
+    private const uint FirstLevel = 1;
+
     // The leader asks the members for their levels every five seconds.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
@@ -31,7 +33,7 @@ internal static class FeatureLevelWaiter
             status = await readStatus();
         }
 
-        if (status.FeatureLevel > 1)
+        if (status.FeatureLevel > FirstLevel)
         {
             return [];
         }
@@ -48,8 +50,8 @@ internal static class FeatureLevelWaiter
 
     private static bool MaySupportHigherLevel(NodeStatus member, uint level)
     {
-        // A member that does not answer has MaxFeatureLevel 0. In a cluster at level 1, it may still be starting.
-        var mayBeStarting = member.MaxFeatureLevel == 0 && level == 1;
+        var hasAnswered = member.MaxFeatureLevel != 0;
+        var mayBeStarting = !hasAnswered && level == FirstLevel;
         return member.MaxFeatureLevel > level || mayBeStarting;
     }
 }

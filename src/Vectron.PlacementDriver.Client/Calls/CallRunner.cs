@@ -151,7 +151,8 @@ internal sealed class CallRunner : IDisposable
         }
     }
 
-    // A node waits for a starting collection before it answers, so the last request is assumed to have used its time.
+    // A node holds back its answer while a collection starts. So this counts from the last request's deadline, which is
+    // the latest time at which that answer can have arrived.
     private bool HasTimeToAskAgain(DateTimeOffset lastRequestDeadline, DateTimeOffset callDeadline) =>
         lastRequestDeadline + options.InitialBackoff < callDeadline;
 

@@ -31,10 +31,8 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
     }
 
     /// <summary>
-    /// Waits until the worker has been out of all routes for <paramref name="routeTtl"/>. By then, no gateway has a
-    /// cached route to it. The wait fails if the worker stays in a route, or if stopping it would leave a shard without
-    /// a majority. A failure is reported only after <paramref name="routeTtl"/> has passed. This gives other workers
-    /// time to finish their own restarts.
+    /// Waits until no gateway has a cached route to the worker, and then decides whether the worker may stop. An
+    /// obstacle counts only after <paramref name="routeTtl"/>, which gives other workers time to finish their restarts.
     /// </summary>
     /// <param name="routeTtl">How long gateways cache routes.</param>
     /// <param name="untilUnixMs">The end of the maintenance.</param>
@@ -44,7 +42,7 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
         TimeSpan routeTtl, long untilUnixMs, Action<int> reportProgress, CancellationToken cancellationToken)
     {
         var startTimestamp = time.GetTimestamp();
-        long? unroutedTimestamp = null;
+        long? leftRoutesTimestamp = null;
         while (true)
         {
             var stopImpact = await ForecastStopAsync(cancellationToken);
@@ -55,18 +53,20 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
                 return (ExitCode.Refused, $"worker {workerId} is in maintenance, but this version of the driver keeps it in the routes: upgrade the driver. {HowToEnd}");
             }
 
+            TimeSpan remaining;
             if (stopImpact.ShardsRouted > 0)
             {
-                unroutedTimestamp = null;
+                // The worker is still in a route. If this time runs out, the stop is refused.
+                leftRoutesTimestamp = null;
+                remaining = routeTtl - time.GetElapsedTime(startTimestamp);
             }
             else
             {
-                unroutedTimestamp ??= time.GetTimestamp();
+                // The worker has left all routes. When this time runs out, the gateways' caches have expired.
+                leftRoutesTimestamp ??= time.GetTimestamp();
+                remaining = routeTtl - time.GetElapsedTime(leftRoutesTimestamp.Value);
             }
 
-            // Count from when the worker left the routes. While it is still in a route, count from the wait's start.
-            var countdownStart = unroutedTimestamp ?? startTimestamp;
-            var remaining = routeTtl - time.GetElapsedTime(countdownStart);
             if (remaining <= TimeSpan.Zero)
             {
                 reportProgress(0);
