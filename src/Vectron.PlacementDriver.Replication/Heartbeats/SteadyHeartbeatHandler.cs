@@ -62,7 +62,6 @@ internal sealed class SteadyHeartbeatHandler
         }
 
         // Check the local state first, so that a heartbeat that needs a log entry skips the leadership check.
-        // Evaluate returns null for such a heartbeat, and the updated worker for a steady one.
         var localState = getState();
         var term = node.LeadershipTerm;
         var worker = buffer.Evaluate(localState, command, key, clock.NowUnixMs);
@@ -167,6 +166,7 @@ internal sealed class SteadyHeartbeatHandler
     // Returns a state that contains every write committed before this call, or null if this node is not the leader.
     private async Task<PlacementSnapshot?> GetConfirmedStateAsync()
     {
+        // No member has just reported its term, so there is no witness that the proof could skip.
         if (await node.ProveLeadershipAsync(witness: default, node.Lifetime) is not { } index)
         {
             return null;

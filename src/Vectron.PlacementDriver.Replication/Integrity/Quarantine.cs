@@ -65,7 +65,8 @@ internal sealed class Quarantine(
         // so this state contains every write up to the index.
         var state = placement.Current;
 
-        // If the state already contains a later write, its hash belongs to the index of that write.
+        // Unlike the node's applied index, the state's index advances only with writes. If the state already contains
+        // a later write, its hash belongs to the index of that write.
         var lastWriteIndex = state.AppliedIndex;
         var hashIndex = Math.Max(index, lastWriteIndex);
         return digests.HashAsync(state, hashIndex);

@@ -112,6 +112,8 @@ internal sealed class StateComparison(
         try
         {
             var response = await peer.Channel!.CompareStateAsync(request, cancellationToken);
+
+            // Hashes of later versions have their own field, which hides them from nodes at feature level 1.
             return response.Digests
                 .Concat(response.VersionedDigests)
                 .Select(digest => new NodeHash(peer.Identity.NodeId, digest.Index, DigestFields.ToStateHash(digest)))
@@ -190,7 +192,8 @@ internal sealed class StateComparison(
             return;
         }
 
-        // This request carries the majority's hash. The peer quarantines itself if its own hash differs.
+        // The verdict is a request for hashes that also carries the majority's hash. The peer quarantines itself if
+        // its own hash differs.
         var verdictRequest = DigestFields.CreateVerdictRequest(index, expected);
         foreach (var peer in peers.Where(peer => peer.Identity.NodeId == differingNodeId))
         {

@@ -158,10 +158,11 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     /// <exception cref="DataDirectoryException">An entry is damaged or missing.</exception>
     public override async Task InitializeAsync(CancellationToken cancellationToken)
     {
-        // The base class verifies the entries before its first await. So a failure is visible here, before any entry
-        // is applied.
+        // The base class first verifies the entries, synchronously. Its task then waits until they are applied, so
+        // applying must start before that task is awaited.
         var initialization = base.InitializeAsync(cancellationToken);
-        if (!initialization.IsFaulted)
+        var areEntriesIntact = !initialization.IsFaulted;
+        if (areEntriesIntact)
         {
             stateMachine.StartApplying();
         }
@@ -275,6 +276,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
             _ = appendLock.Release();
         }
 
+        // Read these before the flush, because the seal may record only what is on disk.
         var lastIndex = LastEntryIndex;
         var commitIndex = LastCommittedEntryIndex;
         var term = ((IPersistentState)this).Term;
