@@ -15,7 +15,8 @@ internal static class LogSetup
 {
     private const string LinePrefix = "{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u3} ";
 
-    // Both templates print the same text. In PipeSink, the format "j" (JSON) would quote enums, ids and durations.
+    // The two sinks need different templates to print the same text. With the console's "{Message:lj}", the pipe's
+    // formatter would put quotes around enums, ids and durations.
     private const string ConsoleTemplate = LinePrefix + "{Message:lj}{NewLine}{Exception}";
     private const string PipeTemplate = LinePrefix + "{Message:l}{NewLine}{Exception}";
 

@@ -30,8 +30,8 @@ internal static class Listeners
     /// <param name="httpAddress">The address of the HTTP listener; null for none.</param>
     /// <param name="configureTls">Enables TLS on a listener; null for plain text.</param>
     /// <param name="refusalLog">Logs clients that start a TLS handshake on a plain-text listener.</param>
-    /// <param name="limiter">Closes connections that exceed the connection limit. Runs first, on all listeners.</param>
-    /// <param name="guard">Slows down clients that misbehave. Runs second, on the client listener only.</param>
+    /// <param name="limiter">Closes connections that exceed the connection limit.</param>
+    /// <param name="guard">Slows down clients that misbehave.</param>
     public static void ConfigureServer(
         KestrelServerOptions kestrel,
         PlacementDriverOptions options,

@@ -68,7 +68,7 @@ internal static class OfflineCommands
                     await DumpAsync(path, ParseIndex(index), output, cancellationToken);
                     return ServerExitCode.Ok;
                 case [DiffCommand, var path, var from]:
-                    await CompareAsync(path, from, toIndex: null, output, cancellationToken);
+                    await CompareAsync(path, from, to: null, output, cancellationToken);
                     return ServerExitCode.Ok;
                 case [DiffCommand, var path, var from, var to]:
                     await CompareAsync(path, from, to, output, cancellationToken);
@@ -127,20 +127,22 @@ internal static class OfflineCommands
     }
 
     private static async Task CompareAsync(
-        string path, string fromIndexOrSecondFile, string? toIndex, Stream output, CancellationToken cancellationToken)
+        string path, string from, string? to, Stream output, CancellationToken cancellationToken)
     {
-        // The arguments are either two backup files, or one data directory and the indexes to compare.
         OfflineState before, after;
         if (IsBackupFile(path))
         {
+            // As in "diff monday.backup friday.backup".
+            var secondBackupPath = from;
             before = await ReadStateAsync(path, index: null, cancellationToken);
-            after = await ReadStateAsync(fromIndexOrSecondFile, index: null, cancellationToken);
+            after = await ReadStateAsync(secondBackupPath, index: null, cancellationToken);
         }
         else
         {
-            before = await ReadStateAsync(path, ParseIndex(fromIndexOrSecondFile), cancellationToken);
-            long? afterIndex = toIndex is null ? null : ParseIndex(toIndex);
-            after = await ReadStateAsync(path, afterIndex, cancellationToken);
+            // As in "diff DIRECTORY 100 200". The second index is optional.
+            before = await ReadStateAsync(path, ParseIndex(from), cancellationToken);
+            long? toIndex = to is null ? null : ParseIndex(to);
+            after = await ReadStateAsync(path, toIndex, cancellationToken);
         }
 
         await using var writer = new StreamWriter(output, leaveOpen: true) { NewLine = "\n" };

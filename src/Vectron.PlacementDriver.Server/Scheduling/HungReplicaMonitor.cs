@@ -39,6 +39,8 @@ internal sealed class HungReplicaMonitor : IScheduledTask
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly IReplicationHost replication;
+
+    // The time during which this leader has been able to receive heartbeats without interruption.
     private readonly ObservationPeriod observationPeriod;
     private readonly MembershipReportTimes reportTimes = new();
 

@@ -103,7 +103,9 @@ internal sealed record PlacementDriverOptions
     /// <summary>How long a node without a leader answers requests for routes from its own state; zero for not at all.</summary>
     public TimeSpan StaleRoutes { get; init; }
 
-    /// <summary>How long after a collection's creation requests for its routes may wait; zero for not at all.</summary>
+    /// <summary>
+    /// While a collection is younger than this, a request for its routes may wait for the workers. Zero turns that off.
+    /// </summary>
     public TimeSpan FirstRoutesWait { get; init; } = TimeSpan.FromSeconds(7);
 
     /// <summary>The directory for scheduled backups; null for none.</summary>

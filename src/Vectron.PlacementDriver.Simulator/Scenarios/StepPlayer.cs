@@ -112,7 +112,8 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         cluster.Inspector.Announce(request);
         SendUntilDone(request, result =>
         {
-            // Mark the collection's existing groups again, because a split may have created more in the meantime.
+            // A split may have created more groups in the meantime. Even without shard ids, this call marks all
+            // existing groups of the collection.
             cluster.Groups.RecordShardsDeleted(name, shards: []);
             var isDone = result.Status is StatusCode.OK or StatusCode.NotFound;
             return isDone;
