@@ -25,16 +25,17 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
     private readonly Func<ulong, bool> isStopping = stopping.ContainsKey;
     private readonly Func<Worker, bool> isStoppingWorker = worker => stopping.ContainsKey(worker.Id);
     private readonly Predicate<ulong> keepsRunning = id => !stopping.ContainsKey(id);
-    private readonly Func<Replica, bool> isLost = each => each.IsLive && stopping.ContainsKey(each.WorkerId);
+    private readonly Func<Replica, bool> isLiveAndStopping = each =>
+        each.IsLive && stopping.ContainsKey(each.WorkerId);
     private readonly Func<Replica, bool> remains = each => each.TakesPart && !stopping.ContainsKey(each.WorkerId);
     private readonly Func<Replica, bool> remainsIfMaintenanceStopsToo = each =>
         each.TakesPart && !stopping.ContainsKey(each.WorkerId) && !each.Worker!.MayBeStoppedForMaintenance;
 
     // CheckQuorum fills these lists.
-    private readonly List<ulong> withoutQuorum = [];
+    private readonly List<ulong> alreadyWithoutQuorum = [];
     private readonly List<ulong> losingQuorum = [];
     private readonly List<ulong> losingRedundancy = [];
-    private readonly List<ulong> losingWithMaintenance = [];
+    private readonly List<ulong> losingQuorumWithMaintenance = [];
 
     // CheckCopies fills these lists.
     private readonly List<ulong> losingLastCopy = [];
@@ -77,11 +78,11 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
         ShardsKeepingOneCopy = [.. keepingOneCopy.Except(losingQuorum)],
         CanDrain = canDrain,
         ShardsLosingRedundancy = [.. losingRedundancy],
-        ShardsWithoutQuorum = [.. withoutQuorum],
+        ShardsWithoutQuorum = [.. alreadyWithoutQuorum],
         UnrepairableShards = [.. unrepairable],
         ShardsKeepingReplicas = [.. keepingSilentReplicas],
         RoutedShardCount = routedCount,
-        LosingQuorumWithMaintenanceCount = losingWithMaintenance.Count,
+        LosingQuorumWithMaintenanceCount = losingQuorumWithMaintenance.Count,
         ConflictingWorkerIds = FindConflictingWorkers(),
         Sentences = [],
     };
@@ -95,7 +96,7 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
         var hasMajorityNow = GroupMajority.IsPossible(snapshot, shard, replica => replica.IsLive);
         if (!hasMajorityNow)
         {
-            withoutQuorum.Add(shard.Id);
+            alreadyWithoutQuorum.Add(shard.Id);
             return;
         }
 
@@ -103,16 +104,15 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
         {
             losingQuorum.Add(shard.Id);
         }
-        else if (snapshot.GetReplicas(shard).Any(isLost))
+        else if (snapshot.GetReplicas(shard).Any(isLiveAndStopping))
         {
             losingRedundancy.Add(shard.Id);
         }
 
-        // An operator may stop a worker in maintenance at any moment. After its maintenance has ended, the worker may
-        // still be stopped, until a heartbeat shows otherwise.
+        // Also assume the loss of workers that are in maintenance, or have sent no heartbeat since it ended.
         if (!GroupMajority.IsCertain(snapshot, shard, remainsIfMaintenanceStopsToo))
         {
-            losingWithMaintenance.Add(shard.Id);
+            losingQuorumWithMaintenance.Add(shard.Id);
         }
     }
 
@@ -201,15 +201,15 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
     // Finds the other workers in maintenance that would cost a shard its majority if they stopped too.
     private ImmutableArray<ulong> FindConflictingWorkers()
     {
-        // Unlike CheckQuorum, count a worker as running once its maintenance has ended, because its next heartbeat may
-        // be only seconds away. Some of the shards then keep their majority, so each shard is checked again.
-        Func<ulong, bool> mayStopToo = IsOtherWorkerInMaintenance;
-        Func<Replica, bool> surelyRemains = replica => remains(replica) && !mayStopToo(replica.WorkerId);
-        var endangeredShards = losingWithMaintenance
+        Func<ulong, bool> isInMaintenance = IsOtherWorkerInMaintenance;
+        Func<Replica, bool> surelyRemains = replica => remains(replica) && !isInMaintenance(replica.WorkerId);
+
+        // Drop the shards that are listed only because of a worker whose maintenance has already ended.
+        var endangeredShards = losingQuorumWithMaintenance
             .Select(id => snapshot.Shards[id])
-            .Where(shard => shard.Hosts.Any(mayStopToo))
+            .Where(shard => shard.Hosts.Any(isInMaintenance))
             .Where(shard => !GroupMajority.IsCertain(snapshot, shard, surelyRemains));
-        var workerIds = endangeredShards.SelectMany(shard => shard.Hosts).Where(mayStopToo);
+        var workerIds = endangeredShards.SelectMany(shard => shard.Hosts).Where(isInMaintenance);
         return [.. workerIds.Distinct().Order()];
     }
 

@@ -33,19 +33,29 @@ internal sealed class FirstMoveSearch(MovePlanning planning, Candidate donor)
     private (Shard Shard, Candidate Target)? FindPreferringFollowers(bool keepsSpareWorker) =>
         FindFirst(keepsSpareWorker, isDonorLeader: false) ?? FindFirst(keepsSpareWorker, isDonorLeader: true);
 
+    // Considers only the shards that match both arguments.
     private (Shard Shard, Candidate Target)? FindFirst(bool keepsSpareWorker, bool isDonorLeader)
     {
         foreach (var id in donor.Worker.Shards)
         {
             var shard = planning.Snapshot.Shards[id];
-            var hasWantedRole = IsLedByDonor(shard) == isDonorLeader && shard.Replicas.Contains(donor.Id);
-            if (!hasWantedRole || !MoveStartRule.IsIntact(planning.Snapshot, shard))
+            if (IsLedByDonor(shard) != isDonorLeader)
             {
                 continue;
             }
 
-            var isWanted = WouldKeepSpareWorker(shard) == keepsSpareWorker && planning.CanCopySafely(id);
-            if (isWanted && FindTarget(shard) is { } target)
+            var isMovable = shard.Replicas.Contains(donor.Id) && MoveStartRule.IsIntact(planning.Snapshot, shard);
+            if (!isMovable)
+            {
+                continue;
+            }
+
+            if (WouldKeepSpareWorker(shard) != keepsSpareWorker)
+            {
+                continue;
+            }
+
+            if (planning.CanCopySafely(id) && FindTarget(shard) is { } target)
             {
                 return (shard, target);
             }

@@ -28,17 +28,17 @@ internal static class ScrubVisits
             WasEmpty = null,
         };
 
-        // Two scrubbers may finish in a different order than they began. The scrub that began last counts.
-        var isNewest = result.Revision >= stored.ComparedRevision;
+        // A slow scrub must not overwrite the comparison of a scrub that began later.
+        var isSuperseded = result.Revision < stored.ComparedRevision;
         var hasSameMembers = scrubbed.Epoch == shard.Epoch;
-        if (result.IsEmpty == true && hasSameMembers && isNewest)
+        if (result.IsEmpty == true && hasSameMembers && !isSuperseded)
         {
             return ApplyEmptyResult(draft, shard, record, result);
         }
 
         if (isComparison)
         {
-            return ApplyComparison(draft, shard, record, result, scrubbed.CheckedWorkerIds, isNewest);
+            return ApplyComparison(draft, shard, record, result, scrubbed.CheckedWorkerIds, isSuperseded);
         }
 
         return shard with { Scrub = record };
@@ -50,9 +50,9 @@ internal static class ScrubVisits
         ScrubRecord record,
         ScrubResult result,
         ImmutableArray<ulong> checkedIds,
-        bool isNewest)
+        bool isSuperseded)
     {
-        if (isNewest)
+        if (!isSuperseded)
         {
             record = record with
             {
@@ -88,7 +88,8 @@ internal static class ScrubVisits
             return record with { Differences = null, DifferencesRevision = null };
         }
 
-        if (result.Differences.IsEmpty)
+        var areAllFromEarlierScrubs = result.Differences.IsEmpty;
+        if (areAllFromEarlierScrubs)
         {
             return record with { Differences = differences };
         }

@@ -120,8 +120,8 @@ internal static class FreezeEvidence
 
     private static ulong GetIdIfNeverIssued(ulong id, ulong nextId) => id >= nextId && id <= MaxPlausibleId ? id : None;
 
-    // A restore skips some shard ids. These ids count as evidence only while the cluster is frozen. After the freeze, a
-    // worker that runs such a shard gets an empty assignment list, and the other workers are unaffected.
+    // A restore skips the shard ids that may have been assigned after the backup. They are below NextShardId, but
+    // still count as unknown while the cluster is frozen.
     private static ulong GetShardIdIfUnknown(PlacementDraft draft, ulong id)
     {
         var isMissingWhileFrozen = draft.Freeze is not null && draft.FindShard(id) is null;
@@ -160,6 +160,7 @@ internal static class FreezeEvidence
                 continue;
             }
 
+            // This flag is the result of FreezeIfOutdated for that worker's last heartbeat.
             if (worker.ShowsLaterState == true)
             {
                 return true;

@@ -39,6 +39,8 @@ public sealed record LeaveFreeze(bool Force) : Command
 
         var isRestoring = draft.IncomingBackup is not null;
         var review = FreezeReview.Of(draft, draft.AllShards, freeze, isRestoring);
+
+        // A restore in progress is the one obstacle that Force cannot override.
         var ignoresObstacles = Force && !isRestoring;
         if (!review.Obstacles.IsEmpty && !ignoresObstacles)
         {

@@ -9,18 +9,15 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// group.
 /// </summary>
 /// <remarks>
-/// A worker has been back "long enough" once it has been back for as long as it was silent, or for the time after which
-/// a silent worker counts as down, whichever is shorter.
+/// The repair waits until a majority of the replicas have been back long enough. A worker that was silent for two
+/// minutes must be back for two minutes. No worker must be back for longer than the down timeout.
 /// </remarks>
 internal static class GracePeriod
 {
     private const long NoDelay = 0;
     private const long Never = long.MaxValue;
 
-    /// <summary>
-    /// Returns the time, on the cluster clock, at which the grace period for a dead replica ends. The period ends once
-    /// a majority of the shard's replicas have been back for long enough.
-    /// </summary>
+    /// <summary>Returns the time, on the cluster clock, at which the grace period for a dead replica ends.</summary>
     /// <returns>
     /// 0 if the period has already ended, or if the dead replica's disk is lost. <see cref="long.MaxValue"/> if the
     /// shard has no live majority.

@@ -15,7 +15,7 @@ public static class HealthOf
         { IsRetired: true } => WorkerHealth.Retired,
         { IsDown: true } => WorkerHealth.Down,
 
-        // Only a heartbeat sets Healthy. So a silent worker with replicas stays Silent when it merely registers again.
+        // A silent worker with replicas skips this row even if it registers again: it is Silent until a heartbeat.
         { State: WorkerState.Joining } when worker.Healthy || worker.Shards.IsEmpty => WorkerHealth.Joining,
         { Healthy: false } => WorkerHealth.Silent,
         { HasHungReplicas: true } or { AreAssignmentsWithheld: true } => WorkerHealth.Impaired,

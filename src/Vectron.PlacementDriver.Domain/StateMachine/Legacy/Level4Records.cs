@@ -57,8 +57,8 @@ internal static class Level4Records
 
     /// <summary>The workers whose copies are recorded as proven.</summary>
     /// <remarks>
-    /// The list of proven copies is written only since feature level 4. For a shard without that list, the answer is
-    /// derived from the list of complete copies, which mixes proven copies with guesses.
+    /// The list of proven copies exists only from <see cref="FeatureLevels.ProvenRemovals"/> on. Without it, the answer
+    /// comes from the list of complete copies. That list also holds guesses: copies that were never proven complete.
     /// </remarks>
     public static ImmutableArray<ulong> GetProvenIds(this Shard shard, IPlacementState state)
     {
@@ -74,7 +74,7 @@ internal static class Level4Records
 
         if (state.FeatureLevel < FeatureLevels.ProvenRemovals)
         {
-            // Below level 4, a guess counts as proof.
+            // At these levels, a guess counts as proof.
             return completeIds;
         }
 

@@ -11,11 +11,13 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>Decides what to do with moves that are overdue or can no longer succeed. Has no side effects.</summary>
 /// <remarks>
-/// A retry extends the deadline. GiveUp and Cancel end a move that has not changed the shard's Raft group. A rollback
-/// removes the target, which may already have joined the group.
-/// A retry is preferred to a rollback. A retry costs nothing, because assignment lists are resent in every heartbeat
-/// response. After a rollback, the target worker can never rejoin the shard's Raft group. A removal is never undone
-/// once it has been sent to the shard's leader.
+/// <list type="bullet">
+/// <item>Retry extends the deadline. It costs nothing, because every heartbeat's answer repeats the assignments.</item>
+/// <item>GiveUp ends a move that has not changed the shard's Raft group.</item>
+/// <item>Cancel does the same, but never bars the target from the next move.</item>
+/// <item>RollBack removes the target. It is the last resort, because the target can never rejoin the group.</item>
+/// </list>
+/// A removal is never undone once it has been sent to the shard's leader.
 /// </remarks>
 public static class MoveTimeouts
 {
@@ -78,8 +80,7 @@ public static class MoveTimeouts
         {
             if (state.IsDead(shard, replicaId))
             {
-                // The dead replica must be replaced before any other replica is moved. Unlike GiveUp, Cancel does not
-                // bar the target, which is not at fault and may be needed for the repair.
+                // The dead replica must be replaced first, and that repair may need this move's target.
                 var action = state.FeatureLevel >= FeatureLevels.RepairsFirst ? MoveAction.Cancel : MoveAction.GiveUp;
                 return new MoveVerdict(action, MessageCode.ReplicaDiedFirst.With(replicaId));
             }
@@ -168,7 +169,7 @@ public static class MoveTimeouts
             return new MoveVerdict(MoveAction.Wait);
         }
 
-        // Keep waiting if the new replica can replace the source. This is false for a move without a target.
+        // Keep waiting if the move has a target that may yet replace the source.
         if (CopyRule.IsOrMayBecomeProven(state.GetReplica(shard, move.TargetId)))
         {
             return new MoveVerdict(MoveAction.Retry);

@@ -69,6 +69,7 @@ internal static class RemovalTable
             return HasCompleteOther(replica);
         }
 
+        // A copy without a reason against it is left to the later rows, like any other replica.
         var hasEvidenceAgainstCopy = replica.Reason > CopyReason.Doubt;
         return hasEvidenceAgainstCopy;
     }

@@ -5,9 +5,8 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>The preconditions and size limits of a restore.</summary>
 /// <remarks>
-/// A cluster is "unused" if it has never had a worker or shard, so both id counters are still 1. A restore needs a
-/// "new" cluster. From <see cref="FeatureLevels.EarlyRerankers"/> on, every unused cluster is new. Below that level,
-/// the cluster must never have had a reranker either.
+/// A restore would overwrite the cluster's own workers and shards, so the cluster must never have had any. The id
+/// counters show this: they start at 1, and stay raised after a removal.
 /// </remarks>
 public static class RestoreRule
 {
@@ -33,10 +32,6 @@ public static class RestoreRule
     public static readonly TimeSpan PartTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>Explains why a backup cannot be restored into a cluster now; null if it can.</summary>
-    /// <remarks>
-    /// A restore would overwrite the cluster's own workers and shards, so the cluster must never have had a worker or
-    /// shard. The id counters reveal past workers and shards even after their removal.
-    /// </remarks>
     public static CodedMessage? FindObstacle(PlacementSnapshot state) =>
         FindObstacle(state.Identity, state.FeatureLevel, NextIds.Of(state));
 
@@ -57,8 +52,8 @@ public static class RestoreRule
         : FindObstacle(draft.Identity, draft.FeatureLevel, NextIds.Of(draft));
 
     /// <summary>
-    /// Whether a cluster can accept a restore or an import, because it has never had a worker or shard. Below
-    /// <see cref="FeatureLevels.EarlyRerankers"/>, it must never have had a reranker either.
+    /// Whether a cluster can accept a restore or an import: it is unused, and no past or present reranker blocks it.
+    /// Rerankers block only below <see cref="FeatureLevels.EarlyRerankers"/>.
     /// </summary>
     internal static bool IsNewCluster(PlacementDraft draft) => IsNewCluster(draft.FeatureLevel, NextIds.Of(draft));
 

@@ -6,10 +6,8 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>Decides which replica counts as a shard's leader.</summary>
 /// <remarks>
-/// <para>A replica's "view" is the leader that it named in its last heartbeat. Only leaders report a shard's members.
-/// So if a replica reports the members, it implicitly names itself as the leader.</para>
-/// <para>A view counts only if both the reporter and the reported leader are members. A replica that is being removed
-/// is still a member until its removal is reported.</para>
+/// <para>A replica's view is the leader that it last named. A replica that reports the shard's members thereby names
+/// itself. Only members can name or be named, including a leaving replica until its removal is reported.</para>
 /// <para>Reports carry no Raft term, and a deposed leader may still claim to be the leader for a while, so the latest
 /// report alone proves nothing. The following rules are based on Raft's election safety (Ongaro and Ousterhout,
 /// section 5.2):</para>
@@ -52,12 +50,12 @@ internal static class ShardLeadership
             AcceptLeader(draft, shard, view);
         }
 
-        // The shard also records since when members have named no leader. A view without a leader may start such a
-        // record, and any view may end one. The shard is read again, because AcceptLeader may have changed it.
+        // Start or end the record of how long members have been without a leader.
         var hasRecordOfMissingLeader = shard.Outsiders is not null || shard.Leaderless is not null;
         if (view == NoLeader || hasRecordOfMissingLeader)
         {
-            LeaderAbsence.ApplyReport(draft, draft.FindShard(shard.Id)!, reporterId);
+            var currentShard = draft.FindShard(shard.Id)!; // AcceptLeader may have changed it.
+            LeaderAbsence.ApplyReport(draft, currentShard, reporterId);
         }
     }
 
