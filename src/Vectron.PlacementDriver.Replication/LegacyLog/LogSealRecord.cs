@@ -22,7 +22,7 @@ internal sealed record LogSealRecord(
 
     private const ulong Magic = 0x3130_4C41_4553_4456; // "VDSEAL01", which includes the version.
     private const int NumberSize = sizeof(long);
-    private const int MemberIdSize = 28;
+    private const int MemberIdSize = 28; // ClusterMemberId.Size, as a constant.
 
     // A record begins with Magic. The other fields follow in this order.
     private const int SequenceOffset = NumberSize;

@@ -52,7 +52,8 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
             return false;
         }
 
-        local.CopiedDirectoryReason = $"another process answers as node {options.NodeId} at its former address {former}, so the "
+        local.CopiedDirectoryReason =
+            $"another process answers as node {options.NodeId} at its former address {former}, so the "
             + $"node at {options.Address} is a copy, and stays out of the cluster until it is restarted. "
             + "To move a node, stop it before you copy its data directory. "
             + "To rehearse, use a network that cannot reach the cluster, because a stopped original goes unnoticed";

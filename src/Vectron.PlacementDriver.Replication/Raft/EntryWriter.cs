@@ -31,6 +31,8 @@ internal sealed class EntryWriter(IRaftEngine engine)
         {
             var entry = new BinaryLogEntry { Content = payload, Term = term, Context = context };
             await engine.ReplicateAsync(entry, cancellationToken);
+
+            // Only the index is known to be applied: after a leader change, it may hold another leader's entry.
             return ReplicationOutcome.IndexApplied;
         }
         catch (Exception e) when (IsRefusalBeforeAppend(e))

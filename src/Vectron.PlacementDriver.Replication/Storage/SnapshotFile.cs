@@ -90,7 +90,8 @@ internal static class SnapshotFile
 
         try
         {
-            state.Restore(file, header.Index, header.Term, ThrowIfDamaged);
+            // Restore reads the file, calls verifySnapshot, and only then changes the state.
+            state.Restore(file, header.Index, header.Term, verifySnapshot: ThrowIfDamaged);
         }
         catch (Exception e) when (e is not DataDirectoryException)
         {

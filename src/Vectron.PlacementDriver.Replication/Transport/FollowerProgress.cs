@@ -55,11 +55,11 @@ internal sealed class FollowerProgress
     /// not match the leader's log, for example after a failed append. In that case, DotNext uses its replication rounds
     /// to find out where the member's log ends.
     /// </summary>
-    public LogPosition? GetLastSentPosition(long term)
+    public LogPosition? GetLastSentPosition(long leaderTerm)
     {
         lock (sync)
         {
-            return sent.LeaderTerm == term ? sent : null;
+            return sent.LeaderTerm == leaderTerm ? sent : null;
         }
     }
 
@@ -111,11 +111,11 @@ internal sealed class FollowerProgress
     /// <summary>
     /// Records that an append in this leader term failed or was refused. The member may lack entries that were sent.
     /// </summary>
-    public void RecordFailure(long term)
+    public void RecordFailure(long leaderTerm)
     {
         lock (sync)
         {
-            if (sent.LeaderTerm == term)
+            if (sent.LeaderTerm == leaderTerm)
             {
                 sent = UnknownPosition;
             }

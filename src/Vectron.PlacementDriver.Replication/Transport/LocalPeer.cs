@@ -67,8 +67,8 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     }
 
     /// <summary>
-    /// A sentence that says why peers cannot reach this node's listener; usually empty. It is appended to messages
-    /// about peers that do not answer.
+    /// Why peers cannot reach this node's listener; usually empty. It is appended to messages about peers that do not
+    /// answer, so it begins with the full stop that ends such a message.
     /// </summary>
     public string ListenerHint => options.ListenerProblem is { } problem ? $". This node's {problem}" : "";
 
@@ -100,8 +100,8 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
         movedMembers[member.NodeId] = new MovedMember(member, address);
 
     /// <summary>
-    /// Forgets each address from <see cref="RecordNewAddress"/> whose member has since been changed in the member list or
-    /// removed from it.
+    /// Forgets each address from <see cref="RecordNewAddress"/> whose member has since been changed in the member list
+    /// or removed from it.
     /// </summary>
     public void ForgetOutdatedAddresses(MemberConfiguration list)
     {

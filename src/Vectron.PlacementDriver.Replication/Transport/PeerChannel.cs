@@ -97,8 +97,8 @@ internal sealed class PeerChannel : IPeerCalls, IDisposable
 
     /// <summary>Asks the leader for the index that a linearizable read must wait for.</summary>
     /// <param name="term">
-    /// This node's term, taken after the arrival of all reads that share this call. It shows that this node had voted
-    /// in no later term by then, so the leader can count this node towards the majority that confirms its leadership.
+    /// This node's term. Take it after all reads that share this call have arrived. If it is the leader's term, the
+    /// leader can count this node towards the majority that confirms its leadership.
     /// </param>
     /// <param name="deadline">How long the leader may take.</param>
     /// <param name="cancellationToken">Cancels the call.</param>

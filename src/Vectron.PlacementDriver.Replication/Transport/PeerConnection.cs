@@ -19,8 +19,8 @@ internal static class PeerConnection
     {
         var url = configureTls is null ? $"http://{address}" : $"https://{address}";
 
-        // After any error status, connect anew, because stale DNS may have led to the wrong server. A wrong node
-        // answers FAILED_PRECONDITION, but an unrelated server may answer with any status.
+        // Stale DNS may lead to an unrelated server, which can answer with any error status. So after every error, the
+        // handler opens a new connection, and switches to it if the probe finds the expected node there.
         var handler = new ReconnectingHandler(
             createHandler: () => CreateHandler(nodeId, timings, configureTls, dial),
             isSuspicious: status => status != StatusCode.OK,

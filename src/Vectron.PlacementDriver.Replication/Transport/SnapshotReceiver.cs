@@ -58,6 +58,8 @@ internal sealed class SnapshotReceiver(
         try
         {
             var path = snapshots.CreateUnfinishedPath();
+
+            // Disposal deletes the file, so a failed transfer leaves nothing behind.
             using var snapshot = new ReceivedSnapshot(path, header.SnapshotTerm);
             await StoreAsync(stream, header, path, cancellationToken);
             VerifySnapshot(header, path);

@@ -83,20 +83,9 @@ internal sealed partial class LogSegments
         var bytes = File.ReadAllBytes(path);
         var (validLength, baseIndex) = ReadFrames(path, bytes, position, log);
         EndPosition = position + validLength;
-        ThrowIfShorterThanEndMarker(path, bytes, validLength, isLast, knownEndPosition);
-        ThrowIfOldestFileHasNoFrame(path, position, validLength);
-        if (ContinuesAfterInvalidFrame(bytes, validLength, isLast))
-        {
-            throw CreateInvalidFrameError(path, validLength);
-        }
+        ThrowIfDamaged(path, position, bytes, validLength, isLast, knownEndPosition);
 
-        // Without the end marker, an interrupted write looks the same as damage to an acknowledged write.
-        if (knownEndPosition is null && !IsWhollyValid(bytes, validLength))
-        {
-            throw CreatePossibleLossError(path, validLength);
-        }
-
-        // Any invalid bytes that remain come from an interrupted last write, so they can be removed.
+        // The file is not damaged, so any invalid bytes come from an interrupted last write, and can be removed.
         if (validLength == 0)
         {
             File.Delete(path); // The power failed while this file was being created.
@@ -105,19 +94,8 @@ internal sealed partial class LogSegments
         }
 
         segments.Add(new Segment(position, baseIndex));
-        log.EvictPayloads(log.LastIndex, this);
-        var endsWithIncompleteFrame = validLength < bytes.Length;
-        if (endsWithIncompleteFrame)
-        {
-            StorageLog.IncompleteWriteRemoved(logger, path, bytes.Length - validLength);
-        }
-
-        var extendsPastKnownEnd = knownEndPosition is null || EndPosition > knownEndPosition.Value;
-        var mayBeOnlyInPageCache = isLast && extendsPastKnownEnd;
-        if (endsWithIncompleteFrame || mayBeOnlyInPageCache)
-        {
-            DurableFile.Write(path, bytes.AsSpan(0, validLength));
-        }
+        log.EvictPayloads(log.LastIndex, this); // Keeps a long log from filling the memory.
+        RewriteIfNeeded(path, bytes, validLength, isLast, knownEndPosition, logger);
     }
 
     // Reads up to the first invalid frame.
@@ -160,36 +138,41 @@ internal sealed partial class LogSegments
         }
     }
 
-    // EndPosition must already be the end of this file's valid frames.
-    private void ThrowIfShorterThanEndMarker(
-        string path, byte[] bytes, int validLength, bool isLast, long? knownEndPosition)
+    // Throws unless the file is intact, or merely ends with an interrupted write.
+    private void ThrowIfDamaged(
+        string path, long position, byte[] bytes, int validLength, bool isLast, long? knownEndPosition)
     {
         var hasEndMarker = knownEndPosition is not null;
-        var isEndLost = hasEndMarker && isLast && EndPosition < knownEndPosition;
-        if (!isEndLost)
-        {
-            return;
-        }
-
-        if (IsWhollyValid(bytes, validLength))
+        var isWhollyValid = validLength > 0 && validLength == bytes.Length;
+        var endsBeforeMarker = hasEndMarker && isLast && EndPosition < knownEndPosition;
+        if (endsBeforeMarker && isWhollyValid)
         {
             throw DataDirectoryException.CreateForDamage(
                 $"the last {knownEndPosition - EndPosition} bytes of the log are lost: "
                 + $"{GetSegmentPath(EndPosition)} is missing, or {path} was truncated");
         }
 
-        throw CreateInvalidFrameError(path, validLength);
-    }
+        if (endsBeforeMarker)
+        {
+            throw CreateInvalidFrameError(path, validLength);
+        }
 
-    // Old files are deleted only after a later file has a frame. So if files were deleted, the oldest remaining file
-    // must have a valid frame.
-    private void ThrowIfOldestFileHasNoFrame(string path, long position, int validLength)
-    {
-        var isOldestFile = segments.Count == 0;
-        var followsDeletedFiles = isOldestFile && position > 0;
+        // Old files are deleted only after a later file has a frame, so the oldest remaining file must have a frame.
+        var followsDeletedFiles = segments.Count == 0 && position > 0;
         if (followsDeletedFiles && validLength == 0)
         {
             throw CreateInvalidFrameError(path, validLength);
+        }
+
+        if (ContinuesAfterInvalidFrame(bytes, validLength, isLast))
+        {
+            throw CreateInvalidFrameError(path, validLength);
+        }
+
+        // Without the end marker, an interrupted write looks the same as damage to an acknowledged write.
+        if (!hasEndMarker && !isWhollyValid)
+        {
+            throw CreatePossibleLossError(path, validLength);
         }
     }
 
@@ -208,7 +191,22 @@ internal sealed partial class LogSegments
         return LogFrame.ContainsLaterFrame(bytes.AsSpan(validLength), EndPosition);
     }
 
-    private static bool IsWhollyValid(byte[] bytes, int validLength) => validLength > 0 && validLength == bytes.Length;
+    private void RewriteIfNeeded(
+        string path, byte[] bytes, int validLength, bool isLast, long? knownEndPosition, ILogger logger)
+    {
+        var endsWithIncompleteFrame = validLength < bytes.Length;
+        if (endsWithIncompleteFrame)
+        {
+            StorageLog.IncompleteWriteRemoved(logger, path, bytes.Length - validLength);
+        }
+
+        var extendsPastKnownEnd = knownEndPosition is null || EndPosition > knownEndPosition.Value;
+        var mayBeOnlyInPageCache = isLast && extendsPastKnownEnd;
+        if (endsWithIncompleteFrame || mayBeOnlyInPageCache)
+        {
+            DurableFile.Write(path, bytes.AsSpan(0, validLength));
+        }
+    }
 
     private static DataDirectoryException CreateInvalidFrameError(string path, int validLength) =>
         DataDirectoryException.CreateForDamage($"the log is damaged: {path} is invalid after byte {validLength}");

@@ -26,8 +26,7 @@ internal sealed partial class SegmentLog
         LogSegments? segments = null;
         try
         {
-            // A missing or damaged end marker is "unknown" and has position 0. That position is right for a new
-            // directory. In a used directory, the marker was lost, and the log may have ended anywhere.
+            // A new directory has no end marker yet, which reads as position 0. Only a used directory can have lost it.
             var isEndMarkerLost = endMarker.IsUnknown && WasUsedBefore(directory, stateMachine);
             long? knownEndPosition = isEndMarkerLost ? null : endMarker.Position;
             segments = LogSegments.Open(folder, knownEndPosition, content, logger);
@@ -55,7 +54,6 @@ internal sealed partial class SegmentLog
         }
     }
 
-    // HasMarker refers to the data directory's own marker file, not to the log's end marker.
     private static bool WasUsedBefore(DataDirectory directory, ReplicatedStateMachine stateMachine) =>
         directory.HasMarker || stateMachine.Snapshot is not null;
 

@@ -50,12 +50,10 @@ internal sealed class FrameBudget(TimeProvider time)
     private double balance = MaxBurstFrames;
     private long lastRefillTimestamp = time.GetTimestamp();
 
-    // The start times of calls are not stored. Instead, a checkpoint notes which stream was the newest at a certain
-    // time. Stream ids only grow, so all calls up to that id are at least as old as the checkpoint.
+    // Calls have no stored start times. A checkpoint notes the newest stream id instead: if that was 41 at the
+    // checkpoint, then MinAgeForFreeReset later, all streams up to 41 are old enough for a free reset.
     private int checkpointStreamId;
     private long checkpointTimestamp = time.GetTimestamp();
-
-    // The stream id of the latest checkpoint that has reached MinAgeForFreeReset.
     private int maxFreeResetStreamId;
 
     /// <summary>The number of answered calls.</summary>
@@ -71,7 +69,6 @@ internal sealed class FrameBudget(TimeProvider time)
     /// <param name="newestStreamId">The newest call's stream id. Stream ids only grow (RFC 9113, section 5.1.1).</param>
     public int UpdateFreeResetThreshold(int newestStreamId)
     {
-        // Once the checkpoint is old enough, so are all streams up to its id.
         if (time.GetElapsedTime(checkpointTimestamp) >= MinAgeForFreeReset)
         {
             maxFreeResetStreamId = checkpointStreamId;

@@ -140,6 +140,7 @@ internal sealed partial class RpcInterceptor(
     // The wait for the first routes of a new collection does not count as the node's latency.
     private static TimeSpan GetLatency(ServerCallContext context, TimeSpan elapsed)
     {
+        // A wait takes at least one poll interval, so faster calls skip the lookup.
         var mayHaveWaited = elapsed >= FirstRoutes.PollInterval;
         return mayHaveWaited ? elapsed - FirstRoutes.GetWaitedTime(context) : elapsed;
     }

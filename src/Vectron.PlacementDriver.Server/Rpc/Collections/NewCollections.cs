@@ -22,9 +22,8 @@ internal sealed class NewCollections
     // The time that a worker needs to stop a shard, once it has an assignment list without that shard.
     private const long StopMs = 500;
 
-    // The wait for deleted shards may last this much longer than the wait for new shards. A worker needs one more
-    // heartbeat to release a deleted shard than to learn of a new shard.
-    private const long HeartbeatIntervalMs = 5_000;
+    // A worker needs one more heartbeat to release a deleted shard than to learn of a new shard.
+    private const long ExtraHoldForDeletionMs = 5_000;
 
     // The key is the collection's lowest shard id, because a later collection can reuse the name.
     private readonly ConcurrentDictionary<ulong, Progress> progressByShardId = [];
@@ -34,7 +33,7 @@ internal sealed class NewCollections
     // How long after a collection's creation its routes may wait for the new shards to start.
     private readonly long maxStartingHoldMs;
 
-    // How long after a collection's creation its routes may wait at most. Only deleted shards hold them so long.
+    // The longer limit, which applies while routes wait for deleted shards.
     private readonly long maxHoldMs;
 
     // The cluster clock minus ElapsedMs. OnStateChanged sets it for each new state, and calls read it.
@@ -52,7 +51,7 @@ internal sealed class NewCollections
         this.time = time;
         originTimestamp = time.GetTimestamp();
         maxStartingHoldMs = (long)options.FirstRoutesWait.TotalMilliseconds;
-        maxHoldMs = maxStartingHoldMs + HeartbeatIntervalMs;
+        maxHoldMs = maxStartingHoldMs + ExtraHoldForDeletionMs;
         if (maxStartingHoldMs > 0)
         {
             replication.Observe(OnStateChanged);
