@@ -130,6 +130,7 @@ internal sealed record ScrubReport(
 
     private TextTable CreateWorkerTable()
     {
+        // A trailing # marks a right-aligned column of numbers.
         var table = new TextTable(
             "worker#", "address", "copies#", "ok#", "lacking#", "stale#", "unchecked#", "poor index#", "differs#");
         foreach (var workerCopies in Copies.GroupBy(copy => copy.WorkerId).OrderBy(group => group.Key))

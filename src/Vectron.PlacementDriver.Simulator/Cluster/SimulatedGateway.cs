@@ -5,6 +5,7 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>A gateway that writes, reads and searches vectors, using cached routes.</summary>
+/// <remarks>A null <see cref="RequestOutcome"/> means that the request reached no worker.</remarks>
 /// <param name="timeline">The clock.</param>
 /// <param name="routes">The gateway's caches.</param>
 /// <param name="collections">The collections that exist.</param>
@@ -276,7 +277,6 @@ internal sealed class SimulatedGateway(
         }
     }
 
-    // Returns null if no worker was reached.
     private RequestOutcome? CallWorker(ShardStatus shard, ulong key, bool isWrite)
     {
         var hasLeader = shard.LeaderGrpcAddress.Length > 0;

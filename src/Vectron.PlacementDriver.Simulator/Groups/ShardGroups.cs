@@ -183,7 +183,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
 
     /// <summary>
     /// Adds a member through the leader. The epoch is the shard epoch in the assignment that requested the change. The
-    /// request counts as made when a worker first saw that epoch. If the epoch is 0, it counts as made now.
+    /// driver is not blamed for what happened after a worker first saw that epoch. Pass 0 to judge it by the present.
     /// </summary>
     public GroupChangeResult TryAddMember(ulong shardId, ulong leader, ulong workerId, string address, ulong epoch = 0) =>
         RunOnLeader(shardId, leader, (group, now) => group.TryAddMember(workerId, address, epoch, now));

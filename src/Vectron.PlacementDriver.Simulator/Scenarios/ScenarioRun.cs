@@ -27,10 +27,10 @@ internal sealed class ScenarioRun
     private int membersAddedBeforeSteps;
 
     // When the current quiet time began: a time without problems or new moves. Null while the cluster has problems.
-    private TimeSpan? healedAt;
+    private TimeSpan? quietSince;
 
-    // The count of added members at healedAt. A higher count shows a new move. UpdateQuietTime sets both fields.
-    private int membersAddedWhenHealed;
+    // The count of added members at quietSince. A higher count shows a new move. UpdateQuietTime sets both fields.
+    private int membersAddedBeforeQuiet;
 
     /// <summary>Creates a run and schedules its start on the timeline.</summary>
     public ScenarioRun(Scenario scenario, Timeline timeline, IDriver driver, NetworkQuality quality)
@@ -221,7 +221,7 @@ internal sealed class ScenarioRun
         }
 
         UpdateQuietTime(hasProblems: !result.Problems.IsEmpty);
-        var isQuietLongEnough = healedAt is { } since && timeline.Elapsed - since >= scenario.End.Quiet;
+        var isQuietLongEnough = quietSince is { } since && timeline.Elapsed - since >= scenario.End.Quiet;
         if (isQuietLongEnough)
         {
             VerifyDataAndFinish(missedGoals: [], result);
@@ -258,16 +258,16 @@ internal sealed class ScenarioRun
     {
         if (hasProblems)
         {
-            healedAt = null;
+            quietSince = null;
             return;
         }
 
-        var hasJustHealed = healedAt is null;
-        var hasNewMove = Cluster.Tally.AddedMembers != membersAddedWhenHealed;
+        var hasJustHealed = quietSince is null;
+        var hasNewMove = Cluster.Tally.AddedMembers != membersAddedBeforeQuiet;
         if (hasJustHealed || hasNewMove)
         {
-            healedAt = timeline.Elapsed;
-            membersAddedWhenHealed = Cluster.Tally.AddedMembers;
+            quietSince = timeline.Elapsed;
+            membersAddedBeforeQuiet = Cluster.Tally.AddedMembers;
         }
     }
 
@@ -345,7 +345,7 @@ internal sealed class ScenarioRun
 
     private TimeSpan? GetTimeToHeal()
     {
-        if (healedAt is not { } healedTime)
+        if (quietSince is not { } healedTime)
         {
             return null;
         }

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Simulator.Serving;
 public sealed class LiveWorker : IAsyncDisposable
 {
     // Protects the simulated worker and the endpoint. The endpoint takes the same lock for each gRPC call.
-    private readonly Lock gate = new();
+    private readonly Lock stateLock = new();
 
     // Held during a whole heartbeat, and by methods that must not overlap with a heartbeat.
     private readonly SemaphoreSlim heartbeatLock = new(1);
@@ -28,7 +28,7 @@ public sealed class LiveWorker : IAsyncDisposable
     // The first start creates the listener, which stays open until disposal.
     private WorkerListener? listener;
 
-    // Each start sets the loop, and each stop clears it. A simulated crash leaves the loop running.
+    // Null while the worker is stopped. After a simulated crash, the loop still runs but sends nothing.
     private BackgroundLoop? heartbeatLoop;
 
     /// <summary>Creates a worker without starting it. It gets its addresses when it first starts.</summary>
@@ -40,7 +40,7 @@ public sealed class LiveWorker : IAsyncDisposable
         this.time = time;
         driver = new PlacementDriverClient(clientOptions);
         worker = new SimulatedWorker(profile, new WorkerDisk(), groups, new WorkerTally());
-        endpoint = new WorkerEndpoint(worker, gate, groups, time);
+        endpoint = new WorkerEndpoint(worker, stateLock, groups, time);
     }
 
     /// <summary>The id that the driver assigned.</summary>
@@ -75,7 +75,7 @@ public sealed class LiveWorker : IAsyncDisposable
 
         var request = worker.CreateRegistrationRequest(time.GetUtcNow());
         var response = await driver.RegisterWorkerAsync(request, cancellationToken: cancellationToken);
-        lock (gate)
+        lock (stateLock)
         {
             var isAccepted = worker.TryAcceptRegistration(response.Value);
             Require(isAccepted, $"cannot start with the assigned id '{response.Value.WorkerId}'");
@@ -109,7 +109,7 @@ public sealed class LiveWorker : IAsyncDisposable
     {
         // Let any heartbeat in flight finish first, so that it cannot arrive after the worker has restarted.
         await heartbeatLock.WaitAsync(cancellationToken);
-        lock (gate)
+        lock (stateLock)
         {
             worker.Stop();
         }
@@ -131,7 +131,7 @@ public sealed class LiveWorker : IAsyncDisposable
             }
 
             var response = await driver.HeartbeatAsync(heartbeat, cancellationToken: cancellationToken);
-            lock (gate)
+            lock (stateLock)
             {
                 // A search may have crashed the worker while the heartbeat was in flight.
                 if (!worker.IsListening)
@@ -192,7 +192,7 @@ public sealed class LiveWorker : IAsyncDisposable
     /// <summary>Drops one vector from the store, as happens when a worker stops before flushing.</summary>
     public void LoseVector(string vectorId)
     {
-        lock (gate)
+        lock (stateLock)
         {
             foreach (var shardId in worker.Disk.Directories.Keys)
             {
@@ -207,7 +207,7 @@ public sealed class LiveWorker : IAsyncDisposable
     /// </summary>
     public void SetIndexedPercent(int percent)
     {
-        lock (gate)
+        lock (stateLock)
         {
             endpoint.IndexedPercent = percent;
         }
@@ -218,7 +218,7 @@ public sealed class LiveWorker : IAsyncDisposable
     /// </summary>
     public void ComputeDotProducts()
     {
-        lock (gate)
+        lock (stateLock)
         {
             endpoint.ComputesDotProducts = true;
         }
@@ -227,7 +227,7 @@ public sealed class LiveWorker : IAsyncDisposable
     /// <summary>Crashes the worker during each search that matches. The caller's connection breaks.</summary>
     public void CrashDuringSearch(Func<SearchRequest, bool> isFatal)
     {
-        lock (gate)
+        lock (stateLock)
         {
             endpoint.IsFatal = isFatal;
         }
@@ -242,7 +242,7 @@ public sealed class LiveWorker : IAsyncDisposable
     /// <summary>Cuts the worker off from its groups, or reconnects it. Meanwhile its heartbeats name no leader.</summary>
     public void SetIsolated(bool isIsolated)
     {
-        lock (gate)
+        lock (stateLock)
         {
             worker.SetIsolated(isIsolated);
         }
@@ -251,7 +251,7 @@ public sealed class LiveWorker : IAsyncDisposable
     /// <summary>Returns the ids of a collection's vectors in this worker's running replicas.</summary>
     public string[] GetVectorIds(string collection)
     {
-        lock (gate)
+        lock (stateLock)
         {
             var shardIds = worker.RunningShards.Where(id => worker.FindAssignment(id)!.Collection == collection);
             var vectors = shardIds.SelectMany(id => worker.FindSearchableVectors(id) ?? []);
@@ -280,7 +280,7 @@ public sealed class LiveWorker : IAsyncDisposable
 
     private HeartbeatRequest? CreateHeartbeatIfListening()
     {
-        lock (gate)
+        lock (stateLock)
         {
             return worker.IsListening ? worker.CreateHeartbeat(time.GetUtcNow()) : null;
         }
@@ -289,7 +289,7 @@ public sealed class LiveWorker : IAsyncDisposable
     // Returns how long to wait before calling again, or null when no change is left.
     private TimeSpan? ApplyPendingChanges()
     {
-        lock (gate)
+        lock (stateLock)
         {
             return worker.ApplyPendingChanges(time.GetUtcNow());
         }
@@ -315,7 +315,7 @@ public sealed class LiveWorker : IAsyncDisposable
 
     private T WithLock<T>(Func<T> read)
     {
-        lock (gate)
+        lock (stateLock)
         {
             return read();
         }

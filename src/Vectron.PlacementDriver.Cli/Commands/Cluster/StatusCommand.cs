@@ -12,9 +12,8 @@ namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 /// <c>status</c>: shows an overview of the cluster. It works even if a majority of the nodes is down.
 /// </summary>
 /// <remarks>
-/// The command prefers a linearizable read, which needs a majority. Its fallback is the nodes' local status. The two
-/// reads overlap, so that both end within the timeout: of 4 seconds, the linearizable read may use all, and the
-/// fallback starts after 2 at the latest.
+/// The command prefers a linearizable read, which needs a majority. If that read fails or is slow, it also asks each
+/// node for its local status. By default, this fallback starts within 2 seconds, so that both reads end within 4.
 /// </remarks>
 internal static class StatusCommand
 {
@@ -40,15 +39,13 @@ internal static class StatusCommand
         var linearizableRead = session.Admin.GetClusterStatusAsync(callOptions, cancellationToken);
 
         var fallbackTimeout = timeout < TimeoutPerNode ? timeout : TimeoutPerNode;
-        Task<GetClusterStatusResponse?>? fallback = null;
-        Task<GetClusterStatusResponse?> StartOrJoinFallbackAsync() =>
-            fallback ??= TryReadNewestLocalStatusAsync(session, fallbackTimeout, cancellationToken);
-
         var headStart = timeout - fallbackTimeout;
         await Task.WhenAny(linearizableRead, Task.Delay(headStart, cancellationToken));
+
+        Task<GetClusterStatusResponse?>? fallback = null;
         if (!linearizableRead.IsCompletedSuccessfully)
         {
-            _ = StartOrJoinFallbackAsync();
+            fallback = TryReadNewestLocalStatusAsync(session, fallbackTimeout, cancellationToken);
         }
 
         try
@@ -60,7 +57,9 @@ internal static class StatusCommand
         catch (PlacementDriverException failure)
             when (failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
         {
-            var localStatus = await StartOrJoinFallbackAsync();
+            // No fallback has started yet if the read succeeded quickly and only CompleteAsync failed.
+            fallback ??= TryReadNewestLocalStatusAsync(session, fallbackTimeout, cancellationToken);
+            var localStatus = await fallback;
             if (localStatus is null)
             {
                 throw;
