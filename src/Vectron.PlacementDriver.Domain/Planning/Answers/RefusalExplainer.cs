@@ -47,12 +47,13 @@ internal static class RefusalExplainer
             return MessageCode.WorkersHavingShard.With();
         }
 
-        if (!Topology.IsBelowNeighbourLimit(snapshot, wait.Shard, worker.Location, wait.WorkerId, wait.NeighbourLimit))
+        var sourceId = wait.WorkerId;
+        if (!Topology.IsBelowNeighbourLimit(snapshot, wait.Shard, worker.Location, sourceId, wait.NeighbourLimit))
         {
             return MessageCode.WorkersTooClose.With();
         }
 
-        var request = new PlacementRequest(context, worker, wait.Shard, wait.Kind, wait.WorkerId);
+        var request = new PlacementRequest(context, worker, wait.Shard, wait.Kind, sourceId);
         return DeciderChain.FindObjectingDecider(request)?.ShortReason;
     }
 

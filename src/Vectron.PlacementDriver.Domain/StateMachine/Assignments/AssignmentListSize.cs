@@ -70,7 +70,7 @@ public static class AssignmentListSize
             ? snapshot.Shards.Values.Sum(shard => Estimate(snapshot, shard))
             : Estimate(snapshot, worker);
 
-        // The estimate of a long list is an upper bound, so a list within the limit need not be serialized.
+        // Serializing gives the exact size but is slow, so it is done only if the estimate exceeds the limit.
         if (estimate <= ClientLimitBytes)
         {
             return false;

@@ -114,15 +114,17 @@ internal static class SearchCopies
     }
 
     /// <summary>Stops counting the search-only copies that a worker's restart may have left incomplete.</summary>
-    public static void HandleRestart(PlacementDraft draft, Worker before)
+    /// <param name="draft">The state.</param>
+    /// <param name="worker">The worker as it was before the restart.</param>
+    public static void HandleRestart(PlacementDraft draft, Worker worker)
     {
         if (draft.FeatureLevel < FeatureLevels.SearchCopies)
         {
             return;
         }
 
-        // This runs even if no search-only worker is listed, because a removed worker can return with its old id.
-        var shardIds = before.IsSearchOnly ? draft.ShardIds : [.. before.Shards];
+        // This runs even without search-only workers, because a removed worker can return with its old id.
+        var shardIds = worker.IsSearchOnly ? draft.ShardIds : [.. worker.Shards];
         foreach (var shardId in shardIds)
         {
             if (draft.FindShard(shardId) is not { } shard)
@@ -130,13 +132,14 @@ internal static class SearchCopies
                 continue;
             }
 
+            // A null list needs no removal, because it already excludes workers that have restarted.
             var listedIds = shard.SearchCopies ?? [];
-            if (before.IsSearchOnly && listedIds.Contains(before.Id))
+            if (worker.IsSearchOnly && listedIds.Contains(worker.Id))
             {
                 // A search-only worker has restarted, so its own copy no longer counts.
-                draft.Put(shard with { SearchCopies = listedIds.Remove(before.Id) });
+                draft.Put(shard with { SearchCopies = listedIds.Remove(worker.Id) });
             }
-            else if (shard.Replicas.Contains(before.Id) && !GetCompleteWorkerIds(draft, shard).IsEmpty)
+            else if (shard.Replicas.Contains(worker.Id) && !GetCompleteWorkerIds(draft, shard).IsEmpty)
             {
                 // A replica has restarted, so no search-only copy of its shard counts any more.
                 draft.Put(shard with { SearchCopies = [] });

@@ -36,14 +36,28 @@ public readonly struct Replica
     public Worker? Worker { get; }
 
     /// <summary>Whether the replica runs, according to its worker's heartbeats.</summary>
-    public ReplicaHealth Health => Worker switch
+    public ReplicaHealth Health
     {
-        null or { IsDown: true } => ReplicaHealth.Dead,
-        { IsServing: false } => ReplicaHealth.Silent,
-        _ when !IsStopped => RunningHealth,
-        _ when HasStoppedTooLong(Worker) => ReplicaHealth.Dead,
-        _ => ReplicaHealth.Stopped,
-    };
+        get
+        {
+            if (Worker is null || Worker.IsDown)
+            {
+                return ReplicaHealth.Dead;
+            }
+
+            if (!Worker.IsServing)
+            {
+                return ReplicaHealth.Silent;
+            }
+
+            if (IsStopped)
+            {
+                return HasStoppedTooLong(Worker) ? ReplicaHealth.Dead : ReplicaHealth.Stopped;
+            }
+
+            return RunningHealth;
+        }
+    }
 
     /// <summary>
     /// Like <see cref="Health"/>, but assumes that a replica runs if it claims to lead, or if its shard is so new that
@@ -216,7 +230,7 @@ public readonly struct Replica
     public bool IsNewcomer => Shard.Newcomers?.Contains(WorkerId) == true;
 
     /// <summary>Whether the worker's disk is lost or replaced.</summary>
-    public bool IsDiskLost => Worker is not { IsRetired: false };
+    public bool IsDiskLost => Worker is null || Worker.IsRetired;
 
     /// <summary>Whether a scrub found that the copy lacks vectors or is stale.</summary>
     public bool IsMarked => Shard.FindRecord(WorkerId) is { Reason: >= CopyReason.Stale } || HasLegacyMark;

@@ -13,12 +13,11 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// that log entries of these levels have the same effect on every node. Never change them.
 /// </summary>
 /// <remarks>
-/// <para>A new replica gets its vectors from the log or, once the log is compacted, from a snapshot that may be empty.
-/// So a source that is still needed may be replaced only as follows. A live source stays until its replacement exists,
-/// so it is enough that vector counts can prove the replacement then (<see cref="NewReplicaMayBeEmpty"/>). A source
-/// that is not live leaves first, so an empty snapshot must be ruled out (<see cref="IsRemovingFirstRisky"/>).</para>
-/// <para>A replica's <c>IsCompleteAndHasDisk</c> means that it has its disk and is recorded as complete. <c>IsComplete</c> means
-/// that routes may use it now, which also depends on marks and restarts.</para>
+/// A new replica gets its vectors from the log or, once the log is compacted, from a snapshot that may be empty.
+/// <list type="bullet">
+/// <item>A live source leaves after its replacement is added, so vector counts can still prove the new copy.</item>
+/// <item>Any other source leaves first. If its copy is needed, an empty snapshot must be ruled out in advance.</item>
+/// </list>
 /// </remarks>
 internal static class Level3CopyRule
 {
@@ -138,10 +137,7 @@ internal static class Level3CopyRule
             : null;
     }
 
-    /// <summary>
-    /// While a shard has a marked replica, a replica may be removed in only two cases: its disk is lost, or it is marked
-    /// itself and another replica holds all the vectors.
-    /// </summary>
+    /// <summary>Whether the marks on a shard's replicas, if there are any, allow one replica to be removed.</summary>
     public static bool DoMarksAllowRemoval(IPlacementState state, Shard shard, ulong workerId)
     {
         var hasMarkedReplica = shard.FindMarkedReplica() != 0;
@@ -156,6 +152,7 @@ internal static class Level3CopyRule
             return true;
         }
 
+        // Only a marked replica may leave, and only if another replica holds all vectors.
         return replica.IsMarked && state.GetReplicas(shard).Any(other => other.IsComplete);
     }
 

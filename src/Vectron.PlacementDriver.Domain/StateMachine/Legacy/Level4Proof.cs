@@ -74,6 +74,8 @@ internal static class Level4Proof
         foreach (var replica in state.GetReplicas(witness.Shard))
         {
             var namesLeader = replica.LeaderView != 0;
+
+            // IsCatchingUp covers two phases of a move. The target has joined only in the second, after Adding.
             var isBeingAdded = replica.IsCatchingUp && shard.Move!.Phase == MovePhase.Adding;
             var hasJoined = namesLeader && !isBeingAdded;
             if (hasJoined && replica is { HasProof: false, IsLive: true })
@@ -169,7 +171,7 @@ internal static class Level4Proof
 
     private static bool HasEqualVectorCount(Replica replica)
     {
-        if (replica is not { VectorCount: not null, HasJustRestarted: false })
+        if (replica.VectorCount is null || replica.HasJustRestarted)
         {
             return false;
         }

@@ -276,6 +276,7 @@ internal static class Level1Messages
     /// <summary>Whether a history text says that a move, a split or a merge was completed.</summary>
     public static bool SaysCompleted(string text) => text.Contains(" completed after ", StringComparison.Ordinal);
 
+    // Puts a value in single quotes, escapes its control characters, and cuts a long value short with "...".
     private static string Quote(string value)
     {
         var text = new StringBuilder("'");

@@ -96,6 +96,13 @@ public static class MoveObstacle
         }
 
         var isSourceLive = state.IsLive(shard, move.SourceId);
+        return FindSourceObstacle(state, shard, move, isSourceLive)
+            ?? FindRiskToGroup(state, shard, move, isSourceLive);
+    }
+
+    private static CodedMessage? FindSourceObstacle(
+        IPlacementState state, Shard shard, ShardMove move, bool isSourceLive)
+    {
         if (move.RemovesFirst && !state.IsDead(shard, move.SourceId))
         {
             // Only a dead source may be removed before its replacement is added.
@@ -114,6 +121,12 @@ public static class MoveObstacle
             }
         }
 
+        return null;
+    }
+
+    // The group must keep its vectors, and a majority that is live, takes part, and has reported in this phase.
+    private static CodedMessage? FindRiskToGroup(IPlacementState state, Shard shard, ShardMove move, bool isSourceLive)
+    {
         var otherLiveCount = CountLiveOthers(state, shard, move.SourceId);
         var obstacle = FindLiveMajorityObstacle(shard, otherLiveCount, isSourceLive)
             ?? CopyRule.FindObstacleToLeaving(state, shard, move)

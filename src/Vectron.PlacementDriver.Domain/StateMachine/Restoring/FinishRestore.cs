@@ -81,7 +81,8 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
             backup.Rerankers.Values.Where(each => RestoreRule.IsRerankerIdTaken(draft, each.Id)).ToList();
         draft.ReplaceWith(raisedState);
 
-        // This cluster has given these ids to other rerankers. The dropped rerankers will register again.
+        // Rerankers may have registered here before the restore, and got ids that the backup uses too. The backup's
+        // rerankers with those ids are dropped, and will register again.
         rerankersWithTakenIds.ForEach(draft.RemoveReranker);
 
         // A backup from an earlier feature level describes its copies in an older form.
@@ -106,8 +107,8 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
     private static ClusterFreeze CreateFreeze(
         PlacementDraft draft, PlacementSnapshot backup, ClusterFreeze? previousFreeze, string reason)
     {
-        // A freeze records the highest unknown ids and epoch that workers have reported, or 0 for none.
-        // The backup has such values too if it was taken during a freeze.
+        // A freeze records the highest unknown ids and epoch that workers have reported, or 0 for none. Two freezes
+        // are merged here: this cluster's, which BeginRestore ensured, and the backup's, if it was taken while frozen.
         var seenWorkerId = Math.Max(previousFreeze?.SeenWorkerId ?? 0, backup.Freeze?.SeenWorkerId ?? 0);
         var seenShardId = Math.Max(previousFreeze?.SeenShardId ?? 0, backup.Freeze?.SeenShardId ?? 0);
         var seenShardEpoch = Math.Max(previousFreeze?.SeenShardEpoch ?? 0, backup.Freeze?.SeenShardEpoch ?? 0);

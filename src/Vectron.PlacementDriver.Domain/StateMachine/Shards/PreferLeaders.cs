@@ -19,7 +19,6 @@ public sealed record PreferLeaders(ImmutableArray<LeaderPreference> Preferences)
     {
         if (draft.Freeze is { } freeze)
         {
-            // Leadership cannot be transferred while the cluster is frozen.
             return freeze.Reject(MessageCode.LeadersNotMoved.With());
         }
 

@@ -10,6 +10,10 @@ namespace Vectron.PlacementDriver.Domain;
 /// nodes, each costing a cache miss. A change copies one node per level. A <see cref="Builder"/> copies each node at
 /// most once, however many changes it makes.
 /// </summary>
+/// <remarks>
+/// Each level uses five bits of the id, the highest first. In a tree of two levels, id 70 (2 * 32 + 6) is found through
+/// slot 2 of the root (shift 5), in slot 6 of a leaf (shift 0).
+/// </remarks>
 /// <typeparam name="T">The type of the values.</typeparam>
 public sealed partial class IdDictionary<T> : IReadOnlyDictionary<ulong, T>
     where T : class

@@ -57,7 +57,8 @@ internal sealed class FormerMemberDecider : IDecider
         return false;
     }
 
-    // Whether another host of the shard has the worker's address, as when the worker has succeeded a retired worker.
+    // Whether another host of the shard has the worker's address. For example, worker 3 loses its disk, is retired,
+    // and comes back at its old address with the new id 7.
     private static bool IsAddressInUse(in PlacementRequest request)
     {
         foreach (var hostId in request.Shard!.Hosts)
@@ -73,14 +74,9 @@ internal sealed class FormerMemberDecider : IDecider
                 continue;
             }
 
-            if (IdentifiesMembersByAddress(request))
-            {
-                return true;
-            }
-
-            // Only the move that replaces the retired member may reuse the address.
             var replacesRetiredHost = hostId == request.SourceId && host.IsRetired;
-            if (!replacesRetiredHost)
+            var mayReuseAddress = replacesRetiredHost && !IdentifiesMembersByAddress(request);
+            if (!mayReuseAddress)
             {
                 return true;
             }

@@ -94,7 +94,7 @@ public sealed record RegisterWorker(
             CopyEvidence.HandleUpgrade(draft, before);
         }
 
-        // Search-only copies that depend on this worker no longer count as complete.
+        // Every registration counts as a restart, which may leave search-only copies incomplete.
         SearchCopies.HandleRestart(draft, before);
         draft.AddHistoryEntry(HistorySubject.Worker, DescribeRegistration(draft, before, worker.Id), worker.Id);
 
