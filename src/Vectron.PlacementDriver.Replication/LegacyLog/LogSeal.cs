@@ -13,10 +13,9 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 /// Records alternate between two slots, so at least one is always intact. Normal updates are not flushed, so the seal
 /// may be behind the log after a power failure. But if the log files are behind the seal, they are damaged.
 /// <para>
-/// While a new leader is replacing entries, the seal says exactly where the log ends. Before the replacement starts,
-/// the index of the last entry to keep is flushed to both slots. The seal keeps that index until the new entries are on
-/// disk. If the power fails in between, the log is truncated at that index, so that old entries cannot reappear after
-/// the new ones.
+/// A <em>replacement</em> is when a new leader overwrites the end of the log, say the entries after index 7. The seal
+/// first flushes "replacing after 7", and clears that once the new entries are on disk. If the power fails in between,
+/// the log is truncated after entry 7, so that old entries cannot reappear after the new ones.
 /// </para>
 /// </remarks>
 internal sealed class LogSeal : IDisposable

@@ -48,7 +48,8 @@ internal static class DataDirectoryBackups
     }
 
     /// <summary>
-    /// Returns the backups to delete: those that have expired, and those that exceed the allowed number.
+    /// Chooses the backups to delete in two steps: first by age, which spares the latest <see cref="MinBackups"/>, and
+    /// then by number, which spares the oldest of the rest.
     /// </summary>
     /// <param name="newestPath">The backup that was just created. It is always kept.</param>
     /// <param name="now">The current time.</param>
@@ -60,19 +61,14 @@ internal static class DataDirectoryBackups
             .Order(StringComparer.Ordinal)
             .ToList();
 
-        // The list runs from old to new. It lacks the newest backup, which counts towards both limits.
-        const int MinOlderCount = MinBackups - 1;
-        const int MaxOlderCount = MaxBackups - 1;
-
-        // The latest backups never expire.
-        var mayExpire = older.SkipLast(MinOlderCount);
+        // The list runs from old to new. The counts below subtract 1 for the newest backup, which is not in the list.
+        var mayExpire = older.SkipLast(MinBackups - 1);
         var expired = mayExpire.Where(path => IsPastRetention(path, now)).ToList();
 
         // If too many remain, keep the oldest: of backups 1 to 4, a short disk keeps 1 and the newest, 4. An old backup
         // may hold the only copy of writes that the cluster has lost, so later, routine backups must not displace it.
-        var remaining = older.Except(expired);
-        var allowedCount = isDiskShort ? MinOlderCount : MaxOlderCount;
-        var beyondLimit = remaining.Skip(allowedCount);
+        var allowedCount = isDiskShort ? MinBackups : MaxBackups;
+        var beyondLimit = older.Except(expired).Skip(allowedCount - 1);
         return [.. expired, .. beyondLimit];
     }
 

@@ -83,41 +83,35 @@ internal static class HistoryCheck
         return terms[0];
     }
 
-    // Returns a conflict if this node's committed entries rule out the leader's entry with this index and term.
+    // The leader's log has an entry with this index and term. Returns a conflict if the committed entries rule it out.
     private static async ValueTask<HistoryConflict?> FindTermConflictAsync(
-        IRaftEngine engine, long index, long term, ulong leaderNodeId, CancellationToken cancellationToken)
+        IRaftEngine engine, long entryIndex, long entryTerm, ulong leaderNodeId, CancellationToken cancellationToken)
     {
         var commitIndex = engine.CommitIndex;
+        bool isTermPossible;
+        if (entryIndex > commitIndex)
+        {
+            // Terms never decrease within a log.
+            isTermPossible = entryTerm >= await ReadTermAsync(engine, commitIndex, cancellationToken);
+        }
+        else if (entryIndex == commitIndex)
+        {
+            isTermPossible = entryTerm == await ReadTermAsync(engine, entryIndex, cancellationToken);
+        }
+        else
+        {
+            // The local term may be too high: entries that a snapshot has replaced all report the snapshot's term.
+            isTermPossible = entryTerm <= await ReadTermAsync(engine, entryIndex, cancellationToken);
+        }
 
-        // Compare with the local entry at the same index, or with the last committed entry if that comes earlier.
-        var nearestCommittedIndex = Math.Min(index, commitIndex);
-        var localTerm = await ReadTermAsync(engine, nearestCommittedIndex, cancellationToken);
-        var isBeforeFirstEntry = index <= 0;
-        if (isBeforeFirstEntry || IsTermPossible(index, term, commitIndex, localTerm))
+        var isBeforeFirstEntry = entryIndex <= 0;
+        if (isBeforeFirstEntry || isTermPossible)
         {
             return null;
         }
 
         var commitTerm = await ReadTermAsync(engine, commitIndex, cancellationToken);
-        return new HistoryConflict(commitIndex, commitTerm, leaderNodeId, index, term);
-    }
-
-    private static bool IsTermPossible(long index, long leaderEntryTerm, long commitIndex, long localTerm)
-    {
-        if (index > commitIndex)
-        {
-            // The leader's entry comes after the local entry, and terms never decrease within a log.
-            return leaderEntryTerm >= localTerm;
-        }
-
-        if (index == commitIndex)
-        {
-            return leaderEntryTerm == localTerm;
-        }
-
-        // Both entries have the same index, but the local term may be too high: entries that a snapshot has replaced
-        // all report the snapshot's term.
-        return leaderEntryTerm <= localTerm;
+        return new HistoryConflict(commitIndex, commitTerm, leaderNodeId, entryIndex, entryTerm);
     }
 
     // Compares the entries' bytes, because equal terms are not enough. A node that lost its vote record can help elect

@@ -36,8 +36,8 @@ internal sealed partial class SegmentLog
         {
             BeginWriting();
 
-            // The write lock guards only the files, so other threads can still add pending records in memory. A log
-            // that must be reset needs those records written first, which may take several attempts.
+            // writeLock guards the files, and sync guards the log in memory. So another thread can add a record just
+            // after WritePending. TryBeginLogAfter may then return false, to have that record written first.
             do
             {
                 WritePending();

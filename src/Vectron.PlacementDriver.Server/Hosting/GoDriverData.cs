@@ -21,9 +21,10 @@ internal static class GoDriverData
         if (FindConflictingGoData(options) is { } goDataPath)
         {
             throw new DataDirectoryException(
-                $"data directory {Path.GetFullPath(options.DataDirectory)} holds the data of the Go placement driver ({Path.GetFullPath(goDataPath)}), " +
-                "which this program cannot read. Nothing was changed. Restart the Go driver with this directory, start this program with another " +
-                "-data-dir and other ports, and run 'vectron-pd import ADDRESS_OF_THE_GO_DRIVER' (see docs/migration.md)");
+                $"data directory {Path.GetFullPath(options.DataDirectory)} holds the data of the Go placement driver " +
+                $"({Path.GetFullPath(goDataPath)}), which this program cannot read. Nothing was changed. " +
+                "Restart the Go driver with this directory, start this program with another -data-dir and other " +
+                "ports, and run 'vectron-pd import ADDRESS_OF_THE_GO_DRIVER' (see docs/migration.md)");
         }
     }
 

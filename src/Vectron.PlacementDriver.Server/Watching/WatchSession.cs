@@ -30,7 +30,8 @@ internal sealed class WatchSession(
         readRevision = afterRevision ?? NoRevision;
         sentRevision = readRevision;
 
-        // A confirmation is a periodic check that this node's state is up to date. Its result is null if it failed.
+        // Each confirmation waits for an interval, and then checks that this node's state is up to date. It returns
+        // how long the check took, or null if the check failed.
         var confirmation = confirmer.ConfirmAsync(cancellationToken);
         while (true)
         {

@@ -6,7 +6,8 @@ namespace Vectron.PlacementDriver.Server.Rpc.Workers;
 /// <summary>A case-insensitive index of the workers' Raft addresses.</summary>
 internal sealed class RaftAddressIndex
 {
-    private const int MaxStaleEntries = 10_000;
+    // The index is rebuilt once its unused addresses outnumber the used ones by more than this.
+    private const int RebuildMargin = 10_000;
 
     private readonly Lock sync = new();
 
@@ -42,8 +43,9 @@ internal sealed class RaftAddressIndex
     {
         lock (sync)
         {
-            var maxEntries = (2 * state.WorkerIdsByRaftAddress.Count) + MaxStaleEntries;
-            if (changes is null || storedAddresses.Count > maxEntries)
+            var usedCount = state.WorkerIdsByRaftAddress.Count;
+            var unusedCount = storedAddresses.Count - usedCount;
+            if (changes is null || unusedCount > usedCount + RebuildMargin)
             {
                 Rebuild(state);
             }
