@@ -133,6 +133,7 @@ internal sealed record ImportReport : Report
 
     private void RenderTables(IAnsiConsole console)
     {
+        // "#" marks a right-aligned column of numbers.
         var workers = new TextTable("worker#", "clients", "raft", "role", "state", "health", "replicas#", "leads#");
         foreach (var worker in Workers)
         {
@@ -148,7 +149,8 @@ internal sealed record ImportReport : Report
                 Display.Format(worker.Leads));
         }
 
-        var collections = new TextTable("collection", "dimension#", "distance", "shards#", "shard ids", "replicas", "epochs");
+        var collections = new TextTable(
+            "collection", "dimension#", "distance", "shards#", "shard ids", "replicas", "epochs");
         foreach (var collection in Collections)
         {
             collections.AddTextRow(

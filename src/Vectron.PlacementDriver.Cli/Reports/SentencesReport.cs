@@ -31,9 +31,9 @@ internal sealed record SentencesReport(ImmutableArray<string> Sentences, object 
     /// </summary>
     public static SentencesReport Of(CanStopResponse response)
     {
-        // If no shard would lose its quorum, the driver fills LosingQuorum with the shards that would lose their last
-        // copy. ShardsLosingQuorum is then 0, so none of those ids is taken.
-        var idsLosingQuorum = response.LosingQuorum.Take(response.ShardsLosingQuorum);
+        // The list LosingQuorum has a second use: if no quorum is lost, it names the shards that lose their last copy.
+        var isAnyQuorumLost = response.ShardsLosingQuorum > 0;
+        ImmutableArray<ulong> idsLosingQuorum = isAnyQuorumLost ? [.. response.LosingQuorum] : [];
         var answer = new CanStopResult(
             response.CanStop,
             [.. response.WorkerIds],
@@ -42,7 +42,7 @@ internal sealed record SentencesReport(ImmutableArray<string> Sentences, object 
             response.ShardsLosingRedundancy,
             response.ShardsWithoutQuorumAlready,
             response.ShardsWithoutRefill,
-            [.. idsLosingQuorum],
+            idsLosingQuorum,
             response.Revision,
             response.ShardsLosingLastCopy);
         var exitCode = response.CanStop ? ExitCode.Done : ExitCode.No;
