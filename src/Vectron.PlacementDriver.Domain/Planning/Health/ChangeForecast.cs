@@ -17,13 +17,14 @@ internal sealed class ChangeForecast
     private const int MaxShardsOfSmallCluster = 1_024;
     private const int MaxPredictedShards = 256;
 
-    private readonly PlacementSnapshot stateAfterCommand;
+    // The state just after the operator's change.
+    private readonly PlacementSnapshot stateBeforeMoves;
     private readonly int affectedShardCount;
     private readonly bool isPartial;
 
-    // The predicted states once all moves are done, without and with the operator's change.
+    // The predicted states once all moves are done: without the operator's change (baseline) and with it (proposed).
     private readonly HealthContext baseline;
-    private readonly HealthContext changed;
+    private readonly HealthContext proposed;
 
     public ChangeForecast(
         PlacementSnapshot before,
@@ -31,7 +32,7 @@ internal sealed class ChangeForecast
         IReadOnlyCollection<ulong> affectedShardIds,
         CancellationToken cancellationToken)
     {
-        stateAfterCommand = after;
+        stateBeforeMoves = after;
         affectedShardCount = affectedShardIds.Count;
 
         // Without a scope, all shards are predicted.
@@ -43,7 +44,7 @@ internal sealed class ChangeForecast
         }
 
         baseline = new HealthContext(PlacementForecast.Predict(before, scope, cancellationToken));
-        changed = new HealthContext(PlacementForecast.Predict(after, scope, cancellationToken));
+        proposed = new HealthContext(PlacementForecast.Predict(after, scope, cancellationToken));
     }
 
     /// <summary>Warns about weakened shards, problems that moves cannot fix, and a freeze or pause.</summary>
@@ -55,8 +56,8 @@ internal sealed class ChangeForecast
         Func<MovePlanning, IEnumerable<Finding>> findRemainingProblems,
         CancellationToken cancellationToken)
     {
-        var shardPairs = FindChangedShards();
-        var warnings = FindWeakShards(shardPairs).Describe(changed.Advice).ToList();
+        var shardPairs = FindDifferingShards();
+        var warnings = FindWeakShards(shardPairs).Describe(proposed.Advice).ToList();
         if (isPartial)
         {
             warnings.Add(InvariantText.Of(
@@ -64,15 +65,15 @@ internal sealed class ChangeForecast
         }
         else
         {
-            var planning = new MovePlanning(changed.Snapshot, enforcesMoveLimits: false, cancellationToken);
+            var planning = new MovePlanning(proposed.Snapshot, enforcesMoveLimits: false, cancellationToken);
             foreach (var finding in findRemainingProblems(planning))
             {
                 warnings.Add($"Moves cannot fix this yet: {finding.Problem}. {finding.Outlook}".TrimEnd());
             }
         }
 
-        var needsMoves = shardPairs.Any(pair => !pair.Changed.Replicas.SequenceEqual(pair.Baseline.Replicas));
-        if (needsMoves && WaitExplainer.DescribeFreezeOrPause(stateAfterCommand, kindOfMoves) is { } freezeOrPause)
+        var needsMoves = shardPairs.Any(pair => !pair.Proposed.Replicas.SequenceEqual(pair.Baseline.Replicas));
+        if (needsMoves && WaitExplainer.DescribeFreezeOrPause(stateBeforeMoves, kindOfMoves) is { } freezeOrPause)
         {
             warnings.Add(freezeOrPause);
         }
@@ -80,88 +81,88 @@ internal sealed class ChangeForecast
         return warnings;
     }
 
-    private List<(Shard Baseline, Shard Changed)> FindChangedShards()
+    private List<(Shard Baseline, Shard Proposed)> FindDifferingShards()
     {
-        var pairs = new List<(Shard Baseline, Shard Changed)>();
-        var differences = changed.Snapshot.Shards.FindChangesSince(baseline.Snapshot.Shards);
-        foreach (var (baselineShard, changedShard) in differences)
+        var pairs = new List<(Shard Baseline, Shard Proposed)>();
+        var differences = proposed.Snapshot.Shards.FindChangesSince(baseline.Snapshot.Shards);
+        foreach (var (baselineShard, proposedShard) in differences)
         {
-            if (baselineShard is null || changedShard is null)
+            if (baselineShard is null || proposedShard is null)
             {
                 continue;
             }
 
-            if (HealthContext.ShouldCheck(changedShard))
+            if (HealthContext.ShouldCheck(proposedShard))
             {
-                pairs.Add((baselineShard, changedShard));
+                pairs.Add((baselineShard, proposedShard));
             }
         }
 
         return pairs;
     }
 
-    private WeakShards FindWeakShards(List<(Shard Baseline, Shard Changed)> shardPairs)
+    private WeakShards FindWeakShards(List<(Shard Baseline, Shard Proposed)> shardPairs)
     {
         var weakShards = new WeakShards();
-        foreach (var (baselineShard, changedShard) in shardPairs)
+        foreach (var (baselineShard, proposedShard) in shardPairs)
         {
-            if (changedShard.Replicas.Length < baselineShard.Replicas.Length)
+            if (proposedShard.Replicas.Length < baselineShard.Replicas.Length)
             {
-                weakShards.WithFewReplicas.Add(changedShard);
+                weakShards.WithFewReplicas.Add(proposedShard);
             }
 
             // Comparing the arrays by reference is enough to skip the shards that no move has touched.
-            var isUntouched = changedShard.Replicas == baselineShard.Replicas;
-            if (isUntouched || changedShard.Replicas.Length <= 1)
+            var isUntouched = proposedShard.Replicas == baselineShard.Replicas;
+            if (isUntouched || proposedShard.Replicas.Length <= 1)
             {
                 continue;
             }
 
-            if (BecomesVulnerableToZoneLoss(baselineShard, changedShard))
+            if (BecomesVulnerableToZoneLoss(baselineShard, proposedShard))
             {
-                weakShards.VulnerableToZoneLoss.Add(changedShard);
+                weakShards.VulnerableToZoneLoss.Add(proposedShard);
             }
-            else if (BecomesMoreColocated(baselineShard, changedShard))
+            else if (BecomesMoreColocated(baselineShard, proposedShard))
             {
-                weakShards.MoreColocated.Add(changedShard);
+                weakShards.MoreColocated.Add(proposedShard);
             }
         }
 
-        weakShards.WithoutSpare.AddRange(changed.Shards.Where(LosesLastSpare));
+        weakShards.WithoutSpare.AddRange(proposed.Shards.Where(LosesLastSpare));
         return weakShards;
     }
 
-    private bool BecomesVulnerableToZoneLoss(Shard baselineShard, Shard changedShard) =>
+    private bool BecomesVulnerableToZoneLoss(Shard baselineShard, Shard proposedShard) =>
         Topology.SurvivesAnyZoneFailure(baseline.Snapshot, baselineShard)
-        && !Topology.SurvivesAnyZoneFailure(changed.Snapshot, changedShard);
+        && !Topology.SurvivesAnyZoneFailure(proposed.Snapshot, proposedShard);
 
-    private bool BecomesMoreColocated(Shard baselineShard, Shard changedShard)
+    private bool BecomesMoreColocated(Shard baselineShard, Shard proposedShard)
     {
         // Additional replicas need no warning, even if they share a zone or rack.
-        if (changedShard.Replicas.Length > baselineShard.Replicas.Length)
+        if (proposedShard.Replicas.Length > baselineShard.Replicas.Length)
         {
             return false;
         }
 
-        var changedCounts = Topology.CountMaxColocated(changed.Snapshot, changedShard);
+        var proposedCounts = Topology.CountMaxColocated(proposed.Snapshot, proposedShard);
         var baselineCounts = Topology.CountMaxColocated(baseline.Snapshot, baselineShard);
-        if (changedCounts.InZone != baselineCounts.InZone)
+        if (proposedCounts.InZone != baselineCounts.InZone)
         {
-            return changedCounts.InZone > baselineCounts.InZone;
+            return proposedCounts.InZone > baselineCounts.InZone;
         }
 
-        return changedCounts.InRack > baselineCounts.InRack;
+        return proposedCounts.InRack > baselineCounts.InRack;
     }
 
-    private bool LosesLastSpare(Shard changedShard)
+    private bool LosesLastSpare(Shard proposedShard)
     {
-        var lacksSpare = changedShard.ReplicationFactor > 1 && !changed.HasSpareWorker(changedShard);
+        var lacksSpare = proposedShard.ReplicationFactor > 1 && !proposed.HasSpareWorker(proposedShard);
         if (!lacksSpare)
         {
             return false;
         }
 
-        var baselineShard = baseline.Snapshot.FindShard(changedShard.Id) ?? changedShard;
+        var baselineShard = baseline.Snapshot.FindShard(proposedShard.Id) ?? proposedShard;
         return baseline.HasSpareWorker(baselineShard);
     }
 }

@@ -11,8 +11,8 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// positions in <see cref="MovePlanning.Pool"/>.
 /// </summary>
 /// <remarks>
-/// If that move alone would unbalance the two workers, they swap: the target gives the donor a follower's replica in
-/// return, which brings no queries with it.
+/// If that move alone would unbalance the two workers' replicas or bytes, they swap: the target gives the donor a
+/// follower's replica of another shard, which brings no queries with it.
 /// </remarks>
 internal sealed partial class LoadPlanner
 {
@@ -101,22 +101,22 @@ internal sealed partial class LoadPlanner
         return true;
     }
 
-    private Shard? FindFollowerToSwap(Shard shard, int donor, int target)
+    private Shard? FindFollowerToSwap(Shard leaderShard, int donor, int target)
     {
-        foreach (var other in FindMovableShards(target, each => !Leads(target, each)))
+        foreach (var followerShard in FindMovableShards(target, shard => !Leads(target, shard)))
         {
-            if (other.Id == shard.Id)
+            if (followerShard.Id == leaderShard.Id)
             {
                 continue;
             }
 
-            var movedBytes = loadMap.GetBytes(shard.Id) - loadMap.GetBytes(other.Id);
-            var isPartner = KeepsBytesBalanced(donor, target, movedBytes)
-                && IsAllowed(other, from: target, to: donor)
-                && CanSwap(shard, other, donor, target);
+            var netMovedBytes = loadMap.GetBytes(leaderShard.Id) - loadMap.GetBytes(followerShard.Id);
+            var isPartner = KeepsBytesBalanced(donor, target, netMovedBytes)
+                && IsAllowed(followerShard, from: target, to: donor)
+                && CanSwap(leaderShard, followerShard, donor, target);
             if (isPartner)
             {
-                return other;
+                return followerShard;
             }
         }
 

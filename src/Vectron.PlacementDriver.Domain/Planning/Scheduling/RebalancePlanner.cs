@@ -25,23 +25,24 @@ internal static class RebalancePlanner
             return;
         }
 
-        Candidate? throttledDonor = null;
-        var donors = new SortedSet<Candidate>(planning.Pool.All, LoadComparer.Instance);
-        while (donors.Count > 0 && !planning.IsBalancingLimitReached)
-        {
-            var donor = donors.Max!;
+        // The first donor that was throttled: its move has to wait until other moves have finished.
+        Candidate? waitingDonor = null;
 
-            // Once a donor is throttled, less loaded donors wait too. Moving one of their replicas now could cause an
-            // unnecessary move later.
-            var isHeavierDonorWaiting = throttledDonor is not null && throttledDonor.CompareLoad(donor) > 0;
+        // Each round takes the most loaded worker out of the set, and puts it back if it gave up a replica.
+        var workersByLoad = new SortedSet<Candidate>(planning.Pool.All, LoadComparer.Instance);
+        while (workersByLoad.Count > 0 && !planning.IsBalancingLimitReached)
+        {
+            var donor = workersByLoad.Max!;
+
+            // Moving a less loaded donor's replica out of turn could cause an unnecessary move later.
+            var isHeavierDonorWaiting = waitingDonor is not null && waitingDonor.CompareLoad(donor) > 0;
             if (isHeavierDonorWaiting)
             {
                 return;
             }
 
-            donors.Remove(donor);
-            var receiver = FindLeastLoadedReceiver(planning, donors);
-            if (receiver is null || !donor.CanOffloadTo(receiver))
+            workersByLoad.Remove(donor);
+            if (!CanOffloadToLeastLoaded(planning, donor, workersByLoad))
             {
                 // With equal capacities, no less loaded donor can give up a replica either.
                 if (planning.Pool.HasUniformCapacity)
@@ -54,27 +55,34 @@ internal static class RebalancePlanner
 
             if (FindMove(planning, donor, out var isThrottled) is { } move)
             {
-                AddMove(planning, donors, move.Shard, donor, move.Target.Id);
-                donors.Add(donor);
+                AddMove(planning, workersByLoad, move.Shard, donor, move.Target.Id);
+                workersByLoad.Add(donor);
             }
             else if (isThrottled)
             {
-                throttledDonor ??= donor;
+                waitingDonor ??= donor;
             }
         }
     }
 
+    // This is only a quick check. FindMove chooses the actual target.
+    private static bool CanOffloadToLeastLoaded(
+        MovePlanning planning, Candidate donor, SortedSet<Candidate> workersByLoad)
+    {
+        var receiver = FindLeastLoadedReceiver(planning, workersByLoad);
+        return receiver is not null && donor.CanOffloadTo(receiver);
+    }
+
     // Skips workers that cannot take replicas. Otherwise such a worker would remain the least loaded, and every plan
     // would needlessly try to move every shard of every other worker to it.
-    private static Candidate? FindLeastLoadedReceiver(MovePlanning planning, SortedSet<Candidate> donorsByLoad)
+    private static Candidate? FindLeastLoadedReceiver(MovePlanning planning, SortedSet<Candidate> workersByLoad)
     {
         if (CanReceive(planning, planning.Pool.LeastLoaded))
         {
             return planning.Pool.LeastLoaded;
         }
 
-        // Every worker starts out as a possible donor, so the remaining donors include the lightly loaded workers.
-        return donorsByLoad.FirstOrDefault(candidate => CanReceive(planning, candidate));
+        return workersByLoad.FirstOrDefault(candidate => CanReceive(planning, candidate));
     }
 
     private static bool CanReceive(MovePlanning planning, Candidate candidate) =>
@@ -106,15 +114,15 @@ internal static class RebalancePlanner
     }
 
     private static void AddMove(
-        MovePlanning planning, SortedSet<Candidate> donors, Shard shard, Candidate donor, ulong targetId)
+        MovePlanning planning, SortedSet<Candidate> workersByLoad, Shard shard, Candidate donor, ulong targetId)
     {
         // The search may have used the collection's own pool, but the set holds candidates of the pool of all workers.
         var target = planning.Pool.Find(targetId)!;
         var reason = MessageCode.PlanManyReplicas.With(donor.Id, donor.Load);
 
         // The set is sorted by load, so the target must be out of the set while the move changes its load.
-        donors.Remove(target);
+        workersByLoad.Remove(target);
         planning.Add(shard, MoveKind.Rebalance, donor.Id, target, reason);
-        donors.Add(target);
+        workersByLoad.Add(target);
     }
 }

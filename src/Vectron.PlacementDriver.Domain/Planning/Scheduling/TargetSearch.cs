@@ -37,7 +37,9 @@ internal sealed class TargetSearch(MovePlanning planning)
     /// the same zone or rack. The zone counts are compared first, and the rack counts break a tie.
     /// </param>
     /// <param name="isAcceptable">Whether a worker is acceptable.</param>
-    /// <param name="search">The full search.</param>
+    /// <param name="search">
+    /// The full search. It is given <paramref name="isAcceptable"/>, wrapped so that the calls are counted.
+    /// </param>
     public Candidate? Find(
         Shard shard,
         MoveKind kind,
@@ -105,7 +107,6 @@ internal sealed class TargetSearch(MovePlanning planning)
     {
         return Find(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, canReceive, SearchPool);
 
-        // Find passes canReceive back, wrapped so that its calls are counted.
         Candidate? SearchPool(Func<Candidate, bool> countedCanReceive)
         {
             var pool = planning.GetPool(shard);
@@ -144,9 +145,9 @@ internal sealed class TargetSearch(MovePlanning planning)
     // worker.
     private static Separation GetSeparation(Candidate? replica, List<Candidate> others)
     {
-        // Null stands for a replica in a zone without candidates. The list of others leaves out such zones.
         if (replica is null)
         {
+            // The replica's zone has no candidates, so none of the others is listed in that zone.
             return Separation.Zone;
         }
 

@@ -116,8 +116,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         return lastShardId > uint.MaxValue ? MessageCode.ShardIdsUsedUp.With((ulong)uint.MaxValue) : null;
     }
 
-    // Returns the eligible workers that satisfy the placement rules. If they are too few, the result may also include
-    // workers in maintenance, although these are not eligible.
+    // Returns the workers that may get the replicas under the placement rules.
     private ImmutableArray<Worker> ChooseSuitableWorkers(PlacementDraft draft, EligibleWorkers eligible)
     {
         var rules = Options?.Placement ?? CollectionPlacement.Anywhere;
@@ -127,6 +126,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
     private CodedMessage? FindWorkerShortage(
         PlacementDraft draft, EligibleWorkers eligible, ImmutableArray<Worker> suitable)
     {
+        // Workers in maintenance are not eligible, but may count as suitable when there are too few others.
         if (eligible.Workers.IsEmpty && suitable.IsEmpty)
         {
             return MessageCode.NoWorkerForCollection.With(Name, eligible.ExplainIneligible());

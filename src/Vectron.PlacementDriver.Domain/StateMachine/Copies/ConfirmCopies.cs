@@ -187,7 +187,8 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
 
         if (worker.IsSearchOnly)
         {
-            return !SearchCopies.CanBeComplete(draft, shard, worker);
+            var mayHaveMissedWrites = !SearchCopies.CanBeComplete(draft, shard, worker);
+            return mayHaveMissedWrites;
         }
 
         return copy.Reason != CopyReason.None;

@@ -56,9 +56,8 @@ public sealed record ShardMove
     public int Attempts { get; init; }
 
     /// <summary>
-    /// The log index that the target must reach. Each time the target sends a heartbeat, the goal is set to the highest
-    /// index that the other members have reported. The target has caught up if its next heartbeat reports at least this
-    /// index.
+    /// The log index that the target must reach: the highest index of the other members at its previous heartbeat. If
+    /// they were at 100 then, a target that now reports 100 has caught up, even if they have moved on to 120.
     /// </summary>
     public ulong CatchUpGoal { get; init; }
 

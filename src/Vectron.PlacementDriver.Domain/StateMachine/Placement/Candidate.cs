@@ -55,7 +55,9 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     /// <summary>Number of replica sets that the candidate shares with the workers chosen so far for a shard.</summary>
     public int SharedReplicaSetCount { get; set; }
 
-    /// <summary>The number of <see cref="ReplicaSets"/> in which the candidate is the first replica.</summary>
+    /// <summary>
+    /// The number of <see cref="ReplicaSets"/> that start with the candidate. A shard's first replica tends to lead it.
+    /// </summary>
     public int FirstReplicaCount { get; private set; }
 
     /// <summary>Adds a replica set that contains the candidate.</summary>

@@ -8,6 +8,10 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// number of replicas relative to capacity. Zones and racks are sorted by their least loaded candidate, so the best
 /// candidate is found without scanning all candidates.
 /// </summary>
+/// <remarks>
+/// Each search takes <c>others</c>, the candidates that stand for a shard's other replicas. It prefers the widest
+/// <see cref="Separation"/> from them: another zone, then another rack, then just another worker.
+/// </remarks>
 internal sealed class CandidatePool
 {
     // Among equally loaded candidates, placement prefers one that shares no shard with the workers already chosen. This
@@ -171,13 +175,13 @@ internal sealed class CandidatePool
     /// Zones without a replica of the shard come first, then racks without a replica. Within such a zone or rack, the
     /// least loaded workers win.
     /// </summary>
-    public IEnumerable<Candidate> FindBestCandidates(IReadOnlyList<Candidate> chosen)
+    public IEnumerable<Candidate> FindBestCandidates(IReadOnlyList<Candidate> others)
     {
         foreach (var separation in (ReadOnlySpan<Separation>)[Separation.Zone, Separation.Rack, Separation.Worker])
         {
-            if (FindBestWithSeparation(chosen, separation, donor: null, isAcceptable: static _ => true) is { } best)
+            if (FindBestWithSeparation(others, separation, donor: null, isAcceptable: static _ => true) is { } best)
             {
-                return FindTies(best, chosen, separation).Take(MaxTiedCandidates);
+                return FindTies(best, others, separation).Take(MaxTiedCandidates);
             }
         }
 
@@ -198,7 +202,6 @@ internal sealed class CandidatePool
     public Candidate? FindBest(
         IReadOnlyList<Candidate> others, Separation minSeparation, Candidate? donor, Func<Candidate, bool> isAcceptable)
     {
-        // Try the widest separation first: another zone, then another rack, then just another worker.
         for (var separation = Separation.Zone; IsAtLeastAsWide(separation, minSeparation); separation++)
         {
             if (FindBestWithSeparation(others, separation, donor, isAcceptable) is { } best)
@@ -233,7 +236,7 @@ internal sealed class CandidatePool
     // Zones and racks are sorted by their best candidates, so the search can stop at the first zone or rack that is
     // worse than the current best.
     private Candidate? FindBestWithSeparation(
-        IReadOnlyList<Candidate> chosen, Separation separation, Candidate? donor, Func<Candidate, bool> isAcceptable)
+        IReadOnlyList<Candidate> others, Separation separation, Candidate? donor, Func<Candidate, bool> isAcceptable)
     {
         Candidate? best = null;
         foreach (var zone in zones)
@@ -243,12 +246,12 @@ internal sealed class CandidatePool
                 break;
             }
 
-            if (separation == Separation.Zone && !IsFreeOfReplicas(zone, chosen))
+            if (separation == Separation.Zone && !IsFreeOfReplicas(zone, others))
             {
                 continue;
             }
 
-            if (FindBestInZone(zone, chosen, separation, donor, isAcceptable) is not { } found)
+            if (FindBestInZone(zone, others, separation, donor, isAcceptable) is not { } found)
             {
                 continue;
             }
@@ -263,7 +266,11 @@ internal sealed class CandidatePool
     }
 
     private static Candidate? FindBestInZone(
-        Zone zone, IReadOnlyList<Candidate> chosen, Separation separation, Candidate? donor, Func<Candidate, bool> isAcceptable)
+        Zone zone,
+        IReadOnlyList<Candidate> others,
+        Separation separation,
+        Candidate? donor,
+        Func<Candidate, bool> isAcceptable)
     {
         Candidate? best = null;
         foreach (var rack in zone.Racks)
@@ -273,7 +280,7 @@ internal sealed class CandidatePool
                 break;
             }
 
-            if (separation == Separation.Rack && !IsFreeOfReplicas(rack, chosen))
+            if (separation == Separation.Rack && !IsFreeOfReplicas(rack, others))
             {
                 continue;
             }
@@ -291,7 +298,7 @@ internal sealed class CandidatePool
                     break;
                 }
 
-                if (!chosen.Contains(candidate) && isAcceptable(candidate))
+                if (!others.Contains(candidate) && isAcceptable(candidate))
                 {
                     best = candidate;
                     break;
@@ -305,9 +312,9 @@ internal sealed class CandidatePool
     private static bool IsBetter(Candidate candidate, Candidate than) =>
         LoadComparer.Instance.Compare(candidate, than) < 0;
 
-    // Lists the candidates that are as loaded as the best candidate and have the given separation from the chosen
-    // candidates. Zones, racks and candidates are sorted by load, so a loop can stop at the first higher load.
-    private IEnumerable<Candidate> FindTies(Candidate best, IReadOnlyList<Candidate> chosen, Separation separation)
+    // Lists the candidates that are as loaded as the best candidate and have the given separation from the other
+    // replicas. Zones, racks and candidates are sorted by load, so a loop can stop at the first higher load.
+    private IEnumerable<Candidate> FindTies(Candidate best, IReadOnlyList<Candidate> others, Separation separation)
     {
         foreach (var zone in zones)
         {
@@ -316,7 +323,7 @@ internal sealed class CandidatePool
                 yield break;
             }
 
-            if (separation == Separation.Zone && !IsFreeOfReplicas(zone, chosen))
+            if (separation == Separation.Zone && !IsFreeOfReplicas(zone, others))
             {
                 continue;
             }
@@ -328,7 +335,7 @@ internal sealed class CandidatePool
                     break;
                 }
 
-                if (separation == Separation.Rack && !IsFreeOfReplicas(rack, chosen))
+                if (separation == Separation.Rack && !IsFreeOfReplicas(rack, others))
                 {
                     continue;
                 }
@@ -340,7 +347,7 @@ internal sealed class CandidatePool
                         break;
                     }
 
-                    if (candidate.CompareLoad(best) == 0 && !chosen.Contains(candidate))
+                    if (candidate.CompareLoad(best) == 0 && !others.Contains(candidate))
                     {
                         yield return candidate;
                     }
@@ -349,9 +356,9 @@ internal sealed class CandidatePool
         }
     }
 
-    private static bool IsFreeOfReplicas(Zone zone, IReadOnlyList<Candidate> chosen) =>
-        !chosen.Any(candidate => candidate.Rack.Zone == zone);
+    private static bool IsFreeOfReplicas(Zone zone, IReadOnlyList<Candidate> others) =>
+        !others.Any(candidate => candidate.Rack.Zone == zone);
 
-    private static bool IsFreeOfReplicas(Rack rack, IReadOnlyList<Candidate> chosen) =>
-        !chosen.Any(candidate => candidate.Rack == rack);
+    private static bool IsFreeOfReplicas(Rack rack, IReadOnlyList<Candidate> others) =>
+        !others.Any(candidate => candidate.Rack == rack);
 }

@@ -24,9 +24,9 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// </remarks>
 internal static class CopyRule
 {
-    // A new replica is proven once it reports as many vectors as a proven replica. The wait for equal counts is
-    // limited, because counts can be compared only in a pause between writes, which a busy shard may never have.
-    private const int MaxWaitsForEqualCounts = 2;
+    // How often a move's phase may time out while it waits for its new replica to be proven. The proof may never come:
+    // vector counts can be compared only in a pause between writes, which a busy shard may never have.
+    private const int MaxProofTimeouts = 2;
 
     /// <summary>Whether a new replica might lack vectors, or might never be proven.</summary>
     /// <param name="state">The state.</param>
@@ -84,10 +84,15 @@ internal static class CopyRule
             return obstacle;
         }
 
-        // An extra replica is not surplus while a move to another worker accounts for it.
+        if (UsesLevel3Rules(state))
+        {
+            return MessageCode.CopyUnproven.With(shard.Id);
+        }
+
+        // During a move, the shard may have both the source and the target. That extra replica is not surplus.
         var isMovingToTarget = shard.Move is { HasTarget: true };
         var isSurplus = shard.Replicas.Length > shard.ReplicationFactor && !isMovingToTarget;
-        if (UsesLevel3Rules(state) || !isSurplus)
+        if (!isSurplus)
         {
             return MessageCode.CopyUnproven.With(shard.Id);
         }
@@ -165,7 +170,7 @@ internal static class CopyRule
     {
         if (target.State.FeatureLevel < FeatureLevels.CopyReasons)
         {
-            return Level4CopyRule.IsOrMayBecomeProven(target, MaxWaitsForEqualCounts);
+            return Level4CopyRule.IsOrMayBecomeProven(target, MaxProofTimeouts);
         }
 
         if (target.IsDiskLost)
@@ -187,7 +192,7 @@ internal static class CopyRule
             CopyReason.Late => target.VectorCount is not null,
             _ => false,
         };
-        return isProvable && target.Shard.Move!.Attempts < MaxWaitsForEqualCounts;
+        return isProvable && target.Shard.Move!.Attempts < MaxProofTimeouts;
     }
 
     /// <summary>

@@ -4,6 +4,10 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>Tracks changes to the workers' assignment lists, and creates the resulting state.</summary>
+/// <remarks>
+/// A command only notes which lists it has changed. <see cref="EndCommand"/> then gives those lists a new revision, and
+/// raises the assignments epoch if needed. A search-only worker lists every shard, so any shard can change its list.
+/// </remarks>
 internal sealed partial class PlacementDraft
 {
     /// <summary>Raises the feature level. This may change which replicas the search-only workers copy from.</summary>

@@ -5,9 +5,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>
-/// The data folders that deleted shards may have left on a worker's disk. A worker deletes a shard's folder only if it
-/// is running the shard. So the folder stays if the shard was deleted while the worker was stopped. Heartbeats do not
-/// show whether a folder still exists, so this record expires after a fixed time.
+/// The data folders that deleted shards may have left on a worker's disk, so that a health check can report them. A
+/// folder stays if its shard was deleted while the worker was stopped, because a worker deletes only shards that it
+/// runs. Heartbeats do not show whether a folder still exists, so this record expires after a fixed time.
 /// </summary>
 /// <param name="Folders">The first <see cref="MaxFolders"/> folders, in the order of their deletion.</param>
 /// <param name="UntilUnixMs">When the record expires, by the cluster clock; 0 until the worker has returned.</param>
@@ -20,9 +20,8 @@ public sealed record LeftFolders(ImmutableArray<LeftFolder> Folders, long UntilU
     public const long KeptMs = 86_400_000;
 
     /// <summary>
-    /// Records that the folder of a deleted collection's shard may stay on the given workers. Call this when the shard
-    /// is taken out of their assignment lists. Workers that have released the shard (acknowledged its deletion) are
-    /// skipped.
+    /// Call this when a retiring shard leaves the lists of the given hosts. If its collection was deleted, the folder
+    /// is recorded for each host that has not released the shard.
     /// </summary>
     internal static void Record(PlacementDraft draft, Shard shard, IEnumerable<ulong> hostIds)
     {

@@ -110,10 +110,8 @@ internal sealed class RedundancyChecker : ShardChecker
                 continue;
             }
 
-            // A replica that is kept for its copy or for a grace period still counts as dead.
             var reasonToKeep = FindReasonToKeep(planning, shard, id);
-            var mayBeAlive = reasonToKeep is WaitReason.NotDeadYet or WaitReason.CutOff;
-            if (!mayBeAlive)
+            if (CountsAsDead(reasonToKeep))
             {
                 deadCount++;
             }
@@ -135,6 +133,10 @@ internal sealed class RedundancyChecker : ShardChecker
 
         return RemoveOrReplace(planning, shard, sourceId, liveCount, deadCount);
     }
+
+    // A replica that is kept only for its copy or for a grace period is still dead.
+    private static bool CountsAsDead(WaitReason? reasonToKeep) =>
+        reasonToKeep is null or WaitReason.CopyKept or WaitReason.GracePeriod;
 
     private static Wait? RemoveOrReplace(
         MovePlanning planning, Shard shard, ulong sourceId, int liveCount, int deadCount)
@@ -164,6 +166,7 @@ internal sealed class RedundancyChecker : ShardChecker
 
         if (planning.IsCutOff(workerId))
         {
+            // The worker has only lost contact with the driver, and still serves its shards.
             return WaitReason.CutOff;
         }
 

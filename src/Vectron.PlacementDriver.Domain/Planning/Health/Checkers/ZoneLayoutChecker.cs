@@ -28,7 +28,7 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
         var hasRegions = topology.Workers.Any(worker => worker.Location.Region != firstRegion);
         var zones = GroupByZone(topology.Workers, hasRegions);
 
-        // If the workers are in several regions but none reports a zone, they pass the check above, yet form one group.
+        // Workers without a zone form one group here, whereas ZoneCount counts them once per region.
         if (zones.Length < 2)
         {
             yield break;

@@ -117,7 +117,7 @@ internal sealed class DiskSpaceDecider : IDecider
         var incoming = context.InFlight.GetIncomingSize(worker.Id);
         if (!context.EnforcesMoveLimits)
         {
-            // Without move limits no move waits, so the replicas on their way to the worker must fit as well.
+            // In a forecast, for example, no move waits for another. So the incoming replicas must fit as well.
             lowerBoundBytes += incoming.ReportedBytes;
         }
 

@@ -32,7 +32,6 @@ internal sealed class WorkerDecider(
             : MessageCode.DeciderServing.With(worker.Id));
 
     /// <summary>Rejects workers that are draining or in maintenance.</summary>
-    /// <remarks>Despite its name, <c>WorkersStaying</c> has the text "draining or in maintenance".</remarks>
     public static WorkerDecider Staying { get; } = new("staying", MessageCode.WorkersStaying,
         accepts: (worker, _) => !worker.IsDraining && !worker.IsInMaintenance,
         explain: (worker, _) => worker switch
