@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.LegacyLog;
 
 /// <summary>
-/// Checks the log's checkpoint and state file before DotNext reads them. They are compared with the seal, which is a
-/// checksummed copy of the same values (see <see cref="LogSeal"/>).
+/// Checks two files before DotNext reads them: the checkpoint (commit index and last index) and the state file (term
+/// and vote). They are compared with the <see cref="LogSeal"/>, our checksummed copy of the same values.
 /// </summary>
 internal static class LogCheck
 {
@@ -43,7 +43,8 @@ internal static class LogCheck
     private static long ChooseLastIndex(string path, long commit, long last, LogSealRecord seal, ILogger logger)
     {
         // IsReplacing means that the node stopped while it was overwriting the entries after the seal's last index.
-        // If one of them is committed, the flag is outdated: the first release has run since, and never clears it.
+        // Ignore the flag if such an entry is committed. That happens after a downgrade to the driver's first release,
+        // which goes on writing the log but never clears the flag.
         if (seal.IsReplacing && commit <= seal.LastIndex)
         {
             // Those entries may be a mix of old and new ones, so they are dropped.

@@ -56,6 +56,7 @@ internal sealed class FirstElection(RaftNode node, ElectionControl elections, Ti
     {
         try
         {
+            // The voter does not look at isEmpty, which describes this node.
             var response = await node.HelloClient.SendHelloAsync(
                 voter.Identity.NodeId, voter.Identity.Address, isEmpty: false, cancellationToken);
 

@@ -39,7 +39,7 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
         var index = engine.CommitIndex;
         try
         {
-            while (!await IsMajorityInTermAsync(term, witness, cancellationToken, leadershipToken))
+            while (!await DoesMajorityConfirmAsync(term, witness, cancellationToken, leadershipToken))
             {
                 await Task.Delay(RetryDelay, time, leadershipToken).WaitAsync(cancellationToken);
             }
@@ -54,7 +54,7 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
         return isStillLeader ? index : null;
     }
 
-    private async ValueTask<bool> IsMajorityInTermAsync(
+    private async ValueTask<bool> DoesMajorityConfirmAsync(
         long term, TermWitness witness, CancellationToken cancellationToken, CancellationToken leadershipToken)
     {
         var members = engine.VotingMembers;
@@ -71,7 +71,7 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
             var completedRequest = await Task.WhenAny(pendingRequests).WaitAsync(linked.Token);
             pendingRequests.Remove(completedRequest);
 
-            // The term is null if the member did not answer.
+            // A member confirms by reporting this term or an older one. Null means that it did not answer.
             var reportedTerm = await completedRequest;
             if (reportedTerm is { } memberTerm && memberTerm <= term)
             {

@@ -12,6 +12,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <summary>Keeps DotNext's members in sync with the newest saved member list.</summary>
 internal sealed partial class RaftEngine
 {
+    // SyncMembersAsync adds requests. The loop, ProcessMemberChangesAsync, completes them one at a time.
     private readonly Channel<TaskCompletionSource> memberSyncRequests = Channel.CreateUnbounded<TaskCompletionSource>();
     private Task memberSyncLoop = Task.CompletedTask;
 
@@ -86,9 +87,8 @@ internal sealed partial class RaftEngine
         return false;
     }
 
-    // Receiving a new member list implies that the previous list is committed. A node that acknowledges the new list
-    // must already be using the previous list to compute quorums. So adopt the previous list now, instead of waiting
-    // for the state machine.
+    // Runs for an append that contains a member list. If list B follows list A, the arrival of B implies that A is
+    // committed. This node must use A for quorums before it acknowledges B, so it cannot wait for the state machine.
     private async ValueTask<Result<ReplicationStatus>> AdoptListsAfterAppendAsync(ValueTask<Result<ReplicationStatus>> appendTask)
     {
         var result = await appendTask;
@@ -136,7 +136,7 @@ internal sealed partial class RaftEngine
 
     private async Task ApplyMemberListAsync(MemberConfiguration list, CancellationToken cancellationToken)
     {
-        // An address at which a member was found after a move is outdated once the list changes for that member.
+        // This node remembers the new address of a member that has moved, until the list changes for that member.
         local.ForgetOutdatedAddresses(list);
         var wasMember = TryGetMember(local.Identity.MemberId) is not null;
         await using (var scope = await ChangeConfigurationAsync(cancellationToken))

@@ -11,21 +11,21 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// entries or bytes, this class captures the state and writes a snapshot of it in the background.
 /// </summary>
 /// <remarks>
-/// Snapshots are timed so that the data directory stays below four times the snapshot size plus 64 MiB, and writing
-/// them costs at most four times as much as writing the log. While a follower catches up, the leader also keeps the log
-/// between its last two snapshots.
+/// Frequent snapshots keep the log short and restarts quick, but each one rewrites the whole state.
+/// <see cref="IsSnapshotDue"/> weighs the two: the data directory stays below four times the snapshot size plus 64 MiB,
+/// and snapshots cost at most four times as much to write as the log.
 /// </remarks>
 internal sealed class ReplicatedStateMachine : IAsyncDisposable
 {
     private const long LogSizeThresholdBytes = 16 << 20;
     private const long LargeSnapshotBytes = LogSizeThresholdBytes;
     private const int SnapshotGrowthDivisor = 4;
-    private const int MinOldAgeInSaveDurations = 10;
+    private const int RefreshIntervalInSaveDurations = 10;
     private const int CopyBufferSize = 1 << 16;
 
     private static readonly TimeSpan LongReplayTime = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan NoticeableReplayTime = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan MinOldAge = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MinRefreshInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan SnapshotRetryDelay = TimeSpan.FromSeconds(5);
 
     private readonly IReplicatedState state;
@@ -201,7 +201,7 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
             return time.GetElapsedTime(Volatile.Read(ref failureTimestamp)) >= SnapshotRetryDelay;
         }
 
-        if (isSnapshotRequested || WouldReplayTakeTooLong())
+        if (isSnapshotRequested || WouldReplayTakeTooLong() || ShouldRefreshLargeSnapshot())
         {
             return true;
         }
@@ -231,25 +231,24 @@ internal sealed class ReplicatedStateMachine : IAsyncDisposable
     private bool WouldReplayTakeTooLong()
     {
         var replayTime = applyTimeSinceCapture;
-        if (replayTime < NoticeableReplayTime)
+        var isSavingCheaper = lastSaveDuration <= replayTime;
+        return replayTime >= LongReplayTime && isSavingCheaper;
+    }
+
+    // An idle cluster takes long to write enough log to replace a large snapshot. So that it still restarts quickly,
+    // the snapshot is also replaced after some time.
+    private bool ShouldRefreshLargeSnapshot()
+    {
+        if (applyTimeSinceCapture < NoticeableReplayTime)
         {
             return false;
         }
 
-        var snapshotAge = time.GetElapsedTime(captureTimestamp);
-        var isSavingCheaper = lastSaveDuration <= replayTime;
-        if (replayTime >= LongReplayTime && isSavingCheaper)
-        {
-            return true;
-        }
-
-        // A large snapshot is otherwise rewritten only after much log, which an idle cluster is slow to produce.
-        // Rewriting it once it is old lets such a cluster restart quickly.
-        return IsSnapshotOld(snapshotAge) && IsSnapshotLarge();
+        // A slow save lengthens the interval: after a save of 5 s, it is 50 s.
+        var age = time.GetElapsedTime(captureTimestamp);
+        var hasIntervalPassed = age >= MinRefreshInterval && age >= RefreshIntervalInSaveDurations * lastSaveDuration;
+        return hasIntervalPassed && IsSnapshotLarge();
     }
-
-    // The longer a save takes, the later a snapshot counts as old. This limits the share of time spent on saving.
-    private bool IsSnapshotOld(TimeSpan age) => age >= MinOldAge && age >= MinOldAgeInSaveDurations * lastSaveDuration;
 
     private bool HasLogOutgrownSnapshot() => bytesSinceCapture >= LogSizeThresholdBytes + snapshots.CurrentSizeBytes;
 

@@ -5,8 +5,8 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
 /// Describes which entries in an append request are already in this node's log. These entries must be skipped, because
-/// DotNext writes the entries that it is given and truncates the rest of the log without checking for a conflict. A
-/// repeated or late request would otherwise remove acknowledged entries.
+/// DotNext writes the entries that it is given and truncates the rest of the log without checking for a conflict. If
+/// the log ends at entry 9, a late request with entries 5 and 6 would otherwise remove the acknowledged entries 7 to 9.
 /// <para>
 /// Entries with a matching index and term are skipped (Raft's Log Matching property). Entries up to the commit index
 /// are skipped too, because every newer leader has them (Raft's Leader Completeness property).
@@ -53,13 +53,13 @@ internal readonly record struct AppendOverlap(int SkippedCount, long PrevIndex, 
         IRaftEngine engine, AppendEntriesRequest request, AppendOverlap overlap, CancellationToken cancellationToken)
     {
         var remainingCount = request.Entries.Count - overlap.SkippedCount;
-        var lastSharedIndex = Math.Min(engine.LastIndex, overlap.PrevIndex + remainingCount);
-        if (lastSharedIndex <= overlap.PrevIndex)
+        var lastIndexToCompare = Math.Min(engine.LastIndex, overlap.PrevIndex + remainingCount);
+        if (lastIndexToCompare <= overlap.PrevIndex)
         {
             return overlap;
         }
 
-        var localTerms = await engine.ReadTermsAsync(overlap.PrevIndex + 1, lastSharedIndex, cancellationToken);
+        var localTerms = await engine.ReadTermsAsync(overlap.PrevIndex + 1, lastIndexToCompare, cancellationToken);
         var localPrevTerm = await HistoryCheck.ReadTermAsync(engine, overlap.PrevIndex, cancellationToken);
         if (localPrevTerm != overlap.PrevTerm)
         {

@@ -114,16 +114,14 @@ internal sealed class LogContent
 
     private void Remove(int offset, int count)
     {
-        var firstCachedOffset = Math.Max(offset, onDiskOnlyCount);
-        var removedCachedCount = 0;
-        for (var i = firstCachedOffset; i < offset + count; i++)
+        // The range may begin with entries that are only on disk. The payloads of the rest are in memory.
+        var onDiskOnlyInRange = Math.Min(count, Math.Max(onDiskOnlyCount - offset, 0));
+        for (var i = offset + onDiskOnlyInRange; i < offset + count; i++)
         {
             cachedBytes -= entries[i].Length;
-            removedCachedCount++;
         }
 
         entries.RemoveRange(offset, count);
-        var removedOnDiskOnlyCount = count - removedCachedCount;
-        onDiskOnlyCount -= removedOnDiskOnlyCount;
+        onDiskOnlyCount -= onDiskOnlyInRange;
     }
 }

@@ -6,10 +6,13 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
-/// A small file that records the log's last known end position and a commit index. The file is flushed only when it is
-/// created, so it may be out of date after a power failure. If the log ends before the recorded position, the log has
-/// been truncated.
+/// A small file that records how far the log was written, and a commit index. If the log ends before that position when
+/// the node starts, some of its data was lost.
 /// </summary>
+/// <remarks>
+/// The file is flushed only when it is created, so after a power failure its values may be too low. A log that extends
+/// beyond the recorded position is therefore normal.
+/// </remarks>
 internal sealed class LogEndMarker : IDisposable
 {
     /// <summary>The name of the file in the log's folder.</summary>

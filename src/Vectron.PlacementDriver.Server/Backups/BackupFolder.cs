@@ -15,7 +15,8 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// volume is full, the caller runs <see cref="MakeRoom"/> and saves again.
 /// <para>
 /// After the cluster was reset to older data, a backup may be the only record of the lost changes. So a backup is never
-/// deleted while it is ahead of the state, either by its log index or by its ids.
+/// deleted while it is ahead of the state: it has a higher log index, or worker or shard ids that the state has not
+/// assigned yet.
 /// </para>
 /// </remarks>
 /// <param name="path">The folder.</param>
@@ -40,13 +41,13 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     /// </summary>
     public DateTimeOffset? FindNewestBackupTime(PlacementSnapshot state, DateTimeOffset now)
     {
-        var scheduled = ListBackupsNewestFirst(state, now).Where(backup => !IsExtra(backup.Path));
+        var scheduled = ListNewestFirstUpTo(state, now).Where(backup => !IsExtra(backup.Path));
         return scheduled.FirstOrDefault(backup => backup.Time <= now)?.Time;
     }
 
     /// <summary>Whether a backup has the state's newest worker and its present assignments.</summary>
     public bool HasPlacementOf(PlacementSnapshot state, DateTimeOffset now) =>
-        ListBackupsNewestFirst(state, now).Any(backup => BackupContent.HasPlacementOf(backup.Path, state));
+        ListNewestFirstUpTo(state, now).Any(backup => BackupContent.HasPlacementOf(backup.Path, state));
 
     /// <summary>Writes a backup to a temporary file, verifies it, and then renames it.</summary>
     /// <returns>The path of the backup.</returns>
@@ -154,12 +155,11 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     // Returns the newest file first.
     private List<string> ListDeletableFiles(PlacementSnapshot state, DateTimeOffset now)
     {
-        var filesOfCluster = ListBackupsNewestFirst(state, now)
+        var filesOfCluster = ListNewestFirstUpTo(state, now)
             .Select(backup => backup.Path)
             .Where(file => BackupContent.BelongsTo(file, state.Identity!));
 
-        // Backups that are ahead by their log index are not listed. But a reset cluster may reach that index again,
-        // so the ids are compared too.
+        // A reset cluster may reach a backup's log index again, so the ids are compared too.
         return [.. filesOfCluster.Where(file => !BackupContent.HasNewerIds(file, state))];
     }
 
@@ -213,7 +213,8 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     private string GetOwnerName(ClusterIdentity cluster) =>
         string.Create(CultureInfo.InvariantCulture, $"cluster-{cluster.Number}-{cluster.Uid}-node-{nodeId}");
 
-    private IEnumerable<ListedBackup> ListBackupsNewestFirst(PlacementSnapshot state, DateTimeOffset now)
+    // Lists this node's backups up to the state's log index, newest first.
+    private IEnumerable<ListedBackup> ListNewestFirstUpTo(PlacementSnapshot state, DateTimeOffset now)
     {
         if (!Directory.Exists(path))
         {

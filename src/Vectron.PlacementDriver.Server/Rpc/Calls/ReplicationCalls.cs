@@ -61,27 +61,25 @@ internal sealed class ReplicationCalls(
     /// </remarks>
     /// <param name="call">The call.</param>
     /// <param name="answer">Builds the response from a state, or <see cref="RpcStatus.Refuse">refuses</see> the call.</param>
-    /// <param name="collection">The collection whose <see cref="FirstRoutes">first routes</see> a linearizable read waits for; null for none.</param>
-    public async Task<TResponse> ReadRoutesAsync<TResponse>(ServerCallContext call, Func<PlacementSnapshot, TResponse> answer, string? collection = null)
+    /// <param name="collection">
+    /// If this collection is new, a linearizable read waits for the workers to start its shards. Null for no such wait.
+    /// </param>
+    public async Task<TResponse> ReadRoutesAsync<TResponse>(
+        ServerCallContext call, Func<PlacementSnapshot, TResponse> answer, string? collection = null)
         where TResponse : class
     {
-        PlacementSnapshot? snapshot = null;
+        PlacementSnapshot? confirmedState = null;
         var mayBeStale = staleReads.IsEnabled && !RpcMetadata.HasConsistency(call);
         if (mayBeStale)
         {
             // The quick read does not wait for an election. It returns null if no leader confirms the state.
-            snapshot = await staleReads.TryConfirmAsync(GetDeadlineToken(call));
-            if (snapshot is null)
+            confirmedState = await staleReads.TryConfirmAsync(GetDeadlineToken(call));
+            if (confirmedState is null && staleReads.TryAnswer(call, answer) is { } staleResponse)
             {
-                var staleResponse = staleReads.TryAnswer(call, answer);
-                if (staleResponse is not null)
-                {
-                    return staleResponse;
-                }
+                return staleResponse;
             }
         }
-
-        if (RpcMetadata.IsLocalReadRequested(call))
+        else if (RpcMetadata.IsLocalReadRequested(call))
         {
             var localState = ReadLocalState();
             AppliedIndexTrailer.Set(call, localState);
@@ -89,7 +87,7 @@ internal sealed class ReplicationCalls(
         }
 
         // Unless the quick read has confirmed a state, wait for a leader.
-        snapshot ??= await replication.ReadAsync(call.Deadline, GetDeadlineToken(call));
+        var snapshot = confirmedState ?? await replication.ReadAsync(call.Deadline, GetDeadlineToken(call));
         if (collection is not null)
         {
             snapshot = await firstRoutes.WaitAsync(snapshot, collection, call);

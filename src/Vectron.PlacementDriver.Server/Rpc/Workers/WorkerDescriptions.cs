@@ -96,8 +96,6 @@ internal static class WorkerDescriptions
             MemoryMilliPercent = worker.Load.MemoryMilliPercent,
             DiskMilliPercent = worker.Load.DiskMilliPercent,
             MilliQueriesPerSecond = worker.Load.MilliQueriesPerSecond,
-
-            // A shard that the worker reports but was never assigned; 0 for none.
             StrangeShardId = worker.StrangeShardId,
         };
         description.Capabilities.AddRange(worker.Capabilities);
