@@ -14,14 +14,12 @@ internal sealed record BackupListReport(
     /// <summary>Creates the report.</summary>
     public static BackupListReport Of(IEnumerable<BackupSummary> backups, IEnumerable<UnusableFile> unusableFiles, TimeProvider time)
     {
-        // Among backups with the same log index, those dated in the future count as oldest, because their time is
-        // wrong.
         var oldestFirst = backups
             .Select(backup => CreateRow(backup, time))
             .OrderBy(row => row.Backup.ClusterNumber)
             .ThenBy(row => row.Backup.ClusterUid, StringComparer.Ordinal)
             .ThenBy(row => row.Backup.Index)
-            .ThenByDescending(row => row.FromTheFuture)
+            .ThenByDescending(row => row.FromTheFuture) // A time in the future is wrong, so it sorts first.
             .ThenBy(row => row.TakenUnixMs);
 
         var rows = new List<BackupRow>();

@@ -23,7 +23,8 @@ internal sealed record CollectionsReport(long Revision, ImmutableArray<Collectio
     public override void Render(IAnsiConsole console)
     {
         // A trailing '#' marks a right-aligned column of numbers. The "led" column counts shards that have a leader.
-        var table = new TextTable("collection", "dimension#", "distance", "replicas#", "shards#", "led#", "too few replicas#", "created", "");
+        var table = new TextTable(
+            "collection", "dimension#", "distance", "replicas#", "shards#", "led#", "too few replicas#", "created", "");
         foreach (var collection in Collections)
         {
             var protection = collection.DeleteProtected ? "protected" : "";

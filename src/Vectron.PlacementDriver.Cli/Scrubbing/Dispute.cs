@@ -12,8 +12,8 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <param name="OutvotedIds">The holders whose value lost the vote.</param>
 /// <param name="TiedIds">The holders that were not outvoted, if their values differ; otherwise empty.</param>
 /// <param name="MayBeDeleted">
-/// Whether the holders may have missed a delete. Example: one of two well-filled copies lacks the vector. The vote
-/// cannot tell a lost insert from a missed delete. False if the vote blames every replica that lacks the vector.
+/// Whether some replica lacks the vector, but the vote does not blame it. Example: of two well-filled copies, only one
+/// holds the vector. The holder may have missed a delete, or the other copy an insert.
 /// </param>
 internal sealed record Dispute(
     ulong ShardId,
@@ -32,11 +32,14 @@ internal sealed record Dispute(
     {
         get
         {
-            var areLackingWorkersBlamed = !MayBeDeleted;
-            var areHoldersTooFewToOutvote = HolderIds.Length <= LackingIds.Length;
+            if (MayBeDeleted)
+            {
+                return false;
+            }
 
-            // Only an empty copy is blamed without being outvoted.
-            return areLackingWorkersBlamed && areHoldersTooFewToOutvote;
+            // The vote has blamed every copy that lacks the vector: either a majority outvoted it, or it is empty.
+            // If the holders are no majority, these copies must be empty.
+            return HolderIds.Length <= LackingIds.Length;
         }
     }
 

@@ -161,7 +161,11 @@ internal static class OldDriverReader
         ImmutableArray<string> names, Func<string, Task<T>> send, CancellationToken cancellationToken)
     {
         var responses = new T[names.Length];
-        var parallelOptions = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentCalls, CancellationToken = cancellationToken };
+        var parallelOptions = new ParallelOptions
+        {
+            MaxDegreeOfParallelism = MaxConcurrentCalls,
+            CancellationToken = cancellationToken,
+        };
         await Parallel.ForAsync(0, names.Length, parallelOptions, async (i, _) =>
             responses[i] = await send(names[i]));
         return [.. responses];

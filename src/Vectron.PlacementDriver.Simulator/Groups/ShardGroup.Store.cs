@@ -52,12 +52,13 @@ internal sealed partial class ShardGroup
         replica.Gaps = donor.Gaps;
         if (donor.AppliedCount < replica.AppliedCount)
         {
-            // The replica's Raft state marks these entries as applied, so the group will not send them again.
+            // Say the donor has applied 5 writes and the replica 8. The replica loses the last 3 for good, because its
+            // Raft state still marks them as applied.
             replica.Gaps = replica.Gaps.Add(new LogGap(donor.AppliedCount, replica.AppliedCount));
         }
         else if (donor.AppliedCount > replica.AppliedCount)
         {
-            // The donor's store acts as a snapshot: the replica's log is empty, and starts where the donor's log ends.
+            // The donor's store acts as a snapshot, so the replica continues from there with an empty Raft log.
             replica.AppliedCount = donor.AppliedCount;
             replica.LogStart = donor.LogEnd;
             replica.LogEnd = donor.LogEnd;

@@ -69,6 +69,7 @@ internal sealed partial class SimulatedWorker
             return RequestOutcome.Served;
         }
 
+        // An initial member that is still catching up gets its own outcome, because the driver cannot detect that case.
         return groups.IsLateInitialMember(shardId, Id) ? RequestOutcome.Behind : RequestOutcome.Incomplete;
     }
 

@@ -6,10 +6,6 @@ using Vectron.PlacementDriver.Protocol.V1;
 namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 
 /// <summary><c>collections</c>: lists, creates, protects and deletes collections.</summary>
-/// <remarks>
-/// Every change is wrapped in a <see cref="DryRunRequest"/>. With <c>--dry-run</c> the driver simulates it. Otherwise
-/// <c>Execute</c> unwraps the real request and sends it.
-/// </remarks>
 internal static class CollectionsCommand
 {
     /// <summary>Builds the command.</summary>

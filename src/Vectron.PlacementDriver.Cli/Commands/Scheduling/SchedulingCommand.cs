@@ -5,10 +5,6 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
 
 /// <summary><c>scheduling</c>: pauses and resumes automatic moves. <c>freeze</c>: stops all changes.</summary>
-/// <remarks>
-/// Every change is built inside a <see cref="DryRunRequest"/>. With <c>--dry-run</c>, that wrapper is sent. Otherwise
-/// <c>Execute</c> takes the real request out of the wrapper and sends it.
-/// </remarks>
 internal static class SchedulingCommand
 {
     /// <summary>Builds the <c>scheduling</c> command and its subcommands.</summary>
