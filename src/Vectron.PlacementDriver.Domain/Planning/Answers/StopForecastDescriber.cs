@@ -171,7 +171,7 @@ internal static class StopForecastDescriber
         worker.Resources.DiskBytes > 0
         && MeasuredLoad.HasDisk(worker.Load.CpuMilliPercent, worker.Load.DiskMilliPercent);
 
-    private static long GetUsedBytes(Worker worker) => ToDiskBytes(worker, (uint)worker.Load.DiskMilliPercent);
+    private static long GetUsedBytes(Worker worker) => ToDiskBytes(worker, worker.Load.DiskMilliPercent);
 
     private static long GetFreeBytes(Worker worker, int highWaterMilliPercent)
     {

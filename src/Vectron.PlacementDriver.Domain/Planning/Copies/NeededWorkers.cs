@@ -46,7 +46,7 @@ public static class NeededWorkers
 
     private static bool IsNeeded(Replica replica)
     {
-        // IsLive is checked instead of TakesPart, because no replica takes part while its group elects a new leader.
+        // A live replica can be needed even if it does not take part, as while its group elects a new leader.
         var couldCrash = replica is { IsLive: true, Worker.HasFullSnapshots: false };
         if (!couldCrash)
         {
@@ -56,7 +56,13 @@ public static class NeededWorkers
         var replicas = replica.State.GetReplicas(replica.Shard);
         var othersTakingPart = replicas.Count(static other => other.TakesPart, exceptId: replica.WorkerId);
         var othersAreMajority = 2 * othersTakingPart > replica.Shard.Replicas.Length;
-        return !othersAreMajority && replicas.Any(IsExpectedBack, exceptId: replica.WorkerId);
+        if (othersAreMajority)
+        {
+            return false;
+        }
+
+        // The shard awaits some replica, but that must be another replica than this one.
+        return replicas.Any(IsExpectedBack, exceptId: replica.WorkerId);
     }
 
     // A replica is expected back only if its worker has stopped or has just restarted. Waiting for a replica that is
@@ -95,6 +101,7 @@ public static class NeededWorkers
     {
         if (replica.OutsideSinceUnixMs is not { } leaderLostUnixMs)
         {
+            // No report says that the replica has lost its leader.
             return false;
         }
 

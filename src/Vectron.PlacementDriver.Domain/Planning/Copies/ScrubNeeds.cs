@@ -22,17 +22,20 @@ public static class ScrubNeeds
     /// </summary>
     public static long? FindWantedRevision(IPlacementState state, Shard shard)
     {
-        var highestRevision = FindRevisionForRemoval(state, shard);
+        var revisionForRemoval = FindRevisionForRemoval(state, shard);
+        var isScrubWanted = revisionForRemoval is not null;
+        var revision = revisionForRemoval ?? FirstRevision;
         foreach (var record in shard.CopyRecords ?? [])
         {
-            if (CanScrubProve(state, shard, record.WorkerId) && !WasComparedSince(shard, record))
+            var isCopyWaiting = CanScrubProve(state, shard, record.WorkerId) && !WasComparedSince(shard, record);
+            if (isCopyWaiting)
             {
-                var highestSoFar = highestRevision ?? FirstRevision;
-                highestRevision = Math.Max(highestSoFar, record.Revision);
+                isScrubWanted = true;
+                revision = Math.Max(revision, record.Revision);
             }
         }
 
-        return highestRevision;
+        return isScrubWanted ? revision : null;
     }
 
     /// <summary>Says whether the removal of a shard's surplus replicas still needs a scrub.</summary>
@@ -53,6 +56,7 @@ public static class ScrubNeeds
             return SurplusCheck.Due;
         }
 
+        // A scrub has compared the copies, but it expires as writes and time pass.
         var awaitsNewerScrub = ExplainWaitingRemoval(state, shard) is { Code: MessageCode.RemovalAwaitsScrub };
         return awaitsNewerScrub ? SurplusCheck.Due : SurplusCheck.Done;
     }
@@ -115,8 +119,8 @@ public static class ScrubNeeds
             return shard.Scrub!.ComparedRevision + 1;
         }
 
-        // Keep asking for the same revision, even if its scrub has expired. Each newer revision puts the shard at the
-        // front of the ScrubSchedule, so a shard whose removal is paused would jump the queue again and again.
+        // Surplus.Revision is when an event, such as a restart, last made earlier scrubs worthless. A scrub's expiry
+        // does not raise the result: a shard whose removal is paused would then jump the scrub queue again and again.
         return shard.Surplus is { } surplus ? Math.Max(FirstRevision, surplus.Revision) : FirstRevision;
     }
 

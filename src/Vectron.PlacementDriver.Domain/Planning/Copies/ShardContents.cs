@@ -10,8 +10,8 @@ public static class ShardContents
     public static bool WasNeverWritten(IPlacementState state, Shard shard) => CopyProof.WasNeverWrittenTo(state, shard);
 
     /// <summary>
-    /// Whether a replica may lack the writes from before it joined: a move added it and it was never proven, or it
-    /// started late. Even initial members can be late, because an import lists late copies among them.
+    /// Whether a replica may lack the writes from before it joined, because it is a newcomer or late. This can be true
+    /// of an initial member, because an import records all replicas as initial members, including the late ones.
     /// </summary>
     public static bool HasJoinedUnproven(in Replica replica) => replica.IsNewcomer || replica.Reason == CopyReason.Late;
 
@@ -37,8 +37,7 @@ public static class ShardContents
     }
 
     /// <summary>
-    /// The workers whose copy is marked, or is out of the routes for other evidence that it lacks vectors. Lost disks and
-    /// replicas that are still joining do not count.
+    /// The workers whose copy is marked or unverified. Lost disks and replicas that are still joining do not count.
     /// </summary>
     public static IEnumerable<ulong> FindIncompleteWorkerIds(PlacementSnapshot snapshot, Shard shard)
     {

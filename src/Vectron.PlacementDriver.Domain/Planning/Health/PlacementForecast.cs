@@ -121,6 +121,8 @@ internal static class PlacementForecast
         }
 
         var formerHosts = shard.FormerHosts;
+
+        // For a cancelled move, the assumed source is the joining worker, which never became a member.
         var wasSourceMember = shard.IsHost(move.SourceId) && move.SourceId != shard.JoiningWorkerId;
         if (wasSourceMember)
         {

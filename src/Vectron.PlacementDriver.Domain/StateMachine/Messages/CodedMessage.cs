@@ -14,6 +14,10 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 [JsonConverter(typeof(CodedMessageConverter))]
 public sealed class CodedMessage : IEquatable<CodedMessage>
 {
+    private const MessageCode FirstCodeOfLevel3 = MessageCode.CopiesMarked;
+    private const MessageCode FirstCodeOfLevel4 = MessageCode.MembersNotHeardSinceMove;
+    private const MessageCode FirstCodeOfLevel5 = MessageCode.SecondVoterAlone;
+
     internal CodedMessage(MessageCode code, ImmutableArray<MessageArgument> arguments)
     {
         Code = code;
@@ -127,9 +131,9 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     // unsupported too. Returns null if the level supports every code.
     private static MessageCode? FindFirstUnsupportedCode(int featureLevel) => featureLevel switch
     {
-        < FeatureLevels.MarkedCopies => MessageCode.CopiesMarked,
-        < FeatureLevels.ProvenRemovals => MessageCode.MembersNotHeardSinceMove,
-        < FeatureLevels.FirstPlacement => MessageCode.SecondVoterAlone,
+        < FeatureLevels.MarkedCopies => FirstCodeOfLevel3,
+        < FeatureLevels.ProvenRemovals => FirstCodeOfLevel4,
+        < FeatureLevels.FirstPlacement => FirstCodeOfLevel5,
         _ => null,
     };
 

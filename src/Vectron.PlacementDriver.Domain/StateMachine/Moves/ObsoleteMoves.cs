@@ -1,6 +1,7 @@
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Moves;
 
@@ -46,22 +47,34 @@ internal static class ObsoleteMoves
         }
 
         var mustSourceLeave = source.IsDraining || !rules.Allows(source) || move.IsByHand;
-        if (mustSourceLeave)
+        return mustSourceLeave ? null : FindReasonToKeepSource(state, shard, move, source);
+    }
+
+    // The caller has checked that the source is not draining now, and that the rules allow it.
+    private static CodedMessage? FindReasonToKeepSource(
+        IPlacementState state, Shard shard, ShardMove move, Worker source)
+    {
+        var cause = FindCause(move);
+        var wasDraining = cause == MessageCode.DeciderDraining;
+        if (wasDraining)
         {
-            return null;
+            return MessageCode.DrainEnded.With(source.Id);
         }
 
-        // From here on, the source may stay. So a move that a drain or the rules caused has lost its purpose.
-        var hasRoom = source.Load.DiskMilliPercent < state.Settings.DiskHighWaterMilliPercent;
-        return FindCause(move) switch
+        var wasForbiddenByRules = cause == MessageCode.PlanLack;
+        if (wasForbiddenByRules)
         {
-            MessageCode.DeciderDraining => MessageCode.DrainEnded.With(source.Id),
-            // PlanLack means that the rules did not allow the source when the move was planned.
-            MessageCode.PlanLack => MessageCode.RulesChanged.With(shard.Collection),
-            MessageCode.PlanFullDisk when hasRoom => MessageCode.DiskHasRoomAgain.With(source.Id),
-            _ when move.Kind == MoveKind.Rebalance => FindWorkerChange(state, shard, move),
-            _ => null,
-        };
+            return MessageCode.RulesChanged.With(shard.Collection);
+        }
+
+        var wasDiskFull = cause == MessageCode.PlanFullDisk;
+        var hasRoom = source.Load.DiskMilliPercent < state.Settings.DiskHighWaterMilliPercent;
+        if (wasDiskFull && hasRoom)
+        {
+            return MessageCode.DiskHasRoomAgain.With(source.Id);
+        }
+
+        return move.Kind == MoveKind.Rebalance ? FindWorkerChange(state, shard, move) : null;
     }
 
     private static CodedMessage? FindReasonNotToAdd(Shard shard, ShardMove move)

@@ -91,8 +91,8 @@ internal sealed class CollectionSpread
         var lowest = int.MaxValue;
         foreach (var id in shares.LargestFirst)
         {
-            // A worker's excess is lowest when it holds nothing. The remaining workers have no larger shares, so their
-            // excess cannot be below this bound either.
+            // A worker with a share of 3 has an excess of at least -3. Shares only get smaller from here, so once this
+            // worker cannot go below the lowest excess so far, no later worker can.
             var lowestPossibleExcess = -GetShare(id);
             if (lowestPossibleExcess >= lowest)
             {

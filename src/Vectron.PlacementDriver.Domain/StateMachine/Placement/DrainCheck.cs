@@ -16,7 +16,6 @@ internal static class DrainCheck
     /// </returns>
     public static CodedMessage? FindObstacle(PlacementDraft draft, Worker worker)
     {
-        var otherWorkers = EligibleWorkers.Of(draft, excludedWorkerId: worker.Id);
         var context = new PlacementContext(draft, enforcesMoveLimits: false);
         var stuckCount = 0;
         Shard? firstStuckShard = null;
@@ -29,12 +28,13 @@ internal static class DrainCheck
             }
         }
 
-        if (firstStuckShard is null)
-        {
-            return null;
-        }
+        return firstStuckShard is null ? null : ExplainStuckDrain(draft, context, worker, firstStuckShard, stuckCount);
+    }
 
-        // The drain cannot finish. The rest only chooses the most specific explanation for the first stuck shard.
+    // Chooses the most specific explanation that fits the first stuck shard.
+    private static CodedMessage ExplainStuckDrain(
+        PlacementDraft draft, PlacementContext context, Worker worker, Shard firstStuckShard, int stuckCount)
+    {
         var obstacle = BasicWorkers.FindObstacle(draft, firstStuckShard)
             ?? CopyRule.FindMarkObstacle(draft, firstStuckShard, worker.Id);
         if (obstacle is not null)
@@ -42,6 +42,7 @@ internal static class DrainCheck
             return MessageCode.CannotDrainBecause.With(worker.Id, obstacle);
         }
 
+        var otherWorkers = EligibleWorkers.Of(draft, excludedWorkerId: worker.Id);
         if (IsAnyTargetRefusedForEmptyCopy(context, firstStuckShard, worker, otherWorkers))
         {
             return MessageCode.CannotDrainCopies.With(worker.Id, stuckCount, worker.Shards.Count, firstStuckShard.Id);

@@ -34,14 +34,7 @@ internal static class InitialWorkers
         var suspects = eligible.Where(worker => worker.IsSuspect);
         var inMaintenance = rules.Filter(FindInMaintenance(state));
         var fallbacks = suspects.Concat(inMaintenance).ToList();
-        var chosen = unsuspected.ToList();
-        var byZone = LocationComparer.ByZone(state.FeatureLevel);
-        while (chosen.Count < replicationFactor && fallbacks.Count > 0)
-        {
-            var next = ChooseFallback(fallbacks, chosen, byZone);
-            chosen.Add(next);
-            fallbacks.Remove(next);
-        }
+        var chosen = FillWithFallbacks(state, unsuspected, fallbacks, replicationFactor);
 
         // If no chosen worker can start the shards now, all eligible workers are suspect. Use them anyway: they have
         // probably not all crashed, and no other choice would start the shards sooner.
@@ -52,10 +45,25 @@ internal static class InitialWorkers
         }
 
         // The workers that can start the shards are at the front of the list. Cut the list so that they are a
-        // majority: two of them allow one other worker.
+        // majority: if only two of five can start, keep those two and one more.
         var maxOtherCount = startingCount - 1;
         var maxCount = startingCount + maxOtherCount;
         return [.. chosen.Take(maxCount).OrderBy(worker => worker.Id)];
+    }
+
+    private static List<Worker> FillWithFallbacks(
+        IPlacementState state, ImmutableArray<Worker> unsuspected, List<Worker> fallbacks, int replicationFactor)
+    {
+        var chosen = unsuspected.ToList();
+        var byZone = LocationComparer.ByZone(state.FeatureLevel);
+        while (chosen.Count < replicationFactor && fallbacks.Count > 0)
+        {
+            var next = ChooseFallback(fallbacks, chosen, byZone);
+            chosen.Add(next);
+            fallbacks.Remove(next);
+        }
+
+        return chosen;
     }
 
     private static bool CanStart(Worker worker) => worker is { IsServing: true, IsSuspect: false };

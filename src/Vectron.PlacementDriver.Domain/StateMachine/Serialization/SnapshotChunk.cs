@@ -12,11 +12,12 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// </summary>
 public sealed class SnapshotChunk
 {
-    // A chunk may exceed this size by part of its last line, so the buffer is 8 KiB larger. The buffer is still small
-    // enough to stay off the large object heap.
     private const int TargetSizeBytes = 64 * 1024;
 
-    private readonly ArrayBufferWriter<byte> bytes = new(TargetSizeBytes + (8 * 1024));
+    // Leaves room for the line that crosses the target size, and still stays off the large object heap.
+    private const int BufferSizeBytes = TargetSizeBytes + (8 * 1024);
+
+    private readonly ArrayBufferWriter<byte> bytes = new(BufferSizeBytes);
     private readonly List<int> lineEndOffsets = [];
     private readonly List<SnapshotLine> lines = [];
     private readonly ShardLineReader shardReader = new();

@@ -135,8 +135,8 @@ public sealed record Shard
     public ImmutableArray<Copies.CopyRecord>? CopyRecords { get; init; }
 
     /// <summary>
-    /// Before a replica beyond the replication factor is removed, a scrub must show that no vectors would be lost. This
-    /// says how recent the scrub must be, and whether an operator has waived it. Null sets no earliest revision.
+    /// Removing a surplus replica needs a scrub first. This says from which revision on scrubs count, and whether an
+    /// operator has waived the scrub. If null, scrubs from any revision count.
     /// </summary>
     [SinceLevel(FeatureLevels.CopyReasons)]
     public Copies.Surplus? Surplus { get; init; }
@@ -182,16 +182,16 @@ public sealed record Shard
     public Copies.ScrubRecord? Scrub { get; init; }
 
     /// <summary>
-    /// The search-only workers whose copies count as complete, ascending. Such a worker gets only the writes that are
-    /// made while it is connected. Null stands for all that have run since the shard's creation.
+    /// The search-only workers whose copies count as complete, ascending. If null, these are all that have run since
+    /// the shard's creation, because a search-only worker gets only the writes made while it is connected.
     /// </summary>
     [SinceLevel(FeatureLevels.SearchCopies)]
     public ImmutableArray<ulong>? SearchCopies { get; init; }
 
     /// <summary>
     /// When a move was last rolled back after its new replica had caught up but was not proven to hold all vectors, by
-    /// the cluster clock; null for none. A new replica can be proven by reporting as many vectors as a proven replica.
-    /// While this is set, plans do not expect that to succeed.
+    /// the cluster clock; null for none. While this is set, plans assume that comparing vector counts would fail to
+    /// prove the next new replica too.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public long? CopyFailedUnixMs { get; init; }

@@ -94,7 +94,7 @@ internal abstract class SpreadChecker : ShardChecker
             IsFollower: worker.Id != shard.LeaderId,
             worker.Id))!;
 
-    // A quick test that spares most shards the search for crowded workers.
+    // Whether some zone or rack holds too many of the shard's replicas, even if no better location exists.
     private bool HasCrowdedLocation(HealthContext context, Shard shard)
     {
         // The known workers include those that cannot take a replica now, because they are down, draining or full.

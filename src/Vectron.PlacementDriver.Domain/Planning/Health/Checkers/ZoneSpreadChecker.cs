@@ -36,9 +36,8 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
         return colocated.InZone > evenShareRoundedUp;
     }
 
-    // A replica's neighbours are the shard's other replicas in the same zone or rack. A target must have fewer
-    // neighbours than the limit: the zone counts are compared first, and the rack counts only break a tie.
-    // No count is below 0, so here a tie always fails, and only a less crowded zone will do.
+    // The replica must end up with fewer neighbours (other replicas of its shard) in its zone. An emptier rack in an
+    // equally crowded zone is not enough: the rack limit of 0, which no count is below, rules that out.
     protected override (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours) =>
         (neighbours.InZone, InRack: 0);
 

@@ -5,11 +5,13 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
-/// <summary>
-/// Rejects the targets of recently aborted moves. After a failed start or an operator's cancellation, the target
-/// cannot get the same shard for <c>FailureCooldownMs</c>, so that the move is not planned again at once. After a
-/// failed start, balancing also gives that worker no shard at all for the longer <c>BalancingCooldownMs</c>.
-/// </summary>
+/// <summary>Rejects the targets of recently aborted moves, so that those moves are not planned again at once.</summary>
+/// <remarks>
+/// <list type="bullet">
+/// <item>After a cancellation or a failed start, the worker cannot get that shard for <c>FailureCooldownMs</c>.</item>
+/// <item>After a failed start, balancing also gives it no shard for the longer <c>BalancingCooldownMs</c>.</item>
+/// </list>
+/// </remarks>
 internal sealed class FailedStartDecider : IDecider
 {
     /// <inheritdoc/>
@@ -73,7 +75,7 @@ internal sealed class FailedStartDecider : IDecider
     private static bool HasRecentFailure(Worker worker, long nowUnixMs) =>
         worker.StartFailedUnixMs != 0 && nowUnixMs - worker.StartFailedUnixMs < MoveLimits.BalancingCooldownMs;
 
-    // A cancellation does not count as a failed start.
+    // If a rejected worker has no recent failed start, its aborted move counts as cancelled.
     private static bool WasOnlyCancelled(in PlacementRequest request) =>
         request.Context.State.FeatureLevel >= FeatureLevels.ManualMoves
         && !HasRecentFailure(request.Worker, request.Context.State.ClockUnixMs);

@@ -11,8 +11,8 @@ namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 internal static class ReplicaIndexes
 {
     /// <summary>
-    /// Merges reported indexes into the worker's stored indexes. The cost depends only on the number of reports and
-    /// the number of shards on this worker.
+    /// Merges reported indexes into the worker's stored indexes. A reported index replaces the stored one, unless it is
+    /// 0. The cost depends only on the number of reports and the number of shards on this worker.
     /// </summary>
     /// <param name="worker">The worker before the heartbeat.</param>
     /// <param name="reported">The reports, in any order. Shards that the worker does not host are ignored.</param>
@@ -69,9 +69,9 @@ internal static class ReplicaIndexes
     }
 
     /// <summary>
-    /// Returns the worker with some stored indexes set to the shard's highest applied index. This affects each given
-    /// shard for which the heartbeat names a leader but reports no index. Such a replica has applied no write since it
-    /// started, so its stored index would otherwise stay behind until the next write.
+    /// Keeps restarted replicas from seeming far behind. Such a replica names a leader, but reports no index until the
+    /// next write. For each of the given shards that the heartbeat reports in this way, the returned worker has the
+    /// shard's highest applied index.
     /// </summary>
     public static Worker ResetUnreported(
         IPlacementState state, Worker worker, IEnumerable<ulong> shardIds, RecordHeartbeat heartbeat)
