@@ -99,7 +99,7 @@ internal sealed class MembershipChanges(
 
         if (local.FormerAddress is { } formerAddress)
         {
-            // This node seems to have moved. Verify that by calling it at its former address.
+            // This node seems to have moved. To verify that, it tries to call itself at its former address.
             var responder = await hello.FindMemberAsync(local.Identity, formerAddress, cancellationToken);
             if (responder is not null)
             {

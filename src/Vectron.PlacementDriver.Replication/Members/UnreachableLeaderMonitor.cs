@@ -88,7 +88,9 @@ internal sealed class UnreachableLeaderMonitor(RaftNode node, RaftTimings timing
         }
 
         var failures = CountEarlierFailures(term) + 1;
-        var reachableCount = 1; // This node counts itself.
+
+        // A reported outage also says whether this node reaches enough nodes, itself included, to win an election.
+        var reachableCount = 1;
         if (failures >= FailuresToReport)
         {
             var otherFollowers = Peers.Where(peer => peer != leader);

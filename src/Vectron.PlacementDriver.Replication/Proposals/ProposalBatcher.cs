@@ -189,8 +189,7 @@ internal sealed partial class ProposalBatcher(
 
                 // Nothing was appended, so it is safe to send the batch again.
                 await leaderMonitor.WaitForChangeAsync(RetryDelay, time, cancellationToken);
-                RemoveCompleted(batch);
-                RefuseAndRemoveOverdue(batch);
+                KeepOnlyProposalsToRetry(batch);
             }
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -228,14 +227,15 @@ internal sealed partial class ProposalBatcher(
         }
     }
 
-    // A proposal also counts as completed if it was cancelled or refused.
-    private static void RemoveCompleted(List<PendingProposal> batch) => batch.RemoveAll(pending => pending.IsCompleted);
-
-    private void RefuseAndRemoveOverdue(List<PendingProposal> batch)
+    private void KeepOnlyProposalsToRetry(List<PendingProposal> batch)
     {
+        // Drop the cancelled proposals first, so that they are not counted as refused.
+        batch.RemoveAll(pending => pending.IsCompleted);
+
+        // Refusing the overdue proposals completes them too.
         var overdue = batch.FindAll(HasWaitedTooLong);
         Refuse(overdue, router.UnavailableReason);
-        RemoveCompleted(batch);
+        batch.RemoveAll(pending => pending.IsCompleted);
     }
 
     private static void Refuse(List<PendingProposal> batch, string reason)

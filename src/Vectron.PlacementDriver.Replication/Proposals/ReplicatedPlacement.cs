@@ -151,6 +151,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
     {
         lock (sync)
         {
+            // Observers come first, so that they are never behind the state that reads can see.
             foreach (var observer in observers)
             {
                 observer(stateMachine.Current, stateMachine.LastChanges);

@@ -66,8 +66,8 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
             StateMachine = new ReplicatedStateMachine(state, Snapshots, members, options.SnapshotInterval, time, logger);
             log = NodeLogFactory.Open(Directory, StateMachine, options, logger, beforeFlush, time);
 
-            // Record in the directory's marker file that the log now exists.
-            Directory.UpdateMarker(hasMembers: false); // If the marker already records members, it keeps doing so.
+            // Record in the marker file that the log now exists. Passing false leaves its record of members unchanged.
+            Directory.UpdateMarker(hasMembers: false);
         }
         catch (Exception e)
         {

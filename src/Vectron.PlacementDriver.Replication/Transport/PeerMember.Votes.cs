@@ -3,10 +3,7 @@ using Vectron.PlacementDriver.Protocol.Peer.V1;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 
-/// <summary>
-/// Sends a candidate's pre-vote and vote requests to this member. A member without a channel is the candidate itself.
-/// The caller's token ends only the wait for the answer, and the call keeps running.
-/// </summary>
+/// <summary>Sends a candidate's pre-vote and vote requests to this member, which may be the candidate itself.</summary>
 internal sealed partial class PeerMember
 {
     /// <inheritdoc />
@@ -37,7 +34,8 @@ internal sealed partial class PeerMember
     /// <inheritdoc />
     public async Task<Result<bool>> VoteAsync(long term, long lastLogIndex, long lastLogTerm, CancellationToken cancellationToken)
     {
-        if (Channel is null)
+        var isCandidateItself = Channel is null;
+        if (isCandidateItself)
         {
             engine.RecordSelfVote(term);
         }
@@ -61,9 +59,11 @@ internal sealed partial class PeerMember
     {
         if (Channel is null)
         {
+            // This member is the candidate itself.
             return Task.FromResult(new PreVoteResponse { Term = term, Outcome = PreVoteOutcome.Accepted });
         }
 
+        // The call keeps running even if the candidate stops waiting for its answer.
         return CallMemberAsync(token => Channel.PreVoteAsync(request, deadline, token), CancellationToken.None);
     }
 
@@ -71,6 +71,7 @@ internal sealed partial class PeerMember
     {
         if (Channel is null)
         {
+            // This member is the candidate itself.
             return Task.FromResult(new VoteResponse { Term = term, Granted = true });
         }
 

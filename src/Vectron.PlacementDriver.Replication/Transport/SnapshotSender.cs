@@ -60,8 +60,8 @@ internal sealed class SnapshotSender(
 
     /// <summary>Runs one replication round.</summary>
     /// <param name="term">The leader's term.</param>
-    /// <param name="index">The snapshot's index.</param>
-    /// <param name="snapshotTerm">The term of that index.</param>
+    /// <param name="index">The log index of the snapshot's last entry.</param>
+    /// <param name="snapshotTerm">The term of that entry.</param>
     /// <param name="configuration">The member list's bytes.</param>
     /// <param name="configurationVersion">The member list's version.</param>
     /// <param name="cancellationToken">Cancels this round.</param>
@@ -71,8 +71,8 @@ internal sealed class SnapshotSender(
     {
         ForgetOlderInstalledIndex();
 
-        // There is no file to send if a transfer is running, or if a newer snapshot has replaced this one. Once open,
-        // the file stays readable even if the snapshot is replaced during the probe.
+        // Open the file first, so that it stays readable if a newer snapshot replaces it during the probe. If that has
+        // already happened, OpenCurrent returns null.
         var fileToSend = IsSending ? null : snapshots.OpenCurrent(index);
         try
         {

@@ -93,8 +93,8 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
 
         // The pause lasts at most one backup interval. Otherwise a volume that hung for hours would prevent extra
         // backups for days.
-        var pauseLength = reservedUntil - Now;
-        pauseEnd = pauseLength < backupInterval ? reservedUntil : Now + backupInterval;
+        var latestEnd = Now + backupInterval;
+        pauseEnd = reservedUntil < latestEnd ? reservedUntil : latestEnd;
     }
 
     // Collections need no check, because creating or deleting a collection also changes its shards.

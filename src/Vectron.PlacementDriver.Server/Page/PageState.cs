@@ -8,8 +8,7 @@ namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>A cluster state with the health of each shard. All connected browsers share one instance.</summary>
 /// <remarks>
-/// Here a copy is incomplete if it is marked, or if routes avoid it because of other evidence that it lacks vectors.
-/// Unlike in the glossary, a lost disk does not count.
+/// The page shows both marked and unverified copies as incomplete. It leaves out lost disks and joining replicas.
 /// </remarks>
 internal sealed class PageState
 {

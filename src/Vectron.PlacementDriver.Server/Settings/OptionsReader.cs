@@ -73,13 +73,14 @@ internal static class OptionsReader
             return members;
         }
 
+        // The reader has replaced an invalid address with a placeholder whose port is 0.
         var isRaftAddressValid = raft.Port != 0;
         if (!isRaftAddressValid)
         {
             return members;
         }
 
-        // By default this node is the only member, on the port of -raft-addr.
+        // The list is the default, "1:localhost:7001". Its only member gets the port of -raft-addr.
         var onlyMember = members.Single();
         var address = onlyMember.RaftAddress with { Port = raft.Port };
         return [new Member(onlyMember.NodeId, address)];

@@ -142,7 +142,7 @@ internal sealed class FirstRoutes
         var timeLeft = call.Deadline - time.GetUtcNow().UtcDateTime - DeadlineMargin;
         var timeLimit = timeLeft < maxWait ? timeLeft : maxWait;
 
-        // Load shedding does not count the call between Suspend and Enter.
+        // The call waits for workers, not for this node, so load shedding must not count it as in flight meanwhile.
         var limiter = limiters.FindRule(call.Method)?.Limiter;
         limiter?.Suspend();
         using var cancellation =
@@ -151,7 +151,8 @@ internal sealed class FirstRoutes
         var waiters = AddWaiter(connectionId);
         try
         {
-            if (waiters.OnNode > MaxWaitingCalls || waiters.OnConnection > maxWaitingPerConnection)
+            var areTooManyWaiting = waiters.OnNode > MaxWaitingCalls || waiters.OnConnection > maxWaitingPerConnection;
+            if (areTooManyWaiting)
             {
                 return null;
             }
@@ -172,7 +173,7 @@ internal sealed class FirstRoutes
         finally
         {
             RemoveWaiter(connectionId);
-            limiter?.Enter();
+            limiter?.Enter(); // Ends the suspension.
             call.GetHttpContext().Features.Set(new WaitedFeature(time.GetElapsedTime(startTimestamp)));
         }
     }
