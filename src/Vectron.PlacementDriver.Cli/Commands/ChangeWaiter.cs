@@ -31,24 +31,24 @@ internal static class ChangeWaiter
         using var timeoutSource = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeoutSource.CancelAfter(session.GetDuration(TimeoutOption));
 
+        // The last count is kept for the message after a timeout or an interrupt.
         int? lastRemaining = null;
+        Task<(ExitCode Code, string Message)> WaitWithProgressAsync(Action<int> showRemaining)
+        {
+            void ReportRemaining(int remaining)
+            {
+                lastRemaining = remaining;
+                showRemaining(remaining);
+            }
+
+            return change.Poll is null
+                ? WatchAsync(session, change, ReportRemaining, timeoutSource.Token)
+                : change.Poll(ReportRemaining, timeoutSource.Token);
+        }
+
         try
         {
-            return await ProgressDisplay.RunAsync(change.ProgressLabel, showRemaining =>
-            {
-                void ReportRemaining(int remaining)
-                {
-                    lastRemaining = remaining;
-                    showRemaining(remaining);
-                }
-
-                if (change.Poll is not null)
-                {
-                    return change.Poll(ReportRemaining, timeoutSource.Token);
-                }
-
-                return WatchAsync(session, change, ReportRemaining, timeoutSource.Token);
-            });
+            return await ProgressDisplay.RunAsync(change.ProgressLabel, WaitWithProgressAsync);
         }
         catch (OperationCanceledException)
         {

@@ -42,7 +42,8 @@ internal sealed record ShardsReport(long Revision, ImmutableArray<ShardsReport.S
     public override void Render(IAnsiConsole console)
     {
         // A trailing # aligns a column to the right.
-        var table = new TextTable("shard#", "collection", "from", "to", "epoch#", "leader#", "replicas", "scrubbed", "health", "");
+        var table = new TextTable(
+            "shard#", "collection", "from", "to", "epoch#", "leader#", "replicas", "scrubbed", "health", "");
         foreach (var shard in Shards)
         {
             var problemUnlessRepeated = shard.Problem == shard.Health ? "" : shard.Problem;

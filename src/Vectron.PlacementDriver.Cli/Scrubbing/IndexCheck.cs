@@ -28,8 +28,8 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
     // The vectors that the replica's Recall already includes. Each vector counts only once.
     private readonly HashSet<string> countedIds = new(StringComparer.Ordinal);
 
-    // The metrics by which the replica may rank. Vectron's workers rank "dot" by Euclidean distance, so that case has
-    // two metrics until LearnMetricAsync rules one out.
+    // The metrics by which the replica may rank. In a "dot" collection, a worker may use the dot product or, as
+    // Vectron's workers do, the Euclidean distance. Both are possible until LearnMetricAsync rules one out.
     private string[] possibleMetrics = distance == "dot" ? ["dot", "euclidean"] : [distance];
 
     /// <summary>Searches the replica for sampled vectors until the result is clear or the sample is used up.</summary>
@@ -124,12 +124,14 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
         }
 
         bool IsExpectedNearer(string metric) => IsNearer(metric, query, vector: expected, other: furthest);
-        var metricsDisagree = possibleMetrics.Any(IsExpectedNearer) && !possibleMetrics.All(IsExpectedNearer);
+        var nearerCount = possibleMetrics.Count(IsExpectedNearer);
+        var metricsDisagree = nearerCount > 0 && nearerCount < possibleMetrics.Length;
         if (metricsDisagree)
         {
             await LearnMetricAsync(query, results, cancellationToken);
         }
 
+        // If two metrics remain, blame the index only if the vector is nearer by both.
         return possibleMetrics.All(IsExpectedNearer);
     }
 

@@ -4,10 +4,14 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>Reads vectors from all replicas of a shard, and reads every difference again to rule out concurrent writes.</summary>
 /// <remarks>
-/// Reads are linearizable, so a difference that a concurrent write causes is gone at the next read. Only a client that
-/// keeps writing and deleting the same value could repeat the difference, and hardly <see cref="ThoroughReads"/> times
-/// in a row. The same <em>pattern</em> of answers, such as "only the third replica lacks the vector", may recur for
-/// many vectors. Once three vectors have kept a pattern through all reads, further vectors with it are read only twice.
+/// <para>
+/// Reads are linearizable, so a difference that one concurrent write causes is gone at the next read. A client that
+/// keeps writing and deleting a vector could cause it again, so a difference must last for 16 reads in a row.
+/// </para>
+/// <para>
+/// Many vectors may show the same <em>pattern</em>, such as "only the third replica lacks the vector". Once three
+/// vectors have confirmed a pattern, two reads are enough for the others.
+/// </para>
 /// </remarks>
 internal sealed class VectorReader(IReadOnlyList<CopyProbe> replicas)
 {

@@ -77,7 +77,7 @@ internal static class BackupFile
                     return summary with { Sha256 = sha256 };
                 }
 
-                // The checksum covers the header and the content, but the summary counts only the content.
+                // This line is the header or content. The checksum covers both, but the summary counts only content.
                 hash.AppendData(line);
                 if (!isHeader)
                 {

@@ -81,7 +81,7 @@ internal static class DrainCommand
     /// </summary>
     internal static Func<ClusterPicture, string?> CreateUndrainDetector(ulong worker)
     {
-        // The function remembers this between calls: a drain counts as cancelled only after it was seen running.
+        // The first pictures may be from before the drain, so it counts as cancelled only after it was seen running.
         var wasDraining = false;
         return picture =>
         {

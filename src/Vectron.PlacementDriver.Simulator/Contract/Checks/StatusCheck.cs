@@ -95,7 +95,8 @@ internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : ICon
 
         if (actual == StatusCode.Unavailable && cluster.HasDeletedShards(collection))
         {
-            // The driver may refuse routes while workers still run a deleted collection of the same name.
+            // The driver may refuse routes while workers still run a deleted collection of the same name. The refusal
+            // is only tolerated, so the message about any other wrong status names just OK as expected.
             return [StatusCode.OK, StatusCode.Unavailable];
         }
 
