@@ -34,6 +34,7 @@ internal static class BuiltPrograms
             start.Environment.Remove(name);
         }
 
+        // The hook ends the node if the demo is killed.
         start.Environment["DOTNET_STARTUP_HOOKS"] = typeof(StartupHook).Assembly.Location;
 
         // A killed node would leave the runtime's diagnostic sockets behind.

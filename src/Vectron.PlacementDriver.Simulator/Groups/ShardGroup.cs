@@ -11,6 +11,11 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// <remarks>
 /// The group also judges the driver. Like a real group, it commits a membership change even if the change is unsafe.
 /// The result then names the driver's mistake as its <see cref="GroupChangeResult.Problem"/>.
+/// <para>
+/// Here a replica is <em>live</em> if it runs and has finished its first catch-up. A live replica is <em>complete</em>
+/// if its data has no gaps, which arise when it installs a snapshot without vectors.
+/// </para>
+/// <para>This file has the membership. The class's other files have the log, the data, reshapes and timers.</para>
 /// </remarks>
 internal sealed partial class ShardGroup(
     ulong shardId, string collection, ImmutableSortedDictionary<ulong, string> initialMembers, ulong seed, GroupTimings timings)
@@ -77,10 +82,9 @@ internal sealed partial class ShardGroup(
     // Every running member can vote, even while it is catching up.
     private bool HasQuorum => memberIds.Count(IsRunning) >= Majority;
 
-    // Only a live member can confirm writes: it is running and has finished its first catch-up.
+    // Only a live member can confirm writes.
     private bool CanCommit => HasLeader && memberIds.Count(IsLive) >= Majority;
 
-    // Stricter than Health.CaughtUpCount, which also counts stopped replicas and replicas with gaps.
     private int CompleteReplicaCount => memberIds.Count(IsLiveWithoutGaps);
 
     /// <summary>
@@ -347,8 +351,6 @@ internal sealed partial class ShardGroup(
 
     private bool IsLiveMember(ulong workerId) => Members.ContainsKey(workerId) && IsLive(workerId);
 
-    // Whether a replica is live and has no gaps in its data. A gap arises when the replica installs a snapshot that
-    // contains no vectors.
     private bool IsLiveWithoutGaps(ulong workerId) => IsLive(workerId) && replicas[workerId].Gaps.IsEmpty;
 
     // Whether the driver could assume at the time of its request that a replica was complete.

@@ -20,8 +20,7 @@ internal sealed record WorkerProfile(string GrpcAddress, string RaftAddress)
                 return ["search_only"];
             }
 
-            var isBasicWorker = Kind == WorkerKind.Specification;
-            if (isBasicWorker)
+            if (!SupportsNewerFields)
             {
                 return [];
             }
