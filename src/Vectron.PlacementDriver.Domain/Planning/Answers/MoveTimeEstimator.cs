@@ -4,8 +4,8 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 
 /// <summary>
 /// Estimates how long the remaining moves take, from the pace of the current series (a run of moves without a long
-/// gap). Moves in progress count as partly done. A move that takes far longer than a typical move is "held up", and is
-/// left out of the pace.
+/// gap). A move that takes far longer than a typical move is "held up", and is left out of the pace. The other moves in
+/// progress are "active", and count as partly done.
 /// </summary>
 internal static class MoveTimeEstimator
 {
@@ -53,9 +53,19 @@ internal static class MoveTimeEstimator
         var atCurrentPaceMs = (long)((Int128)remainingWork * elapsedMs / doneWork);
 
         // A single move does not get faster when fewer moves run beside it, so the last move sets a lower bound.
-        var lastMoveAgeMs = plannedCount > 0 ? 0 : activeAgesMs.DefaultIfEmpty(0).Min();
-        var lastMoveRemainingMs = Math.Max(typicalMs - lastMoveAgeMs, MinDurationMs);
-        return Math.Max(atCurrentPaceMs, lastMoveRemainingMs);
+        return Math.Max(atCurrentPaceMs, EstimateLastMoveMs(plannedCount, activeAgesMs, typicalMs));
+    }
+
+    // The time that the last move still needs. That move is a planned move, or else the youngest active move.
+    private static long EstimateLastMoveMs(int plannedCount, long[] activeAgesMs, long typicalMs)
+    {
+        if (plannedCount > 0)
+        {
+            return typicalMs;
+        }
+
+        var youngestAgeMs = activeAgesMs.DefaultIfEmpty(0).Min();
+        return Math.Max(typicalMs - youngestAgeMs, MinDurationMs);
     }
 
     // Returns the completed moves in the history, oldest first. A move starts with the previous entry about its shard.
@@ -85,7 +95,6 @@ internal static class MoveTimeEstimator
         return Math.Max(medianMs, MinDurationMs);
     }
 
-    // A move is active if it is in progress and not held up.
     private static long[] GetAgesOfActiveMoves(PlacementSnapshot snapshot, long typicalMs)
     {
         var moves = snapshot.MovingShards.Select(id => snapshot.Shards[id].Move!);

@@ -33,6 +33,8 @@ internal static class WaitExplainer
             WaitReason.WorkerChanged => ExplainChangedWorker(snapshot, workerId),
             WaitReason.SecondVoterAlone => ExplainSecondVoterAlone(snapshot, shard),
             WaitReason.NoTarget => RefusalExplainer.Explain(snapshot, wait),
+
+            // The only other reason is WaitReason.FeatureLevel.
             _ => "This kind of move cannot start until all driver nodes are upgraded.",
         };
     }
@@ -112,12 +114,12 @@ internal static class WaitExplainer
 
     private static string DescribeRepairStart(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {
-        var deathUnixMs = snapshot.GetReplica(shard, worker).DeathDeadlineUnixMs;
-        var repairUnixMs = deathUnixMs;
+        var countsAsDeadUnixMs = snapshot.GetReplica(shard, worker).DeathDeadlineUnixMs;
+        var repairUnixMs = countsAsDeadUnixMs;
         if (!worker.IsServing)
         {
             // A new leader of the driver counts a worker's silence only from the election, see LivenessCheck.
-            repairUnixMs = DelayForNewLeader(snapshot, deathUnixMs, snapshot.Settings.EffectiveDownAfterMs);
+            repairUnixMs = DelayForNewLeader(snapshot, countsAsDeadUnixMs, snapshot.Settings.EffectiveDownAfterMs);
         }
 
         var isOverdue = repairUnixMs <= snapshot.ClockUnixMs;
@@ -128,14 +130,15 @@ internal static class WaitExplainer
             return $"Repair starts once the driver's current leader has not heard from it for {silence}.";
         }
 
-        var start = $"Unless it returns, repair starts in {FormatTimeUntilMove(snapshot, repairUnixMs)}";
-        var isDelayedByElection = repairUnixMs > deathUnixMs;
+        var countdown = $"Unless it returns, repair starts in {FormatTimeUntilMove(snapshot, repairUnixMs)}";
+        var isDelayedByElection = repairUnixMs > countsAsDeadUnixMs;
         if (isDelayedByElection)
         {
-            return $"{start}, because the driver's new leader began the wait anew.";
+            return $"{countdown}, because the driver's new leader began the wait anew.";
         }
 
-        return repairUnixMs == worker.MaintenanceUntilUnixMs ? $"{start}, when its maintenance ends." : $"{start}.";
+        var waitsForMaintenance = repairUnixMs == worker.MaintenanceUntilUnixMs;
+        return waitsForMaintenance ? $"{countdown}, when its maintenance ends." : $"{countdown}.";
     }
 
     private static string ExplainCutOff(PlacementSnapshot snapshot, ulong workerId)

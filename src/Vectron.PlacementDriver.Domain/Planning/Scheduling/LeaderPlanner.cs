@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <summary>
 /// Plans leader transfers. Leadership moves from workers that lead many shards or busy shards to workers with less
 /// leader load. Only workers that announce <see cref="WorkerCapability.LeaderTransfer"/> can transfer leadership.
-/// Planning depends only on the given state and has no side effects.
+/// A transfer is requested by naming a shard's preferred leader, in a <see cref="LeaderPreference"/>.
 /// </summary>
 /// <remarks>
 /// <para>A worker's leader load is the total weight of the shards that it leads. An idle shard weighs 1,000, a shard
@@ -161,7 +161,8 @@ public static class LeaderPlanner
             }
 
             var load = leaderLoads.GetValueOrDefault(replicaId);
-            var isWorthTransfer = mustStepDown || load + minLoadGap < leaderLoads.GetValueOrDefault(shard.LeaderId);
+            var loadGap = leaderLoads.GetValueOrDefault(shard.LeaderId) - load;
+            var isWorthTransfer = mustStepDown || loadGap > minLoadGap;
             var isBestSoFar = nextLeaderId == NoWorker || load < leaderLoads.GetValueOrDefault(nextLeaderId);
             if (isWorthTransfer && isBestSoFar)
             {

@@ -88,7 +88,7 @@ public sealed record SetCollectionPlacement(
             var acceptedLossBefore = shard.Surplus is { AcceptsLoss: true };
             if (hasSurplus && acceptsLoss != acceptedLossBefore)
             {
-                // Store the new choice. Earlier scrubs stop counting, which matters only if the loss is not accepted.
+                // A removal now needs a new scrub, unless acceptsLoss waives it. The shard stores that choice.
                 var shardWithNewChoice = SurplusRule.RequireNewScrub(draft, shard, acceptsLoss);
                 draft.Put(shardWithNewChoice);
                 updatedShardCount++;

@@ -23,12 +23,6 @@ internal static class CopyEvidence
     /// <summary>The maximum number of entries that a member can miss and still catch up from the log.</summary>
     public const ulong MaxMissedEntries = 50;
 
-    // Gateways get the first routes of a new collection once each member has had its assignment list for this long.
-    private const long ElectionMs = 1_000;
-
-    // The longest time that gateways wait for the first routes of a new collection.
-    private const long FirstRoutesWaitMs = 7_000;
-
     /// <summary>
     /// Records a reason against each copy of a restarted worker that is far behind. The worker's shards also need a new
     /// scrub before they may remove a surplus replica.
@@ -62,10 +56,10 @@ internal static class CopyEvidence
             return;
         }
 
-        foreach (var own in GetNonRetiringReplicas(draft, before))
+        foreach (var upgraded in GetNonRetiringReplicas(draft, before))
         {
-            var shard = own.Shard;
-            foreach (var memberId in own.Shard.Replicas)
+            var shard = upgraded.Shard;
+            foreach (var memberId in upgraded.Shard.Replicas)
             {
                 var member = draft.GetReplica(shard, memberId);
                 var isReturning = member is { TakesPart: false, Worker: { Healthy: true, IsSuspect: false } };
@@ -75,7 +69,7 @@ internal static class CopyEvidence
                 }
             }
 
-            PutIfChanged(draft, own.Shard, shard);
+            PutIfChanged(draft, upgraded.Shard, shard);
         }
     }
 
@@ -92,7 +86,7 @@ internal static class CopyEvidence
         }
 
         var worker = draft.FindWorker(before.Id)!;
-        List<ulong>? outdatedShardIds = null;
+        List<ulong>? shardIdsWithOldIndex = null;
         foreach (var replica in GetNonRetiringReplicas(draft, worker))
         {
             // A move's target keeps its reason while it catches up, because it is expected to be behind.
@@ -106,20 +100,21 @@ internal static class CopyEvidence
             var hasDistrustedCopy = shard.CopyRecords is not null;
             if (hasDistrustedCopy && !replica.IsStopped)
             {
+                // A running replica's report may also prove copies, which clears their reasons.
                 shard = CopyProof.ApplyReport(draft.GetReplica(shard, worker));
             }
 
             PutIfChanged(draft, replica.Shard, shard);
-            if (NeedsIndexReset(replica, earlier))
+            if (ShouldRaiseStoredIndex(replica, earlier))
             {
-                outdatedShardIds ??= [];
-                outdatedShardIds.Add(shard.Id);
+                shardIdsWithOldIndex ??= [];
+                shardIdsWithOldIndex.Add(shard.Id);
             }
         }
 
-        if (outdatedShardIds is not null)
+        if (shardIdsWithOldIndex is not null)
         {
-            draft.Put(ReplicaIndexes.ResetUnreported(draft, worker, outdatedShardIds, heartbeat));
+            draft.Put(ReplicaIndexes.ResetUnreported(draft, worker, shardIdsWithOldIndex, heartbeat));
         }
     }
 
@@ -157,8 +152,8 @@ internal static class CopyEvidence
     }
 
     // After a start, a replica reports no index until the next write, so its stored index would seem far behind at
-    // every heartbeat. A reset prevents that: it raises the stored index to the highest index in the shard.
-    private static bool NeedsIndexReset(in Replica replica, in Replica earlier)
+    // every heartbeat. To prevent that, the stored index is raised to the highest index in the shard.
+    private static bool ShouldRaiseStoredIndex(in Replica replica, in Replica earlier)
     {
         var isIndexUnknown = replica.AppliedIndex == 0;
 
@@ -222,6 +217,7 @@ internal static class CopyEvidence
         return !CopyProof.ReceivesFullSnapshots(replica, sender => sender.Reason <= CopyReason.Doubt);
     }
 
+    // Whether the replica took no part in its group or hung, other than during the normal start of a new shard.
     private static bool WasAway(in Replica earlier)
     {
         if (earlier is { TakesPart: true, IsHung: false })
@@ -229,59 +225,7 @@ internal static class CopyEvidence
             return false;
         }
 
-        return !HasStartedInTime(earlier);
-    }
-
-    // Whether this is the normal start of a new shard, in which an initial member misses nothing:
-    // 1. The collection is created. Gateways wait for its routes, for at most FirstRoutesWaitMs.
-    // 2. The worker sends a heartbeat without the shard, and gets the shard in the answer.
-    // 3. The worker starts the shard. Gateways wait for another ElectionMs before they write.
-    private static bool HasStartedInTime(in Replica earlier)
-    {
-        var isFirstStart =
-            earlier is { AppliedIndex: 0, LeaderView: 0, IsInitialMember: true, HasRunSinceCreation: true };
-        if (!isFirstStart || earlier.Worker is not { IsSuspect: false })
-        {
-            return false;
-        }
-
-        var previousHeartbeatUnixMs = earlier.Worker.LastHeartbeatUnixMs;
-        var createdUnixMs = earlier.State.FindCollection(earlier.Shard.Collection)!.CreatedUnixMs;
-        var hadGatewaysStoppedWaiting = previousHeartbeatUnixMs - createdUnixMs > FirstRoutesWaitMs;
-        if (hadGatewaysStoppedWaiting)
-        {
-            return false;
-        }
-
-        if (!earlier.IsStopped)
-        {
-            return true;
-        }
-
-        // Only one heartbeat may lack the shard: the heartbeat whose answer delivers it.
-        var hasJustGotShard = earlier.StoppedSinceUnixMs == previousHeartbeatUnixMs;
-        if (!hasJustGotShard)
-        {
-            return false;
-        }
-
-        // If a replica was far ahead before this time, the writes did not wait for this worker.
-        var firstWriteDueUnixMs = previousHeartbeatUnixMs + ElectionMs;
-        return !WasAnyReplicaFarAhead(earlier.State, earlier.Shard, beforeUnixMs: firstWriteDueUnixMs);
-    }
-
-    private static bool WasAnyReplicaFarAhead(IPlacementState state, Shard shard, long beforeUnixMs)
-    {
-        foreach (var replica in state.GetReplicas(shard))
-        {
-            var isFarAhead = replica.AppliedIndex > MaxMissedEntries;
-            if (isFarAhead && replica.Worker!.LastHeartbeatUnixMs < beforeUnixMs)
-            {
-                return true;
-            }
-        }
-
-        return false;
+        return !FirstReplicaStart.IsInTime(earlier);
     }
 
     private static IEnumerable<Replica> GetNonRetiringReplicas(PlacementDraft draft, Worker worker)

@@ -65,29 +65,29 @@ internal static class Level4Evidence
             return;
         }
 
-        var worker = draft.FindWorker(before.Id);
-        if (worker is null || IsSettled(draft, before, worker, runningShardIds))
+        var after = draft.FindWorker(before.Id);
+        if (after is null || IsSettled(draft, before, after, runningShardIds))
         {
             return;
         }
 
-        RevokeOutdatedProofs(draft, before, worker);
+        RevokeOutdatedProofs(draft, before, after);
 
-        var uptimeMs = draft.ClockUnixMs - worker.RegisteredUnixMs;
-        if (worker.HasJustRestarted && uptimeMs >= RestartCheckDelayMs)
+        var uptimeMs = draft.ClockUnixMs - after.RegisteredUnixMs;
+        if (after.HasJustRestarted && uptimeMs >= RestartCheckDelayMs)
         {
-            FinishRestartCheck(draft, worker);
+            FinishRestartCheck(draft, after);
         }
 
         CheckPreviouslyStoppedReplicas(draft, before);
-        CheckHungReplicas(draft, before, worker);
-        CheckSilentOrCutOffReplicas(draft, before, worker);
-        foreach (var stopped in worker.StoppedShards)
+        CheckHungReplicas(draft, before, after);
+        CheckSilentOrCutOffReplicas(draft, before, after);
+        foreach (var stopped in after.StoppedShards)
         {
-            DistrustIfStartingLate(draft, worker, stopped.ShardId);
+            DistrustIfStartingLate(draft, after, stopped.ShardId);
         }
 
-        EvaluateReportedCopies(draft, worker, runningShardIds);
+        EvaluateReportedCopies(draft, after, runningShardIds);
     }
 
     /// <summary>Checks which entries a restarted worker has missed, and forgets its earlier indexes.</summary>
@@ -128,7 +128,7 @@ internal static class Level4Evidence
         {
             if (draft.FindShard(id) is { } shard)
             {
-                CheckLagUnlessLastCopy(draft, worker, shard);
+                DistrustIfFarBehindUnlessLastCopy(draft, worker, shard);
             }
         }
     }
@@ -167,12 +167,12 @@ internal static class Level4Evidence
 
     // Whether this is the usual case, in which no rule has anything to do.
     private static bool IsSettled(
-        PlacementDraft draft, Worker before, Worker worker, ImmutableArray<ulong> runningShardIds)
+        PlacementDraft draft, Worker before, Worker after, ImmutableArray<ulong> runningShardIds)
     {
         var wasServing = before is { IsServing: true, HasJustRestarted: false, HasHungReplicas: false };
-        var ranAllShards = !before.Shards.IsEmpty && before.StoppedShards.IsEmpty;
-        var runsExactlyItsShards = worker.StoppedShards.IsEmpty && runningShardIds.Length == worker.Shards.Count;
-        return wasServing && ranAllShards && runsExactlyItsShards && AreAllShardsSettled(draft, worker);
+        var hadShardsAndRanAll = !before.Shards.IsEmpty && before.StoppedShards.IsEmpty;
+        var runsExactlyItsShards = after.StoppedShards.IsEmpty && runningShardIds.Length == after.Shards.Count;
+        return wasServing && hadShardsAndRanAll && runsExactlyItsShards && AreAllShardsSettled(draft, after);
     }
 
     private static bool AreAllShardsSettled(PlacementDraft draft, Worker worker)
@@ -194,9 +194,9 @@ internal static class Level4Evidence
         return true;
     }
 
-    private static void RevokeOutdatedProofs(PlacementDraft draft, Worker before, Worker worker)
+    private static void RevokeOutdatedProofs(PlacementDraft draft, Worker before, Worker after)
     {
-        foreach (var id in worker.Shards)
+        foreach (var id in after.Shards)
         {
             if (draft.FindShard(id) is { } shard)
             {
@@ -221,34 +221,34 @@ internal static class Level4Evidence
         }
     }
 
-    private static void CheckHungReplicas(PlacementDraft draft, Worker before, Worker worker)
+    private static void CheckHungReplicas(PlacementDraft draft, Worker before, Worker after)
     {
         // A hung replica does not fall behind until the other replicas accept writes, which may happen later. So keep
         // checking the hung replica for as long as it makes no progress.
         if (before.HungShards is { } hung)
         {
-            HandleStalledReplicas(draft, worker, hung.Where(id => IsIndexUnchanged(before, worker, id)));
+            HandleStalledReplicas(draft, after, hung.Where(id => IsIndexUnchanged(before, after, id)));
         }
     }
 
-    private static void CheckSilentOrCutOffReplicas(PlacementDraft draft, Worker before, Worker worker)
+    private static void CheckSilentOrCutOffReplicas(PlacementDraft draft, Worker before, Worker after)
     {
         var wasSilent = !before.Healthy;
-        foreach (var id in worker.Shards)
+        foreach (var id in after.Shards)
         {
             if (draft.FindShard(id) is not { } shard)
             {
                 continue;
             }
 
-            if (wasSilent && FindAppliedIndex(draft, worker, shard) is { } appliedIndex)
+            if (wasSilent && FindAppliedIndex(draft, after, shard) is { } appliedIndex)
             {
                 // If the worker merely could not reach the driver, its new index shows no lag.
-                DistrustIfFarBehind(draft, worker.Id, id, appliedIndex);
+                DistrustIfFarBehind(draft, after.Id, id, appliedIndex);
             }
-            else if (MayBeCutOff(draft.GetReplica(shard, worker)) && IsIndexUnchanged(before, worker, id))
+            else if (MayBeCutOff(draft.GetReplica(shard, after)) && IsIndexUnchanged(before, after, id))
             {
-                CheckLagUnlessLastCopy(draft, worker, shard);
+                DistrustIfFarBehindUnlessLastCopy(draft, after, shard);
             }
         }
     }
@@ -258,7 +258,7 @@ internal static class Level4Evidence
 
     // A shard's only complete replica keeps that status even if it stalls, because it has the most data. Requests to
     // that replica may fail, but that is better than empty results from an incomplete replica.
-    private static void CheckLagUnlessLastCopy(PlacementDraft draft, Worker worker, Shard shard)
+    private static void DistrustIfFarBehindUnlessLastCopy(PlacementDraft draft, Worker worker, Shard shard)
     {
         if (FindAppliedIndex(draft, worker, shard) is { } appliedIndex
             && draft.GetReplicas(shard).Any(other => other.IsCompleteAndHasDisk, exceptId: worker.Id))
@@ -289,12 +289,12 @@ internal static class Level4Evidence
     private static ImmutableArray<ReplicaIndex> MergeIndexes(
         PlacementDraft draft, Worker worker, ImmutableArray<ReplicaIndex> earlierIndexes)
     {
-        var kept = earlierIndexes.Where(index => IsStillValid(draft, worker, index));
+        var kept = earlierIndexes.Where(index => ShouldKeepEarlierIndex(draft, worker, index));
         var reported = worker.Indexes ?? [];
         return [.. kept.Concat(reported).OrderBy(index => index.ShardId)];
     }
 
-    private static bool IsStillValid(PlacementDraft draft, Worker worker, ReplicaIndex earlier)
+    private static bool ShouldKeepEarlierIndex(PlacementDraft draft, Worker worker, ReplicaIndex earlier)
     {
         var isOnlyKnownIndex = earlier.Applied > 0 && ReplicaIndexes.Find(worker.Indexes, earlier.ShardId) == 0;
         if (!isOnlyKnownIndex)

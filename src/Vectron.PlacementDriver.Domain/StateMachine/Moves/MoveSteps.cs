@@ -47,13 +47,14 @@ internal static class MoveSteps
 
     /// <summary>Enters another phase.</summary>
     public static void EnterPhase(PlacementDraft draft, Shard shard, MovePhase phase) =>
-        draft.Put(WithPhase(draft, shard, phase));
+        draft.Put(shard with { Move = GetMoveInPhase(draft, shard, phase) });
 
     /// <summary>Adds the target to the replicas.</summary>
     public static void AddTarget(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
 
+        // LeaderViews has one entry for each replica, so the target needs one too.
         var updated = ShardLeadership.AddView(shard).WithUnprovenCopy(draft, move.TargetId);
         if (draft.FeatureLevel >= FeatureLevels.CompleteCopies)
         {
@@ -61,10 +62,10 @@ internal static class MoveSteps
             // support full snapshots now. A later upgrade is not enough: an empty snapshot could arrive first.
             var getsAllVectors = CopyProof.CanSendAllVectors(draft, shard, shard.LeaderId)
                 && draft.FindWorker(move.TargetId) is { HasFullSnapshots: true };
-            move = move with { SentVectors = getsAllVectors };
+            updated = updated with { Move = move with { SentVectors = getsAllVectors } };
         }
 
-        ChangeMembership(draft, updated with { Move = move }, shard.Replicas.Add(move.TargetId), MovePhase.Adding);
+        ChangeMembership(draft, updated, shard.Replicas.Add(move.TargetId), MovePhase.Adding);
     }
 
     /// <summary>Removes the source from the replicas. This cannot be undone.</summary>
@@ -236,27 +237,27 @@ internal static class MoveSteps
         });
     }
 
-    private static Shard WithPhase(PlacementDraft draft, Shard shard, MovePhase phase) => shard with
-    {
-        Move = shard.Move!.WithPhase(phase, draft.ClockUnixMs, MoveLimits.GetPhaseTimeoutMs(draft, attempts: 0)),
-    };
+    private static ShardMove GetMoveInPhase(PlacementDraft draft, Shard shard, MovePhase phase) =>
+        shard.Move!.WithPhase(phase, draft.ClockUnixMs, MoveLimits.GetPhaseTimeoutMs(draft, attempts: 0));
 
     private static void ChangeMembership(PlacementDraft draft, Shard shard, ImmutableArray<ulong> replicas, MovePhase phase)
     {
-        var shardInNewPhase = WithPhase(draft, shard, phase);
-        var changed = shardInNewPhase with
+        var move = GetMoveInPhase(draft, shard, phase);
+        move = move with
+        {
+            // The driver sends the new epoch to this leader.
+            ServedLeaderId = shard.LeaderId,
+
+            // Remember the old membership, because the leader may still consider it current.
+            Earlier = move.Earlier.Add(new Membership(shard.Epoch, shard.Replicas)),
+        };
+        var changed = shard with
         {
             Epoch = shard.Epoch + 1,
             PreferredLeaderId = 0,
             Replicas = replicas,
             Published = null, // Null means that gateways get the new epoch and replicas at once.
-            Move = shardInNewPhase.Move! with
-            {
-                // The driver sends the new epoch to the shard's current leader. Remember that leader. Also remember the
-                // old membership, because the leader may still consider it current.
-                ServedLeaderId = shard.LeaderId,
-                Earlier = shardInNewPhase.Move.Earlier.Add(new Membership(shard.Epoch, shard.Replicas)),
-            },
+            Move = move,
         };
         draft.Put(changed);
         draft.MarkListsChanged(changed, requiresAction: true);

@@ -14,8 +14,9 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// </summary>
 internal static class SnapshotFormat
 {
-    private static readonly Worker DefaultWorker = new() { Id = 0, GrpcAddress = "", RaftAddress = "" };
-    private static readonly Shard DefaultShard = new()
+    // OmitInitialValues reads the initial values of optional properties from these instances.
+    private static readonly Worker WorkerTemplate = new() { Id = 0, GrpcAddress = "", RaftAddress = "" };
+    private static readonly Shard ShardTemplate = new()
     {
         Id = 0,
         Collection = "",
@@ -103,6 +104,7 @@ internal static class SnapshotFormat
         var optionalProperties = type.Properties.Where(property => !property.IsRequired);
         foreach (var property in optionalProperties)
         {
+            // A property that is initially null needs no rule, because DomainJson already omits nulls.
             var initialValue = property.Get?.Invoke(template);
             if (initialValue is not null)
             {
@@ -116,10 +118,10 @@ internal static class SnapshotFormat
     {
         if (type == typeof(Shard))
         {
-            return DefaultShard;
+            return ShardTemplate;
         }
 
-        return type == typeof(Worker) ? DefaultWorker : null;
+        return type == typeof(Worker) ? WorkerTemplate : null;
     }
 
     // Every collection is initially empty.

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Shards;
 
-/// <summary>Removes the shards of a deleted collection from the workers.</summary>
+/// <summary>Removes a shard from the workers, for example after a split or the deletion of its collection.</summary>
 /// <remarks>
 /// <para>A worker deletes a shard that is missing from its assignment list. But gateways may still have cached routes
 /// to the shard, so it is removed in steps:</para>
@@ -63,6 +63,7 @@ internal static class ShardRetirement
     /// </summary>
     public static bool HasListedShard(IPlacementState state, Worker worker, ulong exceptShardId = 0)
     {
+        // The order of the search does not affect the result.
         var idsNewestFirst = worker.Shards.Reverse();
         foreach (var id in idsNewestFirst)
         {

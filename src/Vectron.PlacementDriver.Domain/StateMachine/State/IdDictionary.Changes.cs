@@ -3,8 +3,9 @@ using System.Collections.Immutable;
 namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>
-/// Compares two maps. Each map is a radix tree. A level's shift is the number of id bits that the levels below it use,
-/// so the root of a taller tree has a larger shift.
+/// Compares two maps by walking both trees together. Each level of a tree uses 5 bits of the id, and is identified by
+/// its shift: 0 for the leaves, 5 for their parents, and so on. Higher ids need a taller tree, so the two trees may
+/// differ in height. The walk starts at the level of the taller tree's root.
 /// </summary>
 public sealed partial class IdDictionary<T>
 {
