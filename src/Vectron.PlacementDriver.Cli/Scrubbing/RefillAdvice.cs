@@ -90,7 +90,7 @@ internal static class RefillAdvice
 
     private static IEnumerable<string> DescribeSteps(RefillPlan plan)
     {
-        // Targets with the same outlook and donor share a step.
+        // FindDonor names a donor, or its outlook says why there is none. Targets with the same result share a step.
         foreach (var targetIds in plan.TargetIds.GroupBy(plan.FindDonor))
         {
             var (outlook, donorId) = targetIds.Key;
@@ -148,7 +148,7 @@ internal static class RefillAdvice
         var describedRefills = new HashSet<(ulong TargetId, ulong DonorId)>();
         foreach (var (shardId, difference) in report.Differences)
         {
-            // The difference says that HolderId has a vector that WorkerId lacks.
+            // HolderId has a vector that WorkerId lacks, so the harmful refill is the one that overwrites the holder.
             var targetId = difference.HolderId;
             var donorId = difference.WorkerId;
             var isNew = describedRefills.Add((targetId, donorId));

@@ -26,8 +26,12 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     /// </summary>
     public bool IsEmpty => !Shard.NeverWritten && Copies.All(copy => copy is { Sampled: 0, Status: CopyStatus.Ok });
 
-    // Removing a surplus replica needs a recent scrub, and the driver dates a scrub by the time of recording. Writes
-    // make a scrub expire, so this applies even if an earlier check is done.
+    // Whether the scrub found no vector although a replica has reported a write. The search indexes may be lost.
+    private bool FoundNothingDespiteWrites =>
+        Shard.ScrubStart is { AppliedIndex: > 0 } && Copies.All(copy => copy.Sampled == 0);
+
+    // Removing a surplus replica needs a recent scrub, and the driver dates a scrub by the time of recording. Done
+    // counts too, because the earlier scrub may expire before the removal.
     private bool IsNeededToRemoveSurplus => Shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done;
 
     private bool MayChangeRoutes =>
@@ -62,11 +66,7 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     /// <summary>Creates the record for the driver.</summary>
     public ScrubbedShard ToRecord()
     {
-        // A scrub is "blind" if it found no vector although a write is certain, not just possible as for IsEmpty.
-        // The search indexes may be lost, so a blind scrub checks no copy.
-        var hasKnownWrite = Shard.ScrubStart is { AppliedIndex: > 0 };
-        var isBlind = hasKnownWrite && Copies.All(copy => copy.Sampled == 0);
-        var checkedCopies = Copies.Where(copy => WasChecked(copy, isBlind)).ToArray();
+        var checkedCopies = Copies.Where(WasChecked).ToArray();
         var record = new ScrubbedShard
         {
             ShardId = Shard.ShardId,
@@ -76,7 +76,7 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
         };
         if (IsStoredInFull)
         {
-            record.Result = CreateResult(isBlind);
+            record.Result = CreateResult();
         }
 
         return record;
@@ -107,7 +107,7 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
         _ => !copy.Proven,
     };
 
-    private static bool WasChecked(CopyResult copy, bool isBlind)
+    private bool WasChecked(CopyResult copy)
     {
         if (copy.Failure is not null)
         {
@@ -125,22 +125,22 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
             return false;
         }
 
-        // For a replica, an empty sample counts as a check unless the scrub was blind.
-        return !isBlind;
+        // For a replica, an empty sample counts as a check unless lost search indexes may be its cause.
+        return !FoundNothingDespiteWrites;
     }
 
-    private ScrubResult CreateResult(bool isBlind)
+    private ScrubResult CreateResult()
     {
         var measuredCopies = Copies.Where(copy => copy.HeldPercent is not null);
         var markedCopies = measuredCopies.Where(copy => copy.Marked || ShouldMark(copy));
         var replicas = Copies.Where(copy => !copy.SearchOnly);
-        var didAllAnswerWithNothing = isBlind && replicas.All(replica => replica.Failure is null);
+        var didAllReplicasAnswer = replicas.All(replica => replica.Failure is null);
         return new ScrubResult
         {
             Start = Shard.ScrubStart,
             Findings = { markedCopies.Select(CreateFinding) },
             Differences = { Differences },
-            Empty = didAllAnswerWithNothing,
+            Empty = FoundNothingDespiteWrites && didAllReplicasAnswer,
         };
     }
 

@@ -116,14 +116,14 @@ internal sealed record Scenario
         var host = string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}-worker-{number}.simulated");
         var grpcAddress = string.Create(CultureInfo.InvariantCulture, $"{host}:{FirstGrpcPort + addressChanges}");
         var isSearchOnly = number > Workers + Spare;
-        var kind = isSearchOnly ? WorkerKind.Today : Kind;
+        var workerKind = isSearchOnly ? WorkerKind.Today : Kind;
         var zone = Zones.IsEmpty ? "" : Zones[(number - 1) % Zones.Length];
 
         // Current Vectron workers report their process's memory, so the sizes vary: 12 to 14 MiB.
         var memoryMebibytes = Kind == WorkerKind.Today ? 12 + (number % 3) : 13;
         return new WorkerProfile(grpcAddress, RaftAddress: $"{host}:7201")
         {
-            Kind = kind,
+            Kind = workerKind,
             IsSearchOnly = isSearchOnly,
             SupportsSplits = CanSplit && !isSearchOnly,
             Zone = zone,
@@ -131,7 +131,7 @@ internal sealed record Scenario
             OpenTime = OpenTime,
             MemoryBytes = memoryMebibytes * BytesPerMebibyte,
 
-            // Every second worker reports late. The seed chooses between the odd and the even numbers.
+            // Every second worker reports its groups' members one heartbeat late. The seed picks odd or even workers.
             ReportsMembershipLate = int.IsEvenInteger(number + Seed),
         };
     }
