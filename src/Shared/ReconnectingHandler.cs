@@ -10,8 +10,9 @@ namespace Vectron.PlacementDriver.Shared;
 /// would otherwise be kept for good, and the name would never be resolved again.
 /// </summary>
 /// <remarks>
-/// The replacement is opened and tested in the background, and calls use the old connection until then. So a refusal
-/// costs no working connection while DNS is down or a certificate has expired. Calls in flight finish on the old connection.
+/// A suspicious answer opens a second connection pool, the replacement, and a probe tests it in the background. The
+/// replacement takes over only if it passes and the current pool's latest answer is still suspicious. So no working
+/// connection is lost while DNS is down or a certificate has expired. Calls in flight finish on the old pool.
 /// </remarks>
 internal sealed class ReconnectingHandler : HttpMessageHandler
 {

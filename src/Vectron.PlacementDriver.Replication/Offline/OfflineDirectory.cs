@@ -116,20 +116,22 @@ public static class OfflineDirectory
     }
 
     private static async Task<OfflineState> ReplayAsync(
-        string root, DirectoryIdentity identity, long? index, bool includeUncommitted, Action<long, CommandBatch>? onEntryApplied,
-        CancellationToken cancellationToken)
+        string root, DirectoryIdentity identity, long? requestedIndex, bool includeUncommitted,
+        Action<long, CommandBatch>? onEntryApplied, CancellationToken cancellationToken)
     {
         using var directory = DataDirectory.Open(root, identity.ClusterNumber, identity.NodeId);
         using var members = new MemberListStore(directory, NullLogger.Instance);
         var snapshots = new SnapshotStore(directory.SnapshotPath, NullLogger.Instance);
         var oldestIndex = snapshots.Current?.Index ?? 0;
-        if (index.HasValue && index.Value < oldestIndex)
+        if (requestedIndex.HasValue && requestedIndex.Value < oldestIndex)
         {
-            throw new DataDirectoryException($"the state at index {index} is no longer available: the oldest state is at index {oldestIndex}");
+            throw new DataDirectoryException(
+                $"the state at index {requestedIndex} is no longer available: "
+                + $"the oldest state is at index {oldestIndex}");
         }
 
-        // The whole log is replayed, but the placement ignores the entries after the requested index.
-        var lastIndexToApply = index ?? long.MaxValue;
+        // The whole log is replayed, but PointInTimePlacement stops changing its state after the requested index.
+        var lastIndexToApply = requestedIndex ?? long.MaxValue;
         var placement = new PointInTimePlacement(lastIndexToApply, onEntryApplied);
         await using var stateMachine = new ReplicatedStateMachine(
             placement, snapshots, members, snapshotInterval: long.MaxValue, TimeProvider.System, NullLogger.Instance);
@@ -140,9 +142,10 @@ public static class OfflineDirectory
         var commitIndex = log.LastCommittedEntryIndex;
         var lastIndex = log.LastEntryIndex;
         var lastAvailableIndex = includeUncommitted ? lastIndex : commitIndex;
-        if (index.HasValue && index.Value > lastAvailableIndex)
+        if (requestedIndex.HasValue && requestedIndex.Value > lastAvailableIndex)
         {
-            throw new DataDirectoryException($"index {index} does not exist yet: the last index is {lastAvailableIndex}");
+            throw new DataDirectoryException(
+                $"index {requestedIndex} does not exist yet: the last index is {lastAvailableIndex}");
         }
 
         if (lastAvailableIndex > commitIndex)

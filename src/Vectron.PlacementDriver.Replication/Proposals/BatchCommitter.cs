@@ -25,6 +25,7 @@ internal sealed class BatchCommitter(IConsensus node, ClusterClock clock, Func<P
             return (SendResult.NotAppended, null);
         }
 
+        // The state machine cannot see buffered heartbeats. If it needs some, they go first, as an extra proposal.
         var prepared = heartbeats.PrepareForLog(getState(), proposals, clock.NowUnixMs);
         var entry = Encode(new CommandBatch(clock.NowUnixMs, prepared));
         using var span = ReplicationTracing.Source.StartActivity("commit entry");
@@ -34,17 +35,17 @@ internal sealed class BatchCommitter(IConsensus node, ClusterClock clock, Func<P
 
         // The state machine stores the outcomes in this object when it applies the entry.
         var pending = new PendingBatch(term, firstProposalId: prepared[0].Id) { TraceSpan = span };
-        var outcome = await node.ReplicateAsync(entry, term, pending, cancellationToken);
+        var replicationOutcome = await node.ReplicateAsync(entry, term, pending, cancellationToken);
         if (pending.Applied is { } applied)
         {
             span?.SetTag("vectron.index", applied.Index);
 
-            // PrepareForLog may have put an extra proposal first. Return only the outcomes of the caller's proposals.
+            // Leave out the outcome of the heartbeats' extra proposal, if there is one.
             var callerOutcomes = applied.Outcomes[^proposals.Length..];
             return (SendResult.Applied, applied with { Outcomes = callerOutcomes });
         }
 
-        if (outcome == ReplicationOutcome.NotLeader)
+        if (replicationOutcome == ReplicationOutcome.NotLeader)
         {
             return (SendResult.NotAppended, null);
         }

@@ -10,9 +10,12 @@ namespace Vectron.PlacementDriver.Replication.Reads;
 /// Delays a read until this node's state contains every write that was acknowledged before the read arrived. Concurrent
 /// reads are grouped into rounds. Each round requests the read index once, so no read needs its own timer or request.
 /// </summary>
+/// <remarks>
+/// A read waits twice: for its round to get the read index, and then for this node to apply the log up to that index.
+/// </remarks>
 internal sealed class ReadBarrier
 {
-    private const int BusyCallerThreshold = 256;
+    private const int MaxCallersWithoutPause = 256;
     private const int UnsharedReadsPerSample = 64;
 
     // Marks this node's own reads in the metrics, as opposed to read index requests from followers.
@@ -21,7 +24,7 @@ internal sealed class ReadBarrier
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan ReadIndexTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ApplyTimeout = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan PauseWhenBusy = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan PauseAfterBusyRound = TimeSpan.FromMilliseconds(1);
 
     private readonly IConsensus node;
     private readonly ReplicatedPlacement placement;
@@ -29,8 +32,7 @@ internal sealed class ReadBarrier
     private readonly Func<string> getUnavailableReason;
     private readonly TimeProvider time;
 
-    // A round's result is a task that yields the state once the read index is applied. The result is null if the round
-    // got no read index.
+    // A round's result is the task for the second wait, which yields the state; null if the round got no read index.
     private readonly RequestCoalescer<Task<PlacementSnapshot>?> rounds;
 
     private uint unsharedReadCount;
@@ -93,7 +95,7 @@ internal sealed class ReadBarrier
 
     // A pause follows a round with many callers, so that more reads share the next round.
     private static TimeSpan GetPauseAfterRound(int callerCount) =>
-        callerCount > BusyCallerThreshold ? PauseWhenBusy : TimeSpan.Zero;
+        callerCount > MaxCallersWithoutPause ? PauseAfterBusyRound : TimeSpan.Zero;
 
     // Returns the read index, or null if this node is not the leader. A witness is a follower whose request
     // already confirms the leader's term. This node's own reads have no witness.

@@ -15,6 +15,7 @@ internal sealed partial class DataDirectory : IDisposable
     /// <summary>The file that keeps a node whose state differs from the majority's from starting.</summary>
     public const string QuarantineFileName = "verdict.json";
 
+    // The format version of the JSON files that this class writes.
     private const int FileVersion = 1;
 
     // The marker file has this version when the log is in the segment format, which the driver's first release cannot
@@ -185,6 +186,13 @@ internal sealed partial class DataDirectory : IDisposable
         DurableFile.DeleteDirectory(UnfinishedLogPath); // An interrupted conversion may have filled the disk.
         RequireFilesListedInMarker();
         ThrowIfQuarantined();
+        LoadOrCreateIdentity(clusterNumber, nodeId);
+        ThrowIfOwnedByOtherNode(clusterNumber, nodeId);
+        LoadClusterUid();
+    }
+
+    private void LoadOrCreateIdentity(ulong clusterNumber, ulong nodeId)
+    {
         if (File.Exists(IdentityPath))
         {
             Identity = ReadIdentity(Path);
@@ -195,14 +203,20 @@ internal sealed partial class DataDirectory : IDisposable
             Identity = new DirectoryIdentity(clusterNumber, nodeId, Incarnation: Guid.NewGuid());
             WriteIdentity(Identity);
         }
+    }
 
+    private void ThrowIfOwnedByOtherNode(ulong clusterNumber, ulong nodeId)
+    {
         if (Identity.ClusterNumber != clusterNumber || Identity.NodeId != nodeId)
         {
             throw new DataDirectoryException(
                 $"data directory {Path} belongs to node {Identity.NodeId} of cluster {Identity.ClusterNumber}, " +
                 $"but this is node {nodeId} of cluster {clusterNumber}: correct -data-dir, -node-id or -cluster-id");
         }
+    }
 
+    private void LoadClusterUid()
+    {
         if (File.Exists(ClusterUidPath))
         {
             var uid = ChecksummedFile.Read(ClusterUidPath, ClusterUidKind, FileVersion, StorageJson.Default.ClusterUid);
