@@ -21,7 +21,7 @@ internal sealed partial class ServingMonitor(IReplicationHost replication, TimeP
     // When the current outage was last logged; null if it has not been logged.
     private long? lastLogTimestamp;
 
-    /// <inheritdoc/>
+    /// <summary>Checks whether the node serves. This task only logs, so it never returns a command.</summary>
     public Command? GetNextCommand()
     {
         var reason = replication.Status.WaitingFor;

@@ -46,6 +46,8 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
     {
         var caller = connection.Features.Get<CallerFeature>();
         var clientExpiry = FindClientCertificateExpiry(caller);
+
+        // These two tasks run in the background, and may end the connection while it is being served.
         if (clientExpiry is not null)
         {
             _ = expiryMonitor.MonitorAsync(connection, clientExpiry.Value);
@@ -53,15 +55,20 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
 
         _ = AbortWhenSupersededAsync(connection);
         await next(connection);
-        if (kind == ListenerKind.Http)
-        {
-            // This listener uses HTTP/1.1. The delay below is only for HTTP/2.
-            return;
-        }
 
-        // If the connection ends because either side renews its certificate, give the client time to close first.
-        // Kestrel would close the socket right after sending GOAWAY. A call that the client is just starting would then
-        // fail, instead of moving to a new connection.
+        var usesHttp2 = kind != ListenerKind.Http;
+        if (usesHttp2)
+        {
+            await LingerAfterRenewalAsync(connection, caller, clientExpiry);
+        }
+    }
+
+    // If the connection ends because either side renews its certificate, gives the client time to close first. Kestrel
+    // would close the socket right after sending GOAWAY. A call that the client is just starting would then fail,
+    // instead of moving to a new connection.
+    private async Task LingerAfterRenewalAsync(
+        ConnectionContext connection, CallerFeature? caller, DateTimeOffset? clientExpiry)
+    {
         var hasNodeRenewed = caller is { Credentials.Superseded.IsCompleted: true };
         var mustClientRenew = clientExpiry is not null && expiryMonitor.IsExpiring(clientExpiry.Value);
         if (hasNodeRenewed || mustClientRenew)

@@ -4,14 +4,14 @@ using Vectron.PlacementDriver.Server.Security;
 namespace Vectron.PlacementDriver.Server.Shedding;
 
 /// <summary>
-/// Under sustained overload, limits how many calls of one kind are in flight. The expected latency of a new call is the
-/// number in flight divided by the number finished per second (Little's law). Shedding starts once that latency has
-/// been too high for half a second, so short bursts of any size are admitted. Shedding stops after half a second
-/// without a refusal. This follows CoDel (RFC 8289).
+/// Under sustained overload, limits how many calls of one kind are in flight, so that a new call waits about 100 ms. If
+/// 20,000 calls finish per second, the limit is 2,000. Shedding starts once too many calls have been in flight for half
+/// a second, so short bursts of any size are admitted. Shedding stops after half a second without a refusal. This
+/// follows CoDel (RFC 8289).
 /// </summary>
 /// <remarks>
-/// The limiter measures only when a call ends, so it costs nothing while idle. If no call ends, as during an election,
-/// it neither starts shedding nor updates its measurements.
+/// The rate is measured in windows of at least 50 ms. Only a finishing call ends a window, so the limiter costs nothing
+/// while idle. If no call finishes, as during an election, it neither starts shedding nor updates its measurements.
 /// </remarks>
 /// <param name="callKind">The kind of calls that are limited, such as "writes". Used in messages.</param>
 /// <param name="time">The clock.</param>
@@ -29,10 +29,10 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
     public const int MinLimit = 512;
 
     private const double SmoothingFactor = 0.25;
-    private const int MaxIdleWindows = 4;
     private const int NoLimit = int.MaxValue;
 
-    private static readonly TimeSpan Window = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MinWindowLength = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MaxWindowLength = TimeSpan.FromMilliseconds(200);
 
     // Held by the thread that ends a measurement window.
     private readonly Lock sync = new();
@@ -90,7 +90,7 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
         Interlocked.Decrement(ref inFlight);
         Interlocked.Increment(ref finishedInWindow);
         var windowLength = time.GetElapsedTime(Volatile.Read(ref windowStartTimestamp), timestamp);
-        if (windowLength < Window)
+        if (windowLength < MinWindowLength)
         {
             return;
         }
@@ -117,7 +117,7 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
         var windowLength = time.GetElapsedTime(windowStartTimestamp, timestamp);
 
         // Another thread may have ended the window just before this thread got the lock.
-        if (windowLength < Window)
+        if (windowLength < MinWindowLength)
         {
             return;
         }
@@ -127,7 +127,7 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
         var measuredRate = finishedCount / windowLength.TotalSeconds;
         var refusedInWindow = RefusedCount - refusedCountAtWindowStart;
         refusedCountAtWindowStart += refusedInWindow;
-        if (windowLength > Window * MaxIdleWindows)
+        if (windowLength > MaxWindowLength)
         {
             // The node was paused or idle, so the earlier measurements are stale.
             StopShedding();

@@ -40,7 +40,8 @@ internal sealed class AssignmentSession(
             // Look at the confirmation before the feed, so that the feed has everything that was confirmed.
             var hasConfirmationEnded = confirmation.IsCompleted;
 
-            // This session needs no past steps, only the latest state and the task that signals the next change.
+            // A step is one change of the state. This lookup skips the past steps. It serves to get the latest state
+            // together with NextStep, a task that completes at the next change.
             var lookup = feed.FindStepsAfter(feed.LatestState.Revision);
             var state = lookup.LatestState;
             var worker = state.Workers.GetValueOrDefault(workerId)
