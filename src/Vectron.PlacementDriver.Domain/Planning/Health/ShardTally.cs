@@ -103,11 +103,11 @@ public readonly record struct ShardTally(
     private static ReplicaHealth GetCountedHealth(in Replica replica)
     {
         var health = replica.Health;
-        return health == ReplicaHealth.Stopped ? GetCountedHealthOfStopped(replica) : health;
-    }
+        if (health != ReplicaHealth.Stopped)
+        {
+            return health;
+        }
 
-    private static ReplicaHealth GetCountedHealthOfStopped(in Replica replica)
-    {
         // A replica is assumed to run before its shard's first election, or if it claims to lead.
         var expectedHealth = replica.ExpectedHealth;
         var isAssumedToRun = expectedHealth != ReplicaHealth.Stopped;

@@ -10,9 +10,10 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// number of a collection's replicas that it holds beyond its share.
 /// </summary>
 /// <remarks>
-/// Each movable shard gets its best target, which makes an <em>option</em>. The best option keeps a spare worker for
-/// its shard, then has the best target, then moves a follower. Shards that are busy with other moves are skipped. If
-/// a skipped shard may give a better option later, the search returns nothing for now.
+/// <para>Each movable shard gets its best target, which makes an <em>option</em>. Options are compared by whether the
+/// shard keeps a spare worker, then by the target's rank, then by whether a follower moves.</para>
+/// <para>A shard or target is <em>busy</em> if it must wait for other moves. The search returns nothing for now if the
+/// best option's target must wait, or if a busy shard may give a better option later.</para>
 /// </remarks>
 /// <param name="planning">The plan.</param>
 /// <param name="donor">The worker that gives up a replica.</param>
@@ -39,11 +40,11 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
     // Set by FindOption when it skips a busy shard that would still have a spare worker after a move.
     private bool skippedShardThatKeepsSpare;
 
-    // Set by Find when the target of the best option is throttled.
-    private bool bestOptionMustWait;
+    // Set by Find when the deciders make the target of the best option wait.
+    private bool isBestTargetThrottled;
 
     /// <summary>Whether a move may be possible, or a better one, once other moves have finished.</summary>
-    public bool IsThrottled => skippedBusyShard || bestOptionMustWait;
+    public bool IsThrottled => skippedBusyShard || isBestTargetThrottled;
 
     /// <summary>Returns the best move among the given shards of the donor; null if there is none or it must wait.</summary>
     public (Shard Shard, Candidate Target)? Find(IEnumerable<Shard> shards)
@@ -53,9 +54,9 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
             return null;
         }
 
-        if (best.MustWait)
+        if (best.IsTargetThrottled)
         {
-            bestOptionMustWait = true;
+            isBestTargetThrottled = true;
             return null;
         }
 
@@ -72,13 +73,14 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
     {
         Option? best = null;
         var optionCount = 0;
-        var lastCollection = "";
+        var lastOptionCollection = "";
         var optionsInCollection = 0;
         foreach (var shard in shards)
         {
             // The limit per collection applies only to evening out totals. Otherwise all shards are of one collection.
-            var isSameCollection = shard.Collection == lastCollection;
-            if (balancesTotalCounts && isSameCollection && optionsInCollection == MaxOptionsPerCollection)
+            var isSameCollection = shard.Collection == lastOptionCollection;
+            var hasEnoughOfCollection = isSameCollection && optionsInCollection == MaxOptionsPerCollection;
+            if (balancesTotalCounts && hasEnoughOfCollection)
             {
                 continue;
             }
@@ -95,7 +97,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
 
             optionCount++;
             optionsInCollection = isSameCollection ? optionsInCollection + 1 : 1;
-            lastCollection = shard.Collection;
+            lastOptionCollection = shard.Collection;
             if (optionCount == MaxOptions || option.IsIdeal)
             {
                 break;
@@ -137,7 +139,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
             RankTarget(shard, spread, target),
             IsTargetInNeed: IsInNeed(spread, target),
             UsesLastSpare: !keepsSpare,
-            MustWait: Evaluate(shard, target) == Verdict.Throttle,
+            IsTargetThrottled: Evaluate(shard, target) == Verdict.Throttle,
             MovesLeader: shard.LeaderId == donor.Id);
     }
 
@@ -154,19 +156,20 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
         bool CanReceive(Candidate candidate) =>
             spread.GetExcess(candidate.Id) <= maxExcess && IsAllowed(shard, candidate);
 
-        var target = planning.Targets.FindForBalancing(shard, donor, mustBeLighter: balancesTotalCounts, CanReceive);
-        if (target is null)
+        var leastLoaded =
+            planning.Targets.FindForBalancing(shard, donor, mustBeLighter: balancesTotalCounts, CanReceive);
+        if (leastLoaded is null)
         {
             return null;
         }
 
-        if (MayBetterTargetExist(shard, spread, target))
+        if (MayBetterTargetExist(shard, spread, leastLoaded))
         {
             return planning.Targets.Improve(
-                shard, donor.Id, target, getRank: candidate => RankTarget(shard, spread, candidate), CanReceive);
+                shard, donor.Id, leastLoaded, getRank: candidate => RankTarget(shard, spread, candidate), CanReceive);
         }
 
-        return target;
+        return leastLoaded;
     }
 
     private bool IsAllowed(Shard shard, Candidate target)
@@ -237,10 +240,10 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
         (int ExcessRank, UInt128 Load, bool IsBusy) TargetRank,
         bool IsTargetInNeed,
         bool UsesLastSpare,
-        bool MustWait,
+        bool IsTargetThrottled,
         bool MovesLeader)
     {
-        public bool IsIdeal => IsTargetInNeed && !UsesLastSpare && !MustWait && !MovesLeader;
+        public bool IsIdeal => IsTargetInNeed && !UsesLastSpare && !IsTargetThrottled && !MovesLeader;
 
         public bool IsBetterThan(Option other)
         {

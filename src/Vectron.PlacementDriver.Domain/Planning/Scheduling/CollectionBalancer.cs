@@ -124,13 +124,19 @@ internal sealed class CollectionBalancer
             return true;
         }
 
-        // The targets are saved for the best throttled donor, with two exceptions.
+        var mustGiveUpReplica = best.Excess > MaxFairExcess;
+        if (mustGiveUpReplica)
+        {
+            return true;
+        }
+
+        // This donor could keep its replicas, so it must not take a target that a more urgent donor is waiting for.
         var bestThrottled = throttledDonors[0];
-        var hasUnfairExcess = best.Excess > MaxFairExcess;
         var isEquallyUrgent = best.Excess == bestThrottled.Excess && best.Load == bestThrottled.Load;
-        return hasUnfairExcess || isEquallyUrgent;
+        return isEquallyUrgent;
     }
 
+    // Takes the best donor out of the set, and puts it back only if it is worth another try.
     private void PlanForBestDonor(ILookup<ulong, Shard> shardsByWorker)
     {
         var best = donors.Max;

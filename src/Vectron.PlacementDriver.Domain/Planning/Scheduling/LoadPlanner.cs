@@ -16,11 +16,9 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// replica away. Donors and targets are identified by their positions in <see cref="MovePlanning.Pool"/>.
 /// </summary>
 /// <remarks>
-/// <para>A worker gives load away only while it exceeds its fair share by more than
-/// <see cref="Settings.ClusterSettings.LoadTolerancePercent"/>. A worker that receives load may exceed its share by
-/// only half that tolerance. The gap between these two limits prevents oscillation, so small fluctuations in the
-/// reports cause no moves. A replica that is too heavy for the receiver's limit may still move, but only if the move
-/// lowers the peak load of the two workers by at least half the tolerance.</para>
+/// <para>With fair shares of 100 and a <see cref="Settings.ClusterSettings.LoadTolerancePercent"/> of 20, a worker
+/// gives load away above 120, and accepts load up to 110. The gap keeps small fluctuations from causing moves. A
+/// replica that takes its target above 110 may still move if that lowers the two workers' peak by at least 10.</para>
 /// <para>Balanced replica counts have priority. Two workers with the same count swap a heavy replica for a light one,
 /// so this planner and <see cref="RebalancePlanner"/> never undo each other's work.</para>
 /// <para>Queries go to a shard's leader. <see cref="LeaderPlanner"/> handles workers that can transfer leadership. If a
@@ -198,7 +196,7 @@ internal sealed partial class LoadPlanner
             return true;
         }
 
-        // Excesses of 1 and 0 only trade places, but equal excesses of 0 and 0 would become -1 and 1.
+        // The move takes 1 from the source's excess and adds 1 to the target's, so the source's must be higher.
         var spread = planning.Health.GetSpread(shard.Collection);
         return spread.GetExcess(GetWorkerId(from)) > spread.GetExcess(GetWorkerId(to));
     }

@@ -13,13 +13,13 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
 /// Collects the moves of one plan, and tracks their effect on the workers' replica counts and on the limits on
-/// concurrent moves. A plan that does not enforce those limits is called a forecast.
-/// A checker asks for a move with <see cref="AddReplicaOrWait"/> or <see cref="RemoveReplicaOrWait"/>. Either the move
-/// is added to <see cref="Moves"/>, or the checker gets a <see cref="Wait"/> that says why not. Some moves, such as
-/// repairs, are <em>necessary</em>. An <em>optional</em> move only improves the placement of an intact shard. The
-/// <see cref="Budget"/> counts the work of planning. Once it is used up, a forecast stops, and an ordinary plan looks
-/// for optional moves only in a sample of the shards and workers.
+/// concurrent moves. A plan that does not enforce those limits is called a <em>forecast</em>.
 /// </summary>
+/// <remarks>
+/// <para>A checker asks for a move with <see cref="AddReplicaOrWait"/> or <see cref="RemoveReplicaOrWait"/>. Either the
+/// move is added to <see cref="Moves"/>, or the checker gets a <see cref="Wait"/> that says why not.</para>
+/// <para>A move is <em>optional</em> if it only places an intact shard better. Others are <em>necessary</em>.</para>
+/// </remarks>
 internal sealed class MovePlanning
 {
     // Once this many moves have found their targets busy, planning leaves the remaining shards to a later plan.
@@ -45,9 +45,7 @@ internal sealed class MovePlanning
         Budget = new PlanBudget(cancellationToken);
         Health = new HealthContext(snapshot, Context);
         Targets = new TargetSearch(this);
-
-        // A witness is a worker that still sees the silent worker as a leader; 0 means that there is none.
-        isCutOff = new(id => MoveObstacle.FindLivenessWitness(snapshot, id) != 0);
+        isCutOff = new(IsSilentButSeenAsLeader);
         canCopySafely = new(WouldNewReplicaBeComplete);
     }
 
@@ -59,6 +57,7 @@ internal sealed class MovePlanning
 
     public TargetSearch Targets { get; }
 
+    /// <summary>Limits the work of planning. See <see cref="IsPartial"/> and <see cref="ShouldTry"/>.</summary>
     public PlanBudget Budget { get; }
 
     /// <summary>The only shards whose violations are fixed; null for all shards.</summary>
@@ -190,8 +189,8 @@ internal sealed class MovePlanning
             return new Wait(WaitReason.NotIntact, shard);
         }
 
-        var isThrottled = Context.EnforcesMoveLimits && IsBalancingLimitReached;
-        return isThrottled ? RecordThrottledMove(shard) : null;
+        // Optional moves leave the other half of the limit to necessary moves.
+        return IsHalfOfMoveLimitUsed ? RecordThrottledMove(shard) : null;
     }
 
     /// <summary>Whether a silent worker has only lost contact with the driver, and still serves its shards.</summary>
@@ -318,6 +317,8 @@ internal sealed class MovePlanning
         Context.InFlight.CountForWorker(worker.Id) + MovesPerSwap <= Snapshot.Settings.MaxMovesPerWorker
         && Context.InFlight.CountIntoZone(worker.Location) + MovesPerSwap <= Snapshot.Settings.MaxMovesPerZone;
 
+    private bool IsSilentButSeenAsLeader(ulong workerId) => MoveObstacle.FindLivenessWitness(Snapshot, workerId) != 0;
+
     private bool WouldNewReplicaBeComplete(ulong shardId) =>
         Snapshot.FindShard(shardId) is { } shard && !CopyRule.NewReplicaMayBeEmpty(Snapshot, shard);
 
@@ -332,7 +333,7 @@ internal sealed class MovePlanning
         }
 
         // A recent change of a worker's location or size may be a mistake, so the moves that it causes wait.
-        if (FindChangedReplica(shard, kind, sourceId) is { } changedId)
+        if (FindRecentlyChangedWorker(shard, kind, sourceId) is { } changedId)
         {
             return new Wait(WaitReason.WorkerChanged, shard, changedId);
         }
@@ -340,7 +341,7 @@ internal sealed class MovePlanning
         return IsMoveThrottled(shard, kind, sourceId) ? RecordThrottledMove(shard) : null;
     }
 
-    private ulong? FindChangedReplica(Shard shard, MoveKind kind, ulong sourceId)
+    private ulong? FindRecentlyChangedWorker(Shard shard, MoveKind kind, ulong sourceId)
     {
         foreach (var id in shard.Replicas)
         {

@@ -30,6 +30,8 @@ internal static class RestoredRoute
         }
 
         var backupEpoch = shard.Epoch - raisedBy;
+
+        // Reported is null until the shard's leader has reported its members during the freeze.
         var members = shard.Reported?.Members ?? InferMembers(shard, backupEpoch);
         var reportingMembers = replicas.RemoveAll(worker => !IsReportingMember(shard, members, worker.Id));
         if (ShardRouter.ChooseLeader(reportingMembers, shard.LeaderId) is not { } leader)
@@ -70,7 +72,7 @@ internal static class RestoredRoute
     // Each member that joined or left since the backup raised the epoch by one.
     private static bool IsSafeEpoch(Shard shard, ulong backupEpoch, ImmutableArray<ulong> members, ulong epoch)
     {
-        // If the backup caught a move in progress, the group may have had any of that move's earlier memberships.
+        // If the backup caught a move in progress, that move lists the memberships before the stored one.
         var earlier = shard.Move?.Earlier ?? [];
 
         // An epoch below the backup's epoch is safe only if it belongs to an earlier membership of that move.
@@ -79,6 +81,7 @@ internal static class RestoredRoute
             return earlier.Any(membership => membership.Epoch == epoch);
         }
 
+        // The group may have had any of these memberships at the backup, so count only the changes that are certain.
         var backupMemberships = earlier.Select(membership => membership.Replicas).Append(shard.Replicas);
         var fewestChanges = backupMemberships.Min(inBackup => CountChanges(inBackup, members));
         return epoch - backupEpoch <= (ulong)fewestChanges;

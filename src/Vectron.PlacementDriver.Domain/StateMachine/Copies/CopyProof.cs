@@ -17,7 +17,8 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// There are four ways to a proof:
 /// <list type="bullet">
 /// <item>A move sent the copy only snapshots with all vectors (<see cref="WasSentAllVectors"/>).</item>
-/// <item>A late copy reports as many vectors as a proven copy (<see cref="HasEqualVectorCount"/>).</item>
+/// <item>A late copy reports as many vectors as a proven copy, or all copies are late and report equal counts
+/// (<see cref="HasEqualVectorCount"/>).</item>
 /// <item>The shard was never written to, so there is nothing to miss (<see cref="ApplyReport"/>).</item>
 /// <item>A scrub found no difference that counts against the copy (<see cref="ApplyScrub"/>).</item>
 /// </list>
@@ -46,6 +47,7 @@ internal static class CopyProof
 
         if (WasSentAllVectors(replica) || HasEqualVectorCount(replica))
         {
+            // After this success, plans may again expect that the shard's new replicas can be proven.
             return replica.Shard.WithProof(replica.State, replica.WorkerId) with { CopyFailedUnixMs = null };
         }
 
@@ -206,14 +208,15 @@ internal static class CopyProof
             return false;
         }
 
-        var hasSeenAllWrites = replica.Shard.Replicas.Contains(worker.Id)
+        var hasBeenPresentForAllWrites = replica.Shard.Replicas.Contains(worker.Id)
             && ReplicaIndexes.AreTracked(worker)
             && replica.HasRunSinceCreation;
-        if (!hasSeenAllWrites)
+        if (!hasBeenPresentForAllWrites)
         {
             return false;
         }
 
+        // The worker must also be of a kind that reports writes.
         if (worker.Protocol == WorkerProtocol.Extended)
         {
             return true;
@@ -240,7 +243,7 @@ internal static class CopyProof
         return isEitherIndexUnknown || other.AppliedIndex == replica.AppliedIndex;
     }
 
-    // Whether the copy has a reason that a proof would clear.
+    // Whether the copy has a reason that a proof would clear: any reason but a scrub's mark.
     private static bool IsProvable(in Replica replica) =>
         IsRequired(replica.State) && replica.Reason != CopyReason.None && !replica.IsMarked;
 

@@ -137,11 +137,15 @@ public static class CopyRecords
     /// <param name="draft">The state.</param>
     /// <param name="workerId">The replica's worker.</param>
     /// <param name="isNewcomer">Whether the replica is expendable, because nothing has ever relied on it.</param>
-    internal static Shard WithUnprovenCopy(this Shard shard, PlacementDraft draft, ulong workerId, bool isNewcomer = true)
+    internal static Shard WithUnprovenCopy(
+        this Shard shard, PlacementDraft draft, ulong workerId, bool isNewcomer = true)
     {
-        var updated = draft.FeatureLevel < FeatureLevels.CopyReasons
-            ? shard
-            : shard.WithReason(draft, workerId, CopyReason.Late);
+        var updated = shard;
+        if (draft.FeatureLevel >= FeatureLevels.CopyReasons)
+        {
+            updated = updated.WithReason(draft, workerId, CopyReason.Late);
+        }
+
         var newcomerIds = shard.Newcomers;
         if (isNewcomer && draft.FeatureLevel >= FeatureLevels.ProvenRemovals)
         {
@@ -169,6 +173,8 @@ public static class CopyRecords
         // Replicas still includes the leaving replica.
         var remainingCount = shard.Replicas.Length - 1;
         var stillHasSurplus = remainingCount > shard.ReplicationFactor;
+
+        // Shard.Surplus says which scrub the removal of a surplus replica needs, so it ends with the last of them.
         return stillHasSurplus ? cleared : cleared with { Surplus = null };
     }
 

@@ -100,7 +100,7 @@ public sealed record FreezeReview
 
     private static bool MustWaitForReport(IPlacementState state, Shard shard, ClusterFreeze freeze)
     {
-        if (!IsReportExpected(state, shard, freeze))
+        if (!MayReportStillArrive(state, shard, freeze))
         {
             return false;
         }
@@ -109,7 +109,7 @@ public sealed record FreezeReview
         return !CompletedReshapes.IsRedundantSuccessor(state, shard);
     }
 
-    private static bool IsReportExpected(IPlacementState state, Shard shard, ClusterFreeze freeze)
+    private static bool MayReportStillArrive(IPlacementState state, Shard shard, ClusterFreeze freeze)
     {
         var hasEverHadLeader = shard.Bootstrapped;
         if (hasEverHadLeader && !RunsOnlyOnBasicWorkers(state, shard))
@@ -124,7 +124,7 @@ public sealed record FreezeReview
         return !HaveAllReplicasHadTimeToReport(state, shard, freeze);
     }
 
-    // A basic worker shows that it runs a shard by naming the shard's leader.
+    // A basic worker shows that it runs a shard by naming the shard's leader. Until then, its LeaderView is 0.
     private static bool RunsOnlyOnBasicWorkers(IPlacementState state, Shard shard) =>
         state.GetReplicas(shard).All(replica => replica is { Worker.IsBasic: true, LeaderView: not 0 });
 

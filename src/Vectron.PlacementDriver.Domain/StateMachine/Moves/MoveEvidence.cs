@@ -27,9 +27,6 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// </remarks>
 internal static class MoveEvidence
 {
-    // The value of Shard.Published while gateways get the shard's current members and epoch, and not earlier ones.
-    private const Membership? CurrentMembership = null;
-
     /// <summary>
     /// Applies a heartbeat to the worker's moving shards. The caller must first record the heartbeat's shard leaders.
     /// </summary>
@@ -69,6 +66,7 @@ internal static class MoveEvidence
 
     private static void ApplyReport(PlacementDraft draft, Shard shard, Worker worker, ShardReport report)
     {
+        // The state and the worker itself must agree that the worker leads.
         var isLeader = shard.LeaderId == worker.Id && draft.GetReplica(shard, worker).ClaimsToLead;
         if (isLeader && report.Membership is { } membership)
         {
@@ -176,6 +174,7 @@ internal static class MoveEvidence
     }
 
     // Gateways and workers must agree on a shard's epoch, so gateways get the newest epoch that has reached the leader.
+    // Shard.Published holds an older membership for gateways. While it is null, they get the current one.
     private static Shard PublishEpoch(Shard shard, ulong leaderId, ulong reportedEpoch)
     {
         var move = shard.Move!;
@@ -183,7 +182,7 @@ internal static class MoveEvidence
         if (!wasNewestEpochSentToLeader)
         {
             // The response to this heartbeat delivers the newest epoch, so gateways can have it at once.
-            return shard with { Published = CurrentMembership, Move = move with { ServedLeaderId = leaderId } };
+            return shard with { Published = null, Move = move with { ServedLeaderId = leaderId } };
         }
 
         // A heartbeat without an epoch does not show whether the earlier response arrived.
@@ -198,16 +197,17 @@ internal static class MoveEvidence
             return shard with { Published = FindMembership(move, reportedEpoch) };
         }
 
-        return shard with { Published = CurrentMembership };
+        return shard with { Published = null };
     }
 
-    // Finds the newest earlier membership at or below the epoch. If all are above it, returns the oldest.
+    // The move's earlier memberships are sorted by epoch. Among the epochs 4 and 6, a search for 5 finds 4. A search
+    // for 3 falls back to the oldest, which is also 4.
     private static Membership? FindMembership(ShardMove move, ulong epoch)
     {
-        Membership? found = null;
+        var found = move.Earlier.FirstOrDefault();
         foreach (var earlier in move.Earlier)
         {
-            if (found is null || earlier.Epoch <= epoch)
+            if (earlier.Epoch <= epoch)
             {
                 found = earlier;
             }

@@ -63,7 +63,7 @@ public sealed class ReplicaPlacer
         var previousReason = CodedMessage.Empty;
         for (var i = 0; i < shardCount; i++)
         {
-            var set = placer.PlaceShard(replicationFactor, previousReason);
+            var set = placer.PlaceShard(replicationFactor, reusableReason: previousReason);
             previousReason = set.Reason;
             sets.Add(set);
         }
@@ -71,7 +71,7 @@ public sealed class ReplicaPlacer
         return sets.MoveToImmutable();
     }
 
-    private ReplicaSet PlaceShard(int replicationFactor, CodedMessage previousReason)
+    private ReplicaSet PlaceShard(int replicationFactor, CodedMessage reusableReason)
     {
         var chosen = ChooseWorkers(replicationFactor);
         var replicas = OrderReplicas(chosen);
@@ -82,10 +82,10 @@ public sealed class ReplicaPlacer
         }
 
         var reason = Explain(chosen, replicationFactor);
-        if (reason.Equals(previousReason))
+        if (reason.Equals(reusableReason))
         {
             // Consecutive shards with equal explanations share one message instance, which saves memory.
-            return new ReplicaSet(replicas, previousReason);
+            return new ReplicaSet(replicas, reusableReason);
         }
 
         return new ReplicaSet(replicas, reason);
@@ -114,6 +114,7 @@ public sealed class ReplicaPlacer
         return chosen;
     }
 
+    // The pool compares zones, racks, shares and loads. WinsTie decides among the candidates that are equal in those.
     private Candidate? ChooseNext(List<Candidate> chosen)
     {
         Candidate? best = null;

@@ -103,7 +103,8 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
             return false;
         }
 
-        // A new worker that is the shard's last spare worker is skipped, because the advised rebalance would use it up.
+        // Balancing waits before it uses a newcomer that is the shard's last spare worker. The advised rebalance
+        // would end that wait, so such a move does not count.
         if (NewcomerWait.DelaysMove(context.Snapshot, context.GetMatchingWorkers(shard), shard, target))
         {
             return false;
