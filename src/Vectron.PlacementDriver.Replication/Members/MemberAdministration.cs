@@ -202,20 +202,19 @@ public sealed class MemberAdministration
             return UnknownNode(nodeId);
         }
 
-        if (dryRun)
+        // A real transfer would wait for a dead target until the caller cancels. This check has a time limit.
+        if (dryRun || hasTarget)
         {
             var successorId = await node.LeadershipTransfer.FindSuccessorIdAsync(nodeId, cancellationToken);
             var hasSuccessor = successorId != 0;
-            return hasSuccessor ? Done($"node {successorId} is up to date and can lead") : RefuseTransfer(nodeId);
-        }
-
-        if (hasTarget)
-        {
-            // The transfer would wait for a dead target until the caller cancels. This check has a time limit.
-            var canTargetLead = await node.LeadershipTransfer.FindSuccessorIdAsync(nodeId, cancellationToken) != 0;
-            if (!canTargetLead)
+            if (!hasSuccessor)
             {
                 return RefuseTransfer(nodeId);
+            }
+
+            if (dryRun)
+            {
+                return Done($"node {successorId} is up to date and can lead");
             }
         }
 
@@ -242,7 +241,7 @@ public sealed class MemberAdministration
         return Refuse($"{subject} both reachable and up to date, so node {node.Local.Identity.NodeId} keeps leading");
     }
 
-    // Asks all other members for their terms. A witness would be a member that need not be asked.
+    // Asks the other members for their terms, to prove that a majority still follows this node.
     private async Task<bool> LeadsMajorityAsync(CancellationToken cancellationToken) =>
         await node.ProveLeadershipAsync(witness: default, cancellationToken) is not null;
 

@@ -51,7 +51,8 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
 
             engine.RecordTransferRequest(term);
 
-            // The timeout is short only while the timer restarts, so the election itself has the full time.
+            // Entering and leaving standby mode restarts the timer, which expires at once and starts the election.
+            // The timeout is short only during the restart, so the election itself has the full time.
             using (ShortenTimeout(ImmediateTimeoutMs))
             {
                 // This fails if the node is excluded from elections, because it is then in standby mode already.
@@ -94,7 +95,7 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
                 return false;
             }
 
-            // This fails if the node is in standby mode already: it is suspended from elections or was removed.
+            // This fails if the node is in standby mode already: after SuspendElectionsAsync, or after its removal.
             if (!await engine.EnableStandbyModeAsync(cancellationToken))
             {
                 return false;

@@ -57,6 +57,14 @@ internal sealed class FollowerReplicator : IDisposable
             _ => OnTimer(), state: null, dueTime: Timeout.InfiniteTimeSpan, period: Timeout.InfiniteTimeSpan);
     }
 
+    private enum NextStep
+    {
+        // There is nothing to send, or nothing may be sent now.
+        WaitForWakeup,
+        WaitForTimer,
+        Send,
+    }
+
     /// <summary>Sends the append requests.</summary>
     public AppendSender Sender { get; }
 
@@ -121,12 +129,13 @@ internal sealed class FollowerReplicator : IDisposable
             while (true)
             {
                 var term = engine.LeadershipTerm;
-                if (GetTimeUntilRequestDue(term) is not { } remainingWait)
+                var step = ChooseNextStep(term);
+                if (step == NextStep.WaitForWakeup)
                 {
                     return;
                 }
 
-                if (remainingWait > TimeSpan.Zero)
+                if (step == NextStep.WaitForTimer)
                 {
                     EnsureTimerIsSet();
                     return;
@@ -149,55 +158,54 @@ internal sealed class FollowerReplicator : IDisposable
         }
     }
 
-    // Returns null if there is nothing to send, or if nothing may be sent now.
-    private TimeSpan? GetTimeUntilRequestDue(long term)
+    private NextStep ChooseNextStep(long term)
     {
         if (engine.Term != term || engine.LeadershipToken.IsCancellationRequested)
         {
-            return null;
+            return NextStep.WaitForWakeup;
         }
 
         // The member has a sent index only while its log is known to match the leader's log.
         if (Sender.GetSentIndex(term) is not { } sentIndex)
         {
-            return null;
+            return NextStep.WaitForWakeup;
         }
 
         if (Sender.RequestsInFlight >= MaxRequestsInFlight || Sender.BytesInFlight >= MaxBytesInFlight)
         {
-            return null;
+            return NextStep.WaitForWakeup;
         }
 
         var hasUnsentEntries = sentIndex < engine.LastIndex;
-        return hasUnsentEntries ? GetTimeUntilEntriesDue() : GetTimeUntilCommitDue();
+        return hasUnsentEntries ? ChooseStepForEntries() : ChooseStepForCommitIndex();
     }
 
     // New entries wait only for earlier requests that carry entries. They need not wait for heartbeats or commit
     // updates, because those are answered at once.
-    private TimeSpan GetTimeUntilEntriesDue()
+    private NextStep ChooseStepForEntries()
     {
         if (Sender.RequestsWithEntriesInFlight == 0)
         {
-            return TimeSpan.Zero;
+            return NextStep.Send;
         }
 
-        return MaxBatchDelay - time.GetElapsedTime(lastSentTimestamp);
+        return ChooseStepByDelaySince(lastSentTimestamp);
     }
 
     // The next entry normally carries the commit index. If no entry follows soon, send the index alone. Waiting for the
-    // next heartbeat would delay the watchers on that member. Returns null if the index was already sent.
-    private TimeSpan? GetTimeUntilCommitDue()
+    // next heartbeat would delay the watchers on that member.
+    private NextStep ChooseStepForCommitIndex()
     {
         var index = engine.CommitIndex;
         if (index <= Sender.SentCommitIndex)
         {
-            return null;
+            return NextStep.WaitForWakeup;
         }
 
         var isMemberWaiting = Volatile.Read(ref awaitedIndex) > Sender.SentCommitIndex;
         if (isMemberWaiting)
         {
-            return TimeSpan.Zero;
+            return NextStep.Send;
         }
 
         // Each new commit index starts the delay again.
@@ -206,8 +214,11 @@ internal sealed class FollowerReplicator : IDisposable
             unsentCommit = (index, time.GetTimestamp());
         }
 
-        return MaxBatchDelay - time.GetElapsedTime(unsentCommit.FirstSeenTimestamp);
+        return ChooseStepByDelaySince(unsentCommit.FirstSeenTimestamp);
     }
+
+    private NextStep ChooseStepByDelaySince(long timestamp) =>
+        time.GetElapsedTime(timestamp) < MaxBatchDelay ? NextStep.WaitForTimer : NextStep.Send;
 
     private void EnsureTimerIsSet()
     {

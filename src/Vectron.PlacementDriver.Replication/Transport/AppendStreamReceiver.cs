@@ -26,6 +26,9 @@ internal static class AppendStreamReceiver
         Func<AppendEntriesRequest, Task<AppendEntriesResponse>> appendAsync, CancellationToken cancellationToken)
     {
         using var readCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+
+        // One read always runs ahead. It is replaced only when its request is taken, so if the inner loop leaves a
+        // request or meets the end of the stream, the outer loop gets the same result.
         var nextRead = requests.MoveNext(readCancellation.Token);
         try
         {
@@ -46,7 +49,7 @@ internal static class AppendStreamReceiver
 
                     if (!TryMerge(request, requests.Current))
                     {
-                        break; // The outer loop's next pass handles the request that did not fit.
+                        break;
                     }
 
                     mergedCount++;

@@ -147,7 +147,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
             var term = engine.LeadershipTerm;
             StartFirstRoundEarlier(term);
             SkipDeliveredEntries(term);
-            SkipOlderInstalledSnapshot();
+            ContinueAfterInstalledSnapshot();
             return ref replicationState;
         }
     }
@@ -166,7 +166,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
             return CreateResult(term, HeartbeatResult.ReplicatedWithLeaderTerm, prevLogIndex + entries.Count);
         }
 
-        // The rounds have moved on from snapshots to entries, so no installed snapshot needs to be skipped any more.
+        // The member is getting entries again, so ContinueAfterInstalledSnapshot no longer needs this index.
         snapshotSender!.ForgetOlderInstalledIndex();
         try
         {
@@ -175,14 +175,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
                     term, entries, prevLogIndex, prevLogTerm, commitIndex, linkedToken),
                 cancellationToken);
             var mayBePartialResponse = entries.Count >= INodeLog.MaxEntriesPerRead;
-            if (!mayBePartialResponse)
-            {
-                return result;
-            }
-
-            var outcome = GetOutcomeOfPartialResponse(result.Value.Result);
-            var partialStatus = result.Value with { Result = outcome };
-            return result with { Value = partialStatus };
+            return mayBePartialResponse ? AsPartialResponse(result) : result;
         }
         catch (MemberUnavailableException) when (isRemoved)
         {
@@ -264,16 +257,18 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         base.Dispose(disposing);
     }
 
-    // By default, DotNext's first round starts after the new leader's first entry. No member has that entry yet, so
-    // every member would refuse the round.
+    // If a new leader's first entry is 101, DotNext starts the first round at 102. No member has 101 yet, so every
+    // member would refuse that round. Our start index goes back to the uncommitted entries.
     private void StartFirstRoundEarlier(long term)
     {
         var (dotNextStartIndex, startIndex) = engine.FirstRound;
-        if (appendSender is null || replicationState.NextIndex != dotNextStartIndex)
+        var isAtDefaultStart = replicationState.NextIndex == dotNextStartIndex;
+        if (appendSender is null || !isAtDefaultStart)
         {
             return;
         }
 
+        // A later round may start at the same index, once the member has the leader's first entry.
         var hasAcknowledgedEntryOfTerm = appendSender.GetCommittableIndex(term) != 0;
         if (!hasAcknowledgedEntryOfTerm)
         {
@@ -302,7 +297,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     }
 
     // If the member has just installed a snapshot that is no longer the newest, continue after that snapshot.
-    private void SkipOlderInstalledSnapshot()
+    private void ContinueAfterInstalledSnapshot()
     {
         if (snapshotSender?.OlderInstalledIndex is { } installedIndex)
         {
@@ -334,6 +329,13 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         {
             return null;
         }
+    }
+
+    private Result<ReplicationStatus> AsPartialResponse(Result<ReplicationStatus> response)
+    {
+        var original = response.Value;
+        var adjusted = original with { Result = GetOutcomeOfPartialResponse(original.Result) };
+        return response with { Value = adjusted };
     }
 
     private HeartbeatResult GetOutcomeOfPartialResponse(HeartbeatResult outcome)

@@ -37,9 +37,9 @@ internal sealed partial class LogSegments
         var position = EndPosition;
         var (bytes, payloadOffsets) = EncodeSegment(position, start, entries);
         var path = GetSegmentPath(position);
-        EnsureFolder?.Invoke(folder);
-        DurableFile.SynchronizeDirectory(Path.GetDirectoryName(folder)!);
-        DurableFile.Write(path, bytes);
+        WriteSegmentDurably(path, bytes);
+
+        // The new segment is on disk, so appends and reads can switch to it.
         var oldFile = Interlocked.Exchange(ref lastSegmentFile, OpenForAppending(path, FileMode.Open));
         oldFile?.Dispose();
         for (var i = 0; i < entries.Length; i++)
@@ -83,6 +83,14 @@ internal sealed partial class LogSegments
 
         var entryBytes = CompleteFrame(entryFrame, position + startBytes.Length);
         return ([.. startBytes, .. entryBytes], payloadOffsets);
+    }
+
+    private void WriteSegmentDurably(string path, byte[] bytes)
+    {
+        // The log's folder may have been deleted too. A recreated folder is durable only once its parent is flushed.
+        EnsureFolder?.Invoke(folder);
+        DurableFile.SynchronizeDirectory(Path.GetDirectoryName(folder)!);
+        DurableFile.Write(path, bytes);
     }
 
     private void DeleteSegmentFilesExcept(string keptPath)

@@ -39,6 +39,7 @@ internal sealed partial class PlacementService
             throw RpcStatus.Rejected(outcome);
         }
 
+        // The snapshot may include later commands, which may have removed the worker.
         if (!snapshot.Workers.TryGetValue(command.WorkerId, out var worker))
         {
             return RefuseHeartbeat(WorkerRule.NotFound(command.WorkerId), snapshot);
@@ -46,6 +47,8 @@ internal sealed partial class PlacementService
 
         // A heartbeat that needed no log entry is not in the state yet, so its time comes with the outcome.
         var heartbeatUnixMs = outcome.HeartbeatUnixMs ?? worker.LastHeartbeatUnixMs;
+
+        // If this connection closes, the worker that it has recorded may become suspect.
         var connection = context.GetHttpContext().Features.Get<HeartbeatConnection>();
         connection?.RecordAnswer(worker.Id, heartbeatUnixMs);
         return AnswerHeartbeat(worker, snapshot);

@@ -21,7 +21,8 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     private readonly Lock sync = new();
 
     // The quotas of the current window, by name. Each allows MaxLinesPerQuota different lines. There is a quota for
-    // each client ("10.0.0.7"), each node ("node 2") and each event ("10.0.0.7 floods").
+    // each client ("10.0.0.7"), each node ("node 2") and each event, which is a refusal with a fixed text
+    // ("10.0.0.7 floods"). Only quotas that are named after a client's address are subject to MaxQuotas.
     private readonly Dictionary<string, Quota> quotas = new(StringComparer.Ordinal);
 
     // Ends the current window. It is null until a refusal starts a window.
