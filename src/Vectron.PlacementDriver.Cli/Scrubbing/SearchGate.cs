@@ -51,6 +51,7 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         await WaitWithoutThrowing(answer);
         if (!breaks.IsEmpty)
         {
+            // Take the turn for good, so that a running search can finish first and no other search starts.
             await turn.WaitAsync(Stopped);
             await stop.CancelAsync();
             throw new OperationCanceledException(Stopped);
@@ -76,6 +77,7 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
             HasWithheldSearch = !isAllowed;
         }
 
+        // Look at the breaks again, because a slow search may have broken during the call above.
         if (!breaks.IsEmpty || HasWithheldSearch)
         {
             await stop.CancelAsync();

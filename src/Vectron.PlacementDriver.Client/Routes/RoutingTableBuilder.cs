@@ -9,18 +9,18 @@ internal sealed class RoutingTableBuilder
 {
     private readonly Dictionary<string, CollectionRoutes> routesByCollection = new(StringComparer.Ordinal);
 
-    // The shard ids of each collection. They are tracked here because a snapshot indexes shards only by id.
+    // The shard ids of each collection. They are tracked here because a picture indexes shards only by id.
     private readonly Dictionary<string, SortedSet<ulong>> shardIdsByCollection = new(StringComparer.Ordinal);
 
     // The immutable copy of routesByCollection in the latest table. Tables share it until a route changes.
     private FrozenDictionary<string, CollectionRoutes>? frozenRoutes;
 
-    /// <summary>Builds the table for a snapshot.</summary>
-    /// <param name="update">The new snapshot, and what has changed since the previous one.</param>
+    /// <summary>Builds the table for a picture of the cluster.</summary>
+    /// <param name="update">The new picture, and what has changed since the previous one.</param>
     /// <exception cref="ArgumentException">A collection's shards do not cover the key space exactly once.</exception>
     public RoutingTable Apply(PictureUpdate update)
     {
-        // A Picture step is a full snapshot, which replaces everything received before.
+        // This kind of step brings a whole picture, which replaces everything received before.
         if (update.Step == WatchStep.Picture)
         {
             routesByCollection.Clear();
@@ -43,10 +43,10 @@ internal sealed class RoutingTableBuilder
             outdated.UnionWith(routesByCollection.Keys);
         }
 
-        var snapshot = update.Picture;
+        var picture = update.Picture;
         foreach (var name in outdated)
         {
-            RebuildOrRemoveCollection(name, snapshot);
+            RebuildOrRemoveCollection(name, picture);
         }
 
         if (frozenRoutes is null || outdated.Count > 0)
@@ -54,7 +54,7 @@ internal sealed class RoutingTableBuilder
             frozenRoutes = routesByCollection.ToFrozenDictionary(StringComparer.Ordinal);
         }
 
-        return new RoutingTable(snapshot.Revision, snapshot.ClusterUid, frozenRoutes);
+        return new RoutingTable(picture.Revision, picture.ClusterUid, frozenRoutes);
     }
 
     private void TrackChangedShards(StateView changes, HashSet<string> outdatedCollections)
@@ -90,12 +90,12 @@ internal sealed class RoutingTableBuilder
         }
     }
 
-    private void RebuildOrRemoveCollection(string name, ClusterPicture snapshot)
+    private void RebuildOrRemoveCollection(string name, ClusterPicture picture)
     {
-        if (snapshot.Collections.ContainsKey(name) && shardIdsByCollection.TryGetValue(name, out var ids))
+        if (picture.Collections.ContainsKey(name) && shardIdsByCollection.TryGetValue(name, out var ids))
         {
-            var shards = ids.Select(id => snapshot.Shards[id]);
-            routesByCollection[name] = CollectionRoutes.From(name, shards, snapshot.Workers);
+            var shards = ids.Select(id => picture.Shards[id]);
+            routesByCollection[name] = CollectionRoutes.From(name, shards, picture.Workers);
         }
         else
         {

@@ -58,6 +58,7 @@ internal sealed class RemovalScrub(
     /// <summary>Scrubs the shards with surplus replicas once, and warns about removals that still wait.</summary>
     /// <param name="wait">Runs <see cref="FollowAsync"/> and shows its progress; null without <c>--wait</c>.</param>
     /// <param name="cancellationToken">Stops the scrub.</param>
+    /// <returns>Done, unless the scrubs stopped early or a requested wait did not succeed.</returns>
     public async Task<ExitCode> RunAsync(
         Func<Task<(ExitCode Code, string Message)>>? wait, CancellationToken cancellationToken)
     {
@@ -68,12 +69,7 @@ internal sealed class RemovalScrub(
             await ScrubOnceAsync(cancellationToken);
             if (wait is not null && StopReason is null)
             {
-                var outcome = await wait();
-                code = outcome.Code;
-                if (code != ExitCode.Done)
-                {
-                    warnings.Add(outcome.Message);
-                }
+                code = WarnIfFailed(await wait());
             }
 
             await WarnAboutWaitingRemovalsAsync(cancellationToken);
@@ -115,6 +111,16 @@ internal sealed class RemovalScrub(
             await ScrubDueShardsAsync(shards, cancellationToken);
             await Task.Delay(HeartbeatTime, time, cancellationToken);
         }
+    }
+
+    private ExitCode WarnIfFailed((ExitCode Code, string Message) outcome)
+    {
+        if (outcome.Code != ExitCode.Done)
+        {
+            warnings.Add(outcome.Message);
+        }
+
+        return outcome.Code;
     }
 
     private static bool IsRemovalBlocked(ShardCopies shard) => shard.RemovalObstacle.Length > 0;
