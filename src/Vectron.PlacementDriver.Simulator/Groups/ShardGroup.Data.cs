@@ -209,6 +209,7 @@ internal sealed partial class ShardGroup
 
     private bool NeedsCompactedEntries(GroupReplica replica, GroupReplica leader)
     {
+        // A leader that once installed a snapshot has no entries from before that snapshot.
         if (replica.LogEnd < leader.LogStart)
         {
             return true;

@@ -57,17 +57,16 @@ public sealed class ProbingClient : IDisposable
     {
         DateTime? deadline = isWorker ? null : GetDeadline(GatewayCallTimeout);
         var node = await GetNodeAsync(shouldProbe: false, cancellationToken);
-        for (var attempt = 1; ; attempt++)
+        try
         {
-            try
-            {
-                var (response, isStale) = await node.CallAsync(method, request, deadline, cancellationToken);
-                return (new PlacementAnswer<TResponse>((TResponse)response, node.Address, attempt), isStale);
-            }
-            catch (RpcException failure) when (attempt == 1 && ShouldRepeat(request, failure.StatusCode))
-            {
-                node = await GetNodeAsync(shouldProbe: true, cancellationToken);
-            }
+            var (response, isStale) = await node.CallAsync(method, request, deadline, cancellationToken);
+            return (new PlacementAnswer<TResponse>((TResponse)response, node.Address, Attempts: 1), isStale);
+        }
+        catch (RpcException failure) when (ShouldRepeat(request, failure.StatusCode))
+        {
+            node = await GetNodeAsync(shouldProbe: true, cancellationToken);
+            var (response, isStale) = await node.CallAsync(method, request, deadline, cancellationToken);
+            return (new PlacementAnswer<TResponse>((TResponse)response, node.Address, Attempts: 2), isStale);
         }
     }
 
