@@ -189,7 +189,6 @@ internal sealed class MovePlanning
             return new Wait(WaitReason.NotIntact, shard);
         }
 
-        // Optional moves leave the other half of the limit to necessary moves.
         return IsHalfOfMoveLimitUsed ? RecordThrottledMove(shard) : null;
     }
 
