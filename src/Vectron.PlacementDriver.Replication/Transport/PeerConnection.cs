@@ -50,8 +50,6 @@ internal static class PeerConnection
     private static SocketsHttpHandler CreateHandler(
         ulong nodeId, RaftTimings timings, Action<SocketsHttpHandler, ulong>? configureTls, Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? dial)
     {
-        dial ??= Dialer.DialAsync;
-
         // Plain text needs no timeout in the handler, because ConnectAsync has its own. With TLS, twice that time is
         // allowed, to cover the handshake too.
         var usesTls = configureTls is not null;
@@ -59,7 +57,7 @@ internal static class PeerConnection
         var handler = new SocketsHttpHandler
         {
             ConnectCallback = (context, cancellationToken) =>
-                ConnectAsync(dial, context.DnsEndPoint, timings.ConnectTimeout, cancellationToken),
+                ConnectAsync(dial ?? Dialer.DialAsync, context.DnsEndPoint, timings.ConnectTimeout, cancellationToken),
             ConnectTimeout = handlerTimeout,
             EnableMultipleHttp2Connections = false,
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
