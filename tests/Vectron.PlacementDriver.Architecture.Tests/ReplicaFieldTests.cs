@@ -29,7 +29,8 @@ public sealed class ReplicaFieldTests
         SourceFile.ProductFiles
             .Where(file => file.Path.Contains(".Domain/", StringComparison.Ordinal))
             .Where(file => file.Nodes.OfType<IdentifierNameSyntax>()
-                .Any(name => name.Identifier.Text is "IsCompleteAndHasDisk" or "IsRecordedAsComplete" or "HasProof"))
+                .Any(name => name.Identifier.Text
+                    is "HasDiskAndIsRecordedAsComplete" or "IsRecordedAsComplete" or "IsRecordedAsProven"))
             .Should().NotBeEmpty().And.OnlyContain(file => file.Path.Contains("/Legacy/", StringComparison.Ordinal));
 
     private static bool IsReadOfRawField(IdentifierNameSyntax name) => RawFields.Contains(name.Identifier.Text) && name.Parent switch

@@ -102,7 +102,7 @@ internal sealed partial class ProposalBatcher(
             while (await queue.WaitAsync(cancellationToken))
             {
                 // A follower waits until its batch of heartbeats is answered, or until an urgent proposal arrives.
-                var isForwardingHeartbeats = !heartbeatSendTask.IsCompleted && !router.IsLocal;
+                var isForwardingHeartbeats = !heartbeatSendTask.IsCompleted && !router.IsLeader;
                 if (isForwardingHeartbeats)
                 {
                     var sentOrUrgent = Task.WhenAny(heartbeatSendTask, queue.WaitForUrgentAsync());

@@ -16,20 +16,20 @@ internal sealed class ProposalRouter(
     public string UnavailableReason => getUnavailableReason();
 
     /// <summary>Whether this node is the leader, in which case batches go to its own log.</summary>
-    public bool IsLocal => node.IsLeader;
+    public bool IsLeader => node.IsLeader;
 
     /// <summary>
     /// Whether there is a leader to send to. If so, a queued proposal is delayed only by earlier proposals.
     /// </summary>
-    public bool IsLeaderKnown => IsLocal || node.LeaderClient is not null;
+    public bool IsLeaderKnown => IsLeader || node.LeaderClient is not null;
 
     /// <summary>Sends the batch once, without retrying. On success, completes its proposals.</summary>
     public async Task<SendResult> SendAsync(IReadOnlyList<PendingProposal> batch, CancellationToken cancellationToken)
     {
         ImmutableArray<Proposal> proposals = [.. batch.Select(static pending => pending.Proposal)];
-        var isLocal = IsLocal;
+        var isLeader = IsLeader;
         var startTimestamp = Stopwatch.GetTimestamp();
-        var (result, applied) = isLocal
+        var (result, applied) = isLeader
             ? await committer.CommitAsync(proposals, cancellationToken)
             : await forwarder.ForwardAsync(proposals, cancellationToken);
         if (applied is null)
@@ -38,7 +38,7 @@ internal sealed class ProposalRouter(
         }
 
         var elapsed = Stopwatch.GetElapsedTime(startTimestamp);
-        var path = isLocal ? "local" : "forwarded";
+        var path = isLeader ? "local" : "forwarded";
         ReplicationMetrics.BatchTime.Record(elapsed.TotalSeconds, ReplicationMetrics.Tag("path", path));
         for (var i = 0; i < batch.Count; i++)
         {

@@ -67,7 +67,7 @@ internal sealed partial class SegmentLog
         {
             BeginWriting();
             WritePending();
-            EndWriting();
+            MarkWriteSucceeded();
             lock (sync)
             {
                 if (!HasPendingRecords)

@@ -46,7 +46,7 @@ internal sealed partial class SegmentLog
 
             var releasedSegments = segments.ReleaseUpTo(snapshotIndex);
             cleaner.ScheduleDeletion(releasedSegments, snapshotIndex);
-            EndWriting();
+            MarkWriteSucceeded();
         }
 
         lock (sync)

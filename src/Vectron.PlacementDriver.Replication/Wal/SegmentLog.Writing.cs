@@ -83,7 +83,7 @@ internal sealed partial class SegmentLog
                 Volatile.Write(ref isWriteScheduled, false);
                 WritePending();
                 CompactLog();
-                EndWriting();
+                MarkWriteSucceeded();
             }
         }
         catch (Exception e)
@@ -144,7 +144,7 @@ internal sealed partial class SegmentLog
     }
 
     // Call this only after a successful write, never in a finally block.
-    private void EndWriting() => isWriting = false;
+    private void MarkWriteSucceeded() => isWriting = false;
 
     // Writes the pending records as one frame. The two buffers are swapped first, so that other threads can add records
     // during the write. The caller must hold the write lock.

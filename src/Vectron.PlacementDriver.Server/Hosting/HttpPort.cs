@@ -41,7 +41,7 @@ internal sealed partial class HttpPort : IDisposable
 
     /// <summary>Opens a listening socket, or returns the reserved socket. The caller must dispose the socket.</summary>
     /// <exception cref="SocketException">The address cannot be used.</exception>
-    public Socket OpenSocket(EndPoint endpoint)
+    public Socket TakeReservedOrOpenSocket(EndPoint endpoint)
     {
         if (reservedSockets.Remove(endpoint, out var reservedSocket))
         {

@@ -89,7 +89,7 @@ internal static class Listeners
         {
             try
             {
-                return port.OpenSocket(endpoint);
+                return port.TakeReservedOrOpenSocket(endpoint);
             }
             catch (SocketException exception) when (IsFatalBindError(endpoint, exception.SocketErrorCode))
             {

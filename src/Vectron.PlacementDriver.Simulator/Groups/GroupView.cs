@@ -6,6 +6,6 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// <param name="Leader">The leader's worker id, or 0 if there is none.</param>
 /// <param name="Members">The members' Raft addresses, by worker id.</param>
 /// <param name="ConfigChangeId">Grows with each membership change.</param>
-/// <param name="LastIndex">The Raft index of the last write; 0 before the first.</param>
+/// <param name="LastWriteIndex">The Raft index of the last write; 0 before the first.</param>
 internal sealed record GroupView(
-    ulong Leader, ImmutableSortedDictionary<ulong, string> Members, ulong ConfigChangeId, ulong LastIndex);
+    ulong Leader, ImmutableSortedDictionary<ulong, string> Members, ulong ConfigChangeId, ulong LastWriteIndex);

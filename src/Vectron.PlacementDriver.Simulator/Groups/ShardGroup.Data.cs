@@ -42,11 +42,11 @@ internal sealed partial class ShardGroup
         var wasEachKeyWrittenOnce = latestPositionByKey.Count == log.Count;
         if (wasEachKeyWrittenOnce)
         {
-            var missingCount = GetMissingEntries(workerId).Sum(gap => gap.Length);
+            var missingCount = GetMissingWriteRanges(workerId).Sum(gap => gap.Length);
             return Math.Max(0, log.Count - missingCount);
         }
 
-        return GetEffectiveWrites(GetMissingEntries(workerId)).Count();
+        return GetEffectiveWrites(GetMissingWriteRanges(workerId)).Count();
     }
 
     /// <summary>Reads a vector from one replica, as a linearizable read does.</summary>
@@ -65,7 +65,7 @@ internal sealed partial class ShardGroup
             return false;
         }
 
-        return !IsInAnyGap(GetMissingEntries(workerId), position);
+        return !IsInAnyGap(GetMissingWriteRanges(workerId), position);
     }
 
     /// <summary>
@@ -95,7 +95,7 @@ internal sealed partial class ShardGroup
         }
         else if (workerId == Leader)
         {
-            replica.HungAtIndex = LastIndex;
+            replica.HungAtIndex = LastWriteIndex;
         }
     }
 
@@ -110,7 +110,7 @@ internal sealed partial class ShardGroup
             return 0;
         }
 
-        return replicas[workerId].HungAtIndex ?? LastIndex;
+        return replicas[workerId].HungAtIndex ?? LastWriteIndex;
     }
 
     /// <summary>The last index on a replica's disk; 0 for a new replica.</summary>
@@ -137,7 +137,7 @@ internal sealed partial class ShardGroup
         List<LogGap> missingEverywhere = [new LogGap(From: 0, To: log.Count)];
         foreach (var workerId in memberIds)
         {
-            missingEverywhere = FindOverlaps(missingEverywhere, GetMissingEntries(workerId));
+            missingEverywhere = FindOverlaps(missingEverywhere, GetMissingWriteRanges(workerId));
             if (missingEverywhere.Count == 0)
             {
                 return false;
@@ -243,7 +243,7 @@ internal sealed partial class ShardGroup
     }
 
     // Returns the replica's permanent gaps, and the end of the log that the replica has not applied yet.
-    private LogGap[] GetMissingEntries(ulong workerId)
+    private LogGap[] GetMissingWriteRanges(ulong workerId)
     {
         if (!replicas.TryGetValue(workerId, out var replica))
         {

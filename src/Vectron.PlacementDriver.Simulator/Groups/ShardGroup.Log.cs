@@ -20,7 +20,7 @@ internal sealed partial class ShardGroup
     private int writesInLastEntry;
 
     /// <summary>The Raft index of the last write; 0 before the first.</summary>
-    public ulong LastIndex => GetIndexAfter(writeIndexes.Count);
+    public ulong LastWriteIndex => GetIndexAfter(writeIndexes.Count);
 
     private ulong SnapshotCount => logLength / SnapshotInterval;
 
@@ -33,7 +33,7 @@ internal sealed partial class ShardGroup
     // Consecutive writes share an entry until it holds batchSize of them.
     private void AppendWriteEntry(int batchSize)
     {
-        var isLastEntryWrite = LastIndex == logLength;
+        var isLastEntryWrite = LastWriteIndex == logLength;
         var fitsInLastEntry = isLastEntryWrite && writesInLastEntry < batchSize;
         if (!fitsInLastEntry)
         {

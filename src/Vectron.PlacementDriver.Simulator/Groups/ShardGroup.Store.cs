@@ -10,7 +10,7 @@ internal sealed partial class ShardGroup
     public bool HasDeletion => log.Any(entry => entry.IsDeletion);
 
     /// <summary>The vectors in a replica's store.</summary>
-    public StoredVector[] GetStoredVectors(ulong workerId) => GetVectorsExcluding(GetMissingEntries(workerId));
+    public StoredVector[] GetStoredVectors(ulong workerId) => GetVectorsExcluding(GetMissingWriteRanges(workerId));
 
     /// <summary>
     /// Returns the vectors that a copy would hold if it had missed all log entries before the given position.
@@ -19,7 +19,7 @@ internal sealed partial class ShardGroup
 
     /// <summary>Finds a vector in a replica's store; null if it is not there.</summary>
     public StoredVector? FindVector(ulong workerId, ulong key) =>
-        FindLatestAppliedWrite(key, GetMissingEntries(workerId))?.Vector;
+        FindLatestAppliedWrite(key, GetMissingWriteRanges(workerId))?.Vector;
 
     /// <summary>
     /// Whether some running member has vectors that this worker lacks. That member would give better search results.
@@ -31,7 +31,7 @@ internal sealed partial class ShardGroup
             return false;
         }
 
-        var lacksWrites = GetMissingEntries(workerId).Any(gap => !gap.IsEmpty);
+        var lacksWrites = GetMissingWriteRanges(workerId).Any(gap => !gap.IsEmpty);
         return lacksWrites && memberIds.Any(IsLiveWithoutGaps);
     }
 
@@ -68,7 +68,7 @@ internal sealed partial class ShardGroup
     /// <summary>Removes a vector from one replica's store without the group noticing.</summary>
     public void LoseVector(ulong workerId, ulong key)
     {
-        var missing = GetMissingEntries(workerId);
+        var missing = GetMissingWriteRanges(workerId);
 
         // Turn every write of the key into a gap, newest first. Otherwise the replica would hold an older value.
         var position = GetLatestPosition(key);

@@ -102,7 +102,7 @@ internal sealed partial class ShardGroup(
             return StartOutcome.AlreadyBootstrapped;
         }
 
-        var isUnwritten = LastIndex == 0;
+        var isUnwritten = LastWriteIndex == 0;
         if (isUnwritten)
         {
             // There is nothing to catch up with.

@@ -31,9 +31,9 @@ public sealed class UnusualListTests
         cluster.CreateCollection("docs");
         var worker = cluster.Worker(1);
 
-        var bytes = AssignmentListSize.Estimate(cluster.Current, worker with { Shards = worker.Shards.Add(9_999) });
+        var bytes = AssignmentListSize.EstimateList(cluster.Current, worker with { Shards = worker.Shards.Add(9_999) });
 
-        bytes.Should().BePositive().And.Be(AssignmentListSize.Estimate(cluster.Current, worker));
+        bytes.Should().BePositive().And.Be(AssignmentListSize.EstimateList(cluster.Current, worker));
     }
 
     [Fact]

@@ -56,7 +56,7 @@ public sealed class RealisticShardGroupsTests
         groups.GetAppliedIndex(1, 4).Should().Be(0);
         groups.GetHealth(1)!.Value.Should().Be(new GroupHealth(Leader, MemberCount: 4, LiveCount: 3, CaughtUpCount: 3));
         Advance(seconds: 15);
-        groups.GetAppliedIndex(1, 4).Should().Be(groups.GetView(1)!.LastIndex).And.NotBe(0);
+        groups.GetAppliedIndex(1, 4).Should().Be(groups.GetView(1)!.LastWriteIndex).And.NotBe(0);
         groups.GetHealth(1)!.Value.LiveCount.Should().Be(4);
     }
 

@@ -35,7 +35,8 @@ public sealed partial class SimulatedWorkerTests
 
         workers[0].CreateHeartbeat(now).ShardProgress.Single().AppliedIndex.Should().Be(0);
         groups.TryWrite(1);
-        workers[0].CreateHeartbeat(now).ShardProgress.Single().AppliedIndex.Should().BeGreaterThan(5).And.Be(groups.GetView(1)!.LastIndex);
+        workers[0].CreateHeartbeat(now).ShardProgress.Single().AppliedIndex
+            .Should().BeGreaterThan(5).And.Be(groups.GetView(1)!.LastWriteIndex);
     }
 
     [Fact]

@@ -25,7 +25,7 @@ public static class SpareWorkerWarnings
     {
         var context = new HealthContext(snapshot);
 
-        // The snapshot is from before the moves. HasSpareWorkerAfterMove allows for the spare worker that a move will use.
+        // The snapshot is from before the moves.
         ulong[] shardIds =
         [
             .. moves.Where(move => move.Kind == MoveKind.Rebalance)

@@ -67,8 +67,8 @@ public static class AssignmentListSize
     internal static bool IsUndeliverable(PlacementSnapshot snapshot, Worker worker)
     {
         var estimate = worker.IsSearchOnly
-            ? snapshot.Shards.Values.Sum(shard => Estimate(snapshot, shard))
-            : Estimate(snapshot, worker);
+            ? snapshot.Shards.Values.Sum(shard => EstimateEntry(snapshot, shard))
+            : EstimateList(snapshot, worker);
 
         // Serializing gives the exact size but is slow, so it is done only if the estimate exceeds the limit.
         if (estimate <= ClientLimitBytes)
@@ -84,7 +84,7 @@ public static class AssignmentListSize
     /// <summary>
     /// Approximate size of a worker's list in bytes; 0 if the worker has fewer than <see cref="ShardsThatAlwaysFit"/> shards.
     /// </summary>
-    internal static long Estimate(IPlacementState state, Worker worker)
+    internal static long EstimateList(IPlacementState state, Worker worker)
     {
         if (worker.Shards.Count < ShardsThatAlwaysFit)
         {
@@ -96,7 +96,7 @@ public static class AssignmentListSize
         {
             if (state.FindShard(id) is { } shard)
             {
-                bytes += Estimate(state, shard);
+                bytes += EstimateEntry(state, shard);
             }
         }
 
@@ -104,7 +104,7 @@ public static class AssignmentListSize
     }
 
     /// <summary>Approximate size of a shard in the list of each of its workers, in bytes.</summary>
-    internal static long Estimate(IPlacementState state, Shard shard) =>
+    internal static long EstimateEntry(IPlacementState state, Shard shard) =>
         EstimateEntry(state, shard.Collection, shard.Replicas);
 
     /// <summary>Finds a worker whose list would become too long with new shards of a collection.</summary>
@@ -123,7 +123,7 @@ public static class AssignmentListSize
 
         foreach (var (id, addedBytes) in addedBytesByWorkerId)
         {
-            if (state.FindWorker(id) is { } worker && Estimate(state, worker) + addedBytes > MaxBytes)
+            if (state.FindWorker(id) is { } worker && EstimateList(state, worker) + addedBytes > MaxBytes)
             {
                 return worker;
             }

@@ -196,7 +196,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
 
     private static Shard WithConfirmedCopy(PlacementDraft draft, Shard shard, Worker worker)
     {
-        var unmarked = shard.WithoutMark(worker.Id);
+        var unmarked = shard.WithoutReason(worker.Id);
         return worker.IsSearchOnly
             ? SearchCopies.WithCopy(draft, unmarked, worker)
             : unmarked.WithProof(draft, worker.Id);

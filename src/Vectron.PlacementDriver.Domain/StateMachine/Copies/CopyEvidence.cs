@@ -48,11 +48,11 @@ internal static class CopyEvidence
     /// Call this before recording that a worker now sends snapshots with vectors. The worker's old process may have
     /// sent an empty snapshot to a member that is just returning, so such a member gets a doubt if it is far behind.
     /// </summary>
-    public static void HandleUpgrade(PlacementDraft draft, Worker before)
+    public static void HandleGainOfFullSnapshots(PlacementDraft draft, Worker before)
     {
         if (draft.FeatureLevel < FeatureLevels.CopyReasons)
         {
-            Level4Evidence.HandleUpgrade(draft, before);
+            Level4Evidence.HandleGainOfFullSnapshots(draft, before);
             return;
         }
 
@@ -114,7 +114,7 @@ internal static class CopyEvidence
 
         if (shardIdsWithOldIndex is not null)
         {
-            draft.Put(ReplicaIndexes.ResetUnreported(draft, worker, shardIdsWithOldIndex, heartbeat));
+            draft.Put(ReplicaIndexes.RaiseUnreported(draft, worker, shardIdsWithOldIndex, heartbeat));
         }
     }
 

@@ -114,7 +114,7 @@ public static class CopyRecords
     /// Returns the shard without a copy's reason or mark. Below feature level 5, the copy counts as proven only after a
     /// call to <see cref="WithProof"/> as well.
     /// </summary>
-    internal static Shard WithoutMark(this Shard shard, ulong workerId) =>
+    internal static Shard WithoutReason(this Shard shard, ulong workerId) =>
         shard.WithRecord(workerId, record: null)
             .WithLegacyMark(workerId, isMarked: false)
             .WithMissingVector(workerId, vectorId: null);
@@ -165,7 +165,7 @@ public static class CopyRecords
     /// <summary>Returns the shard without any record of a replica that is being removed.</summary>
     internal static Shard WithoutCopy(this Shard shard, ulong workerId)
     {
-        var cleared = shard.WithoutMark(workerId)
+        var cleared = shard.WithoutReason(workerId)
             .WithoutLegacyEntries(workerId)
             .WithPoorIndex(workerId, isPoor: false)
             .WithoutNewcomer(workerId);

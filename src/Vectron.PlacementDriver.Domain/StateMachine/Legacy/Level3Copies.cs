@@ -118,7 +118,7 @@ internal static class Level3Copies
 
     private static bool AreOtherMembersProven(PlacementDraft draft, Shard shard, ulong targetId)
     {
-        if (draft.GetReplicas(shard).Any(other => !other.HasProof, exceptId: targetId))
+        if (draft.GetReplicas(shard).Any(other => !other.IsRecordedAsProven, exceptId: targetId))
         {
             return false;
         }

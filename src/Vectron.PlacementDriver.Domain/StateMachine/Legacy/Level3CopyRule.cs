@@ -191,7 +191,7 @@ internal static class Level3CopyRule
 
     private static bool MayHoldAllVectors(in Replica replica)
     {
-        if (replica.IsCompleteAndHasDisk)
+        if (replica.HasDiskAndIsRecordedAsComplete)
         {
             return true;
         }
@@ -204,12 +204,12 @@ internal static class Level3CopyRule
     // Whether a new replica could get all vectors only from this replica. Such a replica is never removed.
     private static bool IsOnlyCompleteCopy(IPlacementState state, Shard shard, ulong workerId)
     {
-        if (!CopyProof.IsRequired(state) || !state.GetReplica(shard, workerId).IsCompleteAndHasDisk)
+        if (!CopyProof.IsRequired(state) || !state.GetReplica(shard, workerId).HasDiskAndIsRecordedAsComplete)
         {
             return false;
         }
 
-        if (state.GetReplicas(shard).Any(other => other.IsCompleteAndHasDisk, exceptId: workerId))
+        if (state.GetReplicas(shard).Any(other => other.HasDiskAndIsRecordedAsComplete, exceptId: workerId))
         {
             return false;
         }

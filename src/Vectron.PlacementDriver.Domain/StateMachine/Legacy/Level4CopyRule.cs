@@ -15,34 +15,34 @@ internal static class Level4CopyRule
     /// </summary>
     public static bool MayRollBack(in Replica replica)
     {
-        if (replica.HasProof)
+        if (replica.IsRecordedAsProven)
         {
             return false;
         }
 
-        if (!replica.IsCompleteAndHasDisk)
+        if (!replica.HasDiskAndIsRecordedAsComplete)
         {
             return true;
         }
 
         var replicas = replica.State.GetReplicas(replica.Shard);
-        return replicas.Any(other => other.IsCompleteAndHasDisk, exceptId: replica.WorkerId);
+        return replicas.Any(other => other.HasDiskAndIsRecordedAsComplete, exceptId: replica.WorkerId);
     }
 
     /// <summary>
     /// Whether a move's new replica is not recorded as proven. A scrub's mark does not change that record.
     /// </summary>
-    public static bool IsUnproven(in Replica target) => !target.HasProof;
+    public static bool IsUnproven(in Replica target) => !target.IsRecordedAsProven;
 
     /// <summary>Whether a move's new replica is already proven, or may still be proven if the move waits.</summary>
     public static bool IsOrMayBecomeProven(in Replica target, int maxAttempts)
     {
-        if (!target.IsCompleteAndHasDisk)
+        if (!target.HasDiskAndIsRecordedAsComplete)
         {
             return false;
         }
 
-        if (target.HasProof)
+        if (target.IsRecordedAsProven)
         {
             return true;
         }
@@ -60,7 +60,7 @@ internal static class Level4CopyRule
 
     private static bool MayGainTrustFromReports(in Replica replica)
     {
-        if (replica.HasProof)
+        if (replica.IsRecordedAsProven)
         {
             return false;
         }

@@ -108,7 +108,7 @@ internal static class Level4Evidence
     /// received snapshots without vectors. So before the new capability takes effect, this method checks whether the
     /// recently restarted replicas of the worker's shards still count as complete.
     /// </summary>
-    public static void HandleUpgrade(PlacementDraft draft, Worker upgrading)
+    public static void HandleGainOfFullSnapshots(PlacementDraft draft, Worker upgrading)
     {
         foreach (var restarted in draft.AllWorkers.Where(worker => worker.HasJustRestarted).ToArray())
         {
@@ -261,7 +261,7 @@ internal static class Level4Evidence
     private static void DistrustIfFarBehindUnlessLastCopy(PlacementDraft draft, Worker worker, Shard shard)
     {
         if (FindAppliedIndex(draft, worker, shard) is { } appliedIndex
-            && draft.GetReplicas(shard).Any(other => other.IsCompleteAndHasDisk, exceptId: worker.Id))
+            && draft.GetReplicas(shard).Any(other => other.HasDiskAndIsRecordedAsComplete, exceptId: worker.Id))
         {
             DistrustIfFarBehind(draft, worker.Id, shard.Id, appliedIndex);
         }

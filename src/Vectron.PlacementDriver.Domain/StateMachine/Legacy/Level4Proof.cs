@@ -31,7 +31,7 @@ internal static class Level4Proof
     {
         var state = replica.State;
         var shard = replica.Shard;
-        var needsProof = CopyProof.IsRequired(state) && !replica.HasProof;
+        var needsProof = CopyProof.IsRequired(state) && !replica.IsRecordedAsProven;
         if (!needsProof || replica.Worker is null)
         {
             return shard;
@@ -78,7 +78,7 @@ internal static class Level4Proof
             // IsCatchingUp covers two phases of a move. The target has joined only in the second, after Adding.
             var isBeingAdded = replica.IsCatchingUp && shard.Move!.Phase == MovePhase.Adding;
             var hasJoined = namesLeader && !isBeingAdded;
-            if (hasJoined && replica is { HasProof: false, IsLive: true })
+            if (hasJoined && replica is { IsRecordedAsProven: false, IsLive: true })
             {
                 shard = shard.WithLegacyProof(state, replica.WorkerId);
             }
@@ -102,7 +102,7 @@ internal static class Level4Proof
             return shard;
         }
 
-        if (!before.HasProof || shard.Retiring)
+        if (!before.IsRecordedAsProven || shard.Retiring)
         {
             return shard;
         }
@@ -162,12 +162,12 @@ internal static class Level4Proof
     private static bool AwaitsFirstStart(in Replica before) =>
         before.AppliedIndex == 0 && before.IsInitialMember && Level4Evidence.WasRegisteredBeforeShardCreation(before);
 
-    private static bool IsProvenSender(Replica replica) => replica.HasProof || WasSentAllVectors(replica);
+    private static bool IsProvenSender(Replica replica) => replica.IsRecordedAsProven || WasSentAllVectors(replica);
 
     // Full snapshots prove a move's target only while the shard still has a proven replica. The senders counted as
     // proven when they sent, but may have lost their proofs since.
     private static bool WasSentAllVectors(in Replica replica) =>
-        replica.WasSentFullSnapshots && replica.State.GetReplicas(replica.Shard).Any(other => other.HasProof);
+        replica.WasSentFullSnapshots && replica.State.GetReplicas(replica.Shard).Any(other => other.IsRecordedAsProven);
 
     private static bool HasEqualVectorCount(Replica replica)
     {
@@ -177,9 +177,9 @@ internal static class Level4Proof
         }
 
         var replicas = replica.State.GetReplicas(replica.Shard);
-        if (replicas.Any(other => other.HasProof))
+        if (replicas.Any(other => other.IsRecordedAsProven))
         {
-            // HasProof is only the record. IsProven also rules out a mark, a lost disk and a recent restart.
+            // IsRecordedAsProven is only the record. IsProven also rules out a mark, a lost disk and a recent restart.
             return replicas.Any(other => other.IsProven && CopyProof.HaveEqualCounts(replica, other));
         }
 

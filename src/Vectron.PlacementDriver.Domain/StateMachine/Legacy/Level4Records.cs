@@ -20,13 +20,13 @@ internal static class Level4Records
         /// Whether the copy has its disk and is recorded as complete, regardless of marks, restarts and
         /// <c>trust_replicas</c>.
         /// </summary>
-        public bool IsCompleteAndHasDisk => !replica.IsDiskLost && replica.IsRecordedAsComplete;
+        public bool HasDiskAndIsRecordedAsComplete => !replica.IsDiskLost && replica.IsRecordedAsComplete;
 
         /// <summary>Whether the copy is recorded as complete, even if its disk is lost.</summary>
         public bool IsRecordedAsComplete => GetCompleteIds(replica.Shard).AsSpan().Contains(replica.WorkerId);
 
         /// <summary>Whether the copy is recorded as proven, regardless of marks, restarts, a lost disk and <c>trust_replicas</c>.</summary>
-        public bool HasProof => replica.Shard.GetProvenIds(replica.State).AsSpan().Contains(replica.WorkerId);
+        public bool IsRecordedAsProven => replica.Shard.GetProvenIds(replica.State).AsSpan().Contains(replica.WorkerId);
 
         /// <summary>Whether the worker has restarted, and the driver does not know yet which writes it missed.</summary>
         public bool HasJustRestarted => replica.Worker is { HasJustRestarted: true } && replica.State.FeatureLevel < FeatureLevels.CopyReasons;
@@ -50,7 +50,7 @@ internal static class Level4Records
                     return wasAddedByMove ? CopyReason.Late : CopyReason.Gap;
                 }
 
-                return replica.HasProof ? CopyReason.None : CopyReason.Doubt;
+                return replica.IsRecordedAsProven ? CopyReason.None : CopyReason.Doubt;
             }
         }
     }

@@ -47,7 +47,7 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     public UInt128 RelativeLoad => ((UInt128)(uint)Math.Max(Load, 0) << 96) / capacity;
 
     /// <summary>Whether the candidate's existing replica sets were added with <see cref="AddReplicaSet"/>.</summary>
-    public bool HasLoadedReplicaSets { get; set; }
+    public bool KnowsExistingReplicaSets { get; set; }
 
     /// <summary>The latest replica sets that contain the candidate, at most <see cref="MaxReplicaSets"/>.</summary>
     public IEnumerable<ImmutableArray<ulong>> ReplicaSets => replicaSets;

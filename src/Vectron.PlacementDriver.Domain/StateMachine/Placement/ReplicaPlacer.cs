@@ -164,12 +164,12 @@ public sealed class ReplicaPlacer
     // Tells a candidate which workers hold each of its existing shards. To limit the cost, old shards are skipped.
     private void LoadExistingReplicaSets(Candidate candidate)
     {
-        if (candidate.HasLoadedReplicaSets)
+        if (candidate.KnowsExistingReplicaSets)
         {
             return;
         }
 
-        candidate.HasLoadedReplicaSets = true;
+        candidate.KnowsExistingReplicaSets = true;
         var heldShards = candidate.Worker.Shards;
         var skippedOldestCount = Math.Max(heldShards.Count - Candidate.MaxReplicaSets, 0);
         for (var i = skippedOldestCount; i < heldShards.Count; i++)

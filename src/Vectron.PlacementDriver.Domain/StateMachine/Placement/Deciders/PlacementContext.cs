@@ -105,11 +105,11 @@ public sealed class PlacementContext(
 
         if (!listBytesByWorkerId.TryGetValue(worker.Id, out var listBytes))
         {
-            listBytes = AssignmentListSize.Estimate(State, worker);
+            listBytes = AssignmentListSize.EstimateList(State, worker);
             listBytesByWorkerId.Add(worker.Id, listBytes);
         }
 
-        var incomingBytes = incomingShardCount * AssignmentListSize.Estimate(State, shard);
+        var incomingBytes = incomingShardCount * AssignmentListSize.EstimateEntry(State, shard);
         return listBytes + incomingBytes <= AssignmentListSize.MaxBytes;
     }
 

@@ -91,7 +91,7 @@ public sealed record RegisterWorker(
         if (hasGainedFullSnapshots && !before.Shards.IsEmpty)
         {
             // The worker was upgraded. Its old process may have sent an empty snapshot to another member.
-            CopyEvidence.HandleUpgrade(draft, before);
+            CopyEvidence.HandleGainOfFullSnapshots(draft, before);
         }
 
         // Every registration counts as a restart, which may leave search-only copies incomplete.

@@ -73,7 +73,7 @@ internal static class ReplicaIndexes
     /// next write. For each of the given shards that the heartbeat reports in this way, the returned worker has the
     /// shard's highest applied index.
     /// </summary>
-    public static Worker ResetUnreported(
+    public static Worker RaiseUnreported(
         IPlacementState state, Worker worker, IEnumerable<ulong> shardIds, RecordHeartbeat heartbeat)
     {
         var idsWithLeader = heartbeat.Leaders.Where(report => report.LeaderId != 0).Select(report => report.ShardId);
