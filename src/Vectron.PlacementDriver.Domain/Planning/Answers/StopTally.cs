@@ -205,6 +205,7 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
         Func<Replica, bool> surelyRemains = replica => remains(replica) && !isInMaintenance(replica.WorkerId);
 
         // Drop the shards that are listed only because of a worker whose maintenance has already ended.
+        // Such a worker counts as stopped only until its next heartbeat, which may be seconds away.
         var endangeredShards = losingQuorumWithMaintenance
             .Select(id => snapshot.Shards[id])
             .Where(shard => shard.Hosts.Any(isInMaintenance))
