@@ -74,6 +74,7 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
         // The order matters: read the last index first, and check afterwards that the node is still in this term.
         // Otherwise this node could vote for a candidate in between, and then count its own copy of an entry that the
         // candidate lacks. A node enters the candidate's term before it votes, so the check reveals any such vote.
+        // A later vote takes the entry into account, so the commit is safe even if leadership is lost after the check.
         var localIndex = engine.LastIndex;
         Interlocked.MemoryBarrier();
         var members = engine.VotingMembers;

@@ -13,7 +13,8 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// <remarks>
 /// Frequent snapshots keep the log short and restarts quick, but each one rewrites the whole state.
 /// <see cref="IsSnapshotDue"/> weighs the two: the data directory stays below four times the snapshot size plus 64 MiB,
-/// and snapshots cost at most four times as much to write as the log.
+/// and snapshots cost at most four times as much to write as the log. While a follower catches up, the leader also
+/// keeps the log between its last two snapshots.
 /// </remarks>
 internal sealed class ReplicatedStateMachine : IAsyncDisposable
 {
