@@ -247,7 +247,7 @@ internal sealed partial class LoadPlanner
         AddMove(lightShard, from: target, to: donor, returnReason);
     }
 
-    private (string Bytes, string QueryRate) FormatLoads(int position) =>
+    private (CodedMessage Bytes, CodedMessage QueryRate) FormatLoads(int position) =>
         (Wording.FormatBytes(byteLoads[position]), Wording.FormatQueryRate(queryLoads[position]));
 
     private void AddMove(Shard shard, int from, int to, CodedMessage reason)

@@ -98,7 +98,8 @@ public static class AssignmentList
         }
 
         // A deleted shard leaves the list as soon as a new collection takes its collection's name. Otherwise searches
-        // in the new collection would reach the deleted shard.
+        // in the new collection would reach the deleted shard. Other workers drop a deleted shard once they have
+        // released it. A search-only worker never releases a shard, because it reports no epochs.
         return !ShardRetirement.IsSuperseded(snapshot, shard);
     }
 

@@ -70,6 +70,7 @@ public static class AssignmentListSize
             ? snapshot.Shards.Values.Sum(shard => EstimateEntry(snapshot, shard))
             : EstimateList(snapshot, worker);
 
+        // The estimate is an upper bound, or 0 for a list that always fits.
         // Serializing gives the exact size but is slow, so it is done only if the estimate exceeds the limit.
         if (estimate <= ClientLimitBytes)
         {
