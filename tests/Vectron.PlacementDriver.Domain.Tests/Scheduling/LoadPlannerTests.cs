@@ -154,6 +154,23 @@ public sealed class LoadPlannerTests
             "^worker [0-9]+ holds [0-9.]+ [GM]iB of vectors, but its fair share is [0-9.]+ [GM]iB; the load of worker [0-9]+ is [0-9.]+ [GM]iB and 0.0 queries a second");
     }
 
+    // A coded message converts to a string implicitly, and the reason reads the same either way.
+    [Fact]
+    public void Plan_UnevenLoad_StoresTheLoadsAsCodesAndNotAsText()
+    {
+        var (cluster, workers) = Cluster(workers: 6, shards: 24);
+        workers.ShardLoadProvider = (_, shard) =>
+            new ShardLoad(shard, IsHeavy(cluster, shard) ? 10_000_000 : 1_000_000, 0);
+        foreach (var id in cluster.Current.Workers.Keys)
+        {
+            workers.SendHeartbeat(id);
+        }
+
+        var arguments = MovePlanner.Plan(cluster.Current).SelectMany(move => move.Reason.Arguments);
+
+        arguments.Should().NotBeEmpty().And.OnlyContain(argument => argument.Text == null);
+    }
+
     [Fact]
     public void Heartbeat_WithShardLoads_StoresSmoothedValuesOnlyForTheWorkersReplicas()
     {
