@@ -166,7 +166,7 @@ public sealed class InMemoryReplicationHost : IReplicationHost
     {
         lock (sync)
         {
-            if (BufferedHeartbeats.GetWorkerIfSteady(current, command, key, clock.NowUnixMs) is { } worker)
+            if (BufferedHeartbeats.Evaluate(current, command, key, clock.NowUnixMs) is { } worker)
             {
                 BufferedHeartbeats.Record((RecordHeartbeat)command, worker);
                 return new CommittedCommand(SteadyHeartbeat.GetOutcome(current, worker), current);

@@ -72,7 +72,7 @@ public sealed class HeartbeatBuffer
     /// the key must be stored.
     /// </summary>
     /// <returns>The worker with the heartbeat applied; null when the proposal has to go through the log.</returns>
-    public Worker? GetWorkerIfSteady(PlacementSnapshot state, Command command, IdempotencyKey? key, long unixMs)
+    public Worker? Evaluate(PlacementSnapshot state, Command command, IdempotencyKey? key, long unixMs)
     {
         if (key is not null)
         {
@@ -90,7 +90,7 @@ public sealed class HeartbeatBuffer
 
     /// <summary>Records a worker's heartbeat. Call this before answering the worker.</summary>
     /// <param name="heartbeat">The steady heartbeat.</param>
-    /// <param name="worker">The result of <see cref="GetWorkerIfSteady"/>.</param>
+    /// <param name="worker">The result of <see cref="Evaluate"/>.</param>
     /// <returns>The time of the worker's previous heartbeat, or null if this leader has received none.</returns>
     public long? Record(RecordHeartbeat heartbeat, Worker worker)
     {

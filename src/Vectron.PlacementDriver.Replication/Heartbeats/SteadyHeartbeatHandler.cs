@@ -64,9 +64,10 @@ internal sealed class SteadyHeartbeatHandler
         // Check the local state first, so that a heartbeat that needs a log entry skips the leadership check.
         var localState = getState();
         var term = node.LeadershipTerm;
-        var worker = buffer.GetWorkerIfSteady(localState, command, key, clock.NowUnixMs);
+        var worker = buffer.Evaluate(localState, command, key, clock.NowUnixMs);
         if (worker is null)
         {
+            // The buffer returns the updated worker only for a steady heartbeat.
             return null;
         }
 
@@ -79,7 +80,7 @@ internal sealed class SteadyHeartbeatHandler
         var hasStateChanged = !ReferenceEquals(confirmedState, localState);
         if (hasStateChanged)
         {
-            worker = buffer.GetWorkerIfSteady(confirmedState, command, key, clock.NowUnixMs);
+            worker = buffer.Evaluate(confirmedState, command, key, clock.NowUnixMs);
             if (worker is null)
             {
                 return null;
@@ -184,7 +185,7 @@ internal sealed class SteadyHeartbeatHandler
         var count = 0;
         for (var i = 0; i < proposals.Length; i++)
         {
-            if (buffer.GetWorkerIfSteady(state, proposals[i].Command, proposals[i].Key, clock.NowUnixMs) is { } worker)
+            if (buffer.Evaluate(state, proposals[i].Command, proposals[i].Key, clock.NowUnixMs) is { } worker)
             {
                 found ??= new SteadyProposal[proposals.Length];
                 found[count] = new SteadyProposal(i, worker);

@@ -93,8 +93,7 @@ public sealed class HeartbeatBufferTests
     [InlineData(false)]
     public void FilterStillSilent_WhenTheBufferedHeartbeatCanNeverBeWritten_IncludesTheWorker(bool registersAgain)
     {
-        var lastBufferedWorker =
-            buffer.GetWorkerIfSteady(machine.Current, CreateHeartbeat(0), key: null, unixMs + 40_001)!;
+        var lastBufferedWorker = buffer.Evaluate(machine.Current, CreateHeartbeat(0), key: null, unixMs + 40_001)!;
         unixMs += 40_000;
         Apply(registersAgain ? Registration : new MarkWorkersUnhealthy([new SilentWorker(WorkerId, unixMs - 40_000)]));
         buffer.Record(CreateHeartbeat(0), lastBufferedWorker);
@@ -146,12 +145,12 @@ public sealed class HeartbeatBufferTests
     }
 
     [Fact]
-    public void GetWorkerIfSteady_HeartbeatWithAnIdempotencyKey_RequiresALogEntry()
+    public void Evaluate_HeartbeatWithAnIdempotencyKey_RequiresALogEntry()
     {
         var key = new IdempotencyKey("key", new string('a', 64));
 
-        buffer.GetWorkerIfSteady(machine.Current, CreateHeartbeat(0), key: null, unixMs).Should().NotBeNull();
-        buffer.GetWorkerIfSteady(machine.Current, CreateHeartbeat(0), key, unixMs).Should().BeNull();
+        buffer.Evaluate(machine.Current, CreateHeartbeat(0), key: null, unixMs).Should().NotBeNull();
+        buffer.Evaluate(machine.Current, CreateHeartbeat(0), key, unixMs).Should().BeNull();
     }
 
     private RecordHeartbeat CreateHeartbeat(long milliQueriesPerSecond)
@@ -167,7 +166,7 @@ public sealed class HeartbeatBufferTests
     private void ReceiveHeartbeat(RecordHeartbeat heartbeat, long afterMs)
     {
         unixMs += afterMs;
-        buffer.Record(heartbeat, buffer.GetWorkerIfSteady(machine.Current, heartbeat, key: null, unixMs)!);
+        buffer.Record(heartbeat, buffer.Evaluate(machine.Current, heartbeat, key: null, unixMs)!);
     }
 
     private void Apply(Command command) =>
