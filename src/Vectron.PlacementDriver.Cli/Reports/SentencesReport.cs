@@ -32,6 +32,7 @@ internal sealed record SentencesReport(ImmutableArray<string> Sentences, object 
     public static SentencesReport Of(CanStopResponse response)
     {
         // The list LosingQuorum has a second use: if no quorum is lost, it names the shards that lose their last copy.
+        // The JSON leaves those shards out.
         var isAnyQuorumLost = response.ShardsLosingQuorum > 0;
         ImmutableArray<ulong> idsLosingQuorum = isAnyQuorumLost ? [.. response.LosingQuorum] : [];
         var answer = new CanStopResult(

@@ -7,8 +7,8 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// sampled vectors instead.
 /// </summary>
 /// <remarks>
-/// Searches are approximate, and the copy lags behind its shard. So each search is retried for about two seconds. A
-/// vector counts as missing only if it is always in a replica's top 10 results and never in the copy's top 100.
+/// Searches are approximate, and the copy lags behind its shard. So a vector counts as missing only if, in every round
+/// over about two seconds, a replica finds it and the copy does not.
 /// </remarks>
 internal static class SearchOnlyCheck
 {
@@ -28,7 +28,8 @@ internal static class SearchOnlyCheck
             return;
         }
 
-        var possiblyMissing = await ChooseTargetsAsync(referenceReplica, sample, cancellationToken);
+        // Each round removes the vectors that no longer seem missing.
+        var possiblyMissing = await ChooseQueriesByIdAsync(referenceReplica, sample, cancellationToken);
         var sampled = possiblyMissing.Count;
         for (var round = 0; round < MaxRounds; round++)
         {
@@ -73,21 +74,21 @@ internal static class SearchOnlyCheck
 
     // Chooses the ids to look for, each with its query vector. With the dot product metric, a search for a vector may
     // not return that vector. In that case, the id of the top result is used instead.
-    private static async Task<Dictionary<string, IEnumerable<float>>> ChooseTargetsAsync(
+    private static async Task<Dictionary<string, IEnumerable<float>>> ChooseQueriesByIdAsync(
         CopyProbe referenceReplica, IReadOnlyList<Vector> sample, CancellationToken cancellationToken)
     {
-        var targets = new Dictionary<string, IEnumerable<float>>(StringComparer.Ordinal);
+        var queriesById = new Dictionary<string, IEnumerable<float>>(StringComparer.Ordinal);
         foreach (var vector in sample)
         {
             var resultIds = await referenceReplica.SearchAsync(vector.Vector_, ReplicaTopK, cancellationToken);
             if (resultIds.Count > 0)
             {
-                var targetId = resultIds.Contains(vector.Id) ? vector.Id : resultIds[0];
-                targets.TryAdd(targetId, vector.Vector_);
+                var expectedId = resultIds.Contains(vector.Id) ? vector.Id : resultIds[0];
+                queriesById.TryAdd(expectedId, vector.Vector_);
             }
         }
 
-        return targets;
+        return queriesById;
     }
 
     private static async Task<bool> SeemsMissingAsync(
@@ -108,7 +109,8 @@ internal static class SearchOnlyCheck
             return false;
         }
 
-        // The miss counts only if the replica finds the vector with the same query.
+        // The miss counts only if the replica finds the vector with the same query. To avoid false alarms, the replica
+        // must have it in its top 10, whereas the copy could return about 100 results.
         var foundByReplica = await referenceReplica.SearchAsync(query, ReplicaTopK, cancellationToken);
         return foundByReplica.Contains(id);
     }

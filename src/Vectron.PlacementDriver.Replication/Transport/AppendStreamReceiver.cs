@@ -5,7 +5,7 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
 /// Passes a leader's stream of appends to the <see cref="AppendGate"/>. Requests that arrive during a write are merged
-/// and flushed together, but each gets its own response.
+/// and flushed together.
 /// </summary>
 internal static class AppendStreamReceiver
 {
@@ -27,8 +27,7 @@ internal static class AppendStreamReceiver
     {
         using var readCancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
 
-        // One read always runs ahead. It is replaced only when its request is taken, so if the inner loop leaves a
-        // request or meets the end of the stream, the outer loop gets the same result.
+        // This is always the read of the first request that has not been taken yet. It runs while an append is written.
         var nextRead = requests.MoveNext(readCancellation.Token);
         try
         {
@@ -49,6 +48,7 @@ internal static class AppendStreamReceiver
 
                     if (!TryMerge(request, requests.Current))
                     {
+                        // The request stays in requests.Current, and begins the next append.
                         break;
                     }
 
@@ -56,6 +56,7 @@ internal static class AppendStreamReceiver
                     nextRead = requests.MoveNext(readCancellation.Token);
                 }
 
+                // The leader expects one response for each request, so merged requests all get the same response.
                 var response = await appendAsync(request);
                 for (var i = 0; i < mergedCount; i++)
                 {

@@ -28,10 +28,11 @@ internal sealed class SnapshotReceiver(
         IAsyncStreamReader<InstallSnapshotRequest> stream, PeerCaller caller, CancellationToken cancellationToken)
     {
         var header = await ReadHeaderAsync(stream, cancellationToken);
-        var term = engine.AuditTrail.Term;
-        if (header.Term < term)
+        var ownTerm = engine.AuditTrail.Term;
+        var isFromFormerLeader = header.Term < ownTerm;
+        if (isFromFormerLeader)
         {
-            return new InstallSnapshotResponse { Term = term, Outcome = AppendOutcome.Rejected };
+            return new InstallSnapshotResponse { Term = ownTerm, Outcome = AppendOutcome.Rejected };
         }
 
         var thisTransfer = new CancellationTokenSource();

@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 internal static class LogRecords
 {
     private const byte FormatVersion = 1;
-    private const byte StartRecordType = 1;
+    private const byte StartHeaderRecordType = 1;
     private const byte VoteRecordType = 2;
     private const byte EntryRecordType = 3;
     private const byte IsConfigurationFlag = 1;
@@ -34,14 +34,14 @@ internal static class LogRecords
     private const int StartTermOffset = StartIndexOffset + sizeof(long);
     private const int StartHeaderSize = StartTermOffset + sizeof(long);
 
-    /// <summary>The size of the record that begins a segment: a header, followed by a vote record.</summary>
+    /// <summary>The size of the two records that begin a segment: a header record, then a vote record.</summary>
     public const int StartRecordSize = StartHeaderSize + VoteRecordSize;
 
-    /// <summary>Writes the record that begins a segment.</summary>
+    /// <summary>Writes the header record and the vote record that begin a segment.</summary>
     public static void Write(IBufferWriter<byte> output, SegmentStart start)
     {
         var bytes = output.GetSpan(StartRecordSize);
-        bytes[0] = StartRecordType;
+        bytes[0] = StartHeaderRecordType;
         bytes[StartVersionOffset] = FormatVersion;
         BinaryPrimitives.WriteInt64LittleEndian(bytes[StartIndexOffset..], start.BaseIndex);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[StartTermOffset..], start.BaseTerm);
@@ -94,7 +94,7 @@ internal static class LogRecords
             var recordType = bytes[0];
             var bytesRead = recordType switch
             {
-                StartRecordType => ReadStart(bytes, log),
+                StartHeaderRecordType => ReadStartHeader(bytes, log),
                 VoteRecordType => ReadVote(bytes, log),
                 EntryRecordType => ReadEntry(records[offset..], position + offset, log),
                 _ => throw CreateNewerVersionError(),
@@ -103,23 +103,8 @@ internal static class LogRecords
         }
     }
 
-    private static byte EncodeFlags(LogEntry entry)
-    {
-        byte flags = 0;
-        if (entry.IsConfiguration)
-        {
-            flags |= IsConfigurationFlag;
-        }
-
-        if (entry.CommandId is not null)
-        {
-            flags |= HasCommandIdFlag;
-        }
-
-        return flags;
-    }
-
-    private static int ReadStart(ReadOnlySpan<byte> bytes, LogContent log)
+    // Like ReadVote and ReadEntry, applies one record to the log and returns the size of that record.
+    private static int ReadStartHeader(ReadOnlySpan<byte> bytes, LogContent log)
     {
         RequireLength(bytes, StartHeaderSize);
         if (bytes[StartVersionOffset] > FormatVersion)
@@ -136,7 +121,6 @@ internal static class LogRecords
             log.Reset(index, term);
         }
 
-        // The vote that ends a start record is read next, as a record of its own.
         return StartHeaderSize;
     }
 
@@ -166,8 +150,9 @@ internal static class LogRecords
 
         if (index <= log.BaseIndex)
         {
-            // For example, the oldest remaining segment starts after entry 10, but a new leader then overwrote entry 9.
-            // A snapshot has since replaced entry 9, so the log only needs to continue after it.
+            // The entry lies before the start of the log. For example, the oldest remaining segment starts after
+            // entry 10, but a new leader then overwrote entry 9. A snapshot has since replaced entry 9, so the entry is
+            // not kept, and the log restarts after it.
             log.Reset(index, term);
             return EntryHeaderSize + length;
         }
@@ -183,6 +168,22 @@ internal static class LogRecords
             Position = position + EntryHeaderSize,
         });
         return EntryHeaderSize + length;
+    }
+
+    private static byte EncodeFlags(LogEntry entry)
+    {
+        byte flags = 0;
+        if (entry.IsConfiguration)
+        {
+            flags |= IsConfigurationFlag;
+        }
+
+        if (entry.CommandId is not null)
+        {
+            flags |= HasCommandIdFlag;
+        }
+
+        return flags;
     }
 
     private static void RequireLength(ReadOnlySpan<byte> bytes, int length)

@@ -14,11 +14,12 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
     private const int TimeShareDivisor = 20;
 
     // Changes come in bursts, and one backup should cover a burst.
-    private static readonly TimeSpan Delay = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan BurstDelay = TimeSpan.FromSeconds(15);
 
     // If scheduled backups are at least this frequent, no extra backups are taken.
     private static readonly TimeSpan SufficientInterval = TimeSpan.FromSeconds(30);
 
+    // Each point in time below is a TimeSpan since this moment.
     private readonly long startTimestamp = time.GetTimestamp();
 
     // The state that the next state is compared with; null until the first Reset.
@@ -27,10 +28,9 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
     // When the oldest change that no backup contains was noticed; null if there is no such change.
     private TimeSpan? unsavedSince;
 
-    // No extra backup is due before this time. Only PauseAfter moves it.
+    // The end of the pause that keeps backups within their share of the time. Only PauseAfter moves it.
     private TimeSpan pauseEnd;
 
-    // All times in this class are measured from its creation.
     private TimeSpan Now => time.GetElapsedTime(startTimestamp);
 
     private bool IsDisabled => backupInterval <= SufficientInterval;
@@ -66,7 +66,7 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
             return false;
         }
 
-        var isDelayOver = Now >= firstChangeTime + Delay;
+        var isDelayOver = Now >= firstChangeTime + BurstDelay;
         return isDelayOver && Now >= pauseEnd;
     }
 
@@ -85,10 +85,12 @@ internal sealed class ExtraBackupTrigger(TimeSpan backupInterval, TimeProvider t
     /// </summary>
     public void PauseAfter(TimeSpan duration)
     {
-        // For example, a backup that took 2 s reserves 40 s from its start, so the pause ends in 38 s. If that backup
-        // began during an earlier pause, the 40 s are added to that pause instead.
+        // A backup that began during an earlier pause extends that pause.
         var backupStart = Now - duration;
-        var reservedFrom = pauseEnd > backupStart ? pauseEnd : backupStart;
+        var beganDuringPause = backupStart < pauseEnd;
+        var reservedFrom = beganDuringPause ? pauseEnd : backupStart;
+
+        // For example, a backup that took 2 s reserves 40 s, including those 2 s.
         var reservedUntil = reservedFrom + (duration * TimeShareDivisor);
 
         // The pause lasts at most one backup interval. Otherwise a volume that hung for hours would prevent extra

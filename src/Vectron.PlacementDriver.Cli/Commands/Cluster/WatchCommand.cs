@@ -51,9 +51,10 @@ internal static class WatchCommand
             stopSource.CancelAfter(duration);
         }
 
+        // The client keeps retrying while no node answers, so a timer decides whether the watch should go on.
         var connection = new WatchConnection(session.Timeout, TimeProvider.System, CommandOutput.WriteError);
         await using var timer = TimeProvider.System.CreateTimer(
-            _ => StopIfDisconnected(connection, stopSource), state: null, CheckInterval, CheckInterval);
+            _ => CheckOutputAndConnection(connection, stopSource), state: null, CheckInterval, CheckInterval);
         try
         {
             await ShowUpdatesAsync(session, connection, stopSource.Token);
@@ -70,13 +71,22 @@ internal static class WatchCommand
             return ExitCode.Done;
         }
 
+        // The watch ended while it was not connected, so changes may be missing from the output.
         CommandOutput.WriteError(problem);
         return ExitCode.Unreachable;
     }
 
-    private static void StopIfDisconnected(WatchConnection connection, CancellationTokenSource stopSource)
+    private static void CheckOutputAndConnection(WatchConnection connection, CancellationTokenSource stopSource)
     {
-        if (OutputPipe.IsBroken() || connection.ReportOutageOrGiveUp())
+        if (OutputPipe.IsBroken())
+        {
+            stopSource.Cancel();
+            return;
+        }
+
+        // The watch gives up only if no node has ever answered. A later outage is merely reported.
+        var hasGivenUp = connection.ReportOutageOrGiveUp();
+        if (hasGivenUp)
         {
             stopSource.Cancel();
         }

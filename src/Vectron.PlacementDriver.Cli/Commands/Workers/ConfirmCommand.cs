@@ -9,7 +9,7 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 
 /// <summary>
-/// <c>worker confirm ID</c>: scrubs a worker's shards, and marks the worker's current copies as complete.
+/// <c>worker confirm ID</c>: scrubs a worker's shards, and records the worker's current copies as complete.
 /// </summary>
 internal static class ConfirmCommand
 {

@@ -17,10 +17,13 @@ internal static class SurplusRule
     // from each member, and another heartbeat from the leader.
     private const long ScrubLifetimeMs = 20_000;
 
-    /// <summary>Whether a shard has surplus replicas that may be removed only after a scrub.</summary>
+    /// <summary>
+    /// Whether a shard has surplus replicas that may be removed only after a scrub. A replica that the current move has
+    /// added does not count, because that move is about to remove a replica too.
+    /// </summary>
     public static bool NeedsScrub(IPlacementState state, Shard shard)
     {
-        if (!HasSurplus(shard) || state.FeatureLevel < FeatureLevels.CopyReasons)
+        if (!HasSurplusApartFromMove(shard) || state.FeatureLevel < FeatureLevels.CopyReasons)
         {
             return false;
         }
@@ -37,7 +40,7 @@ internal static class SurplusRule
 
     /// <summary>
     /// Whether a scrub has compared all replicas that have their disks. Events such as a replica's restart make earlier
-    /// scrubs worthless, so the scrub must have begun since the last such event (<see cref="Surplus.Revision"/>).
+    /// scrubs worthless, so the scrub must have begun since the last such event.
     /// </summary>
     public static bool WasCompared(IPlacementState state, Shard shard)
     {
@@ -46,7 +49,7 @@ internal static class SurplusRule
             return false;
         }
 
-        // Without a Surplus record, a comparison that began at any revision counts.
+        // Shard.Surplus stores the revision of that event. Without that record, any comparison counts.
         var sinceRevision = shard.Surplus?.Revision ?? 0;
         var workerIdsWithDisk = shard.Replicas.Where(id => !state.GetReplica(shard, id).IsDiskLost);
         return scrub.Covers(sinceRevision, workerIdsWithDisk);
@@ -104,7 +107,7 @@ internal static class SurplusRule
     /// </summary>
     public static bool IsLossAccepted(in Replica replica)
     {
-        if (replica.Shard.Surplus is not { AcceptsLoss: true } || !HasSurplus(replica.Shard))
+        if (replica.Shard.Surplus is not { AcceptsLoss: true } || !HasSurplusApartFromMove(replica.Shard))
         {
             return false;
         }
@@ -129,35 +132,39 @@ internal static class SurplusRule
         return replica.Shard.Replicas.Count(holderId => scrub.Lacks(replica.WorkerId, holderId));
     }
 
-    /// <summary>
-    /// Returns the shard with its earlier scrubs no longer counting for removals. If <paramref name="acceptsLoss"/> is
-    /// null, the operator's earlier choice stays. A shard without surplus replicas loses its <see cref="Surplus"/>.
-    /// </summary>
+    /// <summary>Returns the shard with its earlier scrubs no longer counting for removals.</summary>
+    /// <param name="draft">The state.</param>
+    /// <param name="shard">The shard.</param>
+    /// <param name="acceptsLoss">An operator's new choice of whether to waive the scrub; null keeps the old.</param>
     public static Shard RequireNewScrub(PlacementDraft draft, Shard shard, bool? acceptsLoss = null)
     {
-        if (draft.FeatureLevel >= FeatureLevels.CopyReasons && shard.Replicas.Length > shard.ReplicationFactor)
+        var hasSurplusIncludingMove = shard.Replicas.Length > shard.ReplicationFactor;
+        if (draft.FeatureLevel < FeatureLevels.CopyReasons || !hasSurplusIncludingMove)
         {
-            var acceptedLossBefore = shard.Surplus is { AcceptsLoss: true };
-            var isLossAccepted = acceptsLoss ?? acceptedLossBefore;
-
-            // Every scrub so far began before the next revision.
-            return shard with { Surplus = new Surplus(draft.CurrentRevision + 1, isLossAccepted) };
+            // No removal waits for a scrub, so there is nothing to store.
+            return shard.Surplus is null ? shard : shard with { Surplus = null };
         }
 
-        return shard.Surplus is null ? shard : shard with { Surplus = null };
+        var acceptedLossBefore = shard.Surplus is { AcceptsLoss: true };
+        var isLossAccepted = acceptsLoss ?? acceptedLossBefore;
+
+        // Every scrub so far began before the next revision.
+        return shard with { Surplus = new Surplus(draft.CurrentRevision + 1, isLossAccepted) };
     }
 
+    // Finds a remaining replica that lacks something that a leaving replica holds.
     private static CodedMessage? FindLoss(IPlacementState state, Shard shard, ulong leavingId)
     {
         // Look ahead to when all surplus replicas have left, so that the removals do not stop halfway.
         var remainingIds = ChooseRemainingReplicas(state, shard, leavingId);
-        foreach (var holderId in shard.Replicas.Except(remainingIds))
+        var allLeavingIds = shard.Replicas.Except(remainingIds);
+        foreach (var holderId in allLeavingIds)
         {
-            foreach (var id in remainingIds)
+            foreach (var remainingId in remainingIds)
             {
-                if (shard.Scrub!.Lacks(id, holderId))
+                if (shard.Scrub!.Lacks(remainingId, holderId))
                 {
-                    return MessageCode.RemovalWouldLoseVectors.With(shard.Id, id, holderId);
+                    return MessageCode.RemovalWouldLoseVectors.With(shard.Id, remainingId, holderId);
                 }
             }
         }
@@ -175,8 +182,7 @@ internal static class SurplusRule
         return [.. bestFirst.Take(shard.ReplicationFactor).Select(replica => replica.WorkerId)];
     }
 
-    // A replica that the current move has added is not counted, because the move is about to remove a replica too.
-    private static bool HasSurplus(Shard shard)
+    private static bool HasSurplusApartFromMove(Shard shard)
     {
         var count = shard.Replicas.Length;
         if (shard.Move is { } move)

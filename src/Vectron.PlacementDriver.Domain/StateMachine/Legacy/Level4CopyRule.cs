@@ -37,6 +37,7 @@ internal static class Level4CopyRule
     /// <summary>Whether a move's new replica is already proven, or may still be proven if the move waits.</summary>
     public static bool IsOrMayBecomeProven(in Replica target, int maxAttempts)
     {
+        // A move waits only for a replica that is at least believed to hold all vectors.
         if (!target.HasDiskAndIsRecordedAsComplete)
         {
             return false;
@@ -48,7 +49,8 @@ internal static class Level4CopyRule
         }
 
         // A later vector count may still prove the replica, so the move waits until it runs out of attempts.
-        return target.VectorCount is not null && target.Shard.Move!.Attempts < maxAttempts;
+        var reportsVectorCount = target.VectorCount is not null;
+        return reportsVectorCount && target.Shard.Move!.Attempts < maxAttempts;
     }
 
     /// <summary>
@@ -67,6 +69,7 @@ internal static class Level4CopyRule
 
         if (!replica.IsRecordedAsComplete)
         {
+            // No move waits for such a copy, but later reports may still show that it is complete.
             return true;
         }
 

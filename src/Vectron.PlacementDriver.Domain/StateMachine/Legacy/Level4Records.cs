@@ -56,10 +56,6 @@ internal static class Level4Records
     }
 
     /// <summary>The workers whose copies are recorded as proven.</summary>
-    /// <remarks>
-    /// The list of proven copies exists only from <see cref="FeatureLevels.ProvenRemovals"/> on. Without it, the answer
-    /// comes from the list of complete copies. That list also holds guesses: copies that were never proven complete.
-    /// </remarks>
     public static ImmutableArray<ulong> GetProvenIds(this Shard shard, IPlacementState state)
     {
         if (shard.ProvenCopies is { } provenIds)
@@ -69,25 +65,19 @@ internal static class Level4Records
 
         if (shard.CompleteCopies is not { } completeIds)
         {
+            // Neither list has been written yet.
             return shard.BootstrapMembers;
         }
 
         if (state.FeatureLevel < FeatureLevels.ProvenRemovals)
         {
-            // At these levels, a guess counts as proof.
+            // These levels keep no list of proven copies, and treat every complete copy as proven.
             return completeIds;
         }
 
-        // An import raises the epoch by this large amount. So do a restore and the end of a freeze.
-        var mayBeImported = shard.Epoch >= EpochBump.Increment;
-        if (mayBeImported)
-        {
-            // An import records all replicas as initial members, even those that joined late, so none is proven.
-            return [];
-        }
-
-        // Only the initial members count as proven. The other entries may be guesses.
-        return completeIds.RemoveAll(id => !shard.BootstrapMembers.Contains(id));
+        // The shard's list of complete copies dates from a lower level, so it may hold guesses. Of its entries, only
+        // the initial members count as proven.
+        return KeepKnownInitialMembers(shard, completeIds);
     }
 
     /// <summary>Returns the shard with a replica recorded as proven, and therefore as complete.</summary>
@@ -117,6 +107,19 @@ internal static class Level4Records
             CompleteCopies = shard.CompleteCopies?.Remove(workerId),
             ProvenCopies = shard.ProvenCopies?.Remove(workerId),
         };
+    }
+
+    private static ImmutableArray<ulong> KeepKnownInitialMembers(Shard shard, ImmutableArray<ulong> completeIds)
+    {
+        // An import raises the epoch by this large amount. So do a restore and the end of a freeze.
+        var mayBeImported = shard.Epoch >= EpochBump.Increment;
+        if (mayBeImported)
+        {
+            // An import records all replicas as initial members, even those that joined late, so none is proven.
+            return [];
+        }
+
+        return completeIds.RemoveAll(id => !shard.BootstrapMembers.Contains(id));
     }
 
     private static ImmutableArray<ulong> GetCompleteIds(Shard shard) => shard.CompleteCopies ?? shard.BootstrapMembers;

@@ -6,29 +6,8 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 /// <see cref="Upgrades.FeatureLevels.CodedMessages"/> onwards, codes are persisted by name.
 /// </summary>
 /// <remarks>
-/// Because codes cannot be renamed, some still use older terms:
-/// <list type="bullet">
-/// <item>Born: initialized.</item>
-/// <item>GivenUp: abandoned.</item>
-/// <item>Lacks: a worker does not meet a requirement. For example, LacksOtherZone: it is in a zone to avoid.</item>
-/// <item>Later, as in LaterShardSeen: newer than the driver's state.</item>
-/// <item>MayNotGo: a decider rules out a target for the shard.</item>
-/// <item>MayUseLast: the move may use the shard's last spare worker.</item>
-/// <item>MembersForeign, MemberCannotBeOne: a reported member is not allowed to hold a replica.</item>
-/// <item>Most, as in CollectionHasMostShards: the maximum number.</item>
-/// <item>NoOrigin: the shard is not an origin of the split or merge.</item>
-/// <item>Served, as in RemovalAlreadyServed: sent to the shard's leader.</item>
-/// <item>Staying: draining or in maintenance.</item>
-/// <item>Strange, OfAnotherHistory: a worker runs a shard that was never assigned to it.</item>
-/// <item>Thawed: no longer frozen.</item>
-/// <item>Unaware: a shard and a worker disagree on whether the worker holds the shard.</item>
-/// <item>UnderWay: in progress.</item>
-/// <item>Unheard: not yet reported.</item>
-/// <item>Unled: leaderless.</item>
-/// <item>Unsteady: restarting too often.</item>
-/// <item>Wanted: required by the replication factor.</item>
-/// <item>WentOn: made progress.</item>
-/// </list>
+/// The oldest codes are grouped by subject, and later codes by the feature level that added them. Some names use older
+/// terms, which are explained above their group.
 /// </remarks>
 internal enum MessageCode
 {
@@ -39,11 +18,15 @@ internal enum MessageCode
 
     // Why workers cannot get a replica. Each text is printed after a number of workers, as in "2 unhealthy". When a
     // drain is rejected, the reasons are listed in this order.
+    // - Staying: draining or in maintenance.
+    // - OfAnotherHistory: the worker runs a shard that was never assigned to it.
     WorkersAgainstRules, WorkersBusy, WorkersStaying, WorkersThatFailed, WorkersFormerMembers, WorkersHavingShard,
     WorkersJoining, WorkersInReserve, WorkersOfAnotherHistory, WorkersSearchOnly, WorkersTooClose, WorkersUnhealthy,
     WorkersWithFullDisk,
 
     // Each decider's reason for accepting or rejecting a worker.
+    // - MayUseLast: the move may use the shard's last spare worker.
+    // - Lacks: the worker does not meet a requirement. For example, LacksOtherZone: it is in a zone to avoid.
     DeciderAlive, DeciderSilent, DeciderDisk, DeciderStartsWell, DeciderStartFailed, DeciderNeverMember,
     DeciderFormerMember, DeciderAddressInUse, DeciderOwnHistory, DeciderStrangeShard, DeciderNotHeardYet, DeciderJoined,
     DeciderNothingOfShard, DeciderHasShard, DeciderMovesInFlight, TooManyMovesIntoZone, DeciderSearchOnly,
@@ -52,6 +35,7 @@ internal enum MessageCode
     LacksZones,
 
     // Placement.
+    // - MayNotGo: a decider rules out a target for the shard.
     NoWorkerRegistered, ReplicasPlaced, ReplicasPlacedInZones, FewerReplicasPlaced, FewerReplicasPlacedInZones,
     ShardImported, CannotDrain, ShardMayNotGo,
 
@@ -62,6 +46,10 @@ internal enum MessageCode
     WorkersWithFullList, DeciderListHasRoom, DeciderListFull,
 
     // The cluster.
+    // - Thawed: no longer frozen.
+    // - Later: newer than the driver's state.
+    // - Unheard: not yet reported.
+    // - MembersForeign, MemberCannotBeOne: a reported member is not allowed to hold a replica.
     FeatureLevelRaised, FeatureLevelTooLow, Frozen, ClusterFrozen, ClusterThawed, ClusterThawedByForce, ClusterStaysFrozen,
     ClusterNotFrozen, FreezeEndsWithImport, FreezeObstacles, TwoFreezeObstacles, LaterWorkerSeen, LaterShardSeen,
     LaterShardEpochSeen, BackupBeingRestored, BackupBeingRestoredBecause, RestoredFromBackup,
@@ -71,6 +59,9 @@ internal enum MessageCode
     SchedulingPaused, SchedulingPausedBecause, SchedulingResumed, LaterStateSeenAt, WorkerShowsLaterState, ShardsClaimed,
 
     // Restoring a backup.
+    // - WentOn: made progress.
+    // - Born: initialized.
+    // - Unaware: a shard and a worker disagree on whether the worker holds the shard.
     RestoreGivenUp, RestoreGivenUpBecause, RestoreWentOn, RestoreNotUnderWay, OtherRestoreUnderWay,
     RestorePartNotDue, BackupTooLarge, RestorePartsMissing, BackupCannotBeRestored, ClusterRestored, ClusterNotBorn,
     ClusterNotNew, BackupPartsDiffer, BackupNotCompressed, BackupNeverBorn, BackupCounterIsZero,
@@ -112,6 +103,10 @@ internal enum MessageCode
     LeaderWithoutList, LeaderBusy, CatchUpNotRunning, CatchUpByTime, CatchUpProgress,
 
     // Splits and merges.
+    // - Wanted: required by the replication factor.
+    // - MostShards: the maximum number of shards.
+    // - NoOrigin: the shard is not an origin of the split or merge.
+    // - Unled: leaderless.
     NothingReshaped, ReshapesNotReviewed, ReshapeBegun, ReshapeCompleted, ReshapeGivenUp, TooManyReshapes,
     ReshapeFailedLately, ReplicaOfShardSilent, WorkerCannotSplit, ReplicasWantedFirst, ShardServesNoKeys,
     ShardsNotNeighbours, ShardHasOneKey, CollectionHasMostShards, ShardNoOrigin, ReplicaOfShardDied,
@@ -127,6 +122,8 @@ internal enum MessageCode
     PlanSplitByBytes, PlanSplitByQueries, PlanMerge, SizeInKib, SizeInMib, SizeInGib, SizeInTib, QueryRate,
 
     // These codes were added at feature level 3 (see CodedMessage.ToFeatureLevel).
+    // - Served: sent to the shard's leader.
+    // - Unsteady: restarting too often.
     CopiesMarked, CopiesConfirmed, ShardHasMarkedReplica, CannotDrainBecause, ConfirmedWorkerChanged, ConfirmedWorkerUnknown,
     ConfirmedWorkerNotServing, ConfirmedShardChanged, ConfirmedShardUnchecked, ConfirmedShardStopped, BasicWorkerInShard,
     WorkersBasic, DeciderReportsMembers, DeciderMayUseSpare, CollectionProtected, CollectionUnprotected, CollectionIsProtected,

@@ -1,11 +1,8 @@
-using System.Collections;
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Serialization;
 
@@ -14,21 +11,6 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// </summary>
 internal static class SnapshotFormat
 {
-    // OmitInitialValues reads the initial values of optional properties from these instances.
-    private static readonly Worker WorkerTemplate = new() { Id = 0, GrpcAddress = "", RaftAddress = "" };
-    private static readonly Shard ShardTemplate = new()
-    {
-        Id = 0,
-        Collection = "",
-        Dimension = 0,
-        Distance = default,
-        Range = default,
-        Epoch = 0,
-        ReplicationFactor = 0,
-        Replicas = [],
-        BootstrapMembers = [],
-    };
-
     private static readonly ImmutableArray<JsonTypeInfo<SnapshotLine>> FullFormats = CreateAll(includeMessages: true);
     private static readonly ImmutableArray<JsonTypeInfo<SnapshotLine>> ComparisonFormats = CreateAll(includeMessages: false);
 
@@ -56,14 +38,13 @@ internal static class SnapshotFormat
 
     private static JsonTypeInfo<SnapshotLine> Create(int level, bool includeMessages)
     {
-        // OmitNewerMembers must come after OmitInitialValues, because the last modifier of a property wins. This
-        // ensures that properties from higher feature levels are left out regardless of their values.
         IJsonTypeInfoResolver resolver = DomainJson.Default;
         if (level >= FeatureLevels.CompactSnapshots)
         {
-            resolver = resolver.WithAddedModifier(OmitInitialValues);
+            resolver = resolver.WithAddedModifier(InitialValues.Omit);
         }
 
+        // The last modifier of a property wins, so properties of higher levels are left out whatever their values.
         resolver = resolver.WithAddedModifier(type => OmitNewerMembers(type, level));
         if (!includeMessages)
         {
@@ -92,41 +73,6 @@ internal static class SnapshotFormat
             }
         }
     }
-
-    // Most properties of shards and workers keep their initial values. Omitting them makes a snapshot much smaller.
-    private static void OmitInitialValues(JsonTypeInfo type)
-    {
-        if (FindTemplate(type.Type) is not { } template)
-        {
-            return;
-        }
-
-        var optionalProperties = type.Properties.Where(property => !property.IsRequired);
-        foreach (var property in optionalProperties)
-        {
-            // A property that is initially null needs no rule, because DomainJson already omits nulls.
-            var initialValue = property.Get?.Invoke(template);
-            if (initialValue is not null)
-            {
-                property.ShouldSerialize = (_, value) => DiffersFromInitialValue(value, initialValue);
-            }
-        }
-    }
-
-    // Returns an instance whose properties have their initial values; null for a type that is always written in full.
-    private static object? FindTemplate(Type type)
-    {
-        if (type == typeof(Shard))
-        {
-            return ShardTemplate;
-        }
-
-        return type == typeof(Worker) ? WorkerTemplate : null;
-    }
-
-    // Every collection is initially empty.
-    private static bool DiffersFromInitialValue(object? value, object initialValue) =>
-        value is ICollection collection ? collection.Count > 0 : !initialValue.Equals(value);
 
     private static void OmitMessages(JsonTypeInfo type)
     {

@@ -6,7 +6,8 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>
-/// Reports copies that lack vectors, according to a scrub. Copies on search-only workers are reported too.
+/// Reports copies that lack vectors, according to a scrub. Copies on search-only workers are reported too. The usual
+/// repair is a <em>refill</em>, which overwrites a worker's data with that of another worker, the <em>donor</em>.
 /// </summary>
 internal sealed class MarkedCopyChecker : ShardChecker
 {
@@ -16,7 +17,7 @@ internal sealed class MarkedCopyChecker : ShardChecker
     private const string RefillAdvice = "run 'vectron-pd scrub --all' to find a donor. If it names one, "
         + "refill the worker as docs/scrub.md describes, then run 'vectron-pd worker confirm ID'";
 
-    private const string UndecidedAdvice = "refill nothing yet: a marked worker may hold vectors that others have "
+    private const string NoRefillYetAdvice = "refill nothing yet: a marked worker may hold vectors that others have "
         + "lost. Run 'vectron-pd scrub --all', which says what to do if they should exist, and if they were deleted. "
         + "Repair as docs/scrub.md describes, then run 'vectron-pd worker confirm ID'";
 
@@ -50,11 +51,12 @@ internal sealed class MarkedCopyChecker : ShardChecker
         var problem = $"a scrub found that {Wording.FormatShards(shardIds, "lacks", "lack")} "
             + $"{missingData} on {Wording.FormatWorkers(workerIds)}";
 
-        // Advise against a refill if a marked worker may hold vectors that the others lack. The scrub records do not
-        // show whether the others deleted those vectors or lost them.
+        // A refill destroys what only the marked worker holds. That includes the vectors in a stale copy that seem
+        // deleted: the scrub records do not show whether the other copies deleted those vectors or lost them.
         var lossWarning = ScrubDifferences.DescribeRefillLosses(snapshot, workerIds);
-        var mayRefillLoseVectors = hasStaleCopy || lossWarning.Length > 0;
-        var advice = mayRefillLoseVectors ? UndecidedAdvice : RefillAdvice;
+        var isLossKnown = lossWarning.Length > 0;
+        var mayRefillLoseVectors = hasStaleCopy || isLossKnown;
+        var advice = mayRefillLoseVectors ? NoRefillYetAdvice : RefillAdvice;
 
         var fullyMarkedShardIds = shardIds.Where(id => CopyRule.AreAllMarked(snapshot, snapshot.Shards[id])).ToArray();
         if (fullyMarkedShardIds.Length > 0)
