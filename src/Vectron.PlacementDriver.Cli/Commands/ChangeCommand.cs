@@ -31,20 +31,21 @@ internal sealed record ChangeCommand
     public required Func<Session, DryRunRequest, CancellationToken, Task<Result>> Execute { get; init; }
 
     /// <summary>
-    /// Describes what the change destroys, for the confirmation prompt. If the function returns null, no confirmation
-    /// is needed. Leave this unset if the change can be undone.
+    /// Describes what the change destroys, or returns null for nothing. The operator must confirm the description, so a
+    /// script fails without <c>--yes</c>. Leave this unset if the change can be undone.
     /// </summary>
     public Func<Session, CancellationToken, Task<string?>>? DescribeIrreversibleEffects { get; init; }
 
-    /// <summary>Returns a warning to show before the change, or null. See <see cref="Confirmation.Warn"/>.</summary>
+    /// <summary>
+    /// Describes what may go wrong, or returns null for nothing. On a terminal, the operator must confirm the risk. In
+    /// a script or a dry run, it is only printed.
+    /// </summary>
     public Func<Session, CancellationToken, Task<string?>>? DescribeRisk { get; init; }
 
-    /// <summary>
-    /// Returns extra notes for a dry run: the risks of the change, and any steps that could not be simulated.
-    /// </summary>
+    /// <summary>Returns notes that only <c>--dry-run</c> shows, such as steps that could not be simulated.</summary>
     public Func<Session, CancellationToken, Task<ImmutableArray<string>>>? GetDryRunNotes { get; init; }
 
-    /// <summary>Whether to do a dry run first and print the driver's warnings.</summary>
+    /// <summary>Whether to print the driver's own warnings before each request. They need no confirmation.</summary>
     public bool ShouldShowWarnings { get; init; }
 
     /// <summary>
@@ -222,13 +223,8 @@ internal sealed record ChangeCommand
         string FinalMessage = "")
     {
         /// <summary>
-        /// Polls the driver until the change is complete, as an alternative to <see cref="CountRemaining"/>. The first argument
-        /// is a callback that receives the number of remaining items.
-        /// </summary>
-        public Func<Action<int>, CancellationToken, Task<(ExitCode Code, string Message)>>? Poll { get; init; }
-
-        /// <summary>
-        /// Returns true if more work is planned. The wait calls this function whenever no items remain; may be null.
+        /// Called whenever <see cref="CountRemaining"/> is 0. Returns true to keep waiting, because more work is
+        /// planned; may be null.
         /// </summary>
         public Func<CancellationToken, Task<bool>>? HasMoreWork { get; init; }
 
@@ -239,5 +235,11 @@ internal sealed record ChangeCommand
 
         /// <summary>Asks the driver why the change is not making progress; may be null.</summary>
         public Func<CancellationToken, Task<IEnumerable<string>>>? ExplainStall { get; init; }
+
+        /// <summary>
+        /// A wait that polls the driver instead of watching cluster states. If it is set, the functions above are not
+        /// used. Its first argument is a callback that receives the number of remaining items.
+        /// </summary>
+        public Func<Action<int>, CancellationToken, Task<(ExitCode Code, string Message)>>? Poll { get; init; }
     }
 }

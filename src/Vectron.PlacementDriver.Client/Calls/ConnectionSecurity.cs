@@ -68,13 +68,12 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
         }
     }
 
-    private Task AuthenticateAsync(
-        SslStream stream, SslClientAuthenticationOptions options, CancellationToken cancellationToken)
+    private X509Chain CreateTrustChain()
     {
-        options.ClientCertificateContext = LoadCertificate();
-        options.RemoteCertificateValidationCallback =
-            (_, presented, chain, errors) => AcceptDriverCertificateOrThrow(presented, chain, errors);
-        return stream.AuthenticateAsClientAsync(options, cancellationToken);
+        var chain = new X509Chain { ChainPolicy = TlsConnector.CreateOfflinePolicy() };
+        chain.ChainPolicy.CustomTrustStore.ImportFromPem(PemFile.Read(security.CaFile));
+        chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ServerAuthenticationOid));
+        return chain;
     }
 
     private static bool IsSelfSigned(X509Certificate2 authority) =>
@@ -122,6 +121,16 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
         }
 
         return content;
+    }
+
+    // Runs for each new connection, so that a replaced certificate takes effect.
+    private Task AuthenticateAsync(
+        SslStream stream, SslClientAuthenticationOptions options, CancellationToken cancellationToken)
+    {
+        options.ClientCertificateContext = LoadCertificate();
+        options.RemoteCertificateValidationCallback =
+            (_, presented, chain, errors) => AcceptDriverCertificateOrThrow(presented, chain, errors);
+        return stream.AuthenticateAsClientAsync(options, cancellationToken);
     }
 
     private SslStreamCertificateContext? LoadCertificate()
@@ -190,13 +199,5 @@ internal sealed class ConnectionSecurity(ClientSecurity security, TimeProvider t
         var reasons = string.Join("; ", trustChain.ChainStatus.Select(status => status.StatusInformation.Trim()));
         throw new AuthenticationException(
             $"the driver's certificate \"{driverCertificate.Subject}\" is not accepted: {reasons}");
-    }
-
-    private X509Chain CreateTrustChain()
-    {
-        var chain = new X509Chain { ChainPolicy = TlsConnector.CreateOfflinePolicy() };
-        chain.ChainPolicy.CustomTrustStore.ImportFromPem(PemFile.Read(security.CaFile));
-        chain.ChainPolicy.ApplicationPolicy.Add(new Oid(ServerAuthenticationOid));
-        return chain;
     }
 }

@@ -14,8 +14,6 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 internal sealed class SimulatedGateway(
     Timeline timeline, CachedRoutes routes, IReadOnlyList<string> collections, Func<string, SimulatedWorker?> findWorker, Random random)
 {
-    private const int MaxReadRetries = 30;
-
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     // The real gateway repeats an upsert for this long while its shard has no leader. It gives up on other errors.
@@ -23,6 +21,8 @@ internal sealed class SimulatedGateway(
     private static readonly TimeSpan UpsertRetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly GatewaySearch search = new(findWorker);
+
+    // The tracked vectors: acknowledged writes, which later reads must find.
     private readonly WrittenVectors writtenVectors = new(random);
 
     /// <summary>The outcomes of writes and reads.</summary>
@@ -37,12 +37,6 @@ internal sealed class SimulatedGateway(
     /// <summary>The outcomes of <see cref="WriteFirst"/>.</summary>
     public RequestTally FirstWrites { get; } = new();
 
-    /// <summary>Writes a vector into every shard of a collection that has just been created, as Vectron's quick start does.</summary>
-    /// <param name="collection">The collection.</param>
-    /// <param name="onCompleted">Receives whether every shard accepted its vector.</param>
-    public void WriteFirst(string collection, Action<bool> onCompleted) =>
-        routes.Fetch(collection, status => WriteFirstVectors(collection, PickKeyPerShard(status), onCompleted));
-
     /// <summary>Forgets a collection that is about to be deleted, so that its vectors are no longer read.</summary>
     public void Forget(string collection)
     {
@@ -50,34 +44,11 @@ internal sealed class SimulatedGateway(
         routes.Forget(collection);
     }
 
-    /// <summary>Writes vectors into every shard of a collection, retrying until all writes succeed.</summary>
+    /// <summary>Writes a vector into every shard of a collection that has just been created, as Vectron's quick start does.</summary>
     /// <param name="collection">The collection.</param>
-    /// <param name="vectorsPerShard">The number of vectors for each shard.</param>
-    /// <param name="onCompleted">Called when all vectors are written.</param>
-    public void Fill(string collection, int vectorsPerShard, Action onCompleted) =>
-        FillRemainingShards(collection, vectorsPerShard, filledShardIds: [], onCompleted);
-
-    /// <summary>
-    /// Generates load. Every second, the gateway writes a vector, reads a vector, and runs two searches: one on a
-    /// single shard and one on all shards.
-    /// </summary>
-    /// <param name="writes">Whether the load includes the write.</param>
-    public void GenerateLoad(bool writes = true)
-    {
-        if (collections.Count > 0)
-        {
-            SendRandomRequests(writes);
-        }
-
-        timeline.Schedule(Interval, () => GenerateLoad(writes));
-    }
-
-    /// <summary>
-    /// Reads back every tracked vector, using the driver's current routes. A worker may learn a new epoch a few seconds
-    /// later than the gateway does, so reads that are refused for a stale epoch are retried for a while.
-    /// </summary>
-    /// <param name="onCompleted">Receives the number of unreadable vectors and the total number of tracked vectors.</param>
-    public void ReadAll(Action<int, int> onCompleted) => StartReadPass(MaxReadRetries, onCompleted);
+    /// <param name="onCompleted">Receives whether every shard accepted its vector.</param>
+    public void WriteFirst(string collection, Action<bool> onCompleted) =>
+        routes.Fetch(collection, status => WriteFirstVectors(collection, PickKeyPerShard(status), onCompleted));
 
     private static ulong[] PickKeyPerShard(GetCollectionStatusResponse? status)
     {
@@ -114,6 +85,13 @@ internal sealed class SimulatedGateway(
             onCompleted(wereAllServed);
         }
     }
+
+    /// <summary>Writes vectors into every shard of a collection, retrying until all writes succeed.</summary>
+    /// <param name="collection">The collection.</param>
+    /// <param name="vectorsPerShard">The number of vectors for each shard.</param>
+    /// <param name="onCompleted">Called when all vectors are written.</param>
+    public void Fill(string collection, int vectorsPerShard, Action onCompleted) =>
+        FillRemainingShards(collection, vectorsPerShard, filledShardIds: [], onCompleted);
 
     private void FillRemainingShards(
         string collection, int vectorsPerShard, HashSet<uint> filledShardIds, Action onCompleted)
@@ -171,6 +149,21 @@ internal sealed class SimulatedGateway(
         return shard.KeyRangeStart + offset;
     }
 
+    /// <summary>
+    /// Generates load. Every second, the gateway writes a vector, reads a vector, and runs two searches: one on a
+    /// single shard and one on all shards.
+    /// </summary>
+    /// <param name="writes">Whether the load includes the write.</param>
+    public void GenerateLoad(bool writes = true)
+    {
+        if (collections.Count > 0)
+        {
+            SendRandomRequests(writes);
+        }
+
+        timeline.Schedule(Interval, () => GenerateLoad(writes));
+    }
+
     private void SendRandomRequests(bool includesWrite)
     {
         var collection = collections[random.Next(collections.Count)];
@@ -216,49 +209,13 @@ internal sealed class SimulatedGateway(
         call: status => search.SearchOneShard(status, queryHash),
         onCompleted: outcome => Searches.Record(outcome, timeline.Elapsed));
 
-    private void StartReadPass(int retriesLeft, Action<int, int> onCompleted) =>
-        ReadNextCollection(new ReadPass(collections, retriesLeft), onCompleted);
-
-    private void ReadNextCollection(ReadPass pass, Action<int, int> onCompleted)
-    {
-        if (!pass.RemainingCollections.TryDequeue(out var collection))
-        {
-            onCompleted(pass.UnreadableCount, pass.TotalCount);
-            return;
-        }
-
-        routes.Fetch(collection, status =>
-        {
-            if (status is null)
-            {
-                // A message was lost, or the collection has just been deleted. Starting over costs no retry.
-                timeline.Schedule(Interval, () => StartReadPass(pass.RetriesLeft, onCompleted));
-                return;
-            }
-
-            var outcomes = writtenVectors.GetKeys(collection).Select(key => ReadVector(status, key)).ToArray();
-            if (pass.RetriesLeft > 0 && outcomes.Contains(RequestOutcome.StaleEpoch))
-            {
-                timeline.Schedule(Interval, () => StartReadPass(pass.RetriesLeft - 1, onCompleted));
-                return;
-            }
-
-            pass.UnreadableCount += outcomes.Count(outcome => outcome != RequestOutcome.Served);
-            pass.TotalCount += outcomes.Length;
-            ReadNextCollection(pass, onCompleted);
-        });
-    }
+    /// <summary>Reads back every tracked vector, using the driver's current routes.</summary>
+    /// <param name="onCompleted">Receives the number of unreadable vectors and the total number of tracked vectors.</param>
+    public void ReadAll(Action<int, int> onCompleted) =>
+        new GatewayReadBack(timeline, routes, collections, writtenVectors, ReadVector, onCompleted).Start();
 
     private RequestOutcome? ReadVector(GetCollectionStatusResponse status, ulong key) =>
         CallWorker(CachedRoutes.FindShard(status, key), key, isWrite: false);
-
-    private void TrackIfWritten(string collection, ulong key, RequestOutcome? outcome)
-    {
-        if (outcome == RequestOutcome.Served && collections.Contains(collection))
-        {
-            writtenVectors.Add(collection, key);
-        }
-    }
 
     private void Upsert(string collection, ulong key, TimeSpan retryUntil, Action<RequestOutcome?> onCompleted)
     {
@@ -277,22 +234,19 @@ internal sealed class SimulatedGateway(
         }
     }
 
+    private void TrackIfWritten(string collection, ulong key, RequestOutcome? outcome)
+    {
+        // The collection may have been deleted while the write was under way.
+        if (outcome == RequestOutcome.Served && collections.Contains(collection))
+        {
+            writtenVectors.Add(collection, key);
+        }
+    }
+
     private RequestOutcome? CallWorker(ShardStatus shard, ulong key, bool isWrite)
     {
         var hasLeader = shard.LeaderGrpcAddress.Length > 0;
         var address = hasLeader ? shard.LeaderGrpcAddress : shard.ReplicaGrpcAddresses.FirstOrDefault(defaultValue: "");
         return findWorker(address)?.Serve(shard.ShardId, shard.ShardEpoch, key, isWrite);
-    }
-
-    // One attempt to read the tracked vectors of all collections.
-    private sealed class ReadPass(IEnumerable<string> collections, int retriesLeft)
-    {
-        public Queue<string> RemainingCollections { get; } = new(collections);
-
-        public int RetriesLeft { get; } = retriesLeft;
-
-        public int UnreadableCount { get; set; }
-
-        public int TotalCount { get; set; }
     }
 }

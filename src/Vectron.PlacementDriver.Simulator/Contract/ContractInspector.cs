@@ -116,7 +116,11 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
         }
     }
 
-    /// <summary>Returns a counter that grows each time the driver reports whether the collection exists.</summary>
+    /// <summary>
+    /// Returns a counter that grows with each recorded answer on whether the collection exists. Read it before asking
+    /// the driver, and pass it to <see cref="TryRecordExists"/> or <see cref="TryRecordDeleted"/>. If it has grown
+    /// meanwhile, they record nothing, because another caller's answer may be newer.
+    /// </summary>
     public int GetCollectionVersion(string collection)
     {
         lock (gate)
@@ -125,13 +129,12 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
         }
     }
 
-    /// <summary>
-    /// Records that a collection exists. Does nothing if newer information about the collection arrived while the call
-    /// to the driver was in progress.
-    /// </summary>
+    /// <summary>Records the driver's answer that a collection exists.</summary>
     /// <param name="expectedVersion">The collection's <see cref="GetCollectionVersion"/> at the time the call was sent.</param>
     /// <param name="status">The driver's response.</param>
-    /// <param name="onShardsDeleted">Called under the lock with the shards that are now known to be deleted.</param>
+    /// <param name="onShardsDeleted">
+    /// Called under the lock with the shards of an earlier collection of the same name, which must have been deleted.
+    /// </param>
     /// <returns>Whether the information was recorded.</returns>
     public bool TryRecordExists(
         int expectedVersion, GetCollectionStatusResponse status, Action<ImmutableArray<ulong>> onShardsDeleted)
@@ -149,10 +152,7 @@ internal sealed class ContractInspector(ImmutableArray<IContractCheck> checks)
         }
     }
 
-    /// <summary>
-    /// Records that a collection does not exist. Does nothing if newer information about the collection arrived while
-    /// the call to the driver was in progress.
-    /// </summary>
+    /// <summary>Records the driver's answer that a collection does not exist.</summary>
     /// <param name="expectedVersion">The collection's <see cref="GetCollectionVersion"/> at the time the call was sent.</param>
     /// <param name="collection">The collection's name.</param>
     /// <param name="earlierHeartbeatResponse">

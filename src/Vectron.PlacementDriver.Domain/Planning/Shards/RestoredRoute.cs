@@ -15,8 +15,8 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// </remarks>
 internal static class RestoredRoute
 {
-    /// <summary>Builds a route among the given replicas; null if their epoch is not known to be safe.</summary>
-    public static ShardStatus? Find(PlacementSnapshot snapshot, Shard shard, ImmutableArray<Worker> replicas)
+    /// <summary>Builds a route to some of the candidates; null if their epoch is not known to be safe.</summary>
+    public static ShardStatus? Find(PlacementSnapshot snapshot, Shard shard, ImmutableArray<Worker> candidates)
     {
         if (snapshot.Freeze?.EpochsRaisedBy is not { } raisedBy)
         {
@@ -30,10 +30,13 @@ internal static class RestoredRoute
         }
 
         var backupEpoch = shard.Epoch - raisedBy;
+        if (FindCurrentMembers(shard, backupEpoch) is not { } members)
+        {
+            return null;
+        }
 
-        // Reported is null until the shard's leader has reported its members during the freeze.
-        var members = shard.Reported?.Members ?? InferMembers(shard, backupEpoch);
-        var reportingMembers = replicas.RemoveAll(worker => !IsReportingMember(shard, members, worker.Id));
+        // If the shard's leader is not a reporting member, another one stands in for it.
+        var reportingMembers = candidates.RemoveAll(worker => !IsReportingMember(shard, members, worker.Id));
         if (ShardRouter.ChooseLeader(reportingMembers, shard.LeaderId) is not { } leader)
         {
             return null;
@@ -51,14 +54,20 @@ internal static class RestoredRoute
         return new ShardStatus(routedShard, leader, targets, IsReady: snapshot.HasLeader(shard));
     }
 
-    // If all replicas still have the backup's epoch, the members have not changed. Otherwise no member is known.
-    private static ImmutableArray<ulong> InferMembers(Shard shard, ulong backupEpoch)
+    // Shard.Replicas is from the backup, and the group may have changed since. Returns null if its members are unknown.
+    private static ImmutableArray<ulong>? FindCurrentMembers(Shard shard, ulong backupEpoch)
     {
+        if (shard.Reported is { } leaderReport)
+        {
+            return leaderReport.Members;
+        }
+
+        // If all replicas still have the backup's epoch, the members have not changed.
         foreach (var id in shard.Replicas)
         {
             if (shard.GetReportedEpoch(id) != backupEpoch)
             {
-                return [];
+                return null;
             }
         }
 
@@ -69,19 +78,18 @@ internal static class RestoredRoute
     private static bool IsReportingMember(Shard shard, ImmutableArray<ulong> members, ulong workerId) =>
         members.Contains(workerId) && shard.GetReportedEpoch(workerId) != 0;
 
-    // Each member that joined or left since the backup raised the epoch by one.
     private static bool IsSafeEpoch(Shard shard, ulong backupEpoch, ImmutableArray<ulong> members, ulong epoch)
     {
-        // If the backup caught a move in progress, that move lists the memberships before the stored one.
+        // If the backup caught a move in progress, the group may not have reached Shard.Replicas yet. The move lists
+        // the earlier memberships that the group may still have had. Their epochs are safe too.
         var earlier = shard.Move?.Earlier ?? [];
-
-        // An epoch below the backup's epoch is safe only if it belongs to an earlier membership of that move.
         if (epoch < backupEpoch)
         {
             return earlier.Any(membership => membership.Epoch == epoch);
         }
 
-        // The group may have had any of these memberships at the backup, so count only the changes that are certain.
+        // Each member that joined or left since the backup explains one step of the epoch. Only certain changes count,
+        // so compare with the membership in the backup that is closest to the current one.
         var backupMemberships = earlier.Select(membership => membership.Replicas).Append(shard.Replicas);
         var fewestChanges = backupMemberships.Min(inBackup => CountChanges(inBackup, members));
         return epoch - backupEpoch <= (ulong)fewestChanges;

@@ -48,6 +48,7 @@ public sealed record SetCollectionPlacement(
             SetFactorAndRules(draft, collection, placement);
         }
 
+        // This comes second, because the new factor decides which shards have a surplus.
         SetAcceptsLoss(draft, collection, acceptsLoss: AcceptsLoss == true);
         return CommandOutcome.Accepted();
     }
@@ -59,7 +60,9 @@ public sealed record SetCollectionPlacement(
         {
             if (draft.FindShard(id) is { } shard && shard.ReplicationFactor != ReplicationFactor)
             {
-                draft.Put(SurplusRule.RequireNewScrub(draft, shard with { ReplicationFactor = ReplicationFactor }));
+                // Scrubs from before this change cannot justify the removal of a surplus replica.
+                var withNewFactor = shard with { ReplicationFactor = ReplicationFactor };
+                draft.Put(SurplusRule.RequireNewScrub(draft, withNewFactor));
             }
         }
 
@@ -88,9 +91,8 @@ public sealed record SetCollectionPlacement(
             var acceptedLossBefore = shard.Surplus is { AcceptsLoss: true };
             if (hasSurplus && acceptsLoss != acceptedLossBefore)
             {
-                // A removal now needs a new scrub, unless acceptsLoss waives it. The shard stores that choice.
-                var shardWithNewChoice = SurplusRule.RequireNewScrub(draft, shard, acceptsLoss);
-                draft.Put(shardWithNewChoice);
+                // The choice is stored with the requirement of a scrub, which is waived while loss is accepted.
+                draft.Put(SurplusRule.RequireNewScrub(draft, shard, acceptsLoss));
                 updatedShardCount++;
             }
         }

@@ -6,7 +6,6 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>Updates a shard's <see cref="ScrubRecord"/> with the result of a scrub.</summary>
 /// <remarks>
-/// Every scrub records its visit and its differences. An empty result or a comparison then records more.
 /// Scrubs can overlap, so they are ordered by <see cref="ScrubResult.Revision"/>: the revision at which a scrub began.
 /// </remarks>
 internal static class ScrubVisits
@@ -21,60 +20,30 @@ internal static class ScrubVisits
         PlacementDraft draft, Shard shard, ScrubbedShard scrubbed, ScrubResult result, bool isComparison)
     {
         var stored = shard.Scrub ?? new ScrubRecord { ComparedIds = [] };
-        var record = WithDifferences(draft, stored, shard, result, scrubbed.CheckedWorkerIds) with
+        var record = WithDifferences(draft, shard, stored, result, scrubbed.CheckedWorkerIds) with
         {
             VisitRevision = Math.Max(stored.VisitRevision, result.Revision),
             VisitUnixMs = draft.ClockUnixMs,
             WasEmpty = null,
         };
 
-        // A slow scrub must not overwrite the comparison of a scrub that began later.
-        var isSuperseded = result.Revision < stored.ComparedRevision;
         var hasSameMembers = scrubbed.Epoch == shard.Epoch;
-        if (result.IsEmpty == true && hasSameMembers && !isSuperseded)
+        if (result.IsEmpty == true && hasSameMembers && !IsSuperseded(result, record))
         {
             return ApplyEmptyResult(draft, shard, record, result);
         }
 
         if (isComparison)
         {
-            return ApplyComparison(draft, shard, record, result, scrubbed.CheckedWorkerIds, isSuperseded);
+            return ApplyComparison(draft, shard, record, result, scrubbed.CheckedWorkerIds);
         }
 
         return shard with { Scrub = record };
     }
 
-    private static Shard ApplyComparison(
-        PlacementDraft draft,
-        Shard shard,
-        ScrubRecord record,
-        ScrubResult result,
-        ImmutableArray<ulong> checkedIds,
-        bool isSuperseded)
-    {
-        if (!isSuperseded)
-        {
-            record = record with
-            {
-                ComparedRevision = result.Revision,
-                ComparedIds = shard.Replicas.RemoveAll(id => !checkedIds.Contains(id)),
-                AppliedIndex = result.AppliedIndex,
-                ComparedUnixMs = draft.ClockUnixMs,
-            };
-        }
-
-        var isClean = record.Differences is null && !MarksAnyReplica(result, shard);
-        if (isClean)
-        {
-            record = record with { CleanUnixMs = draft.ClockUnixMs };
-        }
-
-        return CopyProof.ApplyScrub(draft, shard with { Scrub = record }, result.Revision);
-    }
-
-    // Adds the scrub's differences to the record, and drops the stored differences that the scrub has resolved.
+    // The scrub's differences replace the stored differences that it has read again.
     private static ScrubRecord WithDifferences(
-        PlacementDraft draft, ScrubRecord record, Shard shard, ScrubResult result, ImmutableArray<ulong> checkedIds)
+        PlacementDraft draft, Shard shard, ScrubRecord record, ScrubResult result, ImmutableArray<ulong> checkedIds)
     {
         bool HasDisk(ulong id) => shard.Replicas.Contains(id) && !draft.GetReplica(shard, id).IsDiskLost;
 
@@ -94,7 +63,7 @@ internal static class ScrubVisits
             return record with { Differences = differences };
         }
 
-        // A new difference gets the next revision, so that no scrub that has already begun can drop it.
+        // Scrubs that have already begun do not know the new differences. They all began before the next revision.
         return record with { Differences = differences, DifferencesRevision = draft.CurrentRevision + 1 };
     }
 
@@ -113,12 +82,17 @@ internal static class ScrubVisits
         return stored.RemoveAll(pair => checkedIds.Contains(pair.WorkerId) && checkedIds.Contains(pair.HolderId));
     }
 
+    // A slow scrub must not overwrite the comparison of a scrub that began later.
+    private static bool IsSuperseded(ScrubResult result, ScrubRecord record) =>
+        result.Revision < record.ComparedRevision;
+
     // Records that no replica returned a vector. The shard counts as scrubbed, but no copy is proven and no comparison
     // is recorded, because replicas that have lost their search indexes also return nothing.
     private static Shard ApplyEmptyResult(PlacementDraft draft, Shard shard, ScrubRecord record, ScrubResult result)
     {
-        // An empty result lists no checked workers, but it means that every replica answered.
-        record = WithDifferences(draft, record, shard, result, checkedIds: shard.Replicas);
+        // An empty result lists no checked workers, so no stored difference has counted as read so far. But every
+        // replica has answered, so update the differences again with all replicas as checked.
+        record = WithDifferences(draft, shard, record, result, checkedIds: shard.Replicas);
 
         const long NoComparison = 0;
         var isClean = record.Differences is null && !HasFlawedReplica(draft, shard);
@@ -141,6 +115,30 @@ internal static class ScrubVisits
 
     private static bool HasFlawedReplica(PlacementDraft draft, Shard shard) =>
         draft.GetReplicas(shard).Any(replica => replica.HasEvidence || replica.HasPoorIndex);
+
+    private static Shard ApplyComparison(
+        PlacementDraft draft, Shard shard, ScrubRecord record, ScrubResult result, ImmutableArray<ulong> checkedIds)
+    {
+        if (!IsSuperseded(result, record))
+        {
+            record = record with
+            {
+                ComparedRevision = result.Revision,
+                ComparedIds = shard.Replicas.RemoveAll(id => !checkedIds.Contains(id)),
+                AppliedIndex = result.AppliedIndex,
+                ComparedUnixMs = draft.ClockUnixMs,
+            };
+        }
+
+        // Even a superseded comparison can be clean and prove copies.
+        var isClean = record.Differences is null && !MarksAnyReplica(result, shard);
+        if (isClean)
+        {
+            record = record with { CleanUnixMs = draft.ClockUnixMs };
+        }
+
+        return CopyProof.ApplyScrub(draft, shard with { Scrub = record }, result.Revision);
+    }
 
     private static bool MarksAnyReplica(ScrubResult result, Shard shard) =>
         result.Findings.Any(found => found.Verdict != CopyVerdict.None && shard.Replicas.Contains(found.WorkerId));

@@ -3,8 +3,9 @@ using static Vectron.PlacementDriver.Domain.Health.Permission;
 namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>
-/// Maps health to permissions. A replica has a permission only if both its <see cref="ReplicaHealth"/> and its
-/// <see cref="CopyHealth"/> grant that permission.
+/// Maps health to permissions. A replica may be used for something only if both its <see cref="ReplicaHealth"/> and its
+/// <see cref="CopyHealth"/> allow that. <see cref="Remove"/> does not need both: a dead replica is a candidate for
+/// removal even if its copy is complete.
 /// </summary>
 public static class ReplicaPermissionTable
 {

@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -20,6 +21,7 @@ internal static class ObsoleteMoves
             return null;
         }
 
+        // A move that removes first has already lost its source when it starts its target.
         if (shard.Move is not { Phase: MovePhase.Starting, RemovesFirst: false } move)
         {
             return null;
@@ -46,15 +48,45 @@ internal static class ObsoleteMoves
             return FindReasonNotToAdd(shard, move);
         }
 
-        var mustSourceLeave = source.IsDraining || !rules.Allows(source) || move.IsByHand;
-        return mustSourceLeave ? null : FindReasonToKeepSource(state, shard, move, source);
+        return FindReasonToKeepSource(state, shard, move, source, rules);
     }
 
-    // The caller has checked that the source is not draining now, and that the rules allow it.
-    private static CodedMessage? FindReasonToKeepSource(
-        IPlacementState state, Shard shard, ShardMove move, Worker source)
+    private static CodedMessage? FindReasonNotToAdd(Shard shard, ShardMove move)
     {
-        var cause = FindCause(move);
+        var wasShortOfReplicas = FindOriginalCause(move) == MessageCode.PlanReplicasWanted;
+        var hasEnoughReplicas = shard.Replicas.Length >= shard.ReplicationFactor;
+        if (wasShortOfReplicas && hasEnoughReplicas)
+        {
+            // This message states the actual and the wanted count, so it is reused with the current numbers.
+            return MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor);
+        }
+
+        return null;
+    }
+
+    // A planner stores a PlanTarget message in the move. Its first argument is a nested message, whose code says why
+    // the move was planned.
+    private static MessageCode? FindOriginalCause(ShardMove move)
+    {
+        if (move.Reason is { Code: MessageCode.PlanTarget, Arguments: [var cause, ..] })
+        {
+            return cause.Message?.Code;
+        }
+
+        return null;
+    }
+
+    private static CodedMessage? FindReasonToKeepSource(
+        IPlacementState state, Shard shard, ShardMove move, Worker source, CollectionPlacement rules)
+    {
+        var mustSourceLeave = source.IsDraining || !rules.Allows(source) || move.IsByHand;
+        if (mustSourceLeave)
+        {
+            return null;
+        }
+
+        // The source is neither draining nor forbidden now, so a move that was planned for either cause is obsolete.
+        var cause = FindOriginalCause(move);
         var wasDraining = cause == MessageCode.DeciderDraining;
         if (wasDraining)
         {
@@ -75,31 +107,6 @@ internal static class ObsoleteMoves
         }
 
         return move.Kind == MoveKind.Rebalance ? FindWorkerChange(state, shard, move) : null;
-    }
-
-    private static CodedMessage? FindReasonNotToAdd(Shard shard, ShardMove move)
-    {
-        var wasShortOfReplicas = FindCause(move) == MessageCode.PlanReplicasWanted;
-        var hasEnoughReplicas = shard.Replicas.Length >= shard.ReplicationFactor;
-        if (wasShortOfReplicas && hasEnoughReplicas)
-        {
-            // This message states the actual and the wanted count, so it is reused with the current numbers.
-            return MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor);
-        }
-
-        return null;
-    }
-
-    // A planner stores a PlanTarget message as the move's reason. Its first argument is a nested message, whose code
-    // says what caused the move.
-    private static MessageCode? FindCause(ShardMove move)
-    {
-        if (move.Reason is { Code: MessageCode.PlanTarget, Arguments: [var cause, ..] })
-        {
-            return cause.Message?.Code;
-        }
-
-        return null;
     }
 
     // A balancing move is obsolete if the target or any replica's worker has changed its location or size since the

@@ -19,7 +19,8 @@ internal sealed class ChangedWorkerChecker : WorkerChecker
         var snapshot = context.Snapshot;
         var holdsMoves = WorkerChange.HoldsMoves(snapshot, worker);
 
-        // A former location is reported until a day after the hold on moves has ended.
+        // Every change is reported during the hold. A worker that is still away from its former location is reported
+        // for one more day. The former location is null after that day, or if the worker is at that location now.
         var formerLocation = worker.LastChange?.FindRecentFormerLocation(snapshot);
         if (formerLocation is null && !holdsMoves)
         {

@@ -1,0 +1,64 @@
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands;
+
+/// <summary>Says how many copies a lower replication factor deletes, and whether vectors may be lost.</summary>
+internal static class LowerFactorWarning
+{
+    /// <summary>Builds the warning; null if no shard has more replicas than the new factor.</summary>
+    public static async Task<string?> BuildAsync(
+        Session session, SetPlacementRequest change, CancellationToken cancellationToken)
+    {
+        var request = new DescribeCopiesRequest { Collection = change.Collection };
+        if (await DiscardAdvice.TryListCopiesAsync(session, request, cancellationToken) is not { } shards)
+        {
+            return Format(change, deletedCopies: "copies", DiscardAdvice.ForOldDriver);
+        }
+
+        var factor = change.Rules.ReplicationFactor;
+        var shrinkingShards = shards.Where(shard => CountSurplus(shard, factor) > 0).ToArray();
+        if (shrinkingShards.Length == 0)
+        {
+            return null;
+        }
+
+        var surplus = shrinkingShards.Sum(shard => CountSurplus(shard, factor));
+        var deletedCopies = surplus == 1 ? "1 copy" : $"{surplus} copies";
+        var advice = ChooseAdvice(shrinkingShards, change.AcceptLoss);
+        return Format(change, deletedCopies, advice);
+    }
+
+    private static string Format(SetPlacementRequest change, string deletedCopies, string? advice)
+    {
+        var warning = $"Lowering the replication factor of '{change.Collection}' to {change.Rules.ReplicationFactor} "
+            + $"deletes {deletedCopies} of its shards. "
+            + "They cannot come back: a worker never rejoins a shard that it has left, "
+            + "and workers without full_snapshots cannot fill a new replica";
+        return advice is null ? warning : $"{warning}. {advice}";
+    }
+
+    private static int CountSurplus(ShardCopies shard, int replicationFactor)
+    {
+        var replicaCount = shard.Copies.Count(copy => !copy.SearchOnly);
+        return Math.Max(0, replicaCount - replicationFactor);
+    }
+
+    private static string? ChooseAdvice(ShardCopies[] shards, bool acceptsLoss)
+    {
+        // From feature level 5 on, the driver waits for a scrub by itself. Only such a driver sends ScrubStart.
+        var driverWaitsForScrub = shards[0].ScrubStart is not null;
+        if (!driverWaitsForScrub)
+        {
+            return DiscardAdvice.AskForScrubUnlessComplete(shards);
+        }
+
+        if (shards.All(shard => shard.KnownComplete))
+        {
+            return null;
+        }
+
+        return acceptsLoss
+            ? $"With --accept-loss nothing is checked, so {DiscardAdvice.Consequence}"
+            : "They are deleted only after a scrub has found that the others lack nothing that they hold";
+    }
+}
