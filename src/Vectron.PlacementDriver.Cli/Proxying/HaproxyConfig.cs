@@ -25,7 +25,7 @@ internal static class HaproxyConfig
 
         """;
 
-    // allow-dup-ip is needed because a backend lists each node twice.
+    // allow-dup-ip is needed because a node's ready and stale roles have the same address in one backend.
     private const string ResolverOptions = " resolvers dns resolve-prefer ipv4 resolve-opts allow-dup-ip";
 
     /// <summary>Returns the text of the configuration file.</summary>
@@ -84,8 +84,8 @@ internal static class HaproxyConfig
             servers.Add(CreateServer($"pd{target.NodeId}", target, followsDns: target.HasDnsName, usesTls));
         }
 
-        // A node whose name resolves only through a hosts file or a search domain gets a second entry. HAProxy can
-        // resolve such a name only at its start, so that entry keeps the IP address from then.
+        // HAProxy uses hosts files and search domains only at its start. A node whose name needs them also appears as
+        // "pd1-fixed", again in all three roles, which keeps the IP address from the start.
         foreach (var target in targets.Where(target => target.IsUnknownToDns))
         {
             servers.Add(CreateServer($"pd{target.NodeId}-fixed", target, followsDns: false, usesTls));

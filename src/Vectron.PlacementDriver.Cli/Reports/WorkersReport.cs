@@ -28,9 +28,9 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         new("replicas#", worker => Display.Format(worker.Replicas)),
         new("leads#", worker => Display.Format(worker.Leads)),
         new("vectors#", FormatVectorCount, IsOptional: true),
-        new("cpu#", worker => FormatPercentIfHealthy(worker, worker.Load.CpuPercent), IsOptional: true),
-        new("memory#", worker => FormatPercentIfHealthy(worker, worker.Load.MemoryPercent), IsOptional: true),
-        new("disk#", worker => FormatPercent(worker.Load.DiskPercent), IsOptional: true),
+        new("cpu#", worker => FormatPercentIfHealthy(worker, worker.ShownLoad.CpuPercent), IsOptional: true),
+        new("memory#", worker => FormatPercentIfHealthy(worker, worker.ShownLoad.MemoryPercent), IsOptional: true),
+        new("disk#", worker => FormatPercent(worker.ShownLoad.DiskPercent), IsOptional: true),
     ];
 
     /// <summary>Whether the table also shows the optional columns.</summary>
@@ -65,7 +65,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         }
 
         Display.WriteTable(console, table);
-        if (ShowAllColumns && Workers.Any(worker => worker.Load.DiskPercent is null))
+        if (ShowAllColumns && Workers.Any(worker => worker.ShownLoad.DiskPercent is null))
         {
             console.WriteLine("Where disk use is not reported, watch the worker's disk yourself.");
         }
@@ -76,6 +76,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         }
     }
 
+    // In this report, a copy is incomplete if it is marked or has probably missed writes.
     private static IEnumerable<ulong> GetWorkersWithIncompleteCopy(ShardView shard)
     {
         if (shard.Health is { IncompleteWorkerIds.Count: > 0 })
@@ -118,7 +119,8 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
             [.. GetModes(worker)],
             incompleteCopies)
         {
-            Load = MeasuredLoad.Of(
+            // The raw figures above go into the JSON. For the table, missing figures and placeholders become null.
+            ShownLoad = MeasuredLoad.Of(
                 load.CpuMilliPercent, load.MemoryMilliPercent, load.DiskMilliPercent, load.VectorCount),
         };
     }
@@ -192,7 +194,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
     }
 
     private static string FormatVectorCount(WorkerRow worker) =>
-        worker.Load.Vectors is { } count ? Display.Format(count) : NotReported;
+        worker.ShownLoad.Vectors is { } count ? Display.Format(count) : NotReported;
 
     private static string FormatPercentIfHealthy(WorkerRow worker, double? value) =>
         worker.Healthy ? FormatPercent(value) : "-";
@@ -256,10 +258,7 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
         ImmutableArray<string> Modes,
         int IncompleteCopies)
     {
-        /// <summary>
-        /// The load for the table, with null for each figure that the worker left out or filled with a placeholder.
-        /// The JSON has the raw figures instead, such as <see cref="CpuPercent"/>.
-        /// </summary>
-        internal MeasuredLoad Load { get; init; }
+        /// <summary>The load as the table shows it. It is not part of the JSON.</summary>
+        internal MeasuredLoad ShownLoad { get; init; }
     }
 }

@@ -3,14 +3,14 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Proves that this node is still the leader. It checks that a majority of the members, including this node, have not
-/// entered a newer term. A newer leader would need a vote from one of them, and a node enters a term before it votes in
-/// that term (Raft, section 5.4.3). So this node's commit index covers every write that was acknowledged before the
-/// check began. Asking a member for its term needs no append, lock or disk access, so reads do not wait for writes.
+/// Proves that this node is still the leader, by checking that a majority of the members have not entered a newer term.
 /// </summary>
 /// <remarks>
-/// DotNext's read barrier is not safe, for two reasons. On a follower, it asks the leader without involving a majority.
-/// Also, DotNext does not always start a new replication round when it is asked to.
+/// <para>A newer leader would need a vote from that majority, and a node enters a term before it votes in that term
+/// (Raft, section 5.4.3). So this node's commit index covers every write that was acknowledged before the check.</para>
+/// <para>Asking a member for its term needs no append, lock or disk access, so reads do not wait for writes.</para>
+/// <para>DotNext's own read barrier is not safe. On a follower, it asks the leader without involving a majority. Also,
+/// DotNext does not always start a new replication round when it is asked to.</para>
 /// </remarks>
 internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, TimeProvider time)
 {
@@ -21,8 +21,8 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
     /// linearizable. Returns null if this node is not the leader or loses leadership.
     /// </summary>
     /// <param name="witness">
-    /// A member that reported this leader's term after the pending reads arrived, and so need not be asked again. Pass
-    /// <c>default</c> if there is none. Do not pass a member with another term: it would be neither counted nor asked.
+    /// The follower that asks for the read index, with the term from its request; <c>default</c> if there is none.
+    /// The witness is never asked for its term again, so pass it only if that term is this leader's.
     /// </param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     public async ValueTask<long?> GetReadIndexAsync(TermWitness witness, CancellationToken cancellationToken)
@@ -49,7 +49,7 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
             return null;
         }
 
-        // Check this node's own term last: the node may have entered a newer term meanwhile.
+        // The majority counted this node without checking its term, so check that term now.
         var isStillLeader = !leadershipToken.IsCancellationRequested && engine.Term == term;
         return isStillLeader ? index : null;
     }
@@ -58,6 +58,8 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
         long term, TermWitness witness, CancellationToken cancellationToken, CancellationToken leadershipToken)
     {
         var members = engine.VotingMembers;
+
+        // This node and the witness need no request. Of three members, they are already a majority.
         var confirmedCount = CountSelfAndWitness(members, term, witness);
         if (IsMajority(confirmedCount, members))
         {
@@ -82,14 +84,14 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
         return IsMajority(confirmedCount, members);
     }
 
-    // This node and the witness count only if they are members.
     private int CountSelfAndWitness(IReadOnlyCollection<IVotingMember> members, long term, TermWitness witness)
     {
         var count = 0;
         foreach (var member in members)
         {
-            var hasWitnessedTerm = member.NodeId == witness.NodeId && witness.Term == term;
-            if (member.NodeId == localNodeId || hasWitnessedTerm)
+            // The leader's term may have changed since the caller compared it with the witness's term.
+            var isWitnessOfThisTerm = member.NodeId == witness.NodeId && witness.Term == term;
+            if (member.NodeId == localNodeId || isWitnessOfThisTerm)
             {
                 count++;
             }

@@ -1,15 +1,14 @@
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// Sends the leader's entries while earlier entries are still in flight, and commits the entries that a majority has
-/// stored (Ongaro, sections 3.5 and 10.2.2). DotNext on its own waits for a member's answer before sending it more
-/// entries. Without this pipeline, a write would first have to wait for the previous answer. Between distant nodes, it
-/// would then take about one and a half round trips instead of one. DotNext's replication rounds still run alongside
-/// the pipeline. They serve as heartbeats, and after an outage they find where a member's log ends.
+/// Lets the leader send entries while earlier entries are still in flight (Ongaro, sections 3.5 and 10.2.2). Each
+/// follower has a replicator that sends to it. This class wakes the replicators and commits what a majority has stored.
 /// </summary>
 /// <remarks>
-/// As in DotNext, the leader counts itself towards the majority as soon as an entry is in its log, even before the log
-/// is flushed to disk. However, the entry is applied and acknowledged only after that flush.
+/// <para>DotNext on its own waits for a member's answer before sending it more entries. Between distant nodes, a write
+/// would then take about one and a half round trips instead of one.</para>
+/// <para>DotNext's replication rounds still run alongside the pipeline. They serve as heartbeats, and after an outage
+/// they find where a member's log ends.</para>
 /// </remarks>
 internal sealed class ReplicationPipeline(IRaftEngine engine)
 {
@@ -71,11 +70,13 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
     {
         var term = engine.LeadershipTerm;
 
-        // The order matters: read the last index first, and check afterwards that the node is still in this term.
-        // Otherwise this node could vote for a candidate in between, and then count its own copy of an entry that the
-        // candidate lacks. A node enters the candidate's term before it votes, so the check reveals any such vote.
-        // A later vote takes the entry into account, so the commit is safe even if leadership is lost after the check.
+        // As in DotNext, the leader counts its own copy of an entry even before the log is flushed to disk. The entry
+        // is applied and acknowledged only after that flush.
         var localIndex = engine.LastIndex;
+
+        // That copy must not count if this node has already voted for a candidate that lacks the entry. A node enters a
+        // newer term before it votes, so checking the term after reading the index reveals such a vote.
+        // A vote after the check is harmless, because it takes the entry into account.
         Interlocked.MemoryBarrier();
         var members = engine.VotingMembers;
         var hasNeverLed = term == 0;

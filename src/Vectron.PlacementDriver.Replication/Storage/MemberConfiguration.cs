@@ -14,7 +14,10 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
     private const string FormatName = "vectron-members";
     private const int FormatVersion = 1;
 
-    private readonly ImmutableSortedDictionary<string, PeerIdentity> members;
+    // A key consists of the node id and the incarnation, so two incarnations of a node are different members.
+    private readonly ImmutableSortedDictionary<string, PeerIdentity> membersByKey;
+
+    // The same members as an array, for Find: it runs several times per client call, so it must not allocate.
     private readonly ImmutableArray<PeerIdentity> sortedMembers;
     private readonly ReadOnlyMemory<byte> bytes;
 
@@ -22,8 +25,8 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
     public MemberConfiguration(IEnumerable<PeerIdentity> members, long version = MemberListStore.NoVersion)
     {
         Version = version;
-        this.members = members.ToImmutableSortedDictionary(GetKey, member => member, StringComparer.Ordinal);
-        sortedMembers = [.. this.members.Values];
+        membersByKey = members.ToImmutableSortedDictionary(GetKey, member => member, StringComparer.Ordinal);
+        sortedMembers = [.. membersByKey.Values];
         bytes = ChecksummedFile.Encode(FormatName, FormatVersion, new EntryContent(sortedMembers), StorageJson.Default.EntryContent);
     }
 
@@ -32,7 +35,7 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
 
     /// <summary>
     /// The index of the log entry that contains this list. It is 0 for the initial list, and
-    /// <see cref="MemberListStore.NoVersion"/> if there is no list yet, or if the list was created without an index.
+    /// <see cref="MemberListStore.NoVersion"/> if no index is known, as for the empty list or a proposed list.
     /// </summary>
     public long Version { get; }
 
@@ -43,10 +46,10 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
     public ReadOnlyMemory<byte> Bytes => bytes;
 
     /// <summary>The number of members.</summary>
-    public int Count => members.Count;
+    public int Count => membersByKey.Count;
 
-    /// <inheritdoc />
-    public IReadOnlySet<PeerIdentity> Members => members.Values.ToImmutableHashSet();
+    /// <summary>The members as a set, as DotNext requires. Each call builds a new set.</summary>
+    public IReadOnlySet<PeerIdentity> Members => sortedMembers.ToImmutableHashSet();
 
     bool IDataTransferObject.IsReusable => true;
 
@@ -83,7 +86,6 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
     /// <summary>The member with this node id, whatever its incarnation; null when there is none.</summary>
     public PeerIdentity? Find(ulong nodeId)
     {
-        // This runs several times per client call, so it must not allocate.
         foreach (var member in sortedMembers)
         {
             if (member.NodeId == nodeId)
@@ -98,29 +100,29 @@ internal sealed class MemberConfiguration : IClusterConfiguration<PeerIdentity>
     /// <summary>Returns the list with a member added. DotNext calls a member's identity its address.</summary>
     public IClusterConfiguration<PeerIdentity> Add(PeerIdentity address)
     {
-        if (members.ContainsKey(GetKey(address)))
+        if (membersByKey.ContainsKey(GetKey(address)))
         {
             return this;
         }
 
-        return new MemberConfiguration(members.Values.Append(address));
+        return new MemberConfiguration(membersByKey.Values.Append(address));
     }
 
     /// <inheritdoc />
     public IClusterConfiguration<PeerIdentity> Remove(PeerIdentity address)
     {
         var key = GetKey(address);
-        if (!members.ContainsKey(key))
+        if (!membersByKey.ContainsKey(key))
         {
             return this;
         }
 
-        var remaining = members.Remove(key);
+        var remaining = membersByKey.Remove(key);
         return new MemberConfiguration(remaining.Values);
     }
 
     /// <inheritdoc />
-    public override string ToString() => string.Join(", ", members.Values);
+    public override string ToString() => string.Join(", ", sortedMembers);
 
     bool IDataTransferObject.TryGetMemory(out ReadOnlyMemory<byte> memory)
     {

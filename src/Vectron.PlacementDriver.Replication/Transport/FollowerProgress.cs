@@ -20,9 +20,13 @@ internal sealed class FollowerProgress
 
     // The last entry that was sent. A failure makes it unknown, until the member acknowledges a request again.
     private LogPosition sent = UnknownPosition;
+
     private long lastConfirmedSendTimestamp;
 
-    /// <inheritdoc cref="AppendSender.LastConfirmedSendTimestamp"/>
+    /// <summary>
+    /// When the latest confirmed append was sent. A member confirms this node's leadership by answering without a
+    /// newer term.
+    /// </summary>
     public long LastConfirmedSendTimestamp => Volatile.Read(ref lastConfirmedSendTimestamp);
 
     /// <summary>The last entry of this leader's log that the member is known to have on disk.</summary>
@@ -89,6 +93,7 @@ internal sealed class FollowerProgress
                 matched = position;
             }
 
+            // If the sent position was unknown or is from an earlier leader term, sending resumes from here.
             if (position.IsAfter(sent))
             {
                 sent = position;
@@ -96,10 +101,7 @@ internal sealed class FollowerProgress
         }
     }
 
-    /// <summary>
-    /// Records that the member answered an append without reporting a newer term. The timestamp is the time at which
-    /// the append was sent.
-    /// </summary>
+    /// <summary>Records that the member has confirmed the append that was sent at this time.</summary>
     public void RecordConfirmed(long sendTimestamp)
     {
         lock (sync)

@@ -40,7 +40,7 @@ internal sealed partial class BackupService(
 
         await responseStream.WriteAsync(new TakeBackupResponse { Description = description }, cancellationToken);
 
-        // Limit how much data the pipe buffers. If the reader is slow, the writer pauses.
+        // The codec writes synchronously, so it fills a pipe from another thread. It pauses while the pipe is full.
         var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 4 * PartBytes, resumeWriterThreshold: 2 * PartBytes));
         var writeTask = Task.Run(() => WriteSnapshotAsync(snapshot, formatLevel, pipe.Writer), CancellationToken.None);
         try
@@ -49,6 +49,7 @@ internal sealed partial class BackupService(
         }
         finally
         {
+            // Complete the reader first, or a paused writer would never finish.
             await pipe.Reader.CompleteAsync();
             await writeTask;
         }

@@ -1,13 +1,9 @@
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>
-/// The minimum number of live, complete replicas that the driver must keep for a shard. The minimum is the number of
-/// replicas that the shard had when its membership was last stable, minus the replicas lost to faults since then.
+/// The minimum number of live, complete replicas that the driver must keep for a shard. The minimum falls as soon as a
+/// replica is lost, and rises only while the shard's membership is stable.
 /// </summary>
-/// <remarks>
-/// During a move a shard has one extra replica, which must not raise the minimum. The minimum therefore rises only
-/// after five minutes without membership changes.
-/// </remarks>
 internal sealed class RedundancyFloor
 {
     private static readonly TimeSpan QuietPeriod = TimeSpan.FromMinutes(5);
@@ -17,7 +13,9 @@ internal sealed class RedundancyFloor
     /// <summary>The minimum number of complete replicas that must remain after a removal.</summary>
     public int MinCompleteReplicas { get; private set; }
 
-    /// <summary>The replication factor that an operator has set; the minimum never exceeds it.</summary>
+    /// <summary>
+    /// The replication factor that an operator has set; unlimited until then. The minimum never exceeds it.
+    /// </summary>
     public int MaxReplicas { get; private set; } = int.MaxValue;
 
     /// <summary>Records a new replication factor.</summary>
@@ -30,15 +28,18 @@ internal sealed class RedundancyFloor
     /// <summary>Records a membership change.</summary>
     public void RecordMembershipChange(DateTimeOffset now) => lastChangeAt = now;
 
-    /// <summary>Lowers the minimum after a replica was lost, whatever the reason.</summary>
+    /// <summary>Lowers the minimum after a replica has stopped, lost its data or been removed.</summary>
     public void RecordReplicaLoss(int completeReplicas) =>
         MinCompleteReplicas = Math.Min(MinCompleteReplicas, completeReplicas);
 
-    /// <summary>Raises the minimum if the membership has been stable for <see cref="QuietPeriod"/>.</summary>
-    /// <returns>The time at which a raise that must still wait is due; null if no raise is waiting.</returns>
+    /// <summary>
+    /// Raises the minimum to the number of complete replicas. The extra replica of a move must not count, so the raise
+    /// waits until the membership has been stable for <see cref="QuietPeriod"/>.
+    /// </summary>
+    /// <returns>When to call again; null if the minimum is now up to date.</returns>
     public DateTimeOffset? RaiseIfStable(int memberCount, int completeReplicas, DateTimeOffset now)
     {
-        // An even count may still include the extra replica of a slow move, so four members count as three.
+        // A slow move can outlast that period, so an even count is taken to include an extra replica: 4 counts as 3.
         var oddMemberCount = memberCount % 2 == 0 ? memberCount - 1 : memberCount;
         var upperLimit = Math.Min(MaxReplicas, oddMemberCount);
         var newMinimum = Math.Min(completeReplicas, upperLimit);

@@ -55,8 +55,7 @@ internal sealed record Scenario
     public bool SpecificationOnly { get; init; }
 
     /// <summary>
-    /// The kind of the scenario's workers. Search-only workers always use <see cref="WorkerKind.Today"/>, which
-    /// simulates current Vectron workers.
+    /// The kind of the workers that hold replicas. <see cref="WorkerKind.Today"/> simulates current Vectron workers.
     /// </summary>
     public WorkerKind Kind => this switch
     {
@@ -109,18 +108,22 @@ internal sealed record Scenario
         .Select(number => string.Create(CultureInfo.InvariantCulture, $"docs-{number}"));
 
     /// <summary>Returns the profile of one of the scenario's workers.</summary>
-    /// <param name="number">The worker's 1-based number.</param>
+    /// <param name="number">
+    /// The worker's 1-based number: initial workers come first, then spare, then search-only.
+    /// </param>
     /// <param name="addressChanges">The number of times its gRPC address has changed.</param>
     public WorkerProfile GetWorkerProfile(int number, int addressChanges = 0)
     {
         var host = string.Create(CultureInfo.InvariantCulture, $"{NamePrefix}-worker-{number}.simulated");
         var grpcAddress = string.Create(CultureInfo.InvariantCulture, $"{host}:{FirstGrpcPort + addressChanges}");
         var isSearchOnly = number > Workers + Spare;
-        var workerKind = isSearchOnly ? WorkerKind.Today : Kind;
         var zone = Zones.IsEmpty ? "" : Zones[(number - 1) % Zones.Length];
 
-        // Current Vectron workers report their process's memory, so the sizes vary: 12 to 14 MiB.
+        // Current Vectron workers report their process's memory, so in a scenario of that kind all sizes vary a little.
         var memoryMebibytes = Kind == WorkerKind.Today ? 12 + (number % 3) : 13;
+
+        // In every scenario, search-only workers are simulated as current Vectron workers.
+        var workerKind = isSearchOnly ? WorkerKind.Today : Kind;
         return new WorkerProfile(grpcAddress, RaftAddress: $"{host}:7201")
         {
             Kind = workerKind,

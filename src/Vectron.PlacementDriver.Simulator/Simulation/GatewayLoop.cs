@@ -84,6 +84,8 @@ internal sealed class GatewayLoop(
     {
         var (exists, response) = await collectionVerifier
             .VerifyAsync(collection, triggeringResponse: null, cancellationToken);
+
+        // If the driver did not answer, both values are null, and the cached routes stay.
         var isKnownToBeDeleted = exists is false;
         if (isKnownToBeDeleted)
         {
@@ -140,6 +142,7 @@ internal sealed class GatewayLoop(
             return;
         }
 
+        // There is nothing to check if the call failed, or if the collection was found deleted just before the call.
         if (response is null || cachedRoutes is null)
         {
             return;

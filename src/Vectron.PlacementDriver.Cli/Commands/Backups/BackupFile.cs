@@ -54,7 +54,7 @@ internal static class BackupFile
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         using var lines = BackupLineReader.Read(source, name).GetEnumerator();
         var summary = new BackupSummary(name, Bytes: 0);
-        var seenIds = new HashSet<(string Kind, ulong Id)>();
+        var idValidator = new BackupIdValidator();
         for (var lineNumber = 1L; lines.MoveNext(); lineNumber++)
         {
             var line = lines.Current;
@@ -84,12 +84,12 @@ internal static class BackupFile
                     summary = summary.WithLine(json.RootElement);
                 }
 
-                ValidateAndRecordIds(json.RootElement, seenIds);
+                idValidator.ValidateNextLine(json.RootElement);
             }
             catch (Exception exception)
                 when (exception is InvalidOperationException or KeyNotFoundException or FormatException)
             {
-                // Valid JSON with an unexpected structure.
+                // The line is valid JSON, but has an unexpected structure or an id that the validator rejects.
                 throw new InvalidDataException($"{name}: line {lineNumber} cannot be read: {exception.Message}", exception);
             }
         }
@@ -133,55 +133,6 @@ internal static class BackupFile
         && line.TryGetProperty("format", out var format)
         && format.GetString() == FormatName;
 
-    private static void ThrowIfMoreLines(IEnumerator<byte[]> lines, string name)
-    {
-        if (lines.MoveNext())
-        {
-            throw new InvalidDataException($"{name} is damaged: it has data after its checksum");
-        }
-    }
-
-    // The cluster would find duplicate ids and missing shards only after the whole upload.
-    private static void ValidateAndRecordIds(JsonElement line, HashSet<(string Kind, ulong Id)> seenIds)
-    {
-        RecordUniqueId(line, "worker", seenIds);
-        RecordUniqueId(line, "shard", seenIds);
-        ValidateShardsOfCollection(line, seenIds);
-    }
-
-    private static void RecordUniqueId(JsonElement line, string kind, HashSet<(string Kind, ulong Id)> seenIds)
-    {
-        if (!line.TryGetProperty(kind, out var item))
-        {
-            return;
-        }
-
-        var id = item.GetProperty("id").GetUInt64();
-        var isNew = seenIds.Add((kind, id));
-        if (!isNew)
-        {
-            throw new FormatException($"{kind} {id} occurs twice");
-        }
-    }
-
-    private static void ValidateShardsOfCollection(JsonElement line, HashSet<(string Kind, ulong Id)> seenIds)
-    {
-        if (!line.TryGetProperty("collection", out var collection))
-        {
-            return;
-        }
-
-        // A backup lists shards before their collection, so their ids must have been seen already.
-        foreach (var shardId in collection.GetProperty("shardIds").EnumerateArray().Select(id => id.GetUInt64()))
-        {
-            if (!seenIds.Contains(("shard", shardId)))
-            {
-                var name = collection.GetProperty("name").GetString();
-                throw new FormatException($"shard {shardId} of collection '{name}' is missing");
-            }
-        }
-    }
-
     private static void ValidateTrailer(JsonElement trailer, long lineCount, string sha256, string name)
     {
         var expectedLineCount = trailer.GetProperty("lines").GetInt64();
@@ -194,6 +145,14 @@ internal static class BackupFile
         if (trailer.GetProperty("sha256").GetString() != sha256)
         {
             throw new InvalidDataException($"{name} is damaged: its checksum does not match");
+        }
+    }
+
+    private static void ThrowIfMoreLines(IEnumerator<byte[]> lines, string name)
+    {
+        if (lines.MoveNext())
+        {
+            throw new InvalidDataException($"{name} is damaged: it has data after its checksum");
         }
     }
 }

@@ -57,7 +57,7 @@ public static class RouteChanges
         var affectedIds = new SortedSet<ulong>();
         foreach (var (previous, current) in changes.Shards)
         {
-            var shard = previous ?? current;
+            var shard = current ?? previous;
             affectedIds.Add(shard!.Id);
         }
 
@@ -65,10 +65,11 @@ public static class RouteChanges
         {
             if (!HasSameRoutingFields(previous, current))
             {
+                // A shard that the worker no longer hosts has changed itself, so the loop above has added it.
                 var worker = current ?? previous;
                 affectedIds.UnionWith(worker!.Shards);
 
-                // Copies lists the shards that a search-only worker copies.
+                // A search-only worker can start or stop copying a shard without any change to that shard.
                 affectedIds.UnionWith(previous?.Copies ?? []);
                 affectedIds.UnionWith(current?.Copies ?? []);
             }

@@ -30,7 +30,9 @@ public readonly struct MessageArgument : IEquatable<MessageArgument>
     /// <summary>Converts a number, such as an id or a count.</summary>
     public static implicit operator MessageArgument(ulong number) => new(number);
 
-    /// <summary>Converts a number, such as a duration.</summary>
+    /// <summary>
+    /// Converts a number, such as a duration. Unless it is negative, it is kept as a ulong, so that 5L equals 5UL.
+    /// </summary>
     public static implicit operator MessageArgument(long number) => number < 0 ? new(number) : new((ulong)number);
 
     /// <summary>Converts a number, such as a count.</summary>

@@ -72,10 +72,11 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
     private static CommandOutcome RejectBackup(CodedMessage problem) =>
         CommandOutcome.Rejected(RejectionReason.FailedPrecondition, MessageCode.BackupCannotBeRestored.With(problem));
 
+    // The raised state becomes the cluster's state. The backup supplies the counters as they were before the raise.
     private static void Install(PlacementDraft draft, PlacementSnapshot raisedState, PlacementSnapshot backup)
     {
         // ReplaceWith overwrites the incoming backup, the freeze and the id counters, so read them first.
-        var reason = draft.IncomingBackup!.Reason;
+        var operatorReason = draft.IncomingBackup!.Reason;
         var previousFreeze = draft.Freeze;
         var rerankersWithTakenIds =
             backup.Rerankers.Values.Where(each => RestoreRule.IsRerankerIdTaken(draft, each.Id)).ToList();
@@ -91,7 +92,7 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
             Level4Upgrade.ConvertToReasons(draft);
         }
 
-        draft.SetFreeze(CreateFreeze(draft, backup, previousFreeze, reason));
+        draft.SetFreeze(CreateFreeze(draft, backup, previousFreeze, operatorReason));
         draft.AddHistoryEntry(
             HistorySubject.Cluster,
             MessageCode.ClusterRestored.With(
@@ -105,17 +106,17 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
     }
 
     private static ClusterFreeze CreateFreeze(
-        PlacementDraft draft, PlacementSnapshot backup, ClusterFreeze? previousFreeze, string reason)
+        PlacementDraft draft, PlacementSnapshot backup, ClusterFreeze? previousFreeze, string operatorReason)
     {
         // A freeze records the highest unknown ids and epoch that workers have reported, or 0 for none. Two freezes
-        // are merged here: this cluster's, which BeginRestore ensured, and the backup's, if it was taken while frozen.
+        // are merged here: this cluster's previous one, and the backup's if it was taken while frozen.
         var seenWorkerId = Math.Max(previousFreeze?.SeenWorkerId ?? 0, backup.Freeze?.SeenWorkerId ?? 0);
         var seenShardId = Math.Max(previousFreeze?.SeenShardId ?? 0, backup.Freeze?.SeenShardId ?? 0);
         var seenShardEpoch = Math.Max(previousFreeze?.SeenShardEpoch ?? 0, backup.Freeze?.SeenShardEpoch ?? 0);
         return new ClusterFreeze
         {
             SinceUnixMs = draft.ClockUnixMs,
-            Reason = draft.ToStoredForm(DeclareRestore.CreateFreezeReason(reason)),
+            Reason = draft.ToStoredForm(DeclareRestore.CreateFreezeReason(operatorReason)),
             SeenWorkerId = KeepIfStillUnknown(seenWorkerId, backup.NextWorkerId),
             SeenShardId = KeepIfStillUnknown(seenShardId, backup.NextShardId),
             SeenShardEpoch = seenShardEpoch,
@@ -131,6 +132,7 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
     {
         if (draft.FeatureLevel < FeatureLevels.RestoredRoutes)
         {
+            // A freeze of an earlier level does not store the increase.
             return null;
         }
 

@@ -36,6 +36,7 @@ public static class ReshapeRule
                 return MessageCode.ShardGone.With(start.Origins[i]);
             }
 
+            // Epochs holds the epoch that each origin had when the reshape was planned.
             if (origin.Epoch != start.Epochs[i])
             {
                 return MessageCode.PlanOutdated.With(origin.Id, origin.Epoch, start.Epochs[i]);
@@ -47,6 +48,7 @@ public static class ReshapeRule
             }
         }
 
+        // The remaining checks rely on the loop above: every origin exists, and so does each of its workers.
         return FindRangeObstacle(state, start) ?? FindHostObstacle(context, start);
     }
 
@@ -88,6 +90,7 @@ public static class ReshapeRule
             return MessageCode.ReplicaOfShardSilent.With(origin.Id, workerId);
         }
 
+        // The Split capability covers merges too.
         var worker = state.FindWorker(workerId);
         if (worker is null || !worker.Capabilities.Contains(WorkerCapability.Split))
         {
@@ -129,6 +132,7 @@ public static class ReshapeRule
             return areNeighbours ? null : MessageCode.ShardsNotNeighbours.With(first.Id, second.Id);
         }
 
+        // A split needs a key for each half, and room for one more shard in the collection.
         if (first.Range.Start == first.Range.End)
         {
             return MessageCode.ShardHasOneKey.With(first.Id);

@@ -38,7 +38,6 @@ internal sealed class DryRunService(
         Change.DeleteCollection => placement.DeleteCollection(request.DeleteCollection, context),
         Change.DrainWorker => placement.DrainWorker(request.DrainWorker, context),
         Change.RemoveWorker => placement.RemoveWorker(request.RemoveWorker, context),
-        Change.Rebalance => SimulateRebalanceAsync(request.Rebalance, context),
         Change.UndrainWorker => workers.UndrainWorker(request.UndrainWorker, context),
         Change.SetMaintenance => workers.SetMaintenance(request.SetMaintenance, context),
         Change.DeclareDiskLost => workers.DeclareDiskLost(request.DeclareDiskLost, context),
@@ -46,8 +45,6 @@ internal sealed class DryRunService(
         Change.SetPlacement => collections.SetPlacement(request.SetPlacement, context),
         Change.CreateCustomCollection => collections.CreateCustomCollection(request.CreateCustomCollection, context),
         Change.SetDeleteProtection => collections.SetDeleteProtection(request.SetDeleteProtection, context),
-        Change.MoveReplica => SimulateMoveReplicaAsync(request.MoveReplica, context),
-        Change.CancelMove => SimulateCancelMoveAsync(request.CancelMove, context),
         Change.ApplyPlan => operations.ApplyPlan(request.ApplyPlan, context),
         Change.PauseScheduling => operations.PauseScheduling(request.PauseScheduling, context),
         Change.ResumeScheduling => operations.ResumeScheduling(request.ResumeScheduling, context),
@@ -57,6 +54,11 @@ internal sealed class DryRunService(
         Change.AddMember => members.AddMember(request.AddMember, context),
         Change.RemoveMember => members.RemoveMember(request.RemoveMember, context),
         Change.TransferLeadership => members.TransferLeadership(request.TransferLeadership, context),
+
+        // The responses of these calls have a text for the operator, which becomes a note of the dry run.
+        Change.Rebalance => SimulateRebalanceAsync(request.Rebalance, context),
+        Change.MoveReplica => SimulateMoveReplicaAsync(request.MoveReplica, context),
+        Change.CancelMove => SimulateCancelMoveAsync(request.CancelMove, context),
         _ => throw RpcStatus.InvalidArgument("change is required"),
     };
 

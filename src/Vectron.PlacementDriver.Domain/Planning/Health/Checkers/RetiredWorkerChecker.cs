@@ -22,19 +22,21 @@ internal sealed class RetiredWorkerChecker : WorkerChecker
 
         var replicas = Plural.Of(worker.Shards.Count, "replica");
         var problem = $"{DescribeWorker(worker)} is retired, with {replicas} still to replace";
-        var advice = AdviseToKeepDisk(context, worker) ?? AdviseRepair(context.Advice, worker);
+
+        // If the disk may hold the last copy of a shard, the operator must keep it rather than empty it.
+        var advice = AdviseToKeepDisk(context, worker) ?? AdviseRepair(context, worker);
         return new Violation(Severity.Warning, problem, advice);
     }
 
-    private static string AdviseRepair(ReplicaAdvice advice, Worker worker)
+    private static string AdviseRepair(HealthContext context, Worker worker)
     {
-        if (advice.IsAnyPinnedByBasicWorker(worker.Shards))
+        if (context.Advice.IsAnyPinnedByBasicWorker(worker.Shards))
         {
-            // Basic workers block the repair, so the advice begins with "first use workers that report members".
-            return advice.ForRepairs(worker.Shards, RepairAdvice);
+            // Basic workers block a repair, so the remedy comes first: "first use workers that report members ...".
+            return context.Advice.ForRepairs(worker.Shards, RepairAdvice);
         }
 
-        // Any other obstacle follows the advice, such as "But without full_snapshots, new replicas start empty".
-        return advice.ForLostDisk(worker, RepairAdvice);
+        // ForLostDisk appends any other obstacle: "... But without full_snapshots, new replicas start empty".
+        return context.Advice.ForLostDisk(worker, RepairAdvice);
     }
 }

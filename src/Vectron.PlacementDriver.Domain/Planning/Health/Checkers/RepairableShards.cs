@@ -1,0 +1,69 @@
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Scheduling;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
+
+namespace Vectron.PlacementDriver.Domain.Health.Checkers;
+
+/// <summary>Finds the shards that have a dead replica which may be replaced.</summary>
+internal static class RepairableShards
+{
+    // Two live replicas out of three is the most urgent case. With fewer, the shard has no majority for a repair.
+    private const int MostUrgentLiveCount = 2;
+
+    /// <summary>Yields the repairable shards, starting with those that have the fewest live replicas.</summary>
+    public static IEnumerable<Shard> FindByUrgency(MovePlanning planning)
+    {
+        var snapshot = planning.Snapshot;
+        var lessUrgent = new List<(Shard Shard, int LiveCount)>();
+        var failing = snapshot.Workers.Values.Where(worker => worker.IsDown || !RunningReplicas.RunsAllShards(worker));
+        foreach (var shard in WorkerCopies.GetShardsToScan(snapshot, [.. failing]))
+        {
+            var (liveCount, isRepairable) = ExamineReplicas(snapshot, shard);
+            if (isRepairable && liveCount <= MostUrgentLiveCount)
+            {
+                // The caller stops when its plan is full, so yielding now saves most of the scan after a zone fails.
+                yield return shard;
+            }
+            else if (isRepairable)
+            {
+                lessUrgent.Add((shard, liveCount));
+            }
+            else if (liveCount < shard.Replicas.Length)
+            {
+                // The shard cannot be repaired now, but examining it counts towards the cost of the plan.
+                planning.Budget.CountStep();
+            }
+        }
+
+        foreach (var (shard, _) in lessUrgent.OrderBy(item => item.LiveCount))
+        {
+            yield return shard;
+        }
+    }
+
+    private static (int LiveCount, bool IsRepairable) ExamineReplicas(PlacementSnapshot snapshot, Shard shard)
+    {
+        var liveCount = 0;
+        var isRepairable = false;
+        foreach (var replica in snapshot.GetReplicas(shard))
+        {
+            var health = replica.Health;
+            var isLive = health.Allows(Permission.Vote);
+            if (isLive)
+            {
+                liveCount++;
+            }
+
+            var isDead = health.Allows(Permission.Remove);
+            if (isDead && !isRepairable)
+            {
+                isRepairable = CopyRule.MayReplace(snapshot, shard, MoveKind.Repair, replica.WorkerId, target: null);
+            }
+        }
+
+        return (liveCount, isRepairable);
+    }
+}
