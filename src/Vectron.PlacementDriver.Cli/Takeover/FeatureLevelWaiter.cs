@@ -6,9 +6,12 @@ namespace Vectron.PlacementDriver.Cli.Takeover;
 
 /// <summary>
 /// Delays an import while the new cluster's feature level may still rise. This matters most at the first level, where
-/// an import cannot record which replicas joined late and may be empty. A node normally raises the level when it
-/// receives an import, but not if another node is still starting, or if the nodes run an earlier release.
+/// an import cannot record which replicas joined late and may be empty.
 /// </summary>
+/// <remarks>
+/// The node that receives the import normally raises the level itself. The wait is for the cases in which it does not:
+/// another node is still starting, or the nodes run an earlier release.
+/// </remarks>
 internal static class FeatureLevelWaiter
 {
     private const uint FirstLevel = 1;
@@ -45,13 +48,19 @@ internal static class FeatureLevelWaiter
         ];
     }
 
+    // The level rises only if every member supports a higher one.
     private static bool MayLevelRise(GetClusterStatusResponse status) =>
         status.GetMembers().All(member => MaySupportHigherLevel(member, status.FeatureLevel));
 
     private static bool MaySupportHigherLevel(NodeStatus member, uint level)
     {
         var hasAnswered = member.MaxFeatureLevel != 0;
-        var mayBeStarting = !hasAnswered && level == FirstLevel;
-        return member.MaxFeatureLevel > level || mayBeStarting;
+        if (hasAnswered)
+        {
+            return member.MaxFeatureLevel > level;
+        }
+
+        // The member may still be starting. That chance is worth a wait only at the first level.
+        return level == FirstLevel;
     }
 }

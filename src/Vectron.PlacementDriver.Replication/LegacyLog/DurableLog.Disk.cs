@@ -89,7 +89,10 @@ internal sealed partial class DurableLog
         var replacesEntries = startIndex <= LastEntryIndex;
         if (replacesEntries)
         {
+            // The seal will state that the kept entries are on disk.
             await WaitForDiskAsync(cancellationToken);
+
+            // A leader may send committed entries again, but they are never replaced.
             var lastKeptIndex = Math.Max(startIndex - 1, LastCommittedEntryIndex);
             seal.BeginReplacement(lastKeptIndex);
         }

@@ -26,11 +26,6 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 /// <item>Any number of callers may wait for a flush. In DotNext's log, a second waiter crashes the process.</item>
 /// </list>
 /// </summary>
-/// <remarks>
-/// A <i>replacement</i> overwrites the end of the log with a leader's entries. The seal marks it as open until the new
-/// entries are on disk, and while it is open, a restart discards all entries from its start on. A cancelled call or a
-/// power failure can leave a replacement open, so every append finishes any open replacement first.
-/// </remarks>
 internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, INodeLog
 {
     private readonly DotNextStateMachineAdapter stateMachine;
@@ -195,6 +190,10 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     }
 
     // The explicit interface methods below wrap the base class's methods of the same name. They do not call themselves.
+    //
+    // A "replacement" overwrites the end of the log with a leader's entries. It is open until the new entries are on
+    // disk, and a restart discards all entries from the start of an open replacement on. A cancelled call or a power
+    // failure can leave one open, so each of the three appends first finishes such a leftover replacement.
 
     // Appends a leader's own entry at the end of the log.
     async ValueTask<long> IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
@@ -241,7 +240,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
 
             await AppendAsync(entry, startIndex, cancellationToken);
             lastTerm = Math.Max(lastTerm, entry.Term);
-            await FinishOpenReplacementAsync(cancellationToken);
+            await FinishOpenReplacementAsync(cancellationToken); // This call's own replacement, if any.
         }
         finally
         {
@@ -265,7 +264,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
                 var termObserver = new TermObserver<TEntry>(entries);
                 await AppendAsync(termObserver, startIndex, skipCommitted, cancellationToken);
                 lastTerm = termObserver.LastTerm;
-                await FinishOpenReplacementAsync(cancellationToken);
+                await FinishOpenReplacementAsync(cancellationToken); // This call's own replacement, if any.
             }
 
             // The seal uses this count to notice if another append replaces entries during the flush below.

@@ -4,6 +4,7 @@ using DotNext.Net.Cluster.Consensus.Raft;
 namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>Installs a leader's snapshot, and removes the entries that a snapshot replaces.</summary>
+/// <remarks><c>writeLock</c> guards the files, and <c>sync</c> guards <c>content</c>, the log in memory.</remarks>
 internal sealed partial class SegmentLog
 {
     // After a compaction, a new segment is started only if the last segment is larger than this.
@@ -36,8 +37,7 @@ internal sealed partial class SegmentLog
         {
             BeginWriting();
 
-            // writeLock guards the files, and sync guards the log in memory. So another thread can add a record just
-            // after WritePending. TryBeginLogAfter may then return false, to have that record written first.
+            // Another thread can add a record just after WritePending, because adding needs only the sync lock.
             do
             {
                 WritePending();
@@ -67,12 +67,13 @@ internal sealed partial class SegmentLog
                 return true;
             }
 
+            // The snapshot is ahead of the log or conflicts with it, so no entry is kept.
+            // Pending records belong to the old log, so they must be written before the new segment begins.
             if (HasPendingRecords)
             {
                 return false;
             }
 
-            // The snapshot is ahead of the log or conflicts with it, so no entry is kept.
             content.Reset(snapshotIndex, snapshotTerm);
             nextSegmentStart = CreateSegmentStart();
             segments.StartSegment(nextSegmentStart);
@@ -91,10 +92,12 @@ internal sealed partial class SegmentLog
             return;
         }
 
+        // This index is below the snapshot's index while a follower still needs the log.
         var compactionIndex = ChooseCompactionIndex(snapshotIndex);
         var hasRemovedEntries = false;
         lock (sync)
         {
+            // Even without a new snapshot, limit the memory that applied entries use.
             content.EvictPayloads(applier.AppliedIndex, segments);
             if (compactionIndex > content.BaseIndex)
             {
@@ -126,7 +129,6 @@ internal sealed partial class SegmentLog
             return snapshotIndex;
         }
 
-        // The result is below the snapshot's index while a follower still needs the log.
         return stateMachine.GetCompactionIndex(snapshotIndex);
     }
 }

@@ -20,15 +20,15 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
-    // Loads change slowly, and computing them scans every replica.
-    private static readonly TimeSpan LoadRefreshInterval = TimeSpan.FromSeconds(10);
+    // Loads change slowly, and computing them scans every replica. So only one plan per interval considers loads.
+    private static readonly TimeSpan LoadPlanInterval = TimeSpan.FromSeconds(10);
 
     // The Raft term in which this node leads; 0 while it is not the leader.
     private long term;
     private long leaderSinceTimestamp;
     private long lastCheckTimestamp;
     private long? lastPlannedRevision;
-    private long loadsComputedTimestamp;
+    private long lastLoadPlanTimestamp;
 
     /// <inheritdoc/>
     public Command? GetNextCommand()
@@ -99,10 +99,10 @@ internal sealed class MoveScheduler(IReplicationHost replication, TimeProvider t
         }
 
         lastPlannedRevision = snapshot.Revision;
-        var areLoadsDue = time.GetElapsedTime(loadsComputedTimestamp) >= LoadRefreshInterval;
-        if (areLoadsDue)
+        var isLoadPlanDue = time.GetElapsedTime(lastLoadPlanTimestamp) >= LoadPlanInterval;
+        if (isLoadPlanDue)
         {
-            loadsComputedTimestamp = time.GetTimestamp();
+            lastLoadPlanTimestamp = time.GetTimestamp();
             var loads = LoadMap.Of(snapshot);
             return PlanMoves(snapshot, loads) ?? PlanReshapesOrLeaders(snapshot, loads);
         }

@@ -12,14 +12,18 @@ internal static class StopForecastDescriber
 {
     private const int FullDiskMilliPercent = 100_000;
 
+    /// <summary>Returns the sentences of the forecast, ending with advice.</summary>
+    /// <param name="snapshot">The state.</param>
+    /// <param name="forecast">What would happen if some workers stopped.</param>
+    /// <param name="eligibleOthers">The workers that keep running and may get new replicas.</param>
     public static ImmutableArray<string> Describe(
-        PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> otherWorkers) =>
+        PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> eligibleOthers) =>
     [
         DescribeExtent(snapshot, forecast),
         DescribeQuorum(forecast),
         .. DescribeDangers(snapshot, forecast),
         .. DescribeLesserEffects(forecast),
-        .. DescribeRepair(snapshot, forecast, otherWorkers),
+        .. DescribeRepair(snapshot, forecast, eligibleOthers),
         GetAdvice(snapshot, forecast),
     ];
 
@@ -106,7 +110,7 @@ internal static class StopForecastDescriber
     }
 
     private static IEnumerable<string> DescribeRepair(
-        PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> otherWorkers)
+        PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> eligibleOthers)
     {
         if (forecast.ShardCount == 0)
         {
@@ -127,8 +131,10 @@ internal static class StopForecastDescriber
             yield break;
         }
 
-        yield return $"If the stopped workers did not return, {DescribeReplacements(forecast, otherWorkers.Length)}.";
-        if (DescribeDiskSpace(snapshot, forecast, otherWorkers) is { } diskSpace)
+        // The driver would try to repair the remaining shards, which takes suitable workers and disk space.
+        var replacements = DescribeReplacements(forecast, eligibleOthers.Length);
+        yield return $"If the stopped workers did not return, {replacements}.";
+        if (DescribeDiskSpace(snapshot, forecast, eligibleOthers) is { } diskSpace)
         {
             yield return diskSpace;
         }
@@ -137,9 +143,9 @@ internal static class StopForecastDescriber
     private static bool WouldReplaceAnyReplica(StopForecast forecast) =>
         forecast.ShardsKeepingReplicas.Length != forecast.ShardCount;
 
-    private static string DescribeReplacements(StopForecast forecast, int otherWorkerCount)
+    private static string DescribeReplacements(StopForecast forecast, int eligibleCount)
     {
-        var others = InvariantText.Of($"the other eligible workers ({otherWorkerCount})");
+        var others = InvariantText.Of($"the other eligible workers ({eligibleCount})");
         if (!forecast.UnrepairableShards.IsEmpty)
         {
             return $"{Wording.FormatShards(forecast.UnrepairableShards)} could not be repaired: "
@@ -151,17 +157,18 @@ internal static class StopForecastDescriber
     }
 
     private static string? DescribeDiskSpace(
-        PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> otherWorkers)
+        PlacementSnapshot snapshot, StopForecast forecast, ImmutableArray<Worker> eligibleOthers)
     {
         var stoppingWorkers = forecast.WorkerIds.Select(id => snapshot.Workers[id]).ToArray();
-        var isUsageKnown = stoppingWorkers.All(HasKnownDiskUsage) && otherWorkers.All(HasKnownDiskUsage);
-        if (!isUsageKnown || otherWorkers.IsEmpty)
+        var isUsageKnown = stoppingWorkers.All(HasKnownDiskUsage) && eligibleOthers.All(HasKnownDiskUsage);
+        if (!isUsageKnown || eligibleOthers.IsEmpty)
         {
             return null;
         }
 
         var neededBytes = stoppingWorkers.Sum(GetUsedBytes);
-        var freeBytes = otherWorkers.Sum(worker => GetFreeBytes(worker, snapshot.Settings.DiskHighWaterMilliPercent));
+        var highWaterMilliPercent = snapshot.Settings.DiskHighWaterMilliPercent;
+        var freeBytes = eligibleOthers.Sum(worker => GetFreeBytes(worker, highWaterMilliPercent));
         var warning = freeBytes >= neededBytes ? "" : ", which is too little";
         return $"The selected workers use about {Wording.FormatBytes(neededBytes)} of disk; "
             + $"the others have {Wording.FormatBytes(freeBytes)} left below their high-water mark{warning}.";
@@ -221,6 +228,8 @@ internal static class StopForecastDescriber
             { CanDrain: true } => " To remove them for good, drain them first.",
             _ => " Keep their disks: they cannot be drained, because new replicas might be empty.",
         };
+
+        // An earlier sentence has named the conflicting workers, which are in maintenance.
         var condition = forecast.ConflictingWorkerIds.IsEmpty ? "" : " once that maintenance has ended";
         return $"The selected workers may stop{condition}.{restartAdvice}{removalAdvice}";
     }

@@ -20,7 +20,7 @@ public static class CollectionStatus
     public static ImmutableArray<ShardStatus> Of(PlacementSnapshot snapshot, Collection collection)
     {
         var routes = GetRoutes(snapshot, collection);
-        var mayFindDeletedVectors = FindWorkersWithDeletedShards(snapshot, collection, routes).Any();
+        var mayFindDeletedVectors = FindWorkersWithSupersededShards(snapshot, collection, routes).Any();
         return mayFindDeletedVectors ? [.. routes.Select(route => route with { IsReady = false })] : routes;
     }
 
@@ -29,18 +29,18 @@ public static class CollectionStatus
     /// </summary>
     /// <inheritdoc cref="Of"/>
     public static IEnumerable<Worker> FindWorkersWithDeletedShards(PlacementSnapshot snapshot, Collection collection) =>
-        FindWorkersWithDeletedShards(snapshot, collection, GetRoutes(snapshot, collection));
+        FindWorkersWithSupersededShards(snapshot, collection, GetRoutes(snapshot, collection));
 
     private static ImmutableArray<ShardStatus> GetRoutes(PlacementSnapshot snapshot, Collection collection) =>
         [.. collection.Routes.ShardIds.Select(id => ShardRouter.GetRoute(snapshot, snapshot.Shards[id]))];
 
-    private static IEnumerable<Worker> FindWorkersWithDeletedShards(
+    private static IEnumerable<Worker> FindWorkersWithSupersededShards(
         PlacementSnapshot snapshot, Collection collection, ImmutableArray<ShardStatus> routes)
     {
         // A serving member that is not among a route's targets may enter the route at any time.
         var workers = routes.SelectMany(route => route.Targets.Concat(FindServingMembers(snapshot, route.Shard)));
         var candidates = workers
-            .Where(worker => !worker.IsSearchOnly && MayRunSupersededShard(worker))
+            .Where(worker => !worker.IsSearchOnly && HasAnyLeftoverShard(worker))
             .DistinctBy(worker => worker.Id);
         return candidates.Where(worker => RunsSupersededShard(snapshot, worker, collection));
     }
@@ -56,8 +56,9 @@ public static class CollectionStatus
         }
     }
 
+    // A cheap first filter, which does not ask which collection the shards belong to.
     // LastShard is a deleted shard that the worker still runs, because workers ignore an empty assignment list.
-    private static bool MayRunSupersededShard(Worker worker) =>
+    private static bool HasAnyLeftoverShard(Worker worker) =>
         worker.LastShard is not null || !worker.RetiringShards.IsEmpty;
 
     private static bool RunsSupersededShard(PlacementSnapshot snapshot, Worker worker, Collection collection)

@@ -51,13 +51,6 @@ internal sealed class LoadDistribution
     /// <summary>Positions of all candidates, the most loaded for its capacity first.</summary>
     public IEnumerable<int> Descending => positionsByRelativeLoad.Reverse();
 
-    // The limits as fractions of a share. For a tolerance of 20 %, they are 120/100, 220/200 and 180/200.
-    private Fraction SharePlusTolerance => new(100 + tolerancePercent, 100);
-
-    private Fraction SharePlusHalfTolerance => new(200 + tolerancePercent, 200);
-
-    private Fraction ShareMinusHalfTolerance => new(Math.Max(200 - tolerancePercent, 0), 200);
-
     /// <summary>The load of a candidate.</summary>
     public long this[int position] => loads[position];
 
@@ -65,14 +58,30 @@ internal sealed class LoadDistribution
     public long GetFairShare(int position) => (long)(totalLoad * capacities[position] / totalCapacity);
 
     /// <summary>Whether a candidate exceeds its share by more than the tolerance.</summary>
-    public bool IsOverloaded(int position) =>
-        CompareWithShare(position, loads[position], SharePlusTolerance) > 0;
+    public bool IsOverloaded(int position)
+    {
+        var limit = new Fraction(100 + tolerancePercent, 100);
+        return CompareWithShare(position, loads[position], limit) > 0;
+    }
 
     /// <summary>
     /// Whether a candidate can take the added load without exceeding its share by more than half the tolerance.
     /// </summary>
-    public bool CanAccept(int position, long addedLoad) =>
-        CompareWithShare(position, loads[position] + addedLoad, SharePlusHalfTolerance) <= 0;
+    public bool CanAccept(int position, long addedLoad)
+    {
+        // Dividing by 200 halves the tolerance without rounding: 15 % gives 215/200, or 107.5 % of the share.
+        var upperLimit = new Fraction(200 + tolerancePercent, 200);
+        return CompareWithShare(position, loads[position] + addedLoad, upperLimit) <= 0;
+    }
+
+    /// <summary>
+    /// Whether a candidate can give load away without dropping below its share by more than half the tolerance.
+    /// </summary>
+    public bool CanSpare(int position, long removedLoad)
+    {
+        var lowerLimit = new Fraction(Math.Max(200 - tolerancePercent, 0), 200);
+        return CompareWithShare(position, loads[position] - removedLoad, lowerLimit) >= 0;
+    }
 
     /// <summary>
     /// Whether load may move between two candidates. True if the target can take it (see <see cref="CanAccept"/>).
@@ -85,19 +94,14 @@ internal sealed class LoadDistribution
             return true;
         }
 
-        // "Clearly" means by a margin of half the tolerance.
+        // "Clearly" means by a margin of half the tolerance. With shares of 100 and a tolerance of 20 %, a source at
+        // 160 may fill the target up to 150.
         var tolerance = GetFairShare(to) * tolerancePercent / 100;
         var targetLoadWithMargin = (UInt128)Math.Max(loads[to] + load + (tolerance / 2), 0);
 
         // Tests targetLoadWithMargin / target's capacity <= source's load / source's capacity, without dividing.
         return targetLoadWithMargin * capacities[from] <= (UInt128)loads[from] * capacities[to];
     }
-
-    /// <summary>
-    /// Whether a candidate can give load away without dropping below its share by more than half the tolerance.
-    /// </summary>
-    public bool CanSpare(int position, long removedLoad) =>
-        CompareWithShare(position, loads[position] - removedLoad, ShareMinusHalfTolerance) >= 0;
 
     /// <summary>Moves load from one candidate to another.</summary>
     public void MoveLoad(int from, int to, long load)

@@ -22,7 +22,7 @@ public static class CopyRecords
     {
         if (shard.CopyRecords is not { } records)
         {
-            // Below feature level 5, marks are kept in this list.
+            // Either no copy is distrusted, or the cluster is below feature level 5 and keeps its marks in this list.
             return shard.MarkedCopies ?? [];
         }
 
@@ -66,7 +66,7 @@ public static class CopyRecords
 
     /// <summary>
     /// Returns the shard with a reason recorded against a copy. If the copy already has a stronger reason, that reason
-    /// stays. In both cases, scrubs that have already begun can no longer clear the record.
+    /// stays, and only its revision is renewed.
     /// </summary>
     internal static Shard WithReason(this Shard shard, PlacementDraft draft, ulong workerId, CopyReason reason)
     {
@@ -79,14 +79,22 @@ public static class CopyRecords
 
         var updated = shard.WithRecord(workerId, record);
 
-        // The leader fills a move's target. If the leader's copy is distrusted, the target may not get all vectors.
+        // The leader sends its copy to a move's target, unless the target itself has become the leader.
         var isSender = shard.LeaderId == workerId && shard.Move?.TargetId != workerId;
-        return isSender ? updated.WithoutSentVectors() : updated;
+        return isSender ? updated.WithDistrustedSender() : updated;
     }
 
+    // A scrub cannot clear a record whose revision is later than the scrub's start. So a record with the next revision
+    // outlasts every scrub that has already begun.
+    private static long GetNextRevision(PlacementDraft draft) => draft.CurrentRevision + 1;
+
+    // Records that the target of the shard's move, if any, is no longer certain to have been sent all vectors.
+    private static Shard WithDistrustedSender(this Shard shard) =>
+        shard.Move is { SentVectors: true } move ? shard with { Move = move with { SentVectors = false } } : shard;
+
     /// <summary>
-    /// Returns the shard with a copy marked according to a scrub's finding. A finding without a verdict only updates
-    /// <see cref="CopyRecord.HeldMost"/> of an existing mark.
+    /// Returns the shard with a copy marked according to a scrub's finding. A finding without a verdict neither adds
+    /// nor clears a mark. It only updates whether an already marked copy held most of the sample.
     /// </summary>
     internal static Shard WithFinding(this Shard shard, PlacementDraft draft, CopyFinding finding)
     {
@@ -104,22 +112,24 @@ public static class CopyRecords
             ? shard.WithLegacyMark(workerId, isMarked: true)
             : shard.WithRecord(workerId, new CopyRecord(workerId, reason, GetNextRevision(draft), heldMost));
 
-        // A mark on any replica means that a move's target may not have got all vectors. The marked replica may have
-        // sent the snapshot, even if another replica leads now.
-        var updated = shard.Replicas.Contains(workerId) ? marked.WithoutSentVectors() : marked;
+        // A scrub finds damage only afterwards, so any replica may have led and sent the damaged copy in the meantime.
+        var mayHaveBeenSender = shard.Replicas.Contains(workerId);
+        var updated = mayHaveBeenSender ? marked.WithDistrustedSender() : marked;
         return updated.WithMissingVector(workerId, finding.VectorId);
     }
 
     /// <summary>
-    /// Returns the shard without a copy's reason or mark. Below feature level 5, the copy counts as proven only after a
-    /// call to <see cref="WithProof"/> as well.
+    /// Returns the shard without a copy's reason, even if it is a mark, and without the vector that the copy lacked.
     /// </summary>
     internal static Shard WithoutReason(this Shard shard, ulong workerId) =>
         shard.WithRecord(workerId, record: null)
             .WithLegacyMark(workerId, isMarked: false)
             .WithMissingVector(workerId, vectorId: null);
 
-    /// <summary>Returns the shard with a replica recorded as proven.</summary>
+    /// <summary>
+    /// Returns the shard with a replica recorded as proven, and so no longer as a newcomer. For a marked replica, call
+    /// <see cref="WithoutReason"/> first.
+    /// </summary>
     internal static Shard WithProof(this Shard shard, IPlacementState state, ulong workerId)
     {
         if (state.FeatureLevel < FeatureLevels.CopyReasons)
@@ -127,6 +137,7 @@ public static class CopyRecords
             return shard.WithLegacyProof(state, workerId);
         }
 
+        // A member's copy is proven by having no record against it.
         return shard.WithRecord(workerId, record: null).WithoutNewcomer(workerId);
     }
 
@@ -174,7 +185,7 @@ public static class CopyRecords
         var remainingCount = shard.Replicas.Length - 1;
         var stillHasSurplus = remainingCount > shard.ReplicationFactor;
 
-        // Shard.Surplus says which scrub the removal of a surplus replica needs, so it ends with the last of them.
+        // Shard.Surplus says which scrub a trim needs. It is cleared once no replica is left to trim.
         return stillHasSurplus ? cleared : cleared with { Surplus = null };
     }
 
@@ -201,9 +212,6 @@ public static class CopyRecords
 
     private static bool IsMark(CopyReason reason) => reason >= CopyReason.Stale;
 
-    // Every scrub so far began at or before the current revision, so the next revision outdates them all.
-    private static long GetNextRevision(PlacementDraft draft) => draft.CurrentRevision + 1;
-
     // Replaces a worker's record. Null removes the record.
     private static Shard WithRecord(this Shard shard, ulong workerId, CopyRecord? record)
     {
@@ -227,8 +235,4 @@ public static class CopyRecords
 
         return shard with { MissingVectors = NullIfEmpty(others) };
     }
-
-    // Records that the target of the shard's move is no longer certain to have been sent all vectors.
-    private static Shard WithoutSentVectors(this Shard shard) =>
-        shard.Move is { SentVectors: true } move ? shard with { Move = move with { SentVectors = false } } : shard;
 }

@@ -59,11 +59,38 @@ public readonly struct Replica
         }
     }
 
+    private ReplicaHealth RunningHealth => this switch
+    {
+        { IsCatchingUp: true } => ReplicaHealth.CatchingUp,
+        { IsHung: true } => ReplicaHealth.Hung,
+        _ => ReplicaHealth.Live,
+    };
+
+    private bool HasStoppedTooLong(Worker worker)
+    {
+        var isRetained = worker.IsInMaintenance && State.FeatureLevel >= FeatureLevels.RetainReplicasInMaintenance;
+        return !isRetained && worker.LastHeartbeatUnixMs >= GetStoppedDeadlineUnixMs(worker);
+    }
+
+    // A stopped replica counts as dead after the down timeout. A restart of the worker resets the timer, but the total
+    // wait is at most twice the timeout. With a timeout of 10 minutes, a replica that stops at 12:00 is dead at 12:10.
+    // If its worker restarts and registers at 12:04, it is dead at 12:14. No restart moves the deadline past 12:20.
+    private long GetStoppedDeadlineUnixMs(Worker worker)
+    {
+        var downAfterMs = State.Settings.DownAfterMs;
+        var earliestStartUnixMs = StoppedSinceUnixMs;
+        var latestStartUnixMs = earliestStartUnixMs + downAfterMs;
+        var timerStartUnixMs = Math.Clamp(worker.RegisteredUnixMs, earliestStartUnixMs, latestStartUnixMs);
+        return timerStartUnixMs + downAfterMs;
+    }
+
     /// <summary>
     /// Like <see cref="Health"/>, but assumes that a replica runs if it claims to lead, or if its shard is so new that
     /// no leader was ever reported. Routes and reports may rely on that. Membership changes may not.
     /// </summary>
-    public ReplicaHealth ExpectedHealth => Worker is { IsServing: true } && IsAssumedToRun ? RunningHealth : Health;
+    public ReplicaHealth ExpectedHealth => Worker is { IsServing: true } && RunsOrIsAssumedTo ? RunningHealth : Health;
+
+    private bool RunsOrIsAssumedTo => !IsStopped || !Shard.Bootstrapped || ClaimsToLead;
 
     /// <summary>Whether the replica counts towards the majority of its group.</summary>
     public bool IsLive => Health.Allows(Permission.Vote);
@@ -174,7 +201,7 @@ public readonly struct Replica
         }
     }
 
-    /// <summary>Why the copy may not hold all vectors, regardless of a lost disk and <c>trust_replicas</c>.</summary>
+    /// <summary>Why the copy may not hold all vectors. A lost disk is not among the reasons.</summary>
     public CopyReason Reason
     {
         get
@@ -196,6 +223,10 @@ public readonly struct Replica
         }
     }
 
+    // False if the operator has set trust_replicas, or the feature level predates proofs. Only a lost disk or a scrub's
+    // mark then counts against a copy.
+    private bool IsProofRequired => CopyProof.IsRequired(State);
+
     /// <summary>Whether the replica holds all vectors of its shard, as far as the driver can tell.</summary>
     public CopyHealth Copy
     {
@@ -206,7 +237,7 @@ public readonly struct Replica
                 return CopyHealth.Incomplete;
             }
 
-            var mayLackVectors = CopyProof.IsRequired(State) && Reason > CopyReason.Doubt;
+            var mayLackVectors = IsProofRequired && Reason > CopyReason.Doubt;
             return mayLackVectors ? CopyHealth.Unverified : CopyHealth.Complete;
         }
     }
@@ -217,14 +248,16 @@ public readonly struct Replica
     /// </summary>
     public bool HasEvidence => Copy != CopyHealth.Complete;
 
-    /// <summary>
-    /// Whether routes may use the copy. From feature level 5 on, this is the opposite of <see cref="HasEvidence"/>.
-    /// Below that level, a copy that needs proof is also avoided just after its worker has restarted.
-    /// </summary>
-    public bool IsComplete => !HasEvidence && !AwaitsRestartCheck;
+    /// <summary>Whether routes may use the copy. A doubt does not prevent that.</summary>
+    public bool IsComplete => !HasEvidence && !AwaitsLegacyRestartCheck;
+
+    // Only below feature level 5: after a restart, routes avoid the copy until the driver knows which writes it missed.
+    private bool AwaitsLegacyRestartCheck => this.HasJustRestarted && IsProofRequired;
 
     /// <summary>Whether there is not even a doubt about the copy. Removals rely only on such replicas.</summary>
     public bool IsProven => IsComplete && !AwaitsProof;
+
+    private bool AwaitsProof => Reason != CopyReason.None && IsProofRequired;
 
     /// <summary>Whether a move added the replica, and it was never proven.</summary>
     public bool IsNewcomer => Shard.Newcomers?.Contains(WorkerId) == true;
@@ -234,6 +267,9 @@ public readonly struct Replica
 
     /// <summary>Whether a scrub found that the copy lacks vectors or is stale.</summary>
     public bool IsMarked => Shard.FindRecord(WorkerId) is { Reason: >= CopyReason.Stale } || HasLegacyMark;
+
+    // Below feature level 5, marks are kept in a list of their own.
+    private bool HasLegacyMark => Shard.MarkedCopies?.Contains(WorkerId) == true;
 
     /// <summary>Whether the copy is marked, but had at least 90 % of its last sample right.</summary>
     public bool IsNearlyComplete => !IsDiskLost && Shard.FindRecord(WorkerId) is { HeldMost: true };
@@ -249,6 +285,24 @@ public readonly struct Replica
         this is { Health: ReplicaHealth.Stopped, IsInitialMember: true, HighestAppliedIndex: 0 }
         && State.IsNew(Shard)
         && !HasWorkerTriedToStartShard;
+
+    // A worker gets all shards of a new collection together. So if it runs the shard before or after this shard in its
+    // list, it has already tried to start this shard too.
+    private bool HasWorkerTriedToStartShard =>
+        RunsShardOfSameCollection(offset: -1) || RunsShardOfSameCollection(offset: 1);
+
+    private bool RunsShardOfSameCollection(int offset)
+    {
+        var position = Worker!.Shards.IndexOf(Shard.Id) + offset;
+        if (position < 0 || position >= Worker.Shards.Count)
+        {
+            return false;
+        }
+
+        return State.FindShard(Worker.Shards[position]) is { } adjacent
+            && adjacent.Collection == Shard.Collection
+            && !State.GetReplica(adjacent, Worker).IsStopped;
+    }
 
     /// <summary>
     /// Whether the worker has run without a restart since the shard was created. After a restore or import, which the
@@ -278,6 +332,7 @@ public readonly struct Replica
     {
         get
         {
+            // On a serving worker the replica is stopped. Otherwise it is silent, and dies when its worker is down.
             var timeoutUnixMs = Worker!.IsServing
                 ? GetStoppedDeadlineUnixMs(Worker)
                 : Worker.LastHeartbeatUnixMs + State.Settings.EffectiveDownAfterMs;
@@ -286,57 +341,4 @@ public readonly struct Replica
     }
 
     private bool IsMoveTarget => Shard.Move is { } move && move.TargetId == WorkerId;
-
-    // HasJustRestarted comes from Level4Records, and is always false from feature level 5 on.
-    private bool AwaitsRestartCheck => this.HasJustRestarted && CopyProof.IsRequired(State);
-
-    private bool AwaitsProof => Reason != CopyReason.None && CopyProof.IsRequired(State);
-
-    // Below feature level 5, marks are kept in a list of their own.
-    private bool HasLegacyMark => Shard.MarkedCopies?.Contains(WorkerId) == true;
-
-    private bool IsAssumedToRun => !IsStopped || !Shard.Bootstrapped || ClaimsToLead;
-
-    private ReplicaHealth RunningHealth => this switch
-    {
-        { IsCatchingUp: true } => ReplicaHealth.CatchingUp,
-        { IsHung: true } => ReplicaHealth.Hung,
-        _ => ReplicaHealth.Live,
-    };
-
-    // A worker gets all shards of a new collection together. So if it runs the shard before or after this shard in its
-    // list, it has already tried to start this shard too.
-    private bool HasWorkerTriedToStartShard =>
-        RunsShardOfSameCollection(offset: -1) || RunsShardOfSameCollection(offset: 1);
-
-    private bool RunsShardOfSameCollection(int offset)
-    {
-        var position = Worker!.Shards.IndexOf(Shard.Id) + offset;
-        if (position < 0 || position >= Worker.Shards.Count)
-        {
-            return false;
-        }
-
-        return State.FindShard(Worker.Shards[position]) is { } adjacent
-            && adjacent.Collection == Shard.Collection
-            && !State.GetReplica(adjacent, Worker).IsStopped;
-    }
-
-    private bool HasStoppedTooLong(Worker worker)
-    {
-        var isRetained = worker.IsInMaintenance && State.FeatureLevel >= FeatureLevels.RetainReplicasInMaintenance;
-        return !isRetained && worker.LastHeartbeatUnixMs >= GetStoppedDeadlineUnixMs(worker);
-    }
-
-    // A stopped replica counts as dead after the down timeout. A restart of the worker resets the timer, but the total
-    // wait is at most twice the timeout. With a timeout of 10 minutes, a replica that stops at 12:00 is dead at 12:10.
-    // If its worker restarts and registers at 12:04, it is dead at 12:14. No restart moves the deadline past 12:20.
-    private long GetStoppedDeadlineUnixMs(Worker worker)
-    {
-        var downAfterMs = State.Settings.DownAfterMs;
-        var earliestStartUnixMs = StoppedSinceUnixMs;
-        var latestStartUnixMs = earliestStartUnixMs + downAfterMs;
-        var timerStartUnixMs = Math.Clamp(worker.RegisteredUnixMs, earliestStartUnixMs, latestStartUnixMs);
-        return timerStartUnixMs + downAfterMs;
-    }
 }

@@ -8,31 +8,51 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 /// have nodes of that release, which compare hashes of them. Never change a word here. Delete this file when upgrades
 /// from 646f625 are no longer supported.
 /// </summary>
+/// <remarks>
+/// The sentences predate the glossary. <see cref="EnglishMessages"/> has today's wording of each code, with the same
+/// arguments. "{0}" is the first argument, and "{0:q}" is that argument in quotes.
+/// </remarks>
 internal static class Level1Messages
 {
     private const int LongestQuote = 64;
 
     public static MessageTable Table { get; } = new(Quote,
     [
-        (MessageCode.ListItemWithCount, "{0} {1}"), (MessageCode.MoveKindRepair, "repair"),
-        (MessageCode.MoveKindFillUp, "fill-up"), (MessageCode.MoveKindDrain, "drain"),
-        (MessageCode.MoveKindRule, "rule move"), (MessageCode.MoveKindTrim, "trim"),
-        (MessageCode.MoveKindRebalance, "rebalance"), (MessageCode.MoveOfShard, "{0} of shard {1}"),
+        // Fragments that are embedded in other messages.
+        (MessageCode.ListItemWithCount, "{0} {1}"),
+        (MessageCode.MoveKindRepair, "repair"),
+        (MessageCode.MoveKindFillUp, "fill-up"),
+        (MessageCode.MoveKindDrain, "drain"),
+        (MessageCode.MoveKindRule, "rule move"),
+        (MessageCode.MoveKindTrim, "trim"),
+        (MessageCode.MoveKindRebalance, "rebalance"),
+        (MessageCode.MoveOfShard, "{0} of shard {1}"),
         (MessageCode.MoveFrom, "{0} of shard {1} from worker {2}"),
         (MessageCode.MoveTo, "{0} of shard {1} to worker {2}"),
         (MessageCode.MoveFromTo, "{0} of shard {1} from worker {2} to worker {3}"),
         (MessageCode.SplitOfShard, "split of shard {0} into {1} and {2}"),
-        (MessageCode.MergeOfShards, "merge of shards {0} and {1} into {2}"), (MessageCode.ReshapeCopying, "copying"),
-        (MessageCode.ReshapeSealing, "sealing"), (MessageCode.OneShard, "shard {0}"),
+        (MessageCode.MergeOfShards, "merge of shards {0} and {1} into {2}"),
+        (MessageCode.ReshapeCopying, "copying"),
+        (MessageCode.ReshapeSealing, "sealing"),
+        (MessageCode.OneShard, "shard {0}"),
         (MessageCode.TwoShards, "shards {0} and {1}"),
+
+        // Why workers cannot get a replica. Each text follows a number of workers, as in "2 unhealthy".
         (MessageCode.WorkersAgainstRules, "against the collection's rules"),
-        (MessageCode.WorkersBusy, "busy with moves"), (MessageCode.WorkersStaying, "draining or in maintenance"),
-        (MessageCode.WorkersThatFailed, "failed lately"), (MessageCode.WorkersFormerMembers, "former members"),
-        (MessageCode.WorkersHavingShard, "having the shard"), (MessageCode.WorkersJoining, "joining"),
+        (MessageCode.WorkersBusy, "busy with moves"),
+        (MessageCode.WorkersStaying, "draining or in maintenance"),
+        (MessageCode.WorkersThatFailed, "failed lately"),
+        (MessageCode.WorkersFormerMembers, "former members"),
+        (MessageCode.WorkersHavingShard, "having the shard"),
+        (MessageCode.WorkersJoining, "joining"),
         (MessageCode.WorkersInReserve, "kept in reserve"),
         (MessageCode.WorkersOfAnotherHistory, "running shards of another history"),
-        (MessageCode.WorkersSearchOnly, "search_only"), (MessageCode.WorkersTooClose, "too close to other replicas"),
-        (MessageCode.WorkersUnhealthy, "unhealthy"), (MessageCode.WorkersWithFullDisk, "with a nearly full disk"),
+        (MessageCode.WorkersSearchOnly, "search_only"),
+        (MessageCode.WorkersTooClose, "too close to other replicas"),
+        (MessageCode.WorkersUnhealthy, "unhealthy"),
+        (MessageCode.WorkersWithFullDisk, "with a nearly full disk"),
+
+        // Each decider's reason for accepting or rejecting a worker.
         (MessageCode.DeciderAlive, "worker {0} is alive"),
         (MessageCode.DeciderSilent, "worker {0} is silent for {1} s"),
         (MessageCode.DeciderDisk, "the disk of worker {0} is {1} % full, less than {2} % is needed"),
@@ -59,8 +79,11 @@ internal static class Level1Messages
         (MessageCode.DeciderDraining, "worker {0} is draining"),
         (MessageCode.DeciderInMaintenance, "worker {0} is in maintenance"),
         (MessageCode.DeciderStays, "worker {0} is neither draining nor in maintenance"),
-        (MessageCode.LacksCapability, "capability '{0}'"), (MessageCode.LacksOtherZone, "a zone other than '{0}'"),
+        (MessageCode.LacksCapability, "capability '{0}'"),
+        (MessageCode.LacksOtherZone, "a zone other than '{0}'"),
         (MessageCode.LacksZones, "one of the zones {0}"),
+
+        // Placement.
         (MessageCode.NoWorkerRegistered, "no worker has registered"),
         (MessageCode.ReplicasPlaced, "{0} of {1} replicas: least loaded of {2} eligible workers"),
         (MessageCode.ReplicasPlacedInZones, "{0} of {1} replicas in {3} zones: least loaded of {2} eligible workers"),
@@ -69,6 +92,8 @@ internal static class Level1Messages
         (MessageCode.ShardImported, "imported from {0}"),
         (MessageCode.CannotDrain, "worker '{0}' cannot be drained: {1} of its {2} replicas have nowhere to go, first that of shard {3} on workers {4}. Of the other workers {5} can take replicas ({6}){7}: add a worker"),
         (MessageCode.ShardMayNotGo, "; shard {0} may not go to {1} of them"),
+
+        // Freezing.
         (MessageCode.Frozen, "{0} while the cluster is frozen: {1}"),
         (MessageCode.ClusterFrozen, "the cluster is frozen: {0}"),
         (MessageCode.ClusterThawed, "the cluster is frozen no more, after {0} s: {1} shards took over the members that their leaders reported; the next worker is {2}, the next shard {3}"),
@@ -92,14 +117,22 @@ internal static class Level1Messages
         (MessageCode.MemberCannotBeOne, "{0}, of which worker {1} cannot be one"),
         (MessageCode.TooFewMembers, "only {0}, where this state has {1}"),
         (MessageCode.GroupAdopted, "shard {0} is on workers {1}, as its leader reported, and not on {2}, as this state had it"),
+
+        // The counters of the cluster, its initialization, and pauses of scheduling.
         (MessageCode.CounterUsedUp, "its {0}, {1}, cannot be raised by {2}: beyond {3} there are none"),
-        (MessageCode.NextWorkerIdName, "next worker id"), (MessageCode.NextShardIdName, "next shard id"),
-        (MessageCode.NextRerankerIdName, "next reranker id"), (MessageCode.AssignmentsEpochName, "assignments epoch"),
-        (MessageCode.RevisionName, "revision"), (MessageCode.HighestShardEpochName, "highest shard epoch"),
+        (MessageCode.NextWorkerIdName, "next worker id"),
+        (MessageCode.NextShardIdName, "next shard id"),
+        (MessageCode.NextRerankerIdName, "next reranker id"),
+        (MessageCode.AssignmentsEpochName, "assignments epoch"),
+        (MessageCode.RevisionName, "revision"),
+        (MessageCode.HighestShardEpochName, "highest shard epoch"),
         (MessageCode.EpochOfShardName, "epoch of shard {0}"),
         (MessageCode.ClusterInitializedBefore, "cluster {0} was initialized before, as {1}"),
-        (MessageCode.SchedulingPaused, "{0} is paused"), (MessageCode.SchedulingPausedBecause, "{0} is paused: {1}"),
+        (MessageCode.SchedulingPaused, "{0} is paused"),
+        (MessageCode.SchedulingPausedBecause, "{0} is paused: {1}"),
         (MessageCode.SchedulingResumed, "{0} is resumed"),
+
+        // Restoring a backup.
         (MessageCode.RestoreGivenUp, "the restore of a backup was given up"),
         (MessageCode.RestoreGivenUpBecause, "the restore of a backup was given up: {0}"),
         (MessageCode.RestoreWentOn, "restore {0} has gone on to part {1}"),
@@ -122,6 +155,8 @@ internal static class Level1Messages
         (MessageCode.BackupShardUnaware, "its worker {0} holds shard {1}, which knows nothing of it"),
         (MessageCode.BackupShardWithoutCollection, "its shard {0} belongs to a collection that is not there"),
         (MessageCode.BackupWorkerUnaware, "its shard {0} is on worker {1}, which knows nothing of it"),
+
+        // Importing from another driver.
         (MessageCode.ImportUnderWay, "an import from {0} is on its way, part {1} of {2} has come"),
         (MessageCode.ImportedResumeLater, "imported from {0}: resume when all workers have come over"),
         (MessageCode.ClusterImported, "imported from {0}: {1} workers, {2} rerankers, {3} collections, {4} shards; shard epochs are {5} higher, the next worker is {6}, the next shard {7}; scheduling is paused"),
@@ -136,6 +171,8 @@ internal static class Level1Messages
         (MessageCode.ImportTooManyWorkers, "the cluster would have {0} workers, at most {1} are allowed: raise max_workers"),
         (MessageCode.ImportTooManyCollections, "the cluster would have {0} collections, at most {1} are allowed: raise max_collections"),
         (MessageCode.ImportTooManyShards, "the cluster would have {0} shards, at most {1} are allowed: raise max_shards"),
+
+        // Collections.
         (MessageCode.CollectionNotFound, "collection {0:q} not found"),
         (MessageCode.CollectionExists, "collection {0:q} already exists"),
         (MessageCode.CollectionNotCreated, "collection {0:q} cannot be created"),
@@ -148,8 +185,11 @@ internal static class Level1Messages
         (MessageCode.CollectionCreated, "collection {0:q} was created with {1} shards, {2} to {3}"),
         (MessageCode.CollectionDeleted, "collection {0:q} was deleted, its shards leave the workers"),
         (MessageCode.CollectionPlacementSet, "collection {0:q} wants {1} replicas a shard{2}{3}{4}"),
-        (MessageCode.PlacementWithCapabilities, ", with {0}"), (MessageCode.PlacementInZones, ", in zones {0}"),
+        (MessageCode.PlacementWithCapabilities, ", with {0}"),
+        (MessageCode.PlacementInZones, ", in zones {0}"),
         (MessageCode.PlacementNotInZones, ", not in zones {0}"),
+
+        // Workers and rerankers.
         (MessageCode.WorkerNotFound, "worker '{0}' not found"),
         (MessageCode.WorkerForgotten, "worker {0} is forgotten: it holds no replicas and was silent for long"),
         (MessageCode.RetiredWorkerForgotten, "worker {0} is forgotten: it holds no replicas and its id is retired"),
@@ -185,17 +225,22 @@ internal static class Level1Messages
         (MessageCode.RerankerNotFound, "reranker '{0}' not found: it must register"),
         (MessageCode.NoIdForReranker, "no id can be given to the new reranker at grpc_address {0:q}"),
         (MessageCode.TooManyRerankers, "the cluster has {0} rerankers, at most {1} are allowed"),
+
+        // Moves.
         (MessageCode.MoveBegun, "{0} begun: {1}"),
         (MessageCode.MoveCompleted, "{0} completed after {1} s: {2}"),
         (MessageCode.MoveGivenUp, "{0} given up after {1} s: {2}"),
-        (MessageCode.MoveRolledBack, "{0} is rolled back: {1}"), (MessageCode.MoveChanged, "{0} is changed: {1}"),
-        (MessageCode.ReasonRolledBack, "{0}; rolled back: {1}"), (MessageCode.ReasonChanged, "{0}; changed: {1}"),
+        (MessageCode.MoveRolledBack, "{0} is rolled back: {1}"),
+        (MessageCode.MoveChanged, "{0} is changed: {1}"),
+        (MessageCode.ReasonRolledBack, "{0}; rolled back: {1}"),
+        (MessageCode.ReasonChanged, "{0}; changed: {1}"),
         (MessageCode.NewReplicaCaughtUp, "the new replica has caught up"),
         (MessageCode.ReplicaLeft, "the replica has left its group"),
         (MessageCode.ReplicaLeftBut, "the replica has left its group, but {0}"),
         (MessageCode.ReplacedWorkerBack, "the worker that was to be replaced came back"),
         (MessageCode.NothingMoved, "nothing can be moved"),
-        (MessageCode.MovesNotReviewed, "moves are not decided about"), (MessageCode.ShardGone, "shard {0} is gone"),
+        (MessageCode.MovesNotReviewed, "moves are not decided about"),
+        (MessageCode.ShardGone, "shard {0} is gone"),
         (MessageCode.WorkerGone, "worker {0} is gone"),
         (MessageCode.PlanOutdated, "shard {0} is at epoch {1}, the plan assumes {2}"),
         (MessageCode.MoveWithoutWorkers, "the move of shard {0} names neither source nor target"),
@@ -217,6 +262,8 @@ internal static class Level1Messages
         (MessageCode.TooManyMoves, "{0} moves are on their way, which is the most"),
         (MessageCode.TooManyMovesOfLeader, "shards that worker {0} leads have {1} moves on their way, which is the most"),
         (MessageCode.TooManyMovesOfWorker, "worker {0} has {1} moves on their way, which is the most"),
+
+        // What a move waits for.
         (MessageCode.NoMoveUnderWay, "no move is on its way"),
         (MessageCode.WaitsForMember, "the leader, worker {0}, has yet to report worker {1} a member at epoch {2}"),
         (MessageCode.WaitsForRemoval, "a leader other than worker {0} has yet to report it gone at epoch {1}"),
@@ -235,6 +282,8 @@ internal static class Level1Messages
         (MessageCode.CatchUpNotRunning, "worker {0} does not report the shard running"),
         (MessageCode.CatchUpByTime, "worker {0} has to run as a member for a while, because no member reports its progress"),
         (MessageCode.CatchUpProgress, "worker {0} has applied {1} of {2}"),
+
+        // Splits and merges.
         (MessageCode.NothingReshaped, "no shard is split or merged"),
         (MessageCode.ReshapesNotReviewed, "splits and merges are not decided about"),
         (MessageCode.ReshapeBegun, "{0} begun: {1}"),
@@ -255,22 +304,42 @@ internal static class Level1Messages
         (MessageCode.SuccessorUnled, "shard {0} has yet to be led"),
         (MessageCode.SuccessorNotFollowing, "the leader of shard {0}, worker {1}, has yet to report that it follows {2}"),
         (MessageCode.SuccessorIncomplete, "the leader of shard {0}, worker {1}, has yet to report that it has everything of {2}"),
-        (MessageCode.NextHeartbeat, "the next heartbeat"), (MessageCode.LeadersNotMoved, "leaders are not moved"),
+        (MessageCode.NextHeartbeat, "the next heartbeat"),
+
+        // Shards.
+        (MessageCode.LeadersNotMoved, "leaders are not moved"),
         (MessageCode.ShardsNotReplaced, "shards are not replaced"),
         (MessageCode.NoWorkerForShards, "no worker is eligible for new shards: {0}"),
         (MessageCode.UnledShardReplaced, "shard {0} can never be led, because most of its first members are dead; it held nothing, and shard {1} takes its place"),
-        (MessageCode.PlanManyReplicas, "worker {0} has {1} replicas"), (MessageCode.PlanDeadReplica, "the replica on worker {0} is dead, {1} of {2} are live"),
-        (MessageCode.PlanMoreDead, "{0}; {1} are dead, and nobody is added while a member is down"), (MessageCode.PlanFewerWanted, "{0}; {1} are wanted"),
-        (MessageCode.PlanReplicasWanted, "shard {0} has {1} replicas, {2} are wanted"), (MessageCode.PlanLack, "worker {0} lacks {1}"),
-        (MessageCode.PlanTarget, "{0}; worker {1} with {2} replicas is the least loaded of {3} eligible that the deciders allow"), (MessageCode.PlanBytes, "worker {0} holds {1} of vectors where {2} are its share"),
+
+        // The planners' reasons for moves, splits and merges.
+        (MessageCode.PlanManyReplicas, "worker {0} has {1} replicas"),
+        (MessageCode.PlanDeadReplica, "the replica on worker {0} is dead, {1} of {2} are live"),
+        (MessageCode.PlanMoreDead, "{0}; {1} are dead, and nobody is added while a member is down"),
+        (MessageCode.PlanFewerWanted, "{0}; {1} are wanted"),
+        (MessageCode.PlanReplicasWanted, "shard {0} has {1} replicas, {2} are wanted"),
+        (MessageCode.PlanLack, "worker {0} lacks {1}"),
+        (MessageCode.PlanTarget,
+            "{0}; worker {1} with {2} replicas is the least loaded of {3} eligible that the deciders allow"),
+        (MessageCode.PlanBytes, "worker {0} holds {1} of vectors where {2} are its share"),
         (MessageCode.PlanQueries, "worker {0} answers {1} where {2} are its share, {3} of them for shard {4}"),
-        (MessageCode.PlanHotShard, "worker {0} answers {1} where {2} are its share, {3} of them for the hot shard {4}"), (MessageCode.PlanLightTarget, "{0}; worker {1} carries {2} and {3}"),
+        (MessageCode.PlanHotShard, "worker {0} answers {1} where {2} are its share, {3} of them for the hot shard {4}"),
+        (MessageCode.PlanLightTarget, "{0}; worker {1} carries {2} and {3}"),
         (MessageCode.PlanExchange, "{0}; worker {1} carries {2} and {3} and gives shard {4} in return"),
         (MessageCode.PlanReturn, "worker {0} gets shard {1}, which is heavier, from worker {2} and gives this one in return: both keep as many replicas"),
-        (MessageCode.PlanSplitByVectors, "shard {0} holds {1} vectors, {2} are the limit"), (MessageCode.PlanSplitByBytes, "shard {0} holds {1}, {2} are the limit"),
+        (MessageCode.PlanSplitByVectors, "shard {0} holds {1} vectors, {2} are the limit"),
+        (MessageCode.PlanSplitByBytes, "shard {0} holds {1}, {2} are the limit"),
         (MessageCode.PlanSplitByQueries, "shard {0} answers {1}, {2} are the limit"),
-        (MessageCode.PlanMerge, "shards {0} and {1} hold {2} vectors together, up to {3} are merged; collection {4:q} has {5} shards and a new one gets {6}"), (MessageCode.SizeInKib, "{0}.{1} KiB"),
-        (MessageCode.SizeInMib, "{0}.{1} MiB"), (MessageCode.SizeInGib, "{0}.{1} GiB"), (MessageCode.SizeInTib, "{0}.{1} TiB"), (MessageCode.QueryRate, "{0}.{1} queries a second"),
+        (MessageCode.PlanMerge,
+            "shards {0} and {1} hold {2} vectors together, up to {3} are merged; "
+            + "collection {4:q} has {5} shards and a new one gets {6}"),
+
+        // Quantities: {0} is the whole part, and {1} the decimal part.
+        (MessageCode.SizeInKib, "{0}.{1} KiB"),
+        (MessageCode.SizeInMib, "{0}.{1} MiB"),
+        (MessageCode.SizeInGib, "{0}.{1} GiB"),
+        (MessageCode.SizeInTib, "{0}.{1} TiB"),
+        (MessageCode.QueryRate, "{0}.{1} queries a second"),
     ]);
 
     /// <summary>Whether a history text says that a move, a split or a merge was completed.</summary>

@@ -13,11 +13,10 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <remarks>
 /// <list type="bullet">
 /// <item>Retry extends the deadline. It costs nothing, because every heartbeat's answer repeats the assignments.</item>
-/// <item>GiveUp ends a move that has not changed the shard's Raft group.</item>
-/// <item>Cancel does the same, but never bars the target from the next move.</item>
+/// <item>GiveUp ends a move that has not changed the group, and may bar its target from the shard for a while.</item>
+/// <item>Cancel ends such a move without barring its target.</item>
 /// <item>RollBack removes the target. It is the last resort, because the target can never rejoin the group.</item>
 /// </list>
-/// A removal is never undone once it has been sent to the shard's leader.
 /// </remarks>
 public static class MoveTimeouts
 {
@@ -56,11 +55,14 @@ public static class MoveTimeouts
             MovePhase.Adding or MovePhase.CatchingUp => EvaluateAddingOrCatchingUp(state, shard, move, nowUnixMs),
             MovePhase.RemovalDue when move.RemovesFirst => EvaluateDeadSourceRemoval(state, shard, move, nowUnixMs),
             MovePhase.RemovalDue => EvaluateFinalRemoval(state, shard, move, nowUnixMs),
+
+            // A removal is never undone once it has been sent to the shard's leader.
             MovePhase.Removing => RetryIfOverdue(move, nowUnixMs),
             _ => new MoveVerdict(MoveAction.Wait),
         };
     }
 
+    // The target is starting its replica, and is not a member of the group yet.
     private static MoveVerdict EvaluateStarting(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
         if (ObsoleteMoves.FindReason(state, shard) is { } whyObsolete)
@@ -81,6 +83,7 @@ public static class MoveTimeouts
             if (state.IsDead(shard, replicaId))
             {
                 // The dead replica must be replaced first, and that repair may need this move's target.
+                // So the target is not barred, except at earlier feature levels.
                 var action = state.FeatureLevel >= FeatureLevels.RepairsFirst ? MoveAction.Cancel : MoveAction.GiveUp;
                 return new MoveVerdict(action, MessageCode.ReplicaDiedFirst.With(replicaId));
             }
@@ -89,6 +92,7 @@ public static class MoveTimeouts
         return RetryOrGiveUp(state, shard, move, nowUnixMs, MoveLimits.MaxStartAttempts);
     }
 
+    // The target may already be a member, so only a rollback can abort the move.
     private static MoveVerdict EvaluateAddingOrCatchingUp(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
         if (state.IsDead(shard, move.TargetId))
@@ -132,6 +136,7 @@ public static class MoveTimeouts
         return false;
     }
 
+    // A dead source is removed before the target is added, so the group has not changed yet.
     private static MoveVerdict EvaluateDeadSourceRemoval(
         IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
@@ -149,7 +154,7 @@ public static class MoveTimeouts
         return RetryOrGiveUp(state, shard, move, nowUnixMs, MoveLimits.MaxMembershipChangeAttempts);
     }
 
-    // Evaluates a removal that is the move's last step.
+    // Only the source's removal is left. Either the target has joined, or the move has no target, as in a trim.
     private static MoveVerdict EvaluateFinalRemoval(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
         var isUnneededTrim = move.Kind == MoveKind.Trim && shard.Replicas.Length <= shard.ReplicationFactor;
@@ -159,34 +164,19 @@ public static class MoveTimeouts
             return new MoveVerdict(MoveAction.GiveUp, reason);
         }
 
-        if (FindVerdictOnOtherDeadReplica(state, shard, move) is { } verdict)
+        if (ChooseDeadReplicaOverSource(state, shard, move) is { } verdict)
         {
             return verdict;
         }
 
-        if (!IsOverdue(move, nowUnixMs))
-        {
-            return new MoveVerdict(MoveAction.Wait);
-        }
-
-        // Keep waiting if the move has a target that may yet replace the source.
-        if (CopyRule.IsOrMayBecomeProven(state.GetReplica(shard, move.TargetId)))
-        {
-            return new MoveVerdict(MoveAction.Retry);
-        }
-
-        if (CopyRule.FindObstacleToLeaving(state, shard, move) is { } copyObstacle)
-        {
-            // The source's copy is still needed, and no proven replacement can be expected.
-            var action = move.HasTarget ? MoveAction.RollBack : MoveAction.GiveUp;
-            return new MoveVerdict(action, copyObstacle);
-        }
-
-        return new MoveVerdict(MoveAction.Retry);
+        return IsOverdue(move, nowUnixMs)
+            ? EvaluateOverdueFinalRemoval(state, shard, move)
+            : new MoveVerdict(MoveAction.Wait);
     }
 
     // If another replica has died during the move, try to remove that replica and keep the source.
-    private static MoveVerdict? FindVerdictOnOtherDeadReplica(IPlacementState state, Shard shard, ShardMove move)
+    // Returns null if the source remains the replica to remove.
+    private static MoveVerdict? ChooseDeadReplicaOverSource(IPlacementState state, Shard shard, ShardMove move)
     {
         foreach (var replicaId in shard.Replicas)
         {
@@ -214,7 +204,8 @@ public static class MoveTimeouts
                 return new MoveVerdict(MoveAction.RollBack, MessageCode.WorkerDied.With(replicaId));
             }
 
-            if (CopyRule.MayReplace(state, shard, MoveKind.Repair, replicaId, target: null))
+            var canSpareDeadCopy = CopyRule.MayReplace(state, shard, MoveKind.Repair, replicaId, target: null);
+            if (canSpareDeadCopy)
             {
                 var reason = MessageCode.ReplicaDiedInstead.With(replicaId, move.SourceId);
                 return new MoveVerdict(MoveAction.RemoveInstead, reason, replicaId);
@@ -222,6 +213,25 @@ public static class MoveTimeouts
         }
 
         return null;
+    }
+
+    // A final removal has no limit on attempts. It is aborted only if the source's copy cannot be spared.
+    private static MoveVerdict EvaluateOverdueFinalRemoval(IPlacementState state, Shard shard, ShardMove move)
+    {
+        // This is false for a move without a target.
+        var mayTargetReplaceSource = CopyRule.IsOrMayBecomeProven(state.GetReplica(shard, move.TargetId));
+        if (mayTargetReplaceSource)
+        {
+            return new MoveVerdict(MoveAction.Retry);
+        }
+
+        if (CopyRule.FindObstacleToLeaving(state, shard, move) is { } whySourceIsNeeded)
+        {
+            var action = move.HasTarget ? MoveAction.RollBack : MoveAction.GiveUp;
+            return new MoveVerdict(action, whySourceIsNeeded);
+        }
+
+        return new MoveVerdict(MoveAction.Retry);
     }
 
     private static MoveVerdict RetryOrGiveUp(

@@ -1,0 +1,129 @@
+using Vectron.PlacementDriver.Domain;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Replicas;
+
+namespace Vectron.PlacementDriver.Server.Scheduling;
+
+/// <summary>
+/// Finds hung replicas: replicas that have stopped working even though their workers still send heartbeats.
+/// </summary>
+/// <remarks>
+/// A shard's leader is in a <em>stall</em> while its membership report is overdue, and a follower while it is far
+/// behind. A replica is hung if its stall lasts too long without any progress. Stalls are kept only in memory.
+/// </remarks>
+internal sealed class HungReplicaDetector
+{
+    /// <summary>How long a leader's stall may last, counted from when its report is found to be overdue.</summary>
+    public const long LeaderStallMs = 60_000;
+
+    // Followers get more time, because the driver may record a replica's applied index a minute late. That happens
+    // when nothing else in the worker's heartbeats has changed.
+    private const long FollowerStallMs = 150_000;
+
+    // Twice the 15 s interval between reports. A report may be late if the shard's leader is new or is changing the
+    // shard's members.
+    private const long ReportOverdueMs = 30_000;
+
+    private readonly MembershipReportTimes reportTimes = new();
+    private readonly Dictionary<ReplicaKey, Stall> stalls = [];
+
+    /// <summary>Records that a worker has reported a shard's members. Only this method is thread-safe.</summary>
+    public void RecordMembershipReport(ulong workerId, ulong shardId, long nowUnixMs) =>
+        reportTimes.Record(workerId, shardId, nowUnixMs);
+
+    /// <summary>Forgets all reports and stalls.</summary>
+    public void Restart(long nowUnixMs)
+    {
+        reportTimes.Restart(nowUnixMs);
+        stalls.Clear();
+    }
+
+    /// <summary>Forgets the stalls of replicas that their workers no longer have.</summary>
+    public void ForgetUnassignedReplicas(PlacementSnapshot state)
+    {
+        var unassigned = stalls.Keys.Where(replica => !IsAssigned(state, replica)).ToArray();
+        foreach (var replica in unassigned)
+        {
+            stalls.Remove(replica);
+        }
+    }
+
+    private static bool IsAssigned(PlacementSnapshot state, ReplicaKey replica) =>
+        state.Workers.TryGetValue(replica.WorkerId, out var worker) && worker.Shards.Contains(replica.ShardId);
+
+    /// <summary>Updates the stalls of a worker's replicas, and returns the shard ids of the hung replicas.</summary>
+    public List<ulong> ObserveReplicas(PlacementSnapshot state, Worker worker, long nowUnixMs)
+    {
+        var hungShardIds = new List<ulong>();
+        foreach (var shardId in worker.Shards)
+        {
+            var shard = state.Shards[shardId];
+            if (shard.Retiring || !shard.Bootstrapped)
+            {
+                continue;
+            }
+
+            var replica = new ReplicaKey(worker.Id, shardId);
+            var isAlreadyHung = state.GetReplica(shard, worker).IsHung;
+            var isLeader = shard.LeaderId == worker.Id;
+            var currentStall = isLeader
+                ? FindLeaderStall(shard, worker, isAlreadyHung, nowUnixMs)
+                : FindFollowerStall(state, shard, worker, nowUnixMs);
+            if (currentStall is null)
+            {
+                stalls.Remove(replica);
+                continue;
+            }
+
+            var stall = StartOrContinueStall(replica, currentStall.Value);
+            var stalledMs = nowUnixMs - stall.SinceUnixMs;
+            var limitMs = isLeader ? LeaderStallMs : FollowerStallMs;
+
+            // A replica that the state records as hung stays hung until it is in no stall at all.
+            if (stalledMs >= limitMs || isAlreadyHung)
+            {
+                hungShardIds.Add(shardId);
+            }
+        }
+
+        return hungShardIds;
+    }
+
+    private Stall? FindLeaderStall(Shard shard, Worker worker, bool isAlreadyHung, long nowUnixMs)
+    {
+        // A worker's registration restarts the wait for its reports.
+        var lastReportUnixMs = Math.Max(reportTimes.GetLastReportUnixMs(shard.Id), worker.RegisteredUnixMs);
+        if (nowUnixMs - lastReportUnixMs < ReportOverdueMs)
+        {
+            return null;
+        }
+
+        // Some worker implementations never send membership reports, so a missing report alone proves nothing.
+        var isReportExpected = isAlreadyHung || reportTimes.HasReported(worker.Id);
+        return isReportExpected ? new Stall(StuckAt: lastReportUnixMs, SinceUnixMs: nowUnixMs) : null;
+    }
+
+    private static Stall? FindFollowerStall(PlacementSnapshot state, Shard shard, Worker worker, long nowUnixMs) =>
+        ReplicaLag.FindLaggingIndex(state, shard, worker) is { } appliedIndex
+            ? new Stall(StuckAt: (long)appliedIndex, SinceUnixMs: nowUnixMs)
+            : null;
+
+    // A replica that is stuck at the same point as before continues its earlier stall. Any progress starts a new one.
+    private Stall StartOrContinueStall(ReplicaKey replica, Stall current)
+    {
+        if (stalls.TryGetValue(replica, out var earlier) && earlier.StuckAt == current.StuckAt)
+        {
+            return earlier;
+        }
+
+        stalls[replica] = current;
+        return current;
+    }
+
+    private readonly record struct ReplicaKey(ulong WorkerId, ulong ShardId);
+
+    // StuckAt is the time of a leader's last report, or a follower's applied index.
+    private readonly record struct Stall(long StuckAt, long SinceUnixMs);
+}
