@@ -4,35 +4,27 @@ using Vectron.PlacementDriver.Server.Hosting;
 namespace Vectron.PlacementDriver.Server.Security;
 
 /// <summary>
-/// Logs refused connections and calls. Refused clients keep retrying, so each combination of address and reason is
-/// logged at most once a minute. The total number of lines per minute is also limited for each address. Refusals beyond
-/// that limit are only counted. As a result, one client cannot flood the log or hide the refusals of other clients.
+/// Logs refused connections and calls. Refused clients keep retrying, so <see cref="RefusalQuotas"/> allows each line
+/// only once a minute, and limits the number of lines for each client.
 /// </summary>
-internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> logger) : IDisposable
+internal sealed partial class RefusalLog : IDisposable
 {
-    private const int MaxLinesPerQuota = 20;
-    private const int MaxQuotas = 200;
     private const int MaxMethodLength = 256;
-    private const string OtherAddresses = "other addresses";
 
-    private static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
+    private readonly ILogger<RefusalLog> logger;
+    private readonly RefusalQuotas quotas;
 
-    // Guards quotas and windowTimer.
-    private readonly Lock sync = new();
-
-    // The quotas of the current window, by name. Each allows MaxLinesPerQuota different lines. There is a quota for
-    // each client ("10.0.0.7"), each node ("node 2") and each event, which is a refusal with a fixed text
-    // ("10.0.0.7 floods"). Only quotas that are named after a client's address are subject to MaxQuotas.
-    private readonly Dictionary<string, Quota> quotas = new(StringComparer.Ordinal);
-
-    // Ends the current window. It is null until a refusal starts a window.
-    private ITimer? windowTimer;
+    public RefusalLog(TimeProvider time, ILogger<RefusalLog> logger)
+    {
+        this.logger = logger;
+        quotas = new RefusalQuotas(time, reportSuppressed: (source, count) => Log.LeftOut(logger, count, source));
+    }
 
     /// <summary>Logs that a connection to the Raft listener was refused.</summary>
     public void PeerRefused(EndPoint? from, string reason)
     {
         var address = FormatAddress(from);
-        if (TryReserveLine(address, reason))
+        if (quotas.TryReserveClientLine(address, reason))
         {
             Log.PeerRefused(logger, address, reason);
         }
@@ -41,7 +33,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     /// <summary>Logs that this node connected to another node, but rejected the certificate it received.</summary>
     public void NodeRefused(ulong nodeId, string reason)
     {
-        if (TryReserveLine($"node {nodeId}", reason, isSubjectToMaxQuotas: false))
+        if (quotas.TryReserveLine($"node {nodeId}", reason))
         {
             Log.NodeRefused(logger, nodeId, reason);
         }
@@ -52,7 +44,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     {
         var address = FormatAddress(from);
         var name = method.Length <= MaxMethodLength ? method : method[..MaxMethodLength] + "…";
-        if (TryReserveLine(address, $"{name} {reason}"))
+        if (quotas.TryReserveClientLine(address, $"{name} {reason}"))
         {
             Log.CallRefused(logger, name, address, reason);
         }
@@ -62,7 +54,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void Flood(EndPoint? from)
     {
         var address = FormatAddress(from);
-        if (TryReserveEventLine($"{address} floods"))
+        if (TryReserveFixedLine($"{address} floods"))
         {
             Log.Flood(logger, address);
         }
@@ -75,7 +67,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void Tarpit(EndPoint? from)
     {
         var address = FormatAddress(from);
-        if (TryReserveEventLine($"{address} waits"))
+        if (TryReserveFixedLine($"{address} waits"))
         {
             Log.Tarpit(logger, address);
         }
@@ -85,7 +77,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void Handshake(EndPoint? from, ListenerKind kind)
     {
         var address = FormatAddress(from);
-        if (TryReserveEventLine($"{address} {kind} handshake"))
+        if (TryReserveFixedLine($"{address} {kind} handshake"))
         {
             Log.Handshake(logger, address, GetFlagName(kind));
         }
@@ -95,7 +87,7 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     public void PlainText(EndPoint? from, ListenerKind kind)
     {
         var address = FormatAddress(from);
-        if (TryReserveEventLine($"{address} {kind} plain text"))
+        if (TryReserveFixedLine($"{address} {kind} plain text"))
         {
             Log.PlainText(logger, address, GetFlagName(kind));
         }
@@ -104,14 +96,14 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     /// <summary>Logs that a connection was closed because too many connections are open.</summary>
     public void TooMany(int limit)
     {
-        if (TryReserveEventLine("too many connections", isSubjectToMaxQuotas: false))
+        if (quotas.TryReserveLine(source: "too many connections", lineKey: ""))
         {
             Log.TooMany(logger, limit);
         }
     }
 
     /// <inheritdoc/>
-    public void Dispose() => windowTimer?.Dispose();
+    public void Dispose() => quotas.Dispose();
 
     private static string GetFlagName(ListenerKind kind) => kind switch
     {
@@ -124,79 +116,8 @@ internal sealed partial class RefusalLog(TimeProvider time, ILogger<RefusalLog> 
     private static string FormatAddress(EndPoint? from) =>
         from is IPEndPoint endPoint ? endPoint.Address.ToString() : "an unknown address";
 
-    // Returns false if the event was already logged in this window. The event gets its own quota, with a single line,
-    // so it does not use up the client's quota.
-    private bool TryReserveEventLine(string eventName, bool isSubjectToMaxQuotas = true) =>
-        TryReserveLine(quotaName: eventName, lineKey: "", isSubjectToMaxQuotas);
-
-    // Returns false if the same line was already logged in this window, or if the quota is used up.
-    private bool TryReserveLine(string quotaName, string lineKey, bool isSubjectToMaxQuotas = true)
-    {
-        lock (sync)
-        {
-            windowTimer ??= time.CreateTimer(_ => EndWindow(), state: null, Window, Timeout.InfiniteTimeSpan);
-            var hasRoomForQuota = quotas.ContainsKey(quotaName) || quotas.Count < MaxQuotas;
-            if (isSubjectToMaxQuotas && !hasRoomForQuota)
-            {
-                // Once MaxQuotas is reached, all further clients and events share one quota.
-                return GetOrAddQuota(OtherAddresses).TryReserveLine($"{quotaName} {lineKey}");
-            }
-
-            return GetOrAddQuota(quotaName).TryReserveLine(lineKey);
-        }
-    }
-
-    private Quota GetOrAddQuota(string name)
-    {
-        if (!quotas.TryGetValue(name, out var quota))
-        {
-            quota = new Quota();
-            quotas[name] = quota;
-        }
-
-        return quota;
-    }
-
-    private void EndWindow()
-    {
-        KeyValuePair<string, Quota>[] endedQuotas;
-        lock (sync)
-        {
-            endedQuotas = [.. quotas];
-            quotas.Clear();
-            windowTimer?.Dispose();
-            windowTimer = null;
-        }
-
-        foreach (var (name, quota) in endedQuotas.Where(entry => entry.Value.SuppressedCount > 0))
-        {
-            Log.LeftOut(logger, quota.SuppressedCount, name);
-        }
-    }
-
-    private sealed class Quota
-    {
-        private readonly HashSet<string> loggedKeys = new(StringComparer.Ordinal);
-
-        public long SuppressedCount { get; private set; }
-
-        public bool TryReserveLine(string lineKey)
-        {
-            if (loggedKeys.Contains(lineKey))
-            {
-                return false;
-            }
-
-            if (loggedKeys.Count < MaxLinesPerQuota)
-            {
-                loggedKeys.Add(lineKey);
-                return true;
-            }
-
-            SuppressedCount++;
-            return false;
-        }
-    }
+    // A refusal that always has the same text counts as a source of its own, so it does not use up the client's quota.
+    private bool TryReserveFixedLine(string source) => quotas.TryReserveClientLine(source, lineKey: "");
 
     private static partial class Log
     {

@@ -4,13 +4,12 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// The workers that may get replicas (the candidates), grouped by zone and rack and sorted by load. Load means the
-/// number of replicas relative to capacity. Zones and racks are sorted by their least loaded candidate, so the best
-/// candidate is found without scanning all candidates.
+/// The workers that may get replicas (the candidates), grouped by zone and rack. Zones, racks and candidates are kept
+/// sorted, so the least loaded candidate is found without scanning them all.
 /// </summary>
 /// <remarks>
-/// Each search takes <c>others</c>, the candidates that stand for a shard's other replicas. It prefers the widest
-/// <see cref="Separation"/> from them: another zone, then another rack, then just another worker.
+/// "Least loaded" means first in the order of <see cref="LoadComparer"/>: furthest below its share of a collection, if
+/// the pool was given shares, and then with the fewest replicas for its capacity.
 /// </remarks>
 internal sealed class CandidatePool
 {
@@ -22,7 +21,7 @@ internal sealed class CandidatePool
     private const int MaxSampleSizePerZone = 32;
 
     private readonly SortedSet<Zone> zones = new(LoadComparer.Instance);
-    private readonly Candidate[] candidatesById;
+    private readonly Candidate[] candidates;
     private readonly WorkerIndex index;
     private readonly SortedDictionary<WorkerLocation, Zone> zonesByLocation;
     private readonly SortedDictionary<WorkerLocation, Rack> racksByLocation;
@@ -33,8 +32,7 @@ internal sealed class CandidatePool
     /// <param name="getCapacity">Returns the capacity of a worker.</param>
     /// <param name="featureLevel">The cluster's feature level.</param>
     /// <param name="spread">
-    /// The replica counts of the collection that is being placed. If given, the candidates that are furthest below
-    /// their share of the collection come first. Pass null to ignore shares.
+    /// The shares and replica counts of the collection that is being placed; null to ignore shares.
     /// </param>
     public CandidatePool(
         ImmutableArray<Worker> workers,
@@ -45,36 +43,36 @@ internal sealed class CandidatePool
     {
         zonesByLocation = new(LocationComparer.ByZone(featureLevel));
         racksByLocation = new(LocationComparer.ByRack(featureLevel));
-        candidatesById = new Candidate[workers.Length];
+        candidates = new Candidate[workers.Length];
         for (var i = 0; i < workers.Length; i++)
         {
             var worker = workers[i];
             var rack = GetOrAddRack(worker.Location);
-            candidatesById[i] = new Candidate(worker, getReplicaCount(worker), getCapacity(worker), rack)
+            candidates[i] = new Candidate(worker, getReplicaCount(worker), getCapacity(worker), rack)
             {
                 Excess = spread?.GetExcess(worker.Id),
             };
         }
 
         FillRacksAndZones();
-        HasUniformCapacity = candidatesById.All(candidate => candidate.Capacity == candidatesById[0].Capacity);
-        Array.Sort(candidatesById, (one, other) => one.Id.CompareTo(other.Id));
-        index = new WorkerIndex(Array.ConvertAll(candidatesById, candidate => candidate.Worker));
+        HasUniformCapacity = candidates.All(candidate => candidate.Capacity == candidates[0].Capacity);
+        Array.Sort(candidates, (one, other) => one.Id.CompareTo(other.Id));
+        index = new WorkerIndex(Array.ConvertAll(candidates, candidate => candidate.Worker));
     }
 
     /// <summary>The number of candidates.</summary>
-    public int Count => candidatesById.Length;
+    public int Count => candidates.Length;
 
     /// <summary>A candidate by id; null when the worker is not a candidate.</summary>
-    public Candidate? Find(ulong id) => index.TryGetPosition(id, out var position) ? candidatesById[position] : null;
+    public Candidate? Find(ulong id) => index.TryGetPosition(id, out var position) ? candidates[position] : null;
 
     /// <summary>All candidates, in order of their ids.</summary>
-    public IReadOnlyList<Candidate> All => candidatesById;
+    public IReadOnlyList<Candidate> All => candidates;
 
     /// <summary>Whether all candidates have the same capacity.</summary>
     public bool HasUniformCapacity { get; }
 
-    /// <summary>The candidate with the least load relative to its capacity. The pool must not be empty.</summary>
+    /// <summary>The least loaded candidate. The pool must not be empty.</summary>
     public Candidate LeastLoaded => zones.Min!.LeastLoaded;
 
     /// <summary>
@@ -119,6 +117,69 @@ internal sealed class CandidatePool
         }
     }
 
+    /// <summary>
+    /// Lists up to <see cref="MaxTiedCandidates"/> equally good choices for a new shard's next replica: the least
+    /// loaded candidates in another zone, or else in another rack, or else anywhere.
+    /// </summary>
+    /// <param name="others">The candidates that were already chosen for the shard.</param>
+    public IEnumerable<Candidate> FindBestCandidates(IReadOnlyList<Candidate> others)
+    {
+        foreach (var separation in (ReadOnlySpan<Separation>)[Separation.Zone, Separation.Rack, Separation.Worker])
+        {
+            var search = new CandidateSearch(zones, others, separation);
+            if (search.FindLeastLoaded(donor: null, isAcceptable: static _ => true) is { } best)
+            {
+                return search.FindTies(best).Take(MaxTiedCandidates);
+            }
+        }
+
+        return [];
+    }
+
+    /// <summary>
+    /// Finds the target of a move: the least loaded acceptable candidate at the widest separation that has one.
+    /// </summary>
+    /// <param name="others">Candidates that represent the locations of the shard's other replicas.</param>
+    /// <param name="minSeparation">The minimum separation between the new replica and the others.</param>
+    /// <param name="donor">
+    /// The candidate that the replica moves away from. The move must improve the balance between donor and target. Pass
+    /// null to skip the balance check.
+    /// </param>
+    /// <param name="isAcceptable">
+    /// Whether a candidate is acceptable. Called in order of load until a candidate is accepted.
+    /// </param>
+    /// <returns>Null when no candidate fits.</returns>
+    public Candidate? FindBest(
+        IReadOnlyList<Candidate> others, Separation minSeparation, Candidate? donor, Func<Candidate, bool> isAcceptable)
+    {
+        for (var separation = Separation.Zone; IsAtLeastAsWide(separation, minSeparation); separation++)
+        {
+            var search = new CandidateSearch(zones, others, separation);
+            if (search.FindLeastLoaded(donor, isAcceptable) is { } best)
+            {
+                return best;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Lists all candidates of a small pool, or a few lightly loaded ones from each zone of a large pool.</summary>
+    /// <param name="others">Candidates that represent the locations of a shard's other replicas.</param>
+    /// <param name="skipsTheirZones">Whether a large pool leaves out the zones of these replicas.</param>
+    public IEnumerable<Candidate> Sample(IReadOnlyList<Candidate> others, bool skipsTheirZones)
+    {
+        if (Count <= MaxSampleSize)
+        {
+            return candidates;
+        }
+
+        var sampledZones = skipsTheirZones
+            ? zones.Where(zone => CandidateSearch.IsFreeOfReplicas(zone, others))
+            : zones;
+        return sampledZones.SelectMany(SampleZone).Take(MaxSampleSize);
+    }
+
     private Rack GetOrAddRack(WorkerLocation location)
     {
         if (racksByLocation.TryGetValue(location, out var existingRack))
@@ -140,7 +201,7 @@ internal sealed class CandidatePool
     // A rack or zone is sorted by its least loaded candidate, so it must be filled before it is added to a sorted set.
     private void FillRacksAndZones()
     {
-        foreach (var candidatesInRack in candidatesById.GroupBy(candidate => candidate.Rack))
+        foreach (var candidatesInRack in candidates.GroupBy(candidate => candidate.Rack))
         {
             var rack = candidatesInRack.Key;
             rack.SetCandidates(candidatesInRack);
@@ -170,195 +231,9 @@ internal sealed class CandidatePool
         zones.Add(zone);
     }
 
-    /// <summary>
-    /// Returns up to <see cref="MaxTiedCandidates"/> candidates that tie as the best choice for a shard's next replica.
-    /// Zones without a replica of the shard come first, then racks without a replica. Within such a zone or rack, the
-    /// least loaded workers win.
-    /// </summary>
-    public IEnumerable<Candidate> FindBestCandidates(IReadOnlyList<Candidate> others)
-    {
-        foreach (var separation in (ReadOnlySpan<Separation>)[Separation.Zone, Separation.Rack, Separation.Worker])
-        {
-            if (FindBestWithSeparation(others, separation, donor: null, isAcceptable: static _ => true) is { } best)
-            {
-                return FindTies(best, others, separation).Take(MaxTiedCandidates);
-            }
-        }
-
-        return [];
-    }
-
-    /// <summary>Finds the best candidate for one more replica of a shard.</summary>
-    /// <param name="others">Candidates that represent the locations of the shard's other replicas.</param>
-    /// <param name="minSeparation">The minimum separation between the new replica and the others.</param>
-    /// <param name="donor">
-    /// The candidate that the replica moves away from. The move must improve the balance between donor and target. Pass
-    /// null to skip the balance check.
-    /// </param>
-    /// <param name="isAcceptable">
-    /// Whether a candidate is acceptable. Called in order of load until a candidate is accepted.
-    /// </param>
-    /// <returns>Null when no candidate fits.</returns>
-    public Candidate? FindBest(
-        IReadOnlyList<Candidate> others, Separation minSeparation, Candidate? donor, Func<Candidate, bool> isAcceptable)
-    {
-        for (var separation = Separation.Zone; IsAtLeastAsWide(separation, minSeparation); separation++)
-        {
-            if (FindBestWithSeparation(others, separation, donor, isAcceptable) is { } best)
-            {
-                return best;
-            }
-        }
-
-        return null;
-    }
-
     // The enum's values go from the widest separation to the narrowest.
     private static bool IsAtLeastAsWide(Separation separation, Separation other) => separation <= other;
 
-    /// <summary>Lists all candidates of a small pool, or a few lightly loaded ones from each zone of a large pool.</summary>
-    /// <param name="others">Candidates that represent the locations of a shard's other replicas.</param>
-    /// <param name="skipsTheirZones">Whether a large pool leaves out the zones of these replicas.</param>
-    public IEnumerable<Candidate> Sample(IReadOnlyList<Candidate> others, bool skipsTheirZones)
-    {
-        if (Count <= MaxSampleSize)
-        {
-            return candidatesById;
-        }
-
-        var sampledZones = skipsTheirZones ? zones.Where(zone => IsFreeOfReplicas(zone, others)) : zones;
-        return sampledZones.SelectMany(SampleZone).Take(MaxSampleSize);
-    }
-
     private static IEnumerable<Candidate> SampleZone(Zone zone) =>
         zone.Racks.SelectMany(rack => rack.Candidates).Take(MaxSampleSizePerZone);
-
-    // Zones and racks are sorted by their best candidates, so the search can stop at the first zone or rack that is
-    // worse than the current best.
-    private Candidate? FindBestWithSeparation(
-        IReadOnlyList<Candidate> others, Separation separation, Candidate? donor, Func<Candidate, bool> isAcceptable)
-    {
-        Candidate? best = null;
-        foreach (var zone in zones)
-        {
-            if (best is not null && IsBetter(best, than: zone.LeastLoaded))
-            {
-                break;
-            }
-
-            if (separation == Separation.Zone && !IsFreeOfReplicas(zone, others))
-            {
-                continue;
-            }
-
-            if (FindBestInZone(zone, others, separation, donor, isAcceptable) is not { } found)
-            {
-                continue;
-            }
-
-            if (best is null || IsBetter(found, than: best))
-            {
-                best = found;
-            }
-        }
-
-        return best;
-    }
-
-    private static Candidate? FindBestInZone(
-        Zone zone,
-        IReadOnlyList<Candidate> others,
-        Separation separation,
-        Candidate? donor,
-        Func<Candidate, bool> isAcceptable)
-    {
-        Candidate? best = null;
-        foreach (var rack in zone.Racks)
-        {
-            if (best is not null && IsBetter(best, than: rack.LeastLoaded))
-            {
-                break;
-            }
-
-            if (separation == Separation.Rack && !IsFreeOfReplicas(rack, others))
-            {
-                continue;
-            }
-
-            foreach (var candidate in rack.Candidates)
-            {
-                if (best is not null && IsBetter(best, than: candidate))
-                {
-                    break;
-                }
-
-                // The rack is sorted by load, so the search ends at the first candidate that is too loaded.
-                if (donor is not null && !donor.CanOffloadTo(candidate))
-                {
-                    break;
-                }
-
-                if (!others.Contains(candidate) && isAcceptable(candidate))
-                {
-                    best = candidate;
-                    break;
-                }
-            }
-        }
-
-        return best;
-    }
-
-    private static bool IsBetter(Candidate candidate, Candidate than) =>
-        LoadComparer.Instance.Compare(candidate, than) < 0;
-
-    // Lists the candidates that are as loaded as the best candidate and have the given separation from the other
-    // replicas. Zones, racks and candidates are sorted by load, so a loop can stop at the first higher load.
-    private IEnumerable<Candidate> FindTies(Candidate best, IReadOnlyList<Candidate> others, Separation separation)
-    {
-        foreach (var zone in zones)
-        {
-            if (zone.LeastLoaded.CompareLoad(best) > 0)
-            {
-                yield break;
-            }
-
-            if (separation == Separation.Zone && !IsFreeOfReplicas(zone, others))
-            {
-                continue;
-            }
-
-            foreach (var rack in zone.Racks)
-            {
-                if (rack.LeastLoaded.CompareLoad(best) > 0)
-                {
-                    break;
-                }
-
-                if (separation == Separation.Rack && !IsFreeOfReplicas(rack, others))
-                {
-                    continue;
-                }
-
-                foreach (var candidate in rack.Candidates)
-                {
-                    if (candidate.CompareLoad(best) > 0)
-                    {
-                        break;
-                    }
-
-                    if (candidate.CompareLoad(best) == 0 && !others.Contains(candidate))
-                    {
-                        yield return candidate;
-                    }
-                }
-            }
-        }
-    }
-
-    private static bool IsFreeOfReplicas(Zone zone, IReadOnlyList<Candidate> others) =>
-        !others.Any(candidate => candidate.Rack.Zone == zone);
-
-    private static bool IsFreeOfReplicas(Rack rack, IReadOnlyList<Candidate> others) =>
-        !others.Any(candidate => candidate.Rack == rack);
 }

@@ -1,0 +1,148 @@
+using Vectron.PlacementDriver.Domain.Answers;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Placement.Deciders;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Scheduling;
+
+/// <summary>
+/// The steps that balancing bytes and balancing queries share: finding movable shards, checking a move, and adding it
+/// to the plan. An overloaded worker, the donor, gives a heavy replica to a target. In a <em>swap</em>, the target
+/// gives a light replica back. Workers are identified by their positions in <see cref="MovePlanning.Pool"/>.
+/// </summary>
+internal sealed partial class LoadPlanner
+{
+    private const int MaxTargetsToTry = 16;
+    private const int MaxShardsToTry = 64;
+
+    // A move must shift at least a twentieth of the worker's share.
+    private const int MinMoveDivisor = 20;
+
+    private static long GetMinLoadToMove(LoadDistribution distribution, int donor) =>
+        Math.Max(distribution.GetFairShare(donor) / MinMoveDivisor, 1);
+
+    private IEnumerable<Shard> FindMovableShards(int position, Func<Shard, bool> predicate)
+    {
+        var worker = GetWorker(position);
+        foreach (var id in worker.Shards)
+        {
+            var shard = planning.Snapshot.Shards[id];
+            if (predicate(shard) && MayLeaveSource(shard, worker))
+            {
+                yield return shard;
+            }
+        }
+    }
+
+    private bool MayLeaveSource(Shard shard, Worker source) =>
+        planning.CanPlanMove(shard)
+        && HoldsIntactShard(source, shard)
+        && !planning.IsMoveThrottled(shard, MoveKind.Rebalance, source.Id)
+        && !CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard);
+
+    private bool HoldsIntactShard(Worker worker, Shard shard) =>
+        shard.Replicas.Length == shard.ReplicationFactor
+        && shard.Replicas.Contains(worker.Id)
+        && planning.Snapshot.CountLiveReplicas(shard) == shard.Replicas.Length;
+
+    // Whether a shard from FindMovableShards may go to this particular worker.
+    private bool IsAllowed(Shard shard, int from, int to) =>
+        planning.MayBalance(shard, GetWorkerId(from), GetWorker(to))
+        && planning.Evaluate(GetWorker(to), shard, MoveKind.Rebalance, GetWorkerId(from)) == Verdict.Yes;
+
+    // A donor with one more replica needs no swap: a single move turns counts of 5 and 4 into 4 and 5, which
+    // RebalancePlanner will not undo. The counts are comparable only at equal capacities.
+    private bool DonorHasOneMoreReplica(int donor, int target)
+    {
+        var candidates = planning.Pool.All;
+        var donorReplicaCount = candidates[donor].Load;
+        var targetReplicaCount = candidates[target].Load;
+        return candidates[donor].Capacity == candidates[target].Capacity && donorReplicaCount == targetReplicaCount + 1;
+    }
+
+    // A move must not spread a collection worse, because CollectionBalancer would undo it.
+    private bool KeepsSpread(Shard shard, int from, int to)
+    {
+        if (planning.Snapshot.FeatureLevel < FeatureLevels.CollectionSpread)
+        {
+            return true;
+        }
+
+        // The move takes 1 from the source's excess and adds 1 to the target's, so the source's must be higher.
+        var spread = planning.Health.GetSpread(shard.Collection);
+        return spread.GetExcess(GetWorkerId(from)) > spread.GetExcess(GetWorkerId(to));
+    }
+
+    // Checks the two moves of a swap together. The caller has checked each on its own with IsAllowed.
+    private bool CanSwap(Shard heavyShard, Shard lightShard, int donor, int target) =>
+        SwapKeepsSpread(heavyShard, lightShard, donor, target)
+        && planning.HasRoomForSwap(heavyShard, lightShard, GetWorker(donor), GetWorker(target));
+
+    private bool SwapKeepsSpread(Shard heavyShard, Shard lightShard, int donor, int target)
+    {
+        // A swap within one collection changes neither worker's count of its replicas.
+        if (heavyShard.Collection == lightShard.Collection)
+        {
+            return true;
+        }
+
+        return KeepsSpread(heavyShard, donor, target) && KeepsSpread(lightShard, from: target, to: donor);
+    }
+
+    private void PlanMove(Shard shard, int donor, int target, CodedMessage overload)
+    {
+        var (bytes, queryRate) = FormatLoads(target);
+        var reason = MessageCode.PlanLightTarget.With(overload, GetWorkerId(target), bytes, queryRate);
+        AddMove(shard, from: donor, to: target, reason);
+    }
+
+    private void PlanSwap(Shard heavyShard, Shard lightShard, int donor, int target, CodedMessage overload)
+    {
+        var (bytes, queryRate) = FormatLoads(target);
+        var reason = MessageCode.PlanExchange.With(overload, GetWorkerId(target), bytes, queryRate, lightShard.Id);
+        AddMove(heavyShard, from: donor, to: target, reason);
+
+        var returnReason = MessageCode.PlanReturn.With(GetWorkerId(target), heavyShard.Id, GetWorkerId(donor));
+        AddMove(lightShard, from: target, to: donor, returnReason);
+    }
+
+    private (CodedMessage Bytes, CodedMessage QueryRate) FormatLoads(int position) =>
+        (Wording.FormatBytes(byteLoads[position]), Wording.FormatQueryRate(queryLoads[position]));
+
+    private void AddMove(Shard shard, int from, int to, CodedMessage reason)
+    {
+        planning.AddWithFullReason(shard, MoveKind.Rebalance, GetWorkerId(from), planning.Pool.All[to], reason);
+        byteLoads.MoveLoad(from, to, loadMap.GetBytes(shard.Id));
+        if (Leads(from, shard))
+        {
+            // The next leader is unknown, so assume the worst: the queries go to the busiest possible leader.
+            var possibleLeaders = FindOtherMembersInPool(shard, except: from).Append(to);
+            var busiest = possibleLeaders.MaxBy(position => (Load: queryLoads[position], TieBreaker: position));
+            queryLoads.MoveLoad(from, busiest, loadMap.GetMilliQueryRate(shard.Id));
+        }
+    }
+
+    private IEnumerable<int> FindOtherMembersInPool(Shard shard, int except)
+    {
+        foreach (var workerId in shard.Replicas)
+        {
+            var position = workerIndex.IndexOf(workerId);
+            var isInPool = position >= 0;
+            if (isInPool && position != except)
+            {
+                yield return position;
+            }
+        }
+    }
+
+    private bool Leads(int position, Shard shard) => shard.LeaderId == GetWorkerId(position);
+
+    private Worker GetWorker(int position) => planning.Pool.All[position].Worker;
+
+    private ulong GetWorkerId(int position) => planning.Pool.All[position].Id;
+}
