@@ -21,6 +21,12 @@ internal sealed record ScrubReport(
 {
     private const int MaxFindingsShown = 10;
 
+    /// <summary>The searches during which a connection broke. Each may have crashed its worker.</summary>
+    internal ImmutableArray<CopySearch> Breaks { get; init; } = [];
+
+    /// <summary>The first of the <see cref="Breaks"/>, which stopped the scrub; null for none.</summary>
+    internal CopySearch? Break => Breaks.FirstOrDefault();
+
     /// <summary>Whether every copy was checked, has every sampled vector, and has a good index.</summary>
     public bool Clean => Break is null && Copies.All(copy => copy.Status == CopyStatus.Ok);
 
@@ -38,12 +44,6 @@ internal sealed record ScrubReport(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int SkippedShards { get; init; }
 
-    /// <summary>The searches during which a connection broke. Each may have crashed its worker.</summary>
-    internal ImmutableArray<CopySearch> Breaks { get; init; } = [];
-
-    /// <summary>The search whose broken connection stopped the scrub; null for none.</summary>
-    internal CopySearch? Break => Breaks.FirstOrDefault();
-
     /// <summary>The pairs of replicas in which one lacks a vector or value that the other holds.</summary>
     internal ImmutableArray<(ulong ShardId, CopyDifference Pair)> Differences { get; init; } = [];
 
@@ -52,7 +52,7 @@ internal sealed record ScrubReport(
 
     /// <summary>
     /// All shards, scrubbed or not, of each worker that may need a refill from another worker's store (see
-    /// <see cref="RefillPlan"/>).
+    /// <see cref="RefillPlan"/>). Empty until <see cref="RefillAdvice"/> adds them to a finished report.
     /// </summary>
     internal IReadOnlyDictionary<ulong, ImmutableArray<ShardCopies>> ShardsByWorker { get; init; } =
         new Dictionary<ulong, ImmutableArray<ShardCopies>>();
@@ -103,6 +103,7 @@ internal sealed record ScrubReport(
             .Concat(DescribeVerdicts())
             .Concat(GetRepairAdvice())
             .Concat(GetIndexAdvice())
+            .Concat(DescribeRecordFailure())
             .Concat(GetEmptyShardAdvice())
             .Concat(DescribeSuccess());
         foreach (var line in lines)
@@ -119,7 +120,7 @@ internal sealed record ScrubReport(
         ? $"shard {EmptyShardIds[0]}"
         : $"{EmptyShardIds.Length} shards, such as shard {EmptyShardIds[0]}";
 
-    /// <summary>The copies that are not ok, except for those of the <see cref="EmptyShardIds"/>.</summary>
+    /// <summary>The copies that are not ok. Empty shards are left out, because they are reported separately.</summary>
     public IEnumerable<CopyResult> GetProblems()
     {
         var emptyIds = EmptyShardIds.ToHashSet();
@@ -254,7 +255,10 @@ internal sealed record ScrubReport(
             yield return effect
                 + " Its vectors are not lost. Repair the index as docs/vectron-workers.md describes, then scrub again.";
         }
+    }
 
+    private IEnumerable<string> DescribeRecordFailure()
+    {
         if (RecordFailure is not null)
         {
             yield return $"The driver could not record this scrub: {RecordFailure}";
@@ -274,7 +278,8 @@ internal sealed record ScrubReport(
         // The copies of an empty shard are either ok or unchecked.
         var emptyIds = EmptyShardIds.ToHashSet();
         var emptyCopies = Copies.Where(copy => emptyIds.Contains(copy.ShardId));
-        if (emptyCopies.Any(copy => copy.Status != CopyStatus.Ok))
+        var isAnyUnchecked = emptyCopies.Any(copy => copy.Status != CopyStatus.Ok);
+        if (isAnyUnchecked)
         {
             yield return "Where a copy may have missed writes, an empty shard counts as unchecked. "
                 + "If it should be empty, run 'vectron-pd worker confirm ID --allow-empty'.";

@@ -12,11 +12,6 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 /// <remarks>
 /// Records alternate between two slots, so at least one is always intact. Normal updates are not flushed, so the seal
 /// may be behind the log after a power failure. But if the log files are behind the seal, they are damaged.
-/// <para>
-/// A <em>replacement</em> is when a new leader overwrites the end of the log, say the entries after index 7. The seal
-/// first flushes "replacing after 7", and clears that once the new entries are on disk. If the power fails in between,
-/// the log is truncated after entry 7, so that old entries cannot reappear after the new ones.
-/// </para>
 /// </remarks>
 internal sealed class LogSeal : IDisposable
 {
@@ -53,7 +48,7 @@ internal sealed class LogSeal : IDisposable
         }
     }
 
-    /// <summary>The number of replacements since the file was opened.</summary>
+    /// <summary>How often a new leader has replaced the end of the log since the file was opened.</summary>
     public int ReplacementCount
     {
         get
@@ -100,13 +95,14 @@ internal sealed class LogSeal : IDisposable
     /// <param name="commitIndex">The last committed index.</param>
     /// <param name="term">The newest term.</param>
     /// <param name="expectedReplacementCount">
-    /// The value of <see cref="ReplacementCount"/> when <paramref name="lastIndex"/> was read. If the value has changed,
-    /// the entries up to that index may have been replaced, so only the commit index is trusted.
+    /// The value of <see cref="ReplacementCount"/> when <paramref name="lastIndex"/> was read.
     /// </param>
     public void Advance(long lastIndex, long commitIndex, long term, int expectedReplacementCount)
     {
         lock (sync)
         {
+            // Another append may have replaced entries while the caller was flushing the log. Then only the committed
+            // entries are sure to be left.
             var wereEntriesReplaced = replacementCount != expectedReplacementCount;
             var trustedLastIndex = wereEntriesReplaced ? commitIndex : lastIndex;
             WriteIfAdvanced(trustedLastIndex, commitIndex, term);
@@ -126,13 +122,17 @@ internal sealed class LogSeal : IDisposable
     /// Records that a leader's entries will replace those after an index. All entries up to that index must be on disk.
     /// The record is on disk when this method returns.
     /// </summary>
+    /// <remarks>
+    /// If the power fails before <see cref="EndReplacement"/>, the log is truncated after that index, so that old
+    /// entries cannot reappear after the new ones.
+    /// </remarks>
     /// <exception cref="IOException">The disk reported an error; no entry may be replaced.</exception>
     public void BeginReplacement(long lastIndex)
     {
         lock (sync)
         {
             replacementCount++;
-            WriteThrough(current with { LastIndex = lastIndex, IsReplacing = true });
+            WriteBothSlotsToDisk(current with { LastIndex = lastIndex, IsReplacing = true });
         }
     }
 
@@ -142,7 +142,7 @@ internal sealed class LogSeal : IDisposable
     {
         lock (sync)
         {
-            WriteThrough(current with { LastIndex = lastIndex, IsReplacing = false });
+            WriteBothSlotsToDisk(current with { LastIndex = lastIndex, IsReplacing = false });
         }
     }
 
@@ -211,8 +211,8 @@ internal sealed class LogSeal : IDisposable
         }
     }
 
-    // Puts the record on disk in both slots. Each write increases the sequence number, which selects the other slot.
-    private void WriteThrough(LogSealRecord next)
+    // An older record must not stay in the other slot, because it could claim entries that were replaced.
+    private void WriteBothSlotsToDisk(LogSealRecord next)
     {
         for (var slot = 0; slot < SlotCount; slot++)
         {

@@ -34,8 +34,8 @@ internal sealed class MembershipChanges(
         members.Current.Version == InitialListVersion || members.Current.SortedMembers.Any(HasMoved);
 
     /// <summary>
-    /// Writes the member list to the log if no entry contains the current list yet. This happens in two cases: for
-    /// the initial list, which some members may not have, and after a member's address has changed.
+    /// Writes the member list to the log if it <see cref="NeedsPublishing"/>. That way, every member gets the initial
+    /// list and learns of changed addresses.
     /// </summary>
     public async Task PublishListAsync(CancellationToken cancellationToken)
     {
@@ -97,15 +97,15 @@ internal sealed class MembershipChanges(
             return;
         }
 
-        if (local.FormerAddress is { } formerAddress)
+        if (local.FormerAddress is { } listedAddress)
         {
-            // This node seems to have moved. To verify that, it tries to call itself at its former address.
-            var responder = await hello.FindMemberAsync(local.Identity, formerAddress, cancellationToken);
+            // This node's configured address differs from its listed address. Either the node has moved, or its
+            // configuration is wrong. To find out, it calls itself at the listed address.
+            var responder = await hello.FindMemberAsync(local.Identity, listedAddress, cancellationToken);
             if (responder is not null)
             {
-                // This node still answers at its former address, so it has not moved. Its configured address is wrong,
-                // and must not be sent to the other nodes.
-                ConsensusLog.NotMoved(logger, local.Identity.NodeId, formerAddress, local.Identity.Address);
+                // The node has not moved. The wrong address must not be sent to the other nodes.
+                ConsensusLog.NotMoved(logger, local.Identity.NodeId, listedAddress, local.Identity.Address);
                 return;
             }
         }
@@ -124,6 +124,8 @@ internal sealed class MembershipChanges(
             // A single-node cluster also needs this entry after a restart, because a new member cannot catch up until
             // the leader has written an entry in its current term.
             await CommitEmptyEntryAsync(cancellationToken);
+
+            // Make Raft use the newest saved list.
             await engine.SyncMembersAsync();
             return await change();
         }

@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// the node starts, some of its data was lost.
 /// </summary>
 /// <remarks>
-/// The file is flushed only when it is created, so after a power failure its values may be too low. A log that extends
-/// beyond the recorded position is therefore normal.
+/// Updates do not wait for the disk, so after a power failure the values may be too low. A log that extends beyond the
+/// recorded position is therefore normal.
 /// </remarks>
 internal sealed class LogEndMarker : IDisposable
 {
@@ -27,7 +27,7 @@ internal sealed class LogEndMarker : IDisposable
     private readonly string path;
     private SafeFileHandle file;
 
-    /// <summary>Opens the file, or creates it.</summary>
+    /// <summary>Opens the file, or creates it. If it is new or damaged, both values are 0.</summary>
     public LogEndMarker(string path)
     {
         this.path = path;
@@ -79,7 +79,8 @@ internal sealed class LogEndMarker : IDisposable
     /// <summary>Returns the file's path if it was deleted or emptied; otherwise null.</summary>
     public string? FindLostFile() => DataDirectory.IsLost(path) ? path : null;
 
-    /// <summary>Writes the file again. The position must exceed the recorded one, or nothing is written.</summary>
+    /// <summary>Writes the file again after the log's files were lost and rewritten.</summary>
+    /// <param name="position">The log's new end. It must exceed <see cref="Position"/>, or nothing is written.</param>
     public void Recreate(long position)
     {
         lock (sync)
@@ -91,7 +92,7 @@ internal sealed class LogEndMarker : IDisposable
         }
     }
 
-    /// <summary>Waits until the file is on disk, so that a power failure cannot leave it empty.</summary>
+    /// <summary>Waits until a new file is on disk, so that a power failure cannot leave it empty.</summary>
     public void FlushToDisk()
     {
         DurableFile.Synchronize(file, path);

@@ -17,8 +17,8 @@ internal sealed class ChangeForecast
     private const int MaxShardsOfSmallCluster = 1_024;
     private const int MaxPredictedShards = 256;
 
-    // The state just after the operator's change.
-    private readonly PlacementSnapshot stateBeforeMoves;
+    // The state with the operator's change, in which no replica has moved yet.
+    private readonly PlacementSnapshot stateAfterChange;
     private readonly int affectedShardCount;
     private readonly bool isPartial;
 
@@ -32,7 +32,7 @@ internal sealed class ChangeForecast
         IReadOnlyCollection<ulong> affectedShardIds,
         CancellationToken cancellationToken)
     {
-        stateBeforeMoves = after;
+        stateAfterChange = after;
         affectedShardCount = affectedShardIds.Count;
 
         // Without a scope, all shards are predicted.
@@ -65,6 +65,7 @@ internal sealed class ChangeForecast
         }
         else
         {
+            // Moves were predicted for every affected shard, so a problem that remains is one that moves cannot fix.
             var planning = new MovePlanning(proposed.Snapshot, enforcesMoveLimits: false, cancellationToken);
             foreach (var finding in findRemainingProblems(planning))
             {
@@ -73,7 +74,7 @@ internal sealed class ChangeForecast
         }
 
         var needsMoves = shardPairs.Any(pair => !pair.Proposed.Replicas.SequenceEqual(pair.Baseline.Replicas));
-        if (needsMoves && WaitExplainer.DescribeFreezeOrPause(stateBeforeMoves, kindOfMoves) is { } freezeOrPause)
+        if (needsMoves && WaitExplainer.DescribeFreezeOrPause(stateAfterChange, kindOfMoves) is { } freezeOrPause)
         {
             warnings.Add(freezeOrPause);
         }
@@ -128,6 +129,7 @@ internal sealed class ChangeForecast
             }
         }
 
+        // A shard can lose its last spare worker without changing itself, so this check covers all shards.
         weakShards.WithoutSpare.AddRange(proposed.Shards.Where(LosesLastSpare));
         return weakShards;
     }

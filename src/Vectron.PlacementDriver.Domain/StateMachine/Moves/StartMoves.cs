@@ -26,6 +26,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
     /// True if an operator asked for balancing; otherwise null. Automatic balancing may wait before it uses a worker
     /// that has just joined (<see cref="NewcomerWait"/>). The operator's request ends that wait.
     /// </summary>
+    /// <remarks>Null stands for false, because a null is left out of the log entry.</remarks>
     public bool? EndsNewcomerWait { get; init; }
 
     /// <inheritdoc/>
@@ -87,6 +88,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
 
         if (EndsNewcomerWait == true)
         {
+            // The wait must end even if no move has started, so the command is accepted in any case.
             NewcomerWait.End(draft);
             return CommandOutcome.Accepted(startedCount);
         }
@@ -145,6 +147,7 @@ public sealed record StartMoves(ImmutableArray<MoveStart> Moves) : Command
         return null;
     }
 
+    // The deciders need a target. So for a removal, the limits on moves and the safety of copies are checked here.
     private static CodedMessage? FindRemovalRefusal(PlacementContext context, Shard shard, MoveStart start)
     {
         if (context.InFlight.FindReachedLimit(start.Kind, shard.LeaderId, start.SourceId) is { } limit)

@@ -35,6 +35,7 @@ public sealed record RaiseFeatureLevel(int Level) : Command
     }
 
     // Some levels need the stored state to be converted. The command may pass several such levels at once.
+    // A conversion follows the rules of the draft's current level, so the level is raised in steps between them.
     private void RaiseLevelAndConvertState(PlacementDraft draft)
     {
         var previousLevel = draft.FeatureLevel;
@@ -54,6 +55,7 @@ public sealed record RaiseFeatureLevel(int Level) : Command
 
         if (IsNewlyReached(FeatureLevels.CopyReasons))
         {
+            // This conversion reads the copies by the old rules, so it must precede the final raise.
             Level4Upgrade.ConvertToReasons(draft);
         }
 
