@@ -7,14 +7,9 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// Describes which entries in an append request are already in this node's log. These entries must be skipped, because
 /// DotNext writes the entries that it is given and truncates the rest of the log without checking for a conflict. If
 /// the log ends at entry 9, a late request with entries 5 and 6 would otherwise remove the acknowledged entries 7 to 9.
-/// <para>
-/// Entries with a matching index and term are skipped (Raft's Log Matching property). Entries up to the commit index
-/// are skipped too, because every newer leader has them (Raft's Leader Completeness property).
-/// <see cref="HistoryCheck"/> verifies that the leader really has the committed entries.
-/// </para>
 /// </summary>
 /// <param name="SkippedCount">The number of entries in the request that this node already has.</param>
-/// <param name="PrevIndex">The index before the first entry that is missing from this node's log.</param>
+/// <param name="PrevIndex">Replaces the request's PrevIndex: the remaining entries follow this index.</param>
 /// <param name="PrevTerm">That index's term.</param>
 internal readonly record struct AppendOverlap(int SkippedCount, long PrevIndex, long PrevTerm)
 {
@@ -34,6 +29,8 @@ internal readonly record struct AppendOverlap(int SkippedCount, long PrevIndex, 
         return await SkipMatchingAsync(engine, request, overlap, cancellationToken);
     }
 
+    // Committed entries need no comparison here, because every newer leader has them (Raft's Leader Completeness
+    // property). HistoryCheck verifies that the leader really does.
     private static async ValueTask<AppendOverlap> SkipCommittedAsync(
         IRaftEngine engine, AppendEntriesRequest request, AppendOverlap overlap, CancellationToken cancellationToken)
     {
@@ -43,12 +40,15 @@ internal readonly record struct AppendOverlap(int SkippedCount, long PrevIndex, 
             return overlap;
         }
 
-        // The log needs nothing up to the commit index, so PrevIndex moves there even if the request ends earlier.
+        // The request may end before the commit index. With entries 5 and 6 and a commit index of 8, both entries are
+        // skipped, and what remains is an empty append after entry 8.
         var commitTerm = await HistoryCheck.ReadTermAsync(engine, commitIndex, cancellationToken);
         var skipped = (int)Math.Min(commitIndex - request.PrevIndex, request.Entries.Count);
         return new AppendOverlap(skipped, commitIndex, commitTerm);
     }
 
+    // Extends the overlap while the terms agree. Entries with the same index and term are equal (Raft's Log Matching
+    // property).
     private static async ValueTask<AppendOverlap> SkipMatchingAsync(
         IRaftEngine engine, AppendEntriesRequest request, AppendOverlap overlap, CancellationToken cancellationToken)
     {

@@ -21,7 +21,10 @@ internal sealed partial class SegmentLog
         return ReadAsync(new EntryCopier(request), firstIndex, lastIndex, cancellationToken);
     }
 
-    /// <inheritdoc/>
+    /// <summary>
+    /// Passes a range of entries to the reader. If a snapshot has replaced the start of the range, the reader gets the
+    /// snapshot and then the entries after it. A long range may be cut short.
+    /// </summary>
     /// <remarks>Hides the method of DotNext's base class, whose own log is empty and never used.</remarks>
     public new async ValueTask<TResult> ReadAsync<TResult>(
         ILogEntryConsumer<IRaftLogEntry, TResult> reader, long startIndex, long endIndex, CancellationToken cancellationToken)
@@ -34,16 +37,13 @@ internal sealed partial class SegmentLog
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThan(endIndex, content.LastIndex);
             var firstEntryIndex = startIndex;
-            if (NeedsSnapshot(startIndex, reader))
+            if (NeedsSnapshot(startIndex, reader.LogEntryMetadataOnly))
             {
                 snapshot = stateMachine.Snapshot!;
                 firstEntryIndex = snapshot.Index + 1;
             }
 
-            // Only a read of payloads is limited in length.
-            var lastIndexWithinLimit = firstEntryIndex + INodeLog.MaxEntriesPerRead - 1;
-            var lastEntryIndex = reader.LogEntryMetadataOnly ? endIndex : Math.Min(endIndex, lastIndexWithinLimit);
-            entries = content.GetRange(firstEntryIndex, lastEntryIndex);
+            entries = GetEntriesForOneRead(firstEntryIndex, endIndex, reader.LogEntryMetadataOnly);
             isFromDisk = Array.Exists(entries, entry => entry.IsOnDiskOnly);
             if (isFromDisk)
             {
@@ -70,7 +70,7 @@ internal sealed partial class SegmentLog
         }
     }
 
-    private bool NeedsSnapshot<TResult>(long startIndex, ILogEntryConsumer<IRaftLogEntry, TResult> reader)
+    private bool NeedsSnapshot(long startIndex, bool isMetadataOnly)
     {
         // The base index is the last index that a snapshot has replaced, or 0 if no entry was replaced.
         if (startIndex < content.BaseIndex)
@@ -80,6 +80,18 @@ internal sealed partial class SegmentLog
 
         // The log keeps the term of the last replaced entry, but not its payload.
         var startsAtLastReplacedEntry = content.BaseIndex > 0 && startIndex == content.BaseIndex;
-        return startsAtLastReplacedEntry && !reader.LogEntryMetadataOnly;
+        return startsAtLastReplacedEntry && !isMetadataOnly;
+    }
+
+    private LogEntry[] GetEntriesForOneRead(long firstIndex, long lastIndex, bool isMetadataOnly)
+    {
+        // Only a read of payloads is limited in length.
+        if (isMetadataOnly)
+        {
+            return content.GetRange(firstIndex, lastIndex);
+        }
+
+        var lastIndexWithinLimit = firstIndex + INodeLog.MaxEntriesPerRead - 1;
+        return content.GetRange(firstIndex, Math.Min(lastIndex, lastIndexWithinLimit));
     }
 }

@@ -16,26 +16,19 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
     /// <summary>The maximum number of workers that are named per minute, for each status.</summary>
     public const int MaxNamedWorkersPerMinute = 20;
 
+    // A status is the word that a line uses for a worker: the name of a WorkerHealth, or one of these two.
     private const string UnsteadyStatus = "unsteady";
     private const string SuspectStatus = "suspect";
 
     private static readonly string UpStatus = HealthNames.Of(WorkerHealth.Up);
-    private static readonly TimeSpan RateLimitWindow = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan SummaryDelay = TimeSpan.FromSeconds(10);
 
-    // By status: the lines that were logged since windowStartTimestamp.
-    private readonly Dictionary<string, int> loggedCounts = [];
+    private readonly HealthLogLimiter limiter = new(MaxNamedWorkersPerMinute, time);
 
-    // By status: the lines that were left out since firstSuppressedTimestamp. A summary reports and clears the counts.
-    private readonly Dictionary<string, int> suppressedCounts = [];
-
-    // Workers that became unhealthy and are not Up again yet. Comparing two consecutive states is not enough to detect
-    // a recovery, because a restarted worker passes through Joining on its way to Up.
-    private readonly HashSet<ulong> unhealthyWorkerIds = [.. FindUnhealthyWorkerIds(initialState)];
+    // Workers that became unhealthy or suspect, and have not recovered yet. Comparing two consecutive states is not
+    // enough to detect a recovery, because a restarted worker passes through Joining on its way to Up.
+    private readonly HashSet<ulong> troubledWorkerIds = [.. FindUnhealthyWorkerIds(initialState)];
 
     private PlacementSnapshot previousState = initialState;
-    private long windowStartTimestamp = time.GetTimestamp();
-    private long firstSuppressedTimestamp;
 
     /// <summary>Explains a worker's health status; empty if the status needs no explanation.</summary>
     public static string ExplainHealth(Worker worker, long nowUnixMs) => HealthOf.Worker(worker) switch
@@ -49,12 +42,7 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
     /// <summary>Logs the changes since the previous state.</summary>
     public void Update(PlacementSnapshot state)
     {
-        if (time.GetElapsedTime(windowStartTimestamp) >= RateLimitWindow)
-        {
-            loggedCounts.Clear();
-            windowStartTimestamp = time.GetTimestamp();
-        }
-
+        limiter.StartNewMinuteIfDue();
         foreach (var (previous, current) in state.Workers.FindChangesSince(previousState.Workers))
         {
             if (current is null)
@@ -100,29 +88,29 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
             LogChanges(previous, absentWorker, state);
         }
 
-        unhealthyWorkerIds.Remove(previous.Id);
+        troubledWorkerIds.Remove(previous.Id);
     }
 
     // For a worker that has just registered, previous is null.
     private void LogChanges(Worker? previous, Worker worker, PlacementSnapshot state)
     {
-        LogHealthChange(previous, worker, state);
+        LogTroubleOrRecovery(previous, worker, state);
         WarnIfNewlyUnstable(previous, worker, state.ClockUnixMs);
     }
 
-    private void LogHealthChange(Worker? previous, Worker worker, PlacementSnapshot state)
+    private void LogTroubleOrRecovery(Worker? previous, Worker worker, PlacementSnapshot state)
     {
         var health = HealthOf.Worker(worker);
         var hasHealthChanged = previous is null || HealthOf.Worker(previous) != health;
         var wasSuspect = previous is { IsSuspect: true };
         if (IsUnhealthy(health) && hasHealthChanged)
         {
-            unhealthyWorkerIds.Add(worker.Id);
+            troubledWorkerIds.Add(worker.Id);
             Warn(worker, HealthNames.Of(health), ExplainHealth(worker, state.ClockUnixMs));
         }
         else if (worker.IsSuspect && !wasSuspect)
         {
-            unhealthyWorkerIds.Add(worker.Id);
+            troubledWorkerIds.Add(worker.Id);
             Warn(worker, SuspectStatus, "its connection has closed or its heartbeats are overdue, so routes avoid it");
         }
         else if (health == WorkerHealth.Up && !worker.IsSuspect)
@@ -133,13 +121,13 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
 
     private void LogIfRecovered(Worker worker)
     {
-        var wasUnhealthy = unhealthyWorkerIds.Remove(worker.Id);
-        if (!wasUnhealthy)
+        var wasTroubled = troubledWorkerIds.Remove(worker.Id);
+        if (!wasTroubled)
         {
             return;
         }
 
-        if (TryReserveLogLine(UpStatus))
+        if (limiter.TryReserveLine(UpStatus))
         {
             Log.WorkerBack(logger, worker.Id, worker.GrpcAddress, worker.RaftAddress);
         }
@@ -163,45 +151,26 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
 
     private void Warn(Worker worker, string status, string reason)
     {
-        if (TryReserveLogLine(status))
+        if (limiter.TryReserveLine(status))
         {
             Log.WorkerTrouble(logger, worker.Id, worker.GrpcAddress, worker.RaftAddress, status, reason);
         }
     }
 
-    // A line beyond the limit is refused, and counted for the summary.
-    private bool TryReserveLogLine(string status)
-    {
-        if (loggedCounts.GetValueOrDefault(status) < MaxNamedWorkersPerMinute)
-        {
-            loggedCounts[status] = loggedCounts.GetValueOrDefault(status) + 1;
-            return true;
-        }
-
-        if (suppressedCounts.Count == 0)
-        {
-            firstSuppressedTimestamp = time.GetTimestamp();
-        }
-
-        suppressedCounts[status] = suppressedCounts.GetValueOrDefault(status) + 1;
-        return false;
-    }
-
     private void LogSummaryIfDue()
     {
-        var isDue = suppressedCounts.Count > 0 && time.GetElapsedTime(firstSuppressedTimestamp) >= SummaryDelay;
-        if (!isDue)
+        if (!limiter.IsSummaryDue)
         {
             return;
         }
 
-        foreach (var (status, count) in suppressedCounts)
+        foreach (var (status, count) in limiter.SuppressedCounts)
         {
             var level = status == UpStatus ? LogLevel.Information : LogLevel.Warning;
             Log.MoreWorkers(logger, level, count, status);
         }
 
-        suppressedCounts.Clear();
+        limiter.ClearSuppressedCounts();
     }
 
     private static partial class Log

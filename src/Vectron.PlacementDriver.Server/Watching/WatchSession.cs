@@ -6,8 +6,9 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>
-/// Serves one watcher, which reads from the feed at its own pace. The session stores only the watcher's current
-/// revision.
+/// Serves one watcher, which reads the feed at its own pace. Each step in the feed holds the changes of one log entry.
+/// The watcher gets three kinds of message (<see cref="WatchStep"/>): Picture is a part of a full snapshot, Changes
+/// carries one step, and Progress confirms that the watcher is up to date.
 /// </summary>
 internal sealed class WatchSession(
     WatchFeed feed, WatchView view, ProgressConfirmer confirmer, ulong nodeId, IServerStreamWriter<WatchResponse> output)
@@ -35,7 +36,8 @@ internal sealed class WatchSession(
         var confirmation = confirmer.ConfirmAsync(cancellationToken);
         while (true)
         {
-            // Look at the confirmation before the feed, so that the feed has everything that was confirmed.
+            // Look at the confirmation before the feed. Otherwise a confirmed step could arrive between the two looks,
+            // and Progress would be sent ahead of that step.
             var hasConfirmationEnded = confirmation.IsCompleted;
             var lookup = feed.FindStepsAfter(readRevision);
             if (lookup.NeedsSnapshot)
@@ -77,7 +79,6 @@ internal sealed class WatchSession(
 
             heldPart = new WatchResponse
             {
-                // A Picture message is one part of a full snapshot.
                 Step = WatchStep.Picture,
                 Revision = snapshot.Revision,
                 First = isFirst,

@@ -11,6 +11,7 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Domain.Answers;
 
 /// <summary>Explains why no move can fix a shard now, and what has to happen first.</summary>
+/// <remarks>A text that begins with "It" or "Its" speaks of the shard.</remarks>
 internal static class WaitExplainer
 {
     /// <summary>Explains, in one or more sentences, why a shard is waiting.</summary>
@@ -82,6 +83,8 @@ internal static class WaitExplainer
         var status = worker switch
         {
             { IsServing: true } => "is not running this shard",
+
+            // A healthy worker that is not serving has registered, but has sent no heartbeat since.
             { Healthy: true } => "is restarting",
             _ => "is silent",
         };
@@ -91,6 +94,7 @@ internal static class WaitExplainer
             return cause + ExplainKeptReplica(snapshot, shard, worker.Id);
         }
 
+        // Before promising a repair, check that it would find a target and be allowed to start.
         var waitForTarget = new Wait(WaitReason.NoTarget, shard, worker.Id);
         if (RefusalExplainer.ExplainIfNoEligibleWorker(snapshot, waitForTarget) is { } noTarget)
         {
@@ -102,8 +106,9 @@ internal static class WaitExplainer
             return cause + freezeOrPause;
         }
 
-        var explanation = cause + DescribeRepairStart(snapshot, shard, worker);
-        if (worker.Healthy || worker.IsInMaintenance)
+        var explanation = cause + MoveCountdown.DescribeRepairStart(snapshot, shard, worker);
+        var isExpectedBack = worker.Healthy || worker.IsInMaintenance;
+        if (isExpectedBack)
         {
             return explanation;
         }
@@ -112,40 +117,11 @@ internal static class WaitExplainer
         return $"{explanation} If it is gone for good, run {command} to start the repair now.";
     }
 
-    private static string DescribeRepairStart(PlacementSnapshot snapshot, Shard shard, Worker worker)
-    {
-        var countsAsDeadUnixMs = snapshot.GetReplica(shard, worker).DeathDeadlineUnixMs;
-        var repairUnixMs = countsAsDeadUnixMs;
-        if (!worker.IsServing)
-        {
-            // A new leader of the driver counts a worker's silence only from the election, see LivenessCheck.
-            repairUnixMs = DelayForNewLeader(snapshot, countsAsDeadUnixMs, snapshot.Settings.EffectiveDownAfterMs);
-        }
-
-        var isOverdue = repairUnixMs <= snapshot.ClockUnixMs;
-        if (isOverdue)
-        {
-            // No countdown is left to show, so state the rule instead.
-            var silence = Wording.FormatDuration(snapshot.Settings.EffectiveDownAfterMs);
-            return $"Repair starts once the driver's current leader has not heard from it for {silence}.";
-        }
-
-        var countdown = $"Unless it returns, repair starts in {FormatTimeUntilMove(snapshot, repairUnixMs)}";
-        var isDelayedByElection = repairUnixMs > countsAsDeadUnixMs;
-        if (isDelayedByElection)
-        {
-            return $"{countdown}, because the driver's new leader began the wait anew.";
-        }
-
-        var waitsForMaintenance = repairUnixMs == worker.MaintenanceUntilUnixMs;
-        return waitsForMaintenance ? $"{countdown}, when its maintenance ends." : $"{countdown}.";
-    }
-
     private static string ExplainCutOff(PlacementSnapshot snapshot, ulong workerId)
     {
-        var witnessId = MoveObstacle.FindLivenessWitness(snapshot, workerId);
+        var observerId = MoveObstacle.FindLivenessWitness(snapshot, workerId);
         return InvariantText.Of($"Worker {workerId} sends no heartbeats, ")
-            + InvariantText.Of($"but worker {witnessId} still sees it as a shard's leader. ")
+            + InvariantText.Of($"but worker {observerId} still sees it as a shard's leader. ")
             + InvariantText.Of($"Either reconnect worker {workerId} to the driver or stop it.");
     }
 
@@ -159,9 +135,10 @@ internal static class WaitExplainer
         }
 
         var endUnixMs = GracePeriod.FindEndUnixMs(snapshot, shard, workerId);
-        return $"{cause} Repair starts in {FormatTimeUntilMove(snapshot, endUnixMs)}.";
+        return $"{cause} Repair starts in {MoveCountdown.Format(snapshot, endUnixMs)}.";
     }
 
+    // The move needs an intact shard: no dead replica, and as many replicas as the replication factor.
     private static string ExplainNotIntact(Shard shard, ulong deadWorkerId)
     {
         var hasDeadReplica = deadWorkerId != 0;
@@ -189,7 +166,7 @@ internal static class WaitExplainer
     {
         var holdEndUnixMs = snapshot.Workers[workerId].LastChange!.GetHoldEndUnixMs(snapshot);
         return InvariantText.Of($"Worker {workerId} has just changed its location or size, which may be a mistake. ")
-            + $"The move starts in {FormatTimeUntilMove(snapshot, holdEndUnixMs)}.";
+            + $"The move starts in {MoveCountdown.Format(snapshot, holdEndUnixMs)}.";
     }
 
     private static string ExplainSecondVoterAlone(PlacementSnapshot snapshot, Shard shard)
@@ -197,22 +174,5 @@ internal static class WaitExplainer
         var problem = MessageCode.SecondVoterAlone.With(shard.Id);
         var advice = new ReplicaAdvice(snapshot).ForNewReplicas([shard.Id], "start one more worker");
         return $"{Wording.ToSentence(problem)} {Wording.ToSentence(advice)}";
-    }
-
-    private static string FormatTimeUntilMove(PlacementSnapshot snapshot, long dueUnixMs)
-    {
-        const long MinShownMs = 1_000;
-
-        // A new leader starts no move until it has had time to notice silent workers.
-        var startUnixMs = DelayForNewLeader(snapshot, dueUnixMs, snapshot.Settings.UnhealthyAfterMs);
-        var remainingMs = startUnixMs - snapshot.ClockUnixMs;
-        return Wording.FormatDuration(Math.Max(remainingMs, MinShownMs));
-    }
-
-    // Postpones a time until the driver's leader has led for waitMs.
-    private static long DelayForNewLeader(PlacementSnapshot snapshot, long unixMs, long waitMs)
-    {
-        var isElectionTimeKnown = snapshot.LeaderSinceUnixMs != 0;
-        return isElectionTimeKnown ? Math.Max(unixMs, snapshot.LeaderSinceUnixMs + waitMs) : unixMs;
     }
 }

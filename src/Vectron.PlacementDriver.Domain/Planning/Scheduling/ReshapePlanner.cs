@@ -13,10 +13,6 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// Decides which shards to split or merge. Shards that exceed the size or query limits are split, and small
 /// neighbouring shards are merged. The plan is a pure function of the state.
 /// </summary>
-/// <remarks>
-/// Two shards are merged only if together they stay below half of the split limits, so that the merged shard is not
-/// split again. A merge never takes a collection below its initial number of shards.
-/// </remarks>
 public static class ReshapePlanner
 {
     private const long BytesPerMebibyte = 1024 * 1024;
@@ -105,6 +101,8 @@ public static class ReshapePlanner
     {
         var settings = snapshot.Settings;
         var ids = collection.Routes.ShardIds;
+
+        // A merge never takes a collection below its initial number of shards.
         var minShards = collection.ChosenShards ?? settings.ShardsPerCollection;
         var remainingMerges = ids.Length - minShards;
         for (var i = 0; i + 1 < ids.Length && remainingMerges > 0; i++)
@@ -132,6 +130,7 @@ public static class ReshapePlanner
         }
     }
 
+    // A merged shard must stay well below the split limits, so that it is not split again.
     private static bool WouldExceedHalfOfSplitLimit(LoadMap loads, ClusterSettings settings, Shard left, Shard right)
     {
         var mergedLoad = GetLoad(loads, left).Plus(GetLoad(loads, right));

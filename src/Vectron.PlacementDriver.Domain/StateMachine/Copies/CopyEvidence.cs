@@ -1,6 +1,5 @@
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Legacy;
-using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -10,10 +9,9 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// Records a reason to distrust a copy (<see cref="CopyReason"/>) when its replica falls far behind. Such a replica may
-/// get a Raft snapshot instead of log entries, and many workers' snapshots contain no vectors. If the replica is known
-/// not to have run, the lag is <em>evidence</em>, which takes the copy out of the routes. Otherwise the lag is only a
-/// <em>doubt</em>, because the reported index may just be old.
+/// Looks for replicas that have fallen far behind, whenever a worker registers or sends a heartbeat. Such a replica may
+/// get a Raft snapshot instead of log entries, and many workers' snapshots contain no vectors. Each method proposes a
+/// reason to distrust the copy, and <see cref="LaggingCopy"/> decides which reason is recorded, if any.
 /// </summary>
 internal static class CopyEvidence
 {
@@ -38,8 +36,8 @@ internal static class CopyEvidence
         {
             // A replica that has reported neither a write nor a leader counts as starting for the first time.
             var isFirstStart = replica is { AppliedIndex: 0, LeaderView: 0 };
-            var reason = isFirstStart ? CopyReason.Late : CopyReason.Gap;
-            var shard = WithReasonIfFarBehind(draft, replica, replica.AppliedIndex, reason);
+            var proposedReason = isFirstStart ? CopyReason.Late : CopyReason.Gap;
+            var shard = LaggingCopy.DistrustIfFarBehind(draft, replica, replica.AppliedIndex, proposedReason);
             PutIfChanged(draft, replica.Shard, SurplusRule.RequireNewScrub(draft, shard));
         }
     }
@@ -62,10 +60,12 @@ internal static class CopyEvidence
             foreach (var memberId in upgraded.Shard.Replicas)
             {
                 var member = draft.GetReplica(shard, memberId);
+
+                // A member is returning if its worker is up, but its replica takes no part in the group yet.
                 var isReturning = member is { TakesPart: false, Worker: { Healthy: true, IsSuspect: false } };
                 if (isReturning && memberId != before.Id)
                 {
-                    shard = WithReasonIfFarBehind(draft, member, member.AppliedIndex, CopyReason.Doubt);
+                    shard = LaggingCopy.DistrustIfFarBehind(draft, member, member.AppliedIndex, CopyReason.Doubt);
                 }
             }
 
@@ -95,8 +95,8 @@ internal static class CopyEvidence
                 continue;
             }
 
-            var earlier = draft.GetReplica(replica.Shard, before);
-            var shard = WithReasonFromHeartbeat(draft, replica, earlier);
+            var beforeHeartbeat = draft.GetReplica(replica.Shard, before);
+            var shard = WithReasonFromHeartbeat(draft, replica, beforeHeartbeat);
             var hasDistrustedCopy = shard.CopyRecords is not null;
             if (hasDistrustedCopy && !replica.IsStopped)
             {
@@ -105,13 +105,15 @@ internal static class CopyEvidence
             }
 
             PutIfChanged(draft, replica.Shard, shard);
-            if (ShouldRaiseStoredIndex(replica, earlier))
+            if (MayLagComeFromOldIndex(replica, beforeHeartbeat))
             {
                 shardIdsWithOldIndex ??= [];
                 shardIdsWithOldIndex.Add(shard.Id);
             }
         }
 
+        // After a start, a replica reports no index until the next write. Its lag has now been judged, so its stored
+        // index is raised to the shard's highest. Otherwise every heartbeat would find the same lag again.
         if (shardIdsWithOldIndex is not null)
         {
             draft.Put(ReplicaIndexes.RaiseUnreported(draft, worker, shardIdsWithOldIndex, heartbeat));
@@ -128,22 +130,22 @@ internal static class CopyEvidence
         return othersIndex > index + MaxMissedEntries && replica.Worker is { IsBasic: false };
     }
 
-    // "earlier" is the same replica before the heartbeat.
-    private static Shard WithReasonFromHeartbeat(PlacementDraft draft, in Replica replica, in Replica earlier)
+    private static Shard WithReasonFromHeartbeat(PlacementDraft draft, in Replica replica, in Replica beforeHeartbeat)
     {
         // A replica that was away is judged by its index from before this heartbeat. The new index would hide the lag
         // if the replica has caught up through a snapshot.
-        var wasAway = WasAway(earlier);
-        var index = wasAway ? earlier.AppliedIndex : replica.AppliedIndex;
+        var wasAway = WasAway(beforeHeartbeat);
+        var index = wasAway ? beforeHeartbeat.AppliedIndex : replica.AppliedIndex;
 
+        // The lag of a replica that has run is only a doubt, because its report may just be old.
         var hasNeverRun = replica is { IsStopped: true, AppliedIndex: 0 };
-        var reason = hasNeverRun ? CopyReason.Late : CopyReason.Doubt;
-        var shard = WithReasonIfFarBehind(draft, replica, index, reason);
+        var proposedReason = hasNeverRun ? CopyReason.Late : CopyReason.Doubt;
+        var shard = LaggingCopy.DistrustIfFarBehind(draft, replica, index, proposedReason);
 
         // The target of a move gets a doubt after any absence, because the source will be removed without a scrub.
         // Elections compact the log too, so the target may have got a snapshot even if it missed few writes.
         var isReturningTarget = wasAway && shard.Move?.TargetId == replica.WorkerId;
-        if (isReturningTarget && replica.Reason == CopyReason.None && MayGetIncompleteSnapshot(replica))
+        if (isReturningTarget && replica.Reason == CopyReason.None && LaggingCopy.MayGetIncompleteSnapshot(replica))
         {
             return shard.WithReason(draft, replica.WorkerId, CopyReason.Doubt);
         }
@@ -151,81 +153,24 @@ internal static class CopyEvidence
         return shard;
     }
 
-    // After a start, a replica reports no index until the next write, so its stored index would seem far behind at
-    // every heartbeat. To prevent that, the stored index is raised to the highest index in the shard.
-    private static bool ShouldRaiseStoredIndex(in Replica replica, in Replica earlier)
+    private static bool WasAway(in Replica beforeHeartbeat)
+    {
+        if (beforeHeartbeat is { TakesPart: true, IsHung: false })
+        {
+            return false;
+        }
+
+        // During the normal start of a new shard, a replica takes no part yet, but misses no writes.
+        return !FirstReplicaStart.IsInTime(beforeHeartbeat);
+    }
+
+    private static bool MayLagComeFromOldIndex(in Replica replica, in Replica beforeHeartbeat)
     {
         var isIndexUnknown = replica.AppliedIndex == 0;
 
-        // A shard needs a scrub after a restore, an import or a freeze.
-        var mayIndexBeOutdated = !earlier.TakesPart || isIndexUnknown || replica.Shard.NeedsScrub;
+        // NeedsScrub is the sign of a restore, an import or a freeze.
+        var mayIndexBeOutdated = !beforeHeartbeat.TakesPart || isIndexUnknown || replica.Shard.NeedsScrub;
         return mayIndexBeOutdated && IsFarBehind(replica, replica.AppliedIndex);
-    }
-
-    private static Shard WithReasonIfFarBehind(
-        PlacementDraft draft, in Replica replica, ulong index, CopyReason suspectedReason)
-    {
-        var mayLackVectors = IsFarBehind(replica, index) && MayGetIncompleteSnapshot(replica);
-        if (!mayLackVectors)
-        {
-            return replica.Shard;
-        }
-
-        var reason = ChooseReason(replica, index, suspectedReason);
-        var shard = replica.Shard.WithReason(draft, replica.WorkerId, reason);
-        return SurplusRule.RequireNewScrub(draft, shard);
-    }
-
-    private static bool MayGetIncompleteSnapshot(in Replica replica) =>
-        !CopyProof.ReceivesFullSnapshots(replica, CopyProof.IsProvenSender);
-
-    private static CopyReason ChooseReason(in Replica replica, ulong index, CopyReason suspectedReason)
-    {
-        // A late copy that falls behind after it has applied writes gets the stronger reason Gap. Equal vector counts
-        // would clear Late, but counts cannot reveal the old values that this copy may now hold.
-        var hasAppliedWrites = index > 0;
-        if (replica.Reason == CopyReason.Late && hasAppliedWrites)
-        {
-            return CopyReason.Gap;
-        }
-
-        // A reason that is stronger than a doubt needs evidence.
-        if (suspectedReason > CopyReason.Doubt && IsLagEvidence(replica, index))
-        {
-            return suspectedReason;
-        }
-
-        return CopyReason.Doubt;
-    }
-
-    private static bool IsLagEvidence(in Replica replica, ulong index)
-    {
-        var isLogCompacted = CopyProof.GetHighestAppliedIndex(replica.State, replica.Shard) >= CompactionStartIndex;
-        if (!isLogCompacted)
-        {
-            return false;
-        }
-
-        var wasRestoredOrImported = replica.Shard.Epoch >= EpochBump.Increment;
-        var isIndexUnknown = wasRestoredOrImported && index == 0;
-        if (isIndexUnknown)
-        {
-            return false;
-        }
-
-        // A full snapshot from a sender that is merely in doubt passes on no more than that doubt.
-        return !CopyProof.ReceivesFullSnapshots(replica, sender => sender.Reason <= CopyReason.Doubt);
-    }
-
-    // Whether the replica took no part in its group or hung, other than during the normal start of a new shard.
-    private static bool WasAway(in Replica earlier)
-    {
-        if (earlier is { TakesPart: true, IsHung: false })
-        {
-            return false;
-        }
-
-        return !FirstReplicaStart.IsInTime(earlier);
     }
 
     private static IEnumerable<Replica> GetNonRetiringReplicas(PlacementDraft draft, Worker worker)

@@ -56,8 +56,9 @@ public sealed record ShardMove
     public int Attempts { get; init; }
 
     /// <summary>
-    /// The log index that the target must reach: the highest index of the other members at its previous heartbeat. If
-    /// they were at 100 then, a target that now reports 100 has caught up, even if they have moved on to 120.
+    /// The log index that the target must reach; 0 while no member has reported an index. Each heartbeat of the target
+    /// sets the goal for the next one to the other members' highest index. If that was 100, a target that now reports
+    /// 100 has caught up, even if the others have moved on to 120.
     /// </summary>
     public ulong CatchUpGoal { get; init; }
 
@@ -88,7 +89,10 @@ public sealed record ShardMove
     /// <summary>Earlier memberships that the shard's leader may still consider current, in order of epoch.</summary>
     public ImmutableArray<Membership> Earlier { get; init; } = [];
 
-    /// <summary>What the members and the target have reported, in order of their ids.</summary>
+    /// <summary>
+    /// What the members and the target have reported, in order of their ids. A worker's entry is reset to zeros when
+    /// the worker registers again.
+    /// </summary>
     public ImmutableArray<ReplicaEvidence> Evidence { get; init; } = [];
 
     /// <summary>Whether the move removes a replica.</summary>
@@ -135,9 +139,7 @@ public sealed record ShardMove
         return Evidence[position] == evidence ? this : this with { Evidence = Evidence.SetItem(position, evidence) };
     }
 
-    /// <summary>
-    /// Whether a worker has reported an index of at least <see cref="CatchUpGoal"/> since it last registered.
-    /// </summary>
+    /// <summary>Whether a worker has reported an index of at least <see cref="CatchUpGoal"/>.</summary>
     internal bool HasReachedCatchUpGoal(ulong workerId)
     {
         var hasGoal = CatchUpGoal > 0;

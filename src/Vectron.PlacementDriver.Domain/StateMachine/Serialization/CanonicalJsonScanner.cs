@@ -19,7 +19,10 @@ internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)
     /// <summary>Reads one element of an array.</summary>
     public delegate T ElementReader<out T>(ref CanonicalJsonScanner scanner);
 
-    /// <summary>Whether the input had an unexpected layout. If so, the values read are meaningless.</summary>
+    /// <summary>
+    /// Whether the input had an unexpected layout. A failure throws nothing, so the caller can read on and check this
+    /// once at the end. If it is true, the values read are meaningless.
+    /// </summary>
     public bool HasFailed { get; private set; }
 
     /// <summary>Skips the given text if it comes next.</summary>
@@ -113,8 +116,11 @@ internal ref struct CanonicalJsonScanner(ReadOnlySpan<byte> json)
     public ImmutableArray<T> ReadObjects<T>(ReadOnlySpan<byte> prefix, ElementReader<T> readElement) =>
         ReadArray(prefix, readElement, elementEnd: "}"u8);
 
-    /// <summary>Reads a short array of ids.</summary>
-    /// <param name="reusableIds">An existing array that is reused if it has the same ids.</param>
+    /// <summary>
+    /// Reads an array of at most <see cref="MaxIds"/> ids, and fails on a longer one. Unlike
+    /// <see cref="ReadUInt64Array"/>, this collects the numbers on the stack, so it allocates at most the result.
+    /// </summary>
+    /// <param name="reusableIds">An existing array that is returned if it has the same ids.</param>
     public ImmutableArray<ulong> ReadIds(ImmutableArray<ulong> reusableIds)
     {
         Expect("["u8);

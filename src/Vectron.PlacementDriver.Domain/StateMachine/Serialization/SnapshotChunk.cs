@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Vectron.PlacementDriver.Domain.Upgrades;
@@ -10,6 +9,9 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 /// A block of consecutive snapshot lines. Parsing is the slowest part of reading a snapshot, so a caller may parse
 /// several chunks in parallel.
 /// </summary>
+/// <remarks>
+/// The snapshot's reader fills a chunk with raw lines, has it parsed, takes the result, and resets the chunk for reuse.
+/// </remarks>
 public sealed class SnapshotChunk
 {
     private const int TargetSizeBytes = 64 * 1024;
@@ -37,12 +39,15 @@ public sealed class SnapshotChunk
     /// <summary>
     /// The JSON metadata for reading lines. A property that is missing from a line keeps its initial value.
     /// </summary>
-    internal static JsonTypeInfo<SnapshotLine> LineTypeInfo { get; } = CreateLineTypeInfo();
+    internal static JsonTypeInfo<SnapshotLine> LineTypeInfo { get; } = SnapshotLineJson.CreateTypeInfo();
 
     /// <summary>The parsed lines, up to the first damaged line.</summary>
     internal IReadOnlyList<SnapshotLine> Lines => lines;
 
-    /// <summary>Why the first damaged line could not be read; null if there is no error.</summary>
+    /// <summary>
+    /// Why the first damaged line could not be read or parsed; null if there is no error. The snapshot's reader throws
+    /// the error after it has taken <see cref="Lines"/>, so a chunk with an error is never reused.
+    /// </summary>
     internal UnreadableStateException? Error { get; set; }
 
     internal bool IsEmpty => lineEndOffsets.Count == 0 && Error is null;
@@ -123,43 +128,6 @@ public sealed class SnapshotChunk
         {
             // The parser throws this exception, instead of JsonException, for an unpaired surrogate in a name.
             throw CreateDamageError(lineIndex, exception.Message, exception);
-        }
-    }
-
-    private static JsonTypeInfo<SnapshotLine> CreateLineTypeInfo()
-    {
-        var options = new JsonSerializerOptions(DomainJson.Default.Options)
-        {
-            TypeInfoResolver = DomainJson.Default.WithAddedModifier(KeepInitialValues),
-        };
-        return (JsonTypeInfo<SnapshotLine>)options.GetTypeInfo(typeof(SnapshotLine));
-    }
-
-    // Generated code reads an object as "new T { A = a, B = b }". If the JSON lacks B, that overwrites B's initial
-    // value with null or zero. This modifier makes the serializer call "new T()", and then a setter for each property
-    // in the JSON. It calls the "init" setters by reflection. That works with Native AOT, because the generated code
-    // references each constructor and property.
-    private static void KeepInitialValues(JsonTypeInfo type)
-    {
-        if (type.ConstructorAttributeProvider is not ConstructorInfo constructor)
-        {
-            return;
-        }
-
-        if (constructor.GetParameters().Length > 0)
-        {
-            return;
-        }
-
-        type.CreateObject = ConstructorInvoker.Create(constructor).Invoke;
-        foreach (var property in type.Properties)
-        {
-            var setMethod = (property.AttributeProvider as PropertyInfo)?.SetMethod;
-            if (property.Set is not null && setMethod is not null)
-            {
-                var setter = MethodInvoker.Create(setMethod);
-                property.Set = (target, value) => setter.Invoke(target, value);
-            }
         }
     }
 

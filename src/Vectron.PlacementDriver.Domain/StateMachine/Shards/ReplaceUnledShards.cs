@@ -92,23 +92,28 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
     private static ImmutableArray<Worker> ChooseCandidates(
         PlacementDraft draft, Shard oldShard, Collection collection, EligibleWorkers eligible)
     {
+        var candidates = PreferWorkersAllowedByRules(draft, collection, eligible);
+        candidates = AvoidWorkersThatFailedToStart(draft, oldShard, candidates);
+
+        // As for any new shard, avoid suspect and unstable workers if there are enough others.
+        return InitialWorkers.Choose(draft, candidates, collection.Placement, oldShard.ReplicationFactor);
+    }
+
+    private static ImmutableArray<Worker> PreferWorkersAllowedByRules(
+        PlacementDraft draft, Collection collection, EligibleWorkers eligible)
+    {
         var allowedWorkers = draft.FeatureLevel >= FeatureLevels.CollectionOptions
             ? collection.Placement.Filter(eligible.Workers)
             : eligible.Workers;
+        return allowedWorkers.IsEmpty ? eligible.Workers : allowedWorkers;
+    }
 
-        // If the collection's rules allow no eligible worker, all eligible workers are candidates.
-        var candidates = allowedWorkers.IsEmpty ? eligible.Workers : allowedWorkers;
-
-        // Avoid workers that failed to start the old shard. They hold few shards and would be chosen first, but might
-        // fail again.
-        var workersWithoutFailure =
-            candidates.RemoveAll(worker => ShardBootstrap.HasMissedStartDeadline(draft, oldShard, worker));
-        if (workersWithoutFailure.Length >= oldShard.ReplicationFactor)
-        {
-            candidates = workersWithoutFailure;
-        }
-
-        return InitialWorkers.Choose(draft, candidates, collection.Placement, oldShard.ReplicationFactor);
+    // Workers that failed to start the old shard hold few shards and would be chosen first, but might fail again.
+    private static ImmutableArray<Worker> AvoidWorkersThatFailedToStart(
+        PlacementDraft draft, Shard oldShard, ImmutableArray<Worker> candidates)
+    {
+        var others = candidates.RemoveAll(worker => ShardBootstrap.HasMissedStartDeadline(draft, oldShard, worker));
+        return others.Length >= oldShard.ReplicationFactor ? others : candidates;
     }
 
     private static ReplicaSet PlaceReplicas(

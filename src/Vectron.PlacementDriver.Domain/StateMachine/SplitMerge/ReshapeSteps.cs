@@ -86,26 +86,26 @@ internal static class ReshapeSteps
         draft.Put(collection with { Routes = routes });
         foreach (var id in reshape.Origins)
         {
-            ShardRetirement.Start(draft, draft.FindShard(id)! with { ReshapeId = 0, Published = null });
+            var origin = WithCurrentEpochPublished(draft.FindShard(id)!);
+            ShardRetirement.Start(draft, origin with { ReshapeId = 0 });
         }
 
         var elapsedSeconds = (draft.ClockUnixMs - reshape.StartedUnixMs) / 1_000;
         AddHistoryEntry(draft, reshape, MessageCode.ReshapeCompleted.With(ReshapeName.Of(reshape), elapsedSeconds));
     }
 
-    /// <summary>Retires the successors and unseals the origins, which continue as before.</summary>
+    /// <summary>Removes the reshape, retires the successors, and lets the origins continue as before.</summary>
     public static void Abort(PlacementDraft draft, ShardReshape reshape, CodedMessage abortReason)
     {
         RetireSuccessors(draft, reshape);
         foreach (var id in reshape.Origins)
         {
-            var origin = draft.FindShard(id)!;
+            var origin = WithCurrentEpochPublished(draft.FindShard(id)!);
             PutAndNotify(draft, origin with
             {
                 // Unsealing raises the epoch, as sealing did.
                 Epoch = origin.Sealed ? origin.Epoch + 1 : origin.Epoch,
                 Sealed = false,
-                Published = null,
                 ReshapeId = 0,
                 ReshapeFailedUnixMs = draft.ClockUnixMs,
             });
@@ -116,14 +116,14 @@ internal static class ReshapeSteps
 
     /// <summary>
     /// Removes the reshape and retires its successors, which no route uses yet. This is the only step needed to cancel
-    /// a reshape whose collection is being deleted. Each successor keeps its list of origins. Otherwise, a worker that
-    /// is late in starting the successor would mistake it for an ordinary shard.
+    /// a reshape whose collection is being deleted.
     /// </summary>
     public static void RetireSuccessors(PlacementDraft draft, ShardReshape reshape)
     {
         draft.RemoveReshape(reshape.Id);
         foreach (var id in reshape.Successors)
         {
+            // The successor keeps its Origins, or a worker that starts it late would mistake it for an ordinary shard.
             ShardRetirement.Start(draft, draft.FindShard(id)! with { ReshapeId = 0 });
         }
     }
@@ -140,7 +140,7 @@ internal static class ReshapeSteps
         {
             // A group's first replica tends to become its leader, so each successor gets a different first replica.
             var hosts = Rotate(hostingOrigin.Replicas, offset: i);
-            var successor = CreateSuccessor(draft, start, template: origins[0], ranges[i], hosts);
+            var successor = CreateSuccessor(draft, start, origins[0], ranges[i], hosts);
             PutAndNotify(draft, successor);
             successorIds.Add(successor.Id);
         }
@@ -165,29 +165,32 @@ internal static class ReshapeSteps
     }
 
     private static Shard CreateSuccessor(
-        PlacementDraft draft, ReshapeStart start, Shard template, KeyRange range, ImmutableArray<ulong> hosts)
+        PlacementDraft draft, ReshapeStart start, Shard firstOrigin, KeyRange range, ImmutableArray<ulong> hosts)
     {
         var tracksSearchCopies = draft.FeatureLevel >= FeatureLevels.SearchCopies;
         return new Shard
         {
             Id = draft.AllocateShardId(),
-            Collection = template.Collection,
-            Dimension = template.Dimension,
-            Distance = template.Distance,
+            Collection = firstOrigin.Collection,
+            Dimension = firstOrigin.Dimension,
+            Distance = firstOrigin.Distance,
             Range = range,
             // The empty list says that no search-only worker has a complete copy. Such workers do not get the vectors
             // that a successor copies from its origins.
             SearchCopies = tracksSearchCopies ? [] : null,
             Epoch = 1,
-            ReplicationFactor = template.ReplicationFactor,
+            ReplicationFactor = firstOrigin.ReplicationFactor,
             Replicas = hosts,
             BootstrapMembers = hosts,
             PlacementReason = draft.ToStoredForm(start.Reason),
             Origins = start.Origins,
             // A reshape has the id of its first origin.
-            ReshapeId = start.Origins[0],
+            ReshapeId = firstOrigin.Id,
         };
     }
+
+    // Published holds an older membership for gateways. Without it, they get the current one.
+    private static Shard WithCurrentEpochPublished(Shard shard) => shard with { Published = null };
 
     private static void PutAndNotify(PlacementDraft draft, Shard shard)
     {

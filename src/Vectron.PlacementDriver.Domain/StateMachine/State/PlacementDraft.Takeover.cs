@@ -25,8 +25,8 @@ internal sealed partial class PlacementDraft
     }
 
     /// <summary>
-    /// Ends an import, and raises the id counters above all imported ids, with a margin. The shard ids in the margin
-    /// are treated as never assigned, rather than as deleted.
+    /// Raises the id counters above all imported ids, with a margin. Also ends the freeze that holds the cluster
+    /// between the parts of an import.
     /// </summary>
     /// <param name="idMargin">How far to raise the id counters beyond the highest imported ids.</param>
     /// <param name="assignmentsEpochMargin">By how much to raise the assignments epoch.</param>
@@ -37,10 +37,11 @@ internal sealed partial class PlacementDraft
         var highestRerankerId = rerankers.Count == 0 ? 0 : rerankers.Keys.Max();
 
         // Suppose that the highest shard id is 40 and the margin is 100. The counter first rises to 41, so any id up to
-        // 40 that has no shard counts as deleted.
+        // 40 that has no shard counts as deleted, and a worker that still runs it may drop it.
         NextShardId = highestShardId + 1;
 
-        // LeaveFreeze then raises the counter from 41 to 141, and records the ids 41 to 140 as never assigned.
+        // LeaveFreeze then raises the counter from 41 to 141, and records the ids 41 to 140 as skipped. A shard with
+        // such an id counts as strange instead of deleted.
         LeaveFreeze(
             nextWorkerId: highestWorkerId + 1 + idMargin,
             nextShardId: NextShardId + idMargin,

@@ -1,0 +1,73 @@
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Restoring;
+using Vectron.PlacementDriver.Domain.Shards;
+
+namespace Vectron.PlacementDriver.Domain.Copies;
+
+/// <summary>Decides how far to distrust the copy of a replica that may have to catch up from a Raft snapshot.</summary>
+internal static class LaggingCopy
+{
+    /// <summary>Returns the shard, with a reason against the copy if the lag may have cost it vectors.</summary>
+    /// <param name="draft">The state. The caller stores the returned shard in it.</param>
+    /// <param name="replica">The replica.</param>
+    /// <param name="index">The applied index by which the replica is judged.</param>
+    /// <param name="proposedReason">Late or Gap if the replica is known not to have run; otherwise Doubt.</param>
+    public static Shard DistrustIfFarBehind(
+        PlacementDraft draft, in Replica replica, ulong index, CopyReason proposedReason)
+    {
+        var mayLackVectors = CopyEvidence.IsFarBehind(replica, index) && MayGetIncompleteSnapshot(replica);
+        if (!mayLackVectors)
+        {
+            return replica.Shard;
+        }
+
+        var reason = ChooseReason(replica, index, proposedReason);
+        var shard = replica.Shard.WithReason(draft, replica.WorkerId, reason);
+        return SurplusRule.RequireNewScrub(draft, shard);
+    }
+
+    /// <summary>True unless the shard's workers send full snapshots and the sender's copy is proven.</summary>
+    public static bool MayGetIncompleteSnapshot(in Replica replica) =>
+        !CopyProof.ReceivesFullSnapshots(replica, CopyProof.IsProvenSender);
+
+    private static CopyReason ChooseReason(in Replica replica, ulong index, CopyReason proposedReason)
+    {
+        // A late copy that falls behind after it has applied writes gets the stronger reason Gap. Equal vector counts
+        // would clear Late, but counts cannot reveal the old values that this copy may now hold.
+        var hasAppliedWrites = index > 0;
+        if (replica.Reason == CopyReason.Late && hasAppliedWrites)
+        {
+            return CopyReason.Gap;
+        }
+
+        // A reason that is stronger than a doubt takes the copy out of the routes, so a possible loss is not enough.
+        if (proposedReason > CopyReason.Doubt && IsLossLikely(replica, index))
+        {
+            return proposedReason;
+        }
+
+        return CopyReason.Doubt;
+    }
+
+    private static bool IsLossLikely(in Replica replica, ulong index)
+    {
+        var highestIndex = CopyProof.GetHighestAppliedIndex(replica.State, replica.Shard);
+        var isLogCompacted = highestIndex >= CopyEvidence.CompactionStartIndex;
+        if (!isLogCompacted)
+        {
+            return false;
+        }
+
+        // A restore or import adds a huge increment to every epoch. After that, an index of 0 does not show a lag.
+        var wasRestoredOrImported = replica.Shard.Epoch >= EpochBump.Increment;
+        var isIndexUnknown = wasRestoredOrImported && index == 0;
+        if (isIndexUnknown)
+        {
+            return false;
+        }
+
+        // The sender need not be proven here: a full snapshot from a copy in doubt passes on only that doubt.
+        var inheritsOnlyDoubt = CopyProof.ReceivesFullSnapshots(replica, sender => sender.Reason <= CopyReason.Doubt);
+        return !inheritsOnlyDoubt;
+    }
+}
