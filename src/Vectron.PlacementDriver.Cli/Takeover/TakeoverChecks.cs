@@ -20,13 +20,16 @@ internal sealed class TakeoverChecks
     // The workers that have a valid id. CheckWorkers fills this in, and the later steps read it.
     private readonly SortedDictionary<ulong, WorkerInfo> workers = [];
 
-    // The collections of each worker's replicas. CheckCollections fills this in, and the later steps read it.
-    private readonly SortedDictionary<ulong, SortedSet<string>> collectionsByWorker = [];
+    // The collections of each worker's replicas. A worker without replicas has no entry.
+    private readonly SortedDictionary<ulong, SortedSet<string>> collectionsByWorker;
+
+    private readonly HashSet<ulong> checkedReplicaHolders = [];
 
     private TakeoverChecks(OldClusterState cluster, int replicationFactor)
     {
         this.cluster = cluster;
         this.replicationFactor = replicationFactor;
+        collectionsByWorker = GroupCollectionsByWorker(cluster);
     }
 
     private IEnumerable<ShardStatus> AllShards => cluster.Collections.SelectMany(collection => collection.Shards);
@@ -45,6 +48,26 @@ internal sealed class TakeoverChecks
         checks.CheckCollectionAddresses();
         checks.AddNotes();
         return (checks.obstacles.ToImmutable(), checks.notes.ToImmutable());
+    }
+
+    private static SortedDictionary<ulong, SortedSet<string>> GroupCollectionsByWorker(OldClusterState cluster)
+    {
+        var namesByWorker = new SortedDictionary<ulong, SortedSet<string>>();
+        foreach (var collection in cluster.Collections)
+        {
+            foreach (var workerId in collection.Shards.SelectMany(shard => shard.Replicas))
+            {
+                if (!namesByWorker.TryGetValue(workerId, out var names))
+                {
+                    names = new SortedSet<string>(StringComparer.Ordinal);
+                    namesByWorker[workerId] = names;
+                }
+
+                names.Add(collection.Name);
+            }
+        }
+
+        return namesByWorker;
     }
 
     private void CheckWorkers()
@@ -133,7 +156,7 @@ internal sealed class TakeoverChecks
         CheckReplicaCount(shardLabel, shard);
         foreach (var id in shard.Replicas)
         {
-            CheckAndRecordReplica(shardLabel, collection, id);
+            CheckReplica(shardLabel, id);
         }
 
         CheckLeaderAddress(shardLabel, shard);
@@ -169,7 +192,7 @@ internal sealed class TakeoverChecks
         }
     }
 
-    private void CheckAndRecordReplica(string shardLabel, string collection, ulong workerId)
+    private void CheckReplica(string shardLabel, ulong workerId)
     {
         if (!workers.TryGetValue(workerId, out var worker))
         {
@@ -177,14 +200,13 @@ internal sealed class TakeoverChecks
             return;
         }
 
-        var isWorkersFirstReplica = !collectionsByWorker.ContainsKey(workerId);
+        // A worker's own problems are reported once, not for each of its replicas.
+        var isWorkersFirstReplica = checkedReplicaHolders.Add(workerId);
         if (isWorkersFirstReplica)
         {
-            collectionsByWorker[workerId] = new SortedSet<string>(StringComparer.Ordinal);
             CheckReplicaHolder(worker);
         }
 
-        collectionsByWorker[workerId].Add(collection);
         if (OldClusterState.IsSearchOnly(worker))
         {
             obstacles.Add($"{shardLabel} has a replica on worker {workerId}, which only serves searches");
@@ -229,7 +251,8 @@ internal sealed class TakeoverChecks
     private void CheckReplicaAddresses(string shardLabel, ShardStatus shard)
     {
         var listedAddresses = shard.ReplicaGrpcAddresses;
-        if (listedAddresses.Count == 0)
+        var areAddressesReported = listedAddresses.Count > 0;
+        if (!areAddressesReported)
         {
             return;
         }

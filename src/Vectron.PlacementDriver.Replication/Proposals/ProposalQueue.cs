@@ -4,14 +4,7 @@ using Vectron.PlacementDriver.Domain;
 
 namespace Vectron.PlacementDriver.Replication.Proposals;
 
-/// <summary>
-/// A bounded first-in, first-out queue of proposals that are waiting to be sent. Low-priority commands are refused once
-/// the queue is half full, so that there is still room for heartbeats when the node is overloaded.
-/// </summary>
-/// <remarks>
-/// Priority decides only whether a proposal is admitted. Urgency decides how soon it is sent: a follower may hold back
-/// heartbeats until its previous batch is answered, but every other proposal is urgent and ends that wait.
-/// </remarks>
+/// <summary>A bounded first-in, first-out queue of proposals that are waiting to be sent.</summary>
 internal sealed class ProposalQueue(int capacity, TimeProvider time)
 {
     // Synchronous continuations let an idle batcher send a proposal on the caller's thread. Switching threads would
@@ -19,11 +12,12 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     private readonly Channel<PendingProposal> channel = Channel.CreateBounded<PendingProposal>(
         new BoundedChannelOptions(capacity) { SingleReader = true, AllowSynchronousContinuations = true });
 
+    // Low-priority commands are refused once the queue is half full, which leaves room for heartbeats under overload.
     private readonly int lowPriorityCapacity = Math.Max(1, capacity / 2);
 
     // The totals of the queued proposals. Enqueue counts a proposal before it writes the proposal to the channel.
     private long queuedBytes;
-    private int urgentCount;
+    private int urgentCount; // Every proposal except a heartbeat is urgent, whatever its priority.
 
     // WaitForUrgentAsync replaces this source, and Enqueue completes it.
     private TaskCompletionSource urgentArrived = new();
@@ -58,12 +52,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
             Deadline = deadline,
         };
 
-        var totalBytes = Interlocked.Add(ref queuedBytes, pending.EstimatedBytes);
-        if (pending.IsUrgent)
-        {
-            Interlocked.Increment(ref urgentCount);
-        }
-
+        var totalBytes = AddToTotals(pending);
         var isOnlyProposal = totalBytes == pending.EstimatedBytes;
         if (totalBytes > ByteCapacity && !isOnlyProposal)
         {
@@ -88,7 +77,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     {
         var lacksRoom = Count >= lowPriorityCapacity && proposal.Command.IsLowPriority();
 
-        // A closed queue reports that the node is stopping, not that it is overloaded.
+        // If the queue is closed, Enqueue goes on and fails with "this node is stopping" instead.
         if (lacksRoom && !isClosed)
         {
             ReplicationMetrics.QueueFullRejections.Add(1);
@@ -124,7 +113,10 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     public ValueTask<bool> WaitAsync(CancellationToken cancellationToken) =>
         channel.Reader.WaitToReadAsync(cancellationToken);
 
-    /// <summary>Waits until the queue contains a proposal other than a heartbeat.</summary>
+    /// <summary>
+    /// Waits until the queue contains an urgent proposal. Until then, a follower may hold back the queued heartbeats
+    /// while its previous batch is unanswered.
+    /// </summary>
     public Task WaitForUrgentAsync()
     {
         // Publish the source before reading the count, so that a proposal that arrives meanwhile is not missed.
@@ -199,6 +191,18 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
         {
             SubtractFromTotals(head);
         }
+    }
+
+    // Returns the new total of bytes.
+    private long AddToTotals(PendingProposal pending)
+    {
+        var totalBytes = Interlocked.Add(ref queuedBytes, pending.EstimatedBytes);
+        if (pending.IsUrgent)
+        {
+            Interlocked.Increment(ref urgentCount);
+        }
+
+        return totalBytes;
     }
 
     private void SubtractFromTotals(PendingProposal pending)

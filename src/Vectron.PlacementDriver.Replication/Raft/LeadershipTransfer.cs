@@ -33,14 +33,14 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
     /// time, or on cancellation. Once this node has given up leadership, it stays out of elections.
     /// </summary>
     public Task<bool> TransferBeforeShutdownAsync(CancellationToken cancellationToken) =>
-        RunOrJoinTransferAsync(() => HandOverAsync(AnyNode, cancellationToken), cancellationToken);
+        RunOrJoinTransferAsync(() => HandOverAndSuspendElectionsAsync(AnyNode, cancellationToken), cancellationToken);
 
     /// <summary>Transfers leadership. This node continues as a follower and may be elected again later.</summary>
     public Task<bool> TransferAsync(CancellationToken cancellationToken) => TransferAsync(AnyNode, cancellationToken);
 
     /// <summary>Transfers leadership to a given node, or to any node for 0. Another node may still win the election.</summary>
     public Task<bool> TransferAsync(ulong targetId, CancellationToken cancellationToken) =>
-        RunOrJoinTransferAsync(() => HandOverAndResumeAsync(targetId, cancellationToken), cancellationToken);
+        RunOrJoinTransferAsync(() => HandOverAndResumeElectionsAsync(targetId, cancellationToken), cancellationToken);
 
     /// <summary>
     /// Returns the id of a node that could take over now. Returns 0 if this node is not the leader, or if no up-to-date
@@ -66,8 +66,8 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
         }
     }
 
-    // Run one transfer at a time. Otherwise the first transfer to finish would reopen the entry gate and re-enable
-    // elections while the second is still running.
+    // Run one transfer at a time. Otherwise the first transfer to finish would allow new entries and
+    // elections again while the second is still running.
     private async Task<bool> RunOrJoinTransferAsync(Func<Task<bool>> transfer, CancellationToken cancellationToken)
     {
         try
@@ -109,8 +109,9 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
         }
     }
 
-    private async Task<bool> HandOverAndResumeAsync(ulong targetId, CancellationToken cancellationToken)
+    private async Task<bool> HandOverAndResumeElectionsAsync(ulong targetId, CancellationToken cancellationToken)
     {
+        // Only a leader's handover suspends elections, so on any other node there is nothing to undo.
         if (!IsLeader)
         {
             return false;
@@ -118,7 +119,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
 
         try
         {
-            return await HandOverAsync(targetId, cancellationToken);
+            return await HandOverAndSuspendElectionsAsync(targetId, cancellationToken);
         }
         finally
         {
@@ -126,7 +127,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
         }
     }
 
-    private async Task<bool> HandOverAsync(ulong targetId, CancellationToken cancellationToken)
+    private async Task<bool> HandOverAndSuspendElectionsAsync(ulong targetId, CancellationToken cancellationToken)
     {
         try
         {
@@ -141,6 +142,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
                 return false;
             }
 
+            // Hold back new entries, and let those in flight finish.
             using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             timeout.CancelAfter(engine.ElectionTimeout);
             await entryGate.CloseAsync().WaitAsync(timeout.Token);

@@ -22,19 +22,20 @@ internal static class HistoryCheck
             return null;
         }
 
-        // Logs that agree on an entry also agree on all earlier entries, so it is enough to compare one term: that of
-        // the last index in the request that this node has committed. This index may be the request's PrevIndex.
+        // Count the request's entries at indexes that this node has already committed.
         var committedCount = (int)Math.Min(commitIndex - request.PrevIndex, request.Entries.Count);
-        var term = committedCount == 0 ? request.PrevTerm : request.Entries[committedCount - 1].Term;
-        var index = request.PrevIndex + committedCount;
-        if (await FindTermConflictAsync(engine, index, term, leaderNodeId, cancellationToken) is { } conflict)
+        if (committedCount == 0)
         {
-            return conflict;
+            // Only the entry before the request's entries can be compared.
+            return await FindTermConflictAsync(
+                engine, request.PrevIndex, request.PrevTerm, leaderNodeId, cancellationToken);
         }
 
-        return committedCount == 0
-            ? null
-            : await FindContentConflictAsync(engine, request, committedCount, leaderNodeId, cancellationToken);
+        // Of their terms, only the last is compared: logs that agree on it also agree on the earlier terms.
+        var lastIndex = request.PrevIndex + committedCount;
+        var lastTerm = request.Entries[committedCount - 1].Term;
+        return await FindTermConflictAsync(engine, lastIndex, lastTerm, leaderNodeId, cancellationToken)
+            ?? await FindContentConflictAsync(engine, request, committedCount, leaderNodeId, cancellationToken);
     }
 
     /// <summary>Returns the conflict that a snapshot reveals; null if there is no conflict.</summary>
@@ -100,7 +101,8 @@ internal static class HistoryCheck
         }
         else
         {
-            // The local term may be too high: entries that a snapshot has replaced all report the snapshot's term.
+            // The terms should be equal here too. But if a snapshot has replaced the entry, the log reports the
+            // snapshot's term for it, which may be higher.
             isTermPossible = entryTerm <= await ReadTermAsync(engine, entryIndex, cancellationToken);
         }
 

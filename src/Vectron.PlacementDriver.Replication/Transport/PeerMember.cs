@@ -19,18 +19,11 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// caller's own token was cancelled. Any other exception would crash or hang the node.
 /// </summary>
 /// <remarks>
-/// <para>A leader sends entries in two ways: in DotNext's replication <em>rounds</em>, which call this class, and
-/// through our own <see cref="ReplicationPipeline"/>, which runs alongside them. Both can commit entries.</para>
-/// <para>A response to a round is <em>partial</em> if the member is still behind afterwards, because it was sent a
-/// snapshot or only the start of a long backlog. DotNext commits the median index of the first majority that responds,
-/// so a partial response can mislead it. If three of five members respond with 100, 100 and 40, it commits 100, which
-/// only two members have. In such clusters, this class keeps DotNext from counting partial responses.</para>
+/// A leader sends entries in two ways: in DotNext's replication <em>rounds</em>, which call this class, and through our
+/// own <see cref="ReplicationPipeline"/>, which runs alongside them. Both can commit entries.
 /// </remarks>
 internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVotingMember
 {
-    // Up to this cluster size, DotNext may safely count partial responses towards a commit.
-    private const int MaxMembersForPartialResponses = 3;
-
     private readonly RaftEngine engine;
 
     // The next three fields are null for the member that represents this node.
@@ -139,21 +132,6 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
 
     ulong IVotingMember.NodeId => Identity.NodeId;
 
-    // Tells DotNext where to start its next replication round.
-    ref IRaftClusterMember.ReplicationState IRaftClusterMember.State
-    {
-        get
-        {
-            var term = engine.LeadershipTerm;
-            StartFirstRoundEarlier(term);
-            SkipDeliveredEntries(term);
-            ContinueAfterInstalledSnapshot();
-            return ref replicationState;
-        }
-    }
-
-    private bool CanCountPartialResponses => engine.Members.Count <= MaxMembersForPartialResponses;
-
     /// <inheritdoc />
     public async Task<Result<ReplicationStatus>> AppendEntriesAsync<TEntry, TList>(
         long term, TList entries, long prevLogIndex, long prevLogTerm, long commitIndex, CancellationToken cancellationToken)
@@ -166,7 +144,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
             return CreateResult(term, HeartbeatResult.ReplicatedWithLeaderTerm, prevLogIndex + entries.Count);
         }
 
-        // The member is getting entries again, so ContinueAfterInstalledSnapshot no longer needs this index.
+        // The index of a snapshot that the member has just installed was kept only to choose where this round starts.
         snapshotSender!.ForgetOlderInstalledIndex();
         try
         {
@@ -174,8 +152,10 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
                 linkedToken => appendSender.SendAsync<TEntry, TList>(
                     term, entries, prevLogIndex, prevLogTerm, commitIndex, linkedToken),
                 cancellationToken);
-            var mayBePartialResponse = entries.Count >= INodeLog.MaxEntriesPerRead;
-            return mayBePartialResponse ? AsPartialResponse(result) : result;
+
+            // A response is partial if the member is still behind afterwards, as it may be after a round of full size.
+            var mayBePartial = entries.Count >= INodeLog.MaxEntriesPerRead;
+            return mayBePartial ? PartialResponses.PreventUnsafeCommit(result, engine.Members.Count) : result;
         }
         catch (MemberUnavailableException) when (isRemoved)
         {
@@ -202,7 +182,9 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
             linkedToken => snapshotSender.SendAsync(
                 term, snapshotIndex, snapshotTerm, members, configurationVersion, linkedToken, lifetime.Token),
             cancellationToken);
-        return result with { Value = GetOutcomeOfPartialResponse(result.Value) };
+
+        // The response is partial, because the member still lacks the entries after the snapshot.
+        return result with { Value = PartialResponses.PreventUnsafeCommit(result.Value, engine.Members.Count) };
     }
 
     /// <inheritdoc />
@@ -257,6 +239,19 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         base.Dispose(disposing);
     }
 
+    // Tells DotNext where to start its next replication round.
+    ref IRaftClusterMember.ReplicationState IRaftClusterMember.State
+    {
+        get
+        {
+            var term = engine.LeadershipTerm;
+            StartFirstRoundEarlier(term);
+            SkipDeliveredEntries(term);
+            ContinueAfterInstalledSnapshot();
+            return ref replicationState;
+        }
+    }
+
     // If a new leader's first entry is 101, DotNext starts the first round at 102. No member has 101 yet, so every
     // member would refuse that round. Our start index goes back to the uncommitted entries.
     private void StartFirstRoundEarlier(long term)
@@ -268,7 +263,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
             return;
         }
 
-        // A later round may start at the same index, once the member has the leader's first entry.
+        // Once the member has acknowledged entry 101, the first round is over, and 102 is the right start.
         var hasAcknowledgedEntryOfTerm = appendSender.GetCommittableIndex(term) != 0;
         if (!hasAcknowledgedEntryOfTerm)
         {
@@ -276,12 +271,12 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         }
     }
 
-    // Starts the round after the entries that the pipeline has already delivered. Otherwise the rounds could stay far
-    // behind the pipeline, and get only partial responses from this member. Where those do not count, each round would
-    // have to wait for the other members, even unresponsive ones.
+    // Starts the round after the entries that the pipeline has already delivered.
     private void SkipDeliveredEntries(long term)
     {
-        if (CanCountPartialResponses || appendSender is null)
+        // Rounds that lag far behind the pipeline get only partial responses. That matters only in larger clusters,
+        // where such responses commit nothing: each round would wait for the other members, even unresponsive ones.
+        if (PartialResponses.AreSafeToCount(engine.Members.Count) || appendSender is null)
         {
             return;
         }
@@ -329,25 +324,6 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         {
             return null;
         }
-    }
-
-    private Result<ReplicationStatus> AsPartialResponse(Result<ReplicationStatus> response)
-    {
-        var original = response.Value;
-        var adjusted = original with { Result = GetOutcomeOfPartialResponse(original.Result) };
-        return response with { Value = adjusted };
-    }
-
-    private HeartbeatResult GetOutcomeOfPartialResponse(HeartbeatResult outcome)
-    {
-        var countsTowardsCommit = outcome is HeartbeatResult.ReplicatedWithLeaderTerm;
-        if (countsTowardsCommit && !CanCountPartialResponses)
-        {
-            // DotNext takes Replicated as a success that commits nothing. The pipeline counts the response instead.
-            return HeartbeatResult.Replicated;
-        }
-
-        return outcome;
     }
 
     private static Result<ReplicationStatus> CreateResult(long term, HeartbeatResult result, long lastIndex) =>

@@ -48,7 +48,7 @@ internal sealed partial class PlacementService
         // A heartbeat that needed no log entry is not in the state yet, so its time comes with the outcome.
         var heartbeatUnixMs = outcome.HeartbeatUnixMs ?? worker.LastHeartbeatUnixMs;
 
-        // If this connection closes, the worker that it has recorded may become suspect.
+        // Remember which worker uses this connection, so that the worker can become suspect if the connection closes.
         var connection = context.GetHttpContext().Features.Get<HeartbeatConnection>();
         connection?.RecordAnswer(worker.Id, heartbeatUnixMs);
         return AnswerHeartbeat(worker, snapshot);
@@ -58,13 +58,14 @@ internal sealed partial class PlacementService
     {
         if (snapshot.Freeze is not null)
         {
-            // The state of a frozen cluster may be outdated, so a worker that contradicts the state is not refused.
+            // A frozen state may be outdated, so workers are not checked against it. They all get empty lists.
             return AcceptHeartbeat(worker, snapshot);
         }
 
         if (worker.ShowsLaterState == true)
         {
-            // The worker reports ids or epochs newer than the driver's, and may be right. Its assignment list is empty.
+            // The worker reports ids or epochs newer than the driver's. It may be right, so it gets an empty list
+            // instead of a refusal, even if it runs a strange shard.
             Log.LaterState(logger, worker.Id, worker.RaftAddress);
             return AcceptHeartbeat(worker, snapshot);
         }

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Cli.Commands.Cluster;
 /// </summary>
 /// <remarks>
 /// The command prefers a linearizable read, which needs a majority. If that read fails or is slow, it also asks each
-/// node for its local status. By default, this fallback starts within 2 seconds, so that both reads end within 4.
+/// node for its local status.
 /// </remarks>
 internal static class StatusCommand
 {
@@ -38,6 +38,7 @@ internal static class StatusCommand
         };
         var linearizableRead = session.Admin.GetClusterStatusAsync(callOptions, cancellationToken);
 
+        // Start the fallback early enough for both reads to end within the timeout: by default after 2 of 4 seconds.
         var fallbackTimeout = timeout < TimeoutPerNode ? timeout : TimeoutPerNode;
         var headStart = timeout - fallbackTimeout;
         await Task.WhenAny(linearizableRead, Task.Delay(headStart, cancellationToken));
@@ -57,7 +58,7 @@ internal static class StatusCommand
         catch (PlacementDriverException failure)
             when (failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
         {
-            // No fallback has started yet if the read succeeded quickly and only CompleteAsync failed.
+            // CompleteAsync may call the cluster too. If it failed after a quick read, no fallback has started yet.
             fallback ??= TryReadNewestLocalStatusAsync(session, fallbackTimeout, cancellationToken);
             var localStatus = await fallback;
             if (localStatus is null)

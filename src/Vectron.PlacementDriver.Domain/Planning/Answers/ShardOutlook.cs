@@ -15,9 +15,9 @@ internal static class ShardOutlook
         var planning = new MovePlanning(snapshot, enforcesMoveLimits: false);
         var violatedCheckers = FindViolatedCheckers(planning.Health, shard);
         var problems = violatedCheckers.Select(checker => checker.Summarize(planning.Health, [shard.Id]).Problem);
-        var outlook = DescribeWorkInProgress(snapshot, shard)
+        var outlook = DescribeFreezeOrOngoingChange(snapshot, shard)
             ?? DescribePlannedMove(snapshot, shard, cancellationToken)
-            ?? DescribeWaits(planning, shard, violatedCheckers);
+            ?? DescribeWhyNoMoveIsPlanned(planning, shard, violatedCheckers);
         return problems.Select(Wording.ToSentence).Concat(outlook);
     }
 
@@ -32,7 +32,7 @@ internal static class ShardOutlook
         return [.. CheckerList.All.OfType<ShardChecker>().Where(checker => checker.IsViolated(context, tally))];
     }
 
-    private static string[]? DescribeWorkInProgress(PlacementSnapshot snapshot, Shard shard)
+    private static string[]? DescribeFreezeOrOngoingChange(PlacementSnapshot snapshot, Shard shard)
     {
         if (snapshot.Freeze is { } freeze)
         {
@@ -54,7 +54,8 @@ internal static class ShardOutlook
             return DescribeRunningMove(snapshot, shard, move);
         }
 
-        return shard.Bootstrapped ? null : [WaitExplainer.ExplainLeaderless(snapshot, shard)];
+        var awaitsFirstLeader = !shard.Bootstrapped;
+        return awaitsFirstLeader ? [WaitExplainer.ExplainLeaderless(snapshot, shard)] : null;
     }
 
     private static string DescribeRetirement(PlacementSnapshot snapshot, Shard shard)
@@ -102,7 +103,7 @@ internal static class ShardOutlook
     private static string[]? DescribePlannedMove(
         PlacementSnapshot snapshot, Shard shard, CancellationToken cancellationToken)
     {
-        // This plan ignores pauses and limits, so it shows whether a move is due. DescribeStart says if it must wait.
+        // This plan ignores pauses and limits, so it also has the moves that are due but cannot start yet.
         var plan = MovePlan.CreateForAllMoves(snapshot, cancellationToken);
         var planned = plan.Moves.FirstOrDefault(start => start.ShardId == shard.Id);
         if (planned is null && plan.IsPartial)
@@ -122,6 +123,7 @@ internal static class ShardOutlook
 
     private static string DescribeStart(PlacementSnapshot snapshot, MoveStart move, CancellationToken cancellationToken)
     {
+        // Plan again, now with pauses and limits, to see which moves really start next.
         var nextMoves = MovePlanner.Plan(new MovePlanning(snapshot, enforcesMoveLimits: true, cancellationToken));
         if (nextMoves.Any(next => next.ShardId == move.ShardId && next.Kind == move.Kind))
         {
@@ -144,14 +146,14 @@ internal static class ShardOutlook
         _ => SchedulingKind.Repair,
     };
 
-    private static IEnumerable<string> DescribeWaits(
+    private static IEnumerable<string> DescribeWhyNoMoveIsPlanned(
         MovePlanning planning, Shard shard, ShardChecker[] violatedCheckers) =>
         FindWaits(planning, shard, violatedCheckers)
             .Select(wait => WaitExplainer.Explain(planning.Snapshot, wait))
             .Distinct(StringComparer.Ordinal)
             .DefaultIfEmpty("No move is due.");
 
-    // Tries each fix on a scratch plan. PlanFix returns why the shard must wait, or null if it need not wait.
+    // PlanFix adds a move to the planning, or returns why the shard must wait. Only the waits are of interest here.
     private static IEnumerable<Wait> FindWaits(MovePlanning planning, Shard shard, ShardChecker[] violatedCheckers)
     {
         foreach (var checker in violatedCheckers)
@@ -162,6 +164,7 @@ internal static class ShardOutlook
             }
         }
 
+        // A replica may also have to move because of its worker, for example in a drain.
         foreach (var checker in CheckerList.All.OfType<WorkerChecker>())
         {
             foreach (var workerId in shard.Replicas)

@@ -15,7 +15,7 @@ public static class HealthOf
         { IsRetired: true } => WorkerHealth.Retired,
         { IsDown: true } => WorkerHealth.Down,
 
-        // A silent worker with replicas skips this row even if it registers again: it is Silent until a heartbeat.
+        // Registering again does not end the silence of a worker that has replicas: only a heartbeat does.
         { State: WorkerState.Joining } when worker.Healthy || worker.Shards.IsEmpty => WorkerHealth.Joining,
         { Healthy: false } => WorkerHealth.Silent,
         { HasHungReplicas: true } or { AreAssignmentsWithheld: true } => WorkerHealth.Impaired,
@@ -43,11 +43,11 @@ public static class HealthOf
     /// <summary>Whether a shard's last leader is serving, and the members have not been without a leader for long.</summary>
     internal static bool HasLeader(this IPlacementState state, Shard shard)
     {
-        var isLeaderless = shard.Leaderless is not null;
-        return !isLeaderless && state.FindWorker(shard.LeaderId) is { IsServing: true };
+        var isLongLeaderless = shard.Leaderless is not null;
+        return !isLongLeaderless && state.FindWorker(shard.LeaderId) is { IsServing: true };
     }
 
-    /// <summary>Whether a shard is within the time that its replicas normally need to start and to elect a leader.</summary>
+    /// <summary>Whether a shard's collection is so young that the shard may still be starting.</summary>
     internal static bool IsNew(this IPlacementState state, Shard shard)
     {
         if (state.FindCollection(shard.Collection) is not { } collection)

@@ -9,11 +9,8 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>Finds new shards that can never elect their first leader.</summary>
 /// <remarks>
-/// A shard's initial members must not change before a leader is reported, because two different member sets could form
-/// two Raft groups. Also, a worker that has started the shard with one member set never accepts another. So the shard
-/// is stuck without a leader if most of its initial members are dead or never start it. A stuck shard may hold data if
-/// a majority of its members ran it at some point. In that case, an operator must decide what to do. Any other stuck
-/// shard holds no data, and is replaced by a shard with a new id.
+/// Such a shard cannot be repaired, only replaced by a shard with a new id. Its initial members must not change: two
+/// member sets could form two Raft groups, and a worker that has started the shard with one set never accepts another.
 /// </remarks>
 public static class ShardBootstrap
 {
@@ -53,6 +50,7 @@ public static class ShardBootstrap
             return InvariantText.Of($"shard {shard.Id} belongs to a split or merge, and the old shards keep serving until this shard is ready");
         }
 
+        // A member counts as alive unless its worker is absent or down, or has run out of time to start the shard.
         var aliveCount = CountAliveInitialMembers(state, shard);
         var memberCount = shard.BootstrapMembers.Length;
         var majority = (memberCount / 2) + 1;
@@ -62,6 +60,7 @@ public static class ShardBootstrap
                 + "initial members are alive and may still elect one";
         }
 
+        // The shard is stuck. But a majority that once ran it may have accepted writes, so an operator must decide.
         if (shard.StartedBy.Length >= majority)
         {
             return InvariantText.Of($"shard {shard.Id} has never reported a leader, ")
@@ -72,10 +71,7 @@ public static class ShardBootstrap
         return null;
     }
 
-    /// <summary>
-    /// Whether a worker has run out of time to start a shard. A replica that has never started counts as stopped since
-    /// the first heartbeat that lacked it.
-    /// </summary>
+    /// <summary>Whether a worker has run out of time to start a shard.</summary>
     internal static bool HasMissedStartDeadline(IPlacementState state, Shard shard, Worker worker)
     {
         if (state.FeatureLevel < FeatureLevels.InitialMemberStartDeadline)
@@ -83,6 +79,7 @@ public static class ShardBootstrap
             return false;
         }
 
+        // A replica that has never started counts as stopped since the first heartbeat that lacked it.
         var replica = state.GetReplica(shard, worker);
         if (!replica.IsStopped)
         {

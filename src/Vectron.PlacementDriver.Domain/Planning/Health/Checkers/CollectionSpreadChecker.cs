@@ -10,8 +10,8 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// <summary>Reports collections of which one worker holds much more than its share, while another could take a replica.</summary>
 internal sealed class CollectionSpreadChecker : ClusterChecker
 {
-    // A worker's excess is the number of replicas that it holds beyond its share. A collection is lopsided only if an
-    // excess is at least MinExcess, and also more than TolerancePercent of the share.
+    // A worker's excess is the number of replicas that it holds beyond its share. The worker is overloaded if its
+    // excess reaches MinExcess and is more than TolerancePercent of the share: 56 replicas for a share of 50.
     private const int MinExcess = 2;
     private const int TolerancePercent = 10;
 
@@ -103,14 +103,14 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
             return false;
         }
 
-        // Balancing waits before it uses a newcomer that is the shard's last spare worker. The advised rebalance
-        // would end that wait, so such a move does not count.
+        // Balancing deliberately waits before it uses a newcomer that is the shard's last spare worker. Such a move
+        // does not count, because this checker would advise 'vectron-pd rebalance', which ends that wait.
         if (NewcomerWait.DelaysMove(context.Snapshot, context.GetMatchingWorkers(shard), shard, target))
         {
             return false;
         }
 
-        // The move must not worsen the shard's spread over zones and racks.
+        // The move must not worsen the shard's spread. Neighbours are its other replicas in the same zone or rack.
         var atTarget = Topology.CountNeighbours(context.Snapshot, shard, target.Location, excludedId: source.Id);
         var atSource = Topology.CountNeighbours(context.Snapshot, shard, source.Location, excludedId: source.Id);
         if (atTarget.InZone != atSource.InZone)

@@ -36,8 +36,9 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
         return colocated.InZone > evenShareRoundedUp;
     }
 
-    // The replica must end up with fewer neighbours (other replicas of its shard) in its zone. An emptier rack in an
-    // equally crowded zone is not enough: the rack limit of 0, which no count is below, rules that out.
+    // A moved replica must have fewer neighbours (other replicas of its shard) than this limit. Zones are compared
+    // first, and racks break a tie. With a limit of (2, 0), a place with (1, 1) qualifies, but no place with 2 in its
+    // zone does. So only a less crowded zone will do.
     protected override (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours) =>
         (neighbours.InZone, InRack: 0);
 

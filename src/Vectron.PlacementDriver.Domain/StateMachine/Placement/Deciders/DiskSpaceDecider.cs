@@ -7,14 +7,6 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>Rejects a move that would fill the target's disk, counting the replicas that are already being moved there.</summary>
-/// <remarks>
-/// <para>A replica's size on disk is not known exactly. <see cref="ReplicaSize"/> has the reported size, which is a
-/// lower bound, and an estimate. A move is rejected if even the lower bound does not fit. If only the estimate does not
-/// fit, the move waits for earlier moves to the same worker. The disk usage then shows how much space they took.</para>
-/// <para>Balancing has stricter rules, because it must not refill a worker whose replicas were moved away to free
-/// space. It stops at a lower disk usage than other moves do. If the disk was full before, balancing also stops when
-/// one more replica of average size would fill the disk again.</para>
-/// </remarks>
 internal sealed class DiskSpaceDecider : IDecider
 {
     private const int BalancingMarginMilliPercent = 5_000;
@@ -42,28 +34,40 @@ internal sealed class DiskSpaceDecider : IDecider
         return usedMilliPercent >= threshold;
     }
 
+    // The disk usage that a move must stay below.
+    private static int GetLimitMilliPercent(IPlacementState state, MoveKind kind)
+    {
+        var highWaterMark = state.Settings.DiskHighWaterMilliPercent;
+        if (kind != MoveKind.Rebalance)
+        {
+            return highWaterMark;
+        }
+
+        // Balancing stops earlier, so that it does not refill a worker whose replicas were moved away to free space.
+        // The margin takes at most half of a very low high-water mark.
+        return Math.Max(highWaterMark - BalancingMarginMilliPercent, highWaterMark / 2);
+    }
+
     /// <summary>Whether a worker's disk is too full for any further balancing move.</summary>
     public static bool IsTooFullToBalance(PlacementContext context, Worker worker)
     {
         var state = context.State;
-        long usedMilliPercent = worker.Load.DiskMilliPercent;
         if (state.FeatureLevel < FeatureLevels.PlacementFixes)
         {
             return false;
         }
 
-        if (usedMilliPercent >= GetLimitMilliPercent(state, MoveKind.Rebalance))
+        if (worker.Load.DiskMilliPercent >= GetLimitMilliPercent(state, MoveKind.Rebalance))
         {
             return true;
         }
 
-        if (worker.DiskWasFull != true)
-        {
-            return false;
-        }
+        return worker.DiskWasFull == true && MayFillUpWithOneMoreReplica(context, worker);
+    }
 
-        // If the disk was full before, balancing adds only one replica at a time, because the reported disk usage does
-        // not yet show the effect of a move in progress.
+    private static bool MayFillUpWithOneMoreReplica(PlacementContext context, Worker worker)
+    {
+        // The reported disk usage does not yet show the effect of a move in progress, so assume the worst.
         if (context.InFlight.CountForWorker(worker.Id) > 0)
         {
             return true;
@@ -74,8 +78,9 @@ internal sealed class DiskSpaceDecider : IDecider
             return false;
         }
 
+        long usedMilliPercent = worker.Load.DiskMilliPercent;
         var averageReplicaMilliPercent = usedMilliPercent / worker.Shards.Count;
-        return usedMilliPercent + averageReplicaMilliPercent >= state.Settings.DiskHighWaterMilliPercent;
+        return usedMilliPercent + averageReplicaMilliPercent >= context.State.Settings.DiskHighWaterMilliPercent;
     }
 
     /// <inheritdoc/>
@@ -98,7 +103,41 @@ internal sealed class DiskSpaceDecider : IDecider
             return Verdict.No;
         }
 
-        return EvaluateReplicaSize(context, request.Worker, request.Shard!, kind);
+        var limit = GetLimitMilliPercent(context.State, kind);
+        return context.EnforcesMoveLimits
+            ? EvaluateMoveThatCanWait(context, request.Worker, request.Shard!, limit)
+            : EvaluateAllMovesAtOnce(context, request.Worker, request.Shard!, limit);
+    }
+
+    private static Verdict EvaluateMoveThatCanWait(PlacementContext context, Worker worker, Shard shard, int limit)
+    {
+        // A replica's size on disk is not known exactly, so a move is rejected only if even a lower bound does not fit.
+        var lowerBoundBytes = GetLowerBoundBytes(context, worker, shard);
+        var incoming = context.InFlight.GetIncomingSize(worker.Id);
+        if (GetMilliPercentAfterAdding(worker, lowerBoundBytes) >= limit)
+        {
+            return Verdict.No;
+        }
+
+        var hasEarlierMovesToWaitFor = incoming.EstimatedBytes > 0;
+        if (!hasEarlierMovesToWaitFor)
+        {
+            return Verdict.Yes;
+        }
+
+        // If the estimated sizes do not fit together, wait. The disk usage will show what the earlier moves took.
+        var totalSize = incoming.Add(ReplicaSize.Of(context.State, shard));
+        var estimateFits = GetMilliPercentAfterAdding(worker, totalSize.EstimatedBytes) < limit;
+        return estimateFits ? Verdict.Yes : Verdict.Throttle;
+    }
+
+    // Without move limits, as in a forecast, no move waits for another. So the incoming replicas must fit as well.
+    private static Verdict EvaluateAllMovesAtOnce(PlacementContext context, Worker worker, Shard shard, int limit)
+    {
+        var lowerBoundBytes = GetLowerBoundBytes(context, worker, shard);
+        var incomingLowerBoundBytes = context.InFlight.GetIncomingSize(worker.Id).ReportedBytes;
+        var allFit = GetMilliPercentAfterAdding(worker, lowerBoundBytes + incomingLowerBoundBytes) < limit;
+        return allFit ? Verdict.Yes : Verdict.No;
     }
 
     /// <inheritdoc/>
@@ -110,33 +149,6 @@ internal sealed class DiskSpaceDecider : IDecider
         _ => ExplainRejection(request),
     };
 
-    private static Verdict EvaluateReplicaSize(PlacementContext context, Worker worker, Shard shard, MoveKind kind)
-    {
-        var limit = GetLimitMilliPercent(context.State, kind);
-        var lowerBoundBytes = IsDiskSizeKnown(worker) ? ReplicaSize.GetReportedBytes(context.State, shard) : 0;
-        var incoming = context.InFlight.GetIncomingSize(worker.Id);
-        if (!context.EnforcesMoveLimits)
-        {
-            // In a forecast, for example, no move waits for another. So the incoming replicas must fit as well.
-            lowerBoundBytes += incoming.ReportedBytes;
-        }
-
-        if (GetMilliPercentAfterAdding(worker, lowerBoundBytes) >= limit)
-        {
-            return Verdict.No;
-        }
-
-        var canWaitForEarlierMoves = context.EnforcesMoveLimits && incoming.EstimatedBytes > 0;
-        if (!canWaitForEarlierMoves)
-        {
-            return Verdict.Yes;
-        }
-
-        var totalSize = incoming.Add(ReplicaSize.Of(context.State, shard));
-        var estimateFits = GetMilliPercentAfterAdding(worker, totalSize.EstimatedBytes) < limit;
-        return estimateFits ? Verdict.Yes : Verdict.Throttle;
-    }
-
     private static CodedMessage ExplainRejection(in PlacementRequest request)
     {
         var usedPercent = request.Worker.Load.DiskMilliPercent / 1000;
@@ -144,17 +156,9 @@ internal sealed class DiskSpaceDecider : IDecider
         return MessageCode.DeciderNoSpace.With(request.Worker.Id, usedPercent, request.Shard!.Id, limitPercent);
     }
 
-    private static int GetLimitMilliPercent(IPlacementState state, MoveKind kind)
-    {
-        var highWaterMark = state.Settings.DiskHighWaterMilliPercent;
-        if (kind != MoveKind.Rebalance)
-        {
-            return highWaterMark;
-        }
-
-        // The margin takes at most half of a very low high-water mark.
-        return Math.Max(highWaterMark - BalancingMarginMilliPercent, highWaterMark / 2);
-    }
+    // The size of the reported vectors alone. On a disk of unknown size, only the present usage counts.
+    private static long GetLowerBoundBytes(PlacementContext context, Worker worker, Shard shard) =>
+        IsDiskSizeKnown(worker) ? ReplicaSize.GetReportedBytes(context.State, shard) : 0;
 
     private static Int128 GetMilliPercentAfterAdding(Worker worker, long bytes)
     {
