@@ -15,30 +15,13 @@ namespace Vectron.PlacementDriver.Replication.Heartbeats;
 /// </summary>
 public sealed class HeartbeatBuffer
 {
-    /// <summary>
-    /// The maximum number of workers in one command. It limits how long that command delays other commands.
-    /// </summary>
-    private const int MaxWorkersPerCommand = 4_096;
-
-    /// <summary>
-    /// The approximate limit on the total size of the workers' load updates in one command. The command must reach each
-    /// follower in one piece, well within an election timeout.
-    /// </summary>
-    private const int MaxBytesPerCommand = 3 << 20;
-
-    /// <summary>
-    /// Minor changes in a worker's load are written only once in this many write intervals.
-    /// </summary>
-    private const int IntervalsPerLoadWrite = 3;
-
     private const long MaxIntervalMs = 10_000;
     private const int IntervalsPerUnhealthyTimeout = 3;
 
     // Each worker with its latest steady heartbeat applied, by id. An entry stays after it is written to the log.
     private readonly ConcurrentDictionary<ulong, Worker> buffered = new();
 
-    // When a command last included even the minor changes of a worker's load, by worker id. BuildCommand sets it.
-    private readonly ConcurrentDictionary<ulong, long> lastLoadWriteUnixMs = new();
+    private readonly SteadyBeatsBuilder commandBuilder = new();
 
     /// <summary>
     /// Raised for every heartbeat that this node receives as the leader, even if the heartbeat is not buffered or is
@@ -55,16 +38,7 @@ public sealed class HeartbeatBuffer
         Math.Min(state.Settings.UnhealthyAfterMs / IntervalsPerUnhealthyTimeout, MaxIntervalMs);
 
     /// <summary>Whether the command is full, in which case more heartbeats may be waiting to be written.</summary>
-    public static bool IsFull(RecordSteadyBeats heartbeats)
-    {
-        if (heartbeats.WorkerIds.Length >= MaxWorkersPerCommand)
-        {
-            return true;
-        }
-
-        var loadBytes = heartbeats.Loads.Sum(load => (long)load.EstimateBytes());
-        return loadBytes >= MaxBytesPerCommand;
-    }
+    public static bool IsFull(RecordSteadyBeats heartbeats) => SteadyBeatsBuilder.IsFull(heartbeats);
 
     /// <summary>
     /// Checks whether a proposal is a steady heartbeat, which needs no log entry of its own; see
@@ -101,12 +75,23 @@ public sealed class HeartbeatBuffer
     }
 
     /// <summary>
-    /// Returns the candidates that really are silent. A candidate is left out if this buffer holds a heartbeat from it
-    /// that has yet to be written.
+    /// Takes workers that seem silent in the state, and leaves out those whose latest heartbeat is only waiting in this
+    /// buffer to be written.
     /// </summary>
     public ImmutableArray<SilentWorker> FilterStillSilent(
         PlacementSnapshot state, ImmutableArray<SilentWorker> candidates) =>
-        candidates.RemoveAll(silent => HasUnwrittenHeartbeat(state, silent.WorkerId));
+        candidates.RemoveAll(silent => FindVersions(state, silent.WorkerId) is { HasHeartbeatToWrite: true });
+
+    private WorkerVersions? FindVersions(PlacementSnapshot state, ulong workerId)
+    {
+        if (!buffered.TryGetValue(workerId, out var bufferedWorker))
+        {
+            return null;
+        }
+
+        var stored = state.FindWorker(workerId);
+        return stored is null ? null : new WorkerVersions(stored, bufferedWorker);
+    }
 
     /// <summary>Replaces the time of a worker's last heartbeat if this buffer holds a later one.</summary>
     public SilentWorker WithLatestHeartbeat(SilentWorker silent)
@@ -121,9 +106,8 @@ public sealed class HeartbeatBuffer
     }
 
     /// <summary>
-    /// Corrects proposals just before they are appended, because the state machine cannot see this buffer. A worker
-    /// with a newer heartbeat here is not marked as suspect. A worker that registers again has its buffered heartbeat
-    /// written first. Also raises <see cref="Received"/> for each heartbeat among the proposals.
+    /// Corrects proposals just before they are appended, because the state machine cannot see this buffer. Also raises
+    /// <see cref="Received"/> for each heartbeat among the proposals.
     /// </summary>
     public ImmutableArray<Proposal> PrepareForLog(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
     {
@@ -136,11 +120,14 @@ public sealed class HeartbeatBuffer
                     Received?.Invoke(heartbeat);
                     break;
                 case MarkWorkersSuspect report when !report.Workers.IsDefault:
-                    var stillSilent = report.Workers.RemoveAll(HasSentLaterHeartbeat);
+                    // The report names each worker's last heartbeat. Another may have arrived since it was proposed.
+                    var stillSilent = report.Workers.RemoveAll(HasSentHeartbeatSinceReport);
                     var corrected = proposals[i] with { Command = new MarkWorkersSuspect(stillSilent) };
                     proposals = proposals.SetItem(i, corrected);
                     break;
                 case RegisterWorker registration:
+                    // When a worker registers again, the state machine needs the progress that its replicas last
+                    // reported. So what this buffer holds of the worker is written ahead of the proposals.
                     if (FindWorkerWithUnwrittenData(state, registration.RaftAddress) is { } worker)
                     {
                         reregisteringWorkers ??= [];
@@ -156,12 +143,27 @@ public sealed class HeartbeatBuffer
             return proposals;
         }
 
-        // When a worker registers again, the state machine needs the progress that the worker last reported for its
-        // replicas. So the buffered heartbeats of such workers go first.
         var proposalId = Guid.CreateVersion7();
-        var command = BuildCommand(
-            reregisteringWorkers.Values, unixMs, maxBytes: long.MaxValue, shouldIncludeMinorChanges: _ => true);
+        var command = commandBuilder.BuildWithAllData(reregisteringWorkers.Values, unixMs);
         return proposals.Insert(0, new Proposal(proposalId, command));
+    }
+
+    private bool HasSentHeartbeatSinceReport(SilentWorker silent) =>
+        WithLatestHeartbeat(silent).LastHeartbeatUnixMs > silent.LastHeartbeatUnixMs;
+
+    private WorkerVersions? FindWorkerWithUnwrittenData(PlacementSnapshot state, string raftAddress)
+    {
+        if (!state.WorkerIdsByRaftAddress.TryGetValue(raftAddress, out var workerId))
+        {
+            return null;
+        }
+
+        if (FindVersions(state, workerId) is not { } worker)
+        {
+            return null;
+        }
+
+        return worker.HasUnwrittenData ? worker : null;
     }
 
     /// <summary>
@@ -179,7 +181,7 @@ public sealed class HeartbeatBuffer
             if (state.FindWorker(id) is not { } stored)
             {
                 buffered.TryRemove(id, out _);
-                lastLoadWriteUnixMs.TryRemove(id, out _);
+                commandBuilder.Forget(id);
                 continue;
             }
 
@@ -196,102 +198,6 @@ public sealed class HeartbeatBuffer
             return null;
         }
 
-        var oldestFirst = due.OrderBy(worker => worker.Stored.LastHeartbeatUnixMs).Take(MaxWorkersPerCommand);
-        return BuildCommand(
-            oldestFirst,
-            unixMs,
-            MaxBytesPerCommand,
-            shouldIncludeMinorChanges: workerId => IsLoadWriteDue(workerId, unixMs, intervalMs));
-    }
-
-    private bool HasUnwrittenHeartbeat(PlacementSnapshot state, ulong workerId) =>
-        FindVersions(state, workerId) is { HasHeartbeatToWrite: true };
-
-    private bool HasSentLaterHeartbeat(SilentWorker silent) =>
-        WithLatestHeartbeat(silent).LastHeartbeatUnixMs > silent.LastHeartbeatUnixMs;
-
-    private WorkerVersions? FindWorkerWithUnwrittenData(PlacementSnapshot state, string raftAddress)
-    {
-        if (!state.WorkerIdsByRaftAddress.TryGetValue(raftAddress, out var workerId))
-        {
-            return null;
-        }
-
-        if (FindVersions(state, workerId) is not { } worker)
-        {
-            return null;
-        }
-
-        var storedAfterWrite = worker.Stored.WithHeartbeatDataOf(worker.Buffered);
-        var hasUnwrittenData = storedAfterWrite != worker.Stored;
-        return hasUnwrittenData ? worker : null;
-    }
-
-    private WorkerVersions? FindVersions(PlacementSnapshot state, ulong workerId)
-    {
-        if (!buffered.TryGetValue(workerId, out var bufferedWorker))
-        {
-            return null;
-        }
-
-        var stored = state.FindWorker(workerId);
-        return stored is null ? null : new WorkerVersions(stored, bufferedWorker);
-    }
-
-    private bool IsLoadWriteDue(ulong workerId, long unixMs, long intervalMs)
-    {
-        var sinceLastWriteMs = unixMs - lastLoadWriteUnixMs.GetValueOrDefault(workerId);
-        return sinceLastWriteMs >= intervalMs * IntervalsPerLoadWrite;
-    }
-
-    // Adds workers in the given order until the command is full.
-    private RecordSteadyBeats BuildCommand(
-        IEnumerable<WorkerVersions> workers, long unixMs, long maxBytes, Func<ulong, bool> shouldIncludeMinorChanges)
-    {
-        var heartbeats = new SortedDictionary<ulong, (long AgeMs, WorkerLoadUpdate? Load)>();
-        var loadBytes = 0L;
-        foreach (var worker in workers)
-        {
-            if (loadBytes >= maxBytes)
-            {
-                break;
-            }
-
-            var workerId = worker.Buffered.Id;
-            var includesMinorChanges = shouldIncludeMinorChanges(workerId);
-            var load = WorkerLoadUpdate.Find(worker.Stored, worker.Buffered, includesMinorChanges);
-            var ageMs = Math.Max(0, unixMs - worker.Buffered.LastHeartbeatUnixMs);
-            heartbeats[workerId] = (ageMs, load);
-            if (load is not null)
-            {
-                loadBytes += load.EstimateBytes();
-            }
-
-            if (includesMinorChanges)
-            {
-                lastLoadWriteUnixMs[workerId] = unixMs;
-            }
-        }
-
-        var agesMs = heartbeats.Values.Select(heartbeat => heartbeat.AgeMs);
-
-        // A load is null if it has no change to write. OfType leaves those out.
-        var loads = heartbeats.Values.Select(heartbeat => heartbeat.Load).OfType<WorkerLoadUpdate>();
-        return new RecordSteadyBeats(unixMs, WorkerIds: [.. heartbeats.Keys], AgesMs: [.. agesMs], Loads: [.. loads]);
-    }
-
-    /// <summary>One worker as the replicated state has it, and as this buffer has it.</summary>
-    private readonly record struct WorkerVersions(Worker Stored, Worker Buffered)
-    {
-        public bool HasHeartbeatToWrite
-        {
-            get
-            {
-                // A heartbeat can no longer be written once its worker has stopped serving or has registered again.
-                var isSameRegistration = Buffered.RegisteredUnixMs == Stored.RegisteredUnixMs;
-                var canBeWritten = Stored.IsServing && isSameRegistration;
-                return canBeWritten && Buffered.LastHeartbeatUnixMs > Stored.LastHeartbeatUnixMs;
-            }
-        }
+        return commandBuilder.BuildWithinLimits(due, unixMs, intervalMs);
     }
 }

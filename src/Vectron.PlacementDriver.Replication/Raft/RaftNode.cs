@@ -14,17 +14,11 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <para>
 /// To start, call <see cref="Open"/>, start the listener for <see cref="PeerServer"/>, and call
 /// <see cref="StartAsync"/>. To stop, finish all proposals, run <see cref="LeadershipTransfer"/>, and call
-/// <see cref="StopAsync"/> and then <see cref="DisposeAsync"/>. Disposing flushes the log. If <see cref="Failure"/>
-/// completes, ignore all further results and exit with a non-zero code.
+/// <see cref="StopAsync"/> and then <see cref="DisposeAsync"/>. Disposing flushes the log.
 /// </para>
 /// <para>
-/// To write, read <see cref="LeadershipTerm"/> once, put the proposal ids into the payload, and call
-/// <see cref="ReplicateAsync"/> with that term. Trust a command's outcome only if the applied entry has the proposal id
-/// and term that you sent. Keep at most four entries in flight.
-/// </para>
-/// <para>
-/// To read, get a read index from <see cref="ProveLeadershipAsync"/> or, on a follower, from the leader. Then call
-/// <see cref="WaitForApplyAsync"/>.
+/// To write, call <see cref="ReplicateAsync"/>. To read, get a read index from <see cref="ProveLeadershipAsync"/> or,
+/// on a follower, from the leader. Then call <see cref="WaitForApplyAsync"/>.
 /// </para>
 /// </remarks>
 internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
@@ -148,6 +142,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     public LeadershipTransfer LeadershipTransfer { get; }
 
     /// <summary>Completes with the error if the log or the state machine fails. Otherwise it never completes.</summary>
+    /// <remarks>After a failure, ignore all further results and exit with a non-zero code.</remarks>
     public Task<Exception> Failure => watchdog.Failure;
 
     /// <summary>The background loops, which end when the node stops.</summary>
@@ -208,6 +203,15 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
 
     private void TransferLeadershipInBackground() => _ = Task.Run(() => LeadershipTransfer.TransferAsync(Lifetime));
 
+    /// <summary>On the leader, writes the member list to the log if it is new or a member has moved.</summary>
+    public void PublishMembersIfNeeded()
+    {
+        if (Engine.Leader is { IsRemote: false } && Membership.NeedsPublishing)
+        {
+            _ = Task.Run(() => Membership.PublishListAsync(Lifetime));
+        }
+    }
+
     private void StartLoops()
     {
         Loops.Start(nameof(Watchdog), watchdog.RunAsync);
@@ -225,8 +229,13 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// Appends an entry, replicates it, and waits until this node has applied the log up to the entry's index.
     /// Cancelling the token only ends the wait; the entry may still be committed.
     /// </summary>
+    /// <remarks>
+    /// A newer leader may put another entry at that index. So put the proposal ids into the payload, and trust a
+    /// command's outcome only if the applied entry has the proposal id and term that you sent. Keep at most four
+    /// entries in flight.
+    /// </remarks>
     /// <param name="payload">The entry's content. An empty entry is not passed to the state.</param>
-    /// <param name="term">The <see cref="LeadershipTerm"/> that the caller read before this call.</param>
+    /// <param name="term">The <see cref="LeadershipTerm"/> that the caller read, once, before this call.</param>
     /// <param name="context">
     /// Passed back in <see cref="AppliedEntry.Context"/> when this node applies whichever entry ends up at that index.
     /// </param>
@@ -322,15 +331,6 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
             Directory.Dispose();
             lifetime.Dispose();
             await watchdog.CheckClosedLogAsync();
-        }
-    }
-
-    /// <summary>On the leader, writes the member list to the log if it is new or a member has moved.</summary>
-    public void PublishMembersIfNeeded()
-    {
-        if (Engine.Leader is { IsRemote: false } && Membership.NeedsPublishing)
-        {
-            _ = Task.Run(() => Membership.PublishListAsync(Lifetime));
         }
     }
 }

@@ -109,64 +109,6 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
         }
     }
 
-    /// <summary>
-    /// Installs a received snapshot with its member list, unless this node has already committed the snapshot's
-    /// entries.
-    /// </summary>
-    public async Task<InstallSnapshotResponse> InstallAsync(
-        SnapshotHeader header, ReceivedSnapshot snapshot, PeerCaller caller, CancellationToken cancellationToken)
-    {
-        await gate.WaitAsync(cancellationToken);
-        try
-        {
-            var newConflict = await HistoryCheck.FindSnapshotConflictAsync(
-                engine, header, caller.FromNodeId, cancellationToken);
-            RecordAndThrowIfConflict(newConflict);
-            if (IsFromCurrentLeader(header) && header.SnapshotIndex <= engine.CommitIndex)
-            {
-                return new InstallSnapshotResponse { Term = engine.Term, Outcome = AppendOutcome.Replicated };
-            }
-
-            isInstalling = true;
-            if (IsFromCurrentLeader(header))
-            {
-                var continuesHistory = await HistoryCheck.IsContinuationAsync(engine, header, cancellationToken);
-                if (!continuesHistory)
-                {
-                    ReplacingHistory?.Invoke(header);
-                }
-            }
-
-            // The engine rejects a snapshot from the leader of an earlier term.
-            var result = await engine.ReceiveSnapshotAsync(caller, header, snapshot);
-            if (result.Value is not HeartbeatResult.Rejected)
-            {
-                ReplicationMetrics.SnapshotsInstalled.Add(1);
-            }
-
-            return new InstallSnapshotResponse { Term = result.Term, Outcome = WireOutcome.ToWire(result.Value) };
-        }
-        finally
-        {
-            isInstalling = false;
-            _ = gate.Release();
-        }
-    }
-
-    /// <inheritdoc />
-    public void Dispose() => gate.Dispose();
-
-    private void RecordAndThrowIfConflict(HistoryConflict? newConflict)
-    {
-        if (newConflict is not null && conflict is null)
-        {
-            conflict = newConflict;
-            ConflictFound?.Invoke(newConflict);
-        }
-
-        RequireNoHistoryConflict();
-    }
-
     private void AdvanceSequenceOrThrowIfStale(AppendEntriesRequest request)
     {
         if (request.Term == lastTerm && request.Sequence <= lastSequence)
@@ -177,11 +119,23 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
                 StatusCode.Aborted, $"sequence {request.Sequence} of term {request.Term} is stale: sequence {lastSequence} has already arrived"));
         }
 
+        // An append from the leader of an earlier term passes without being recorded. The engine will reject it.
         if (request.Term >= lastTerm)
         {
             lastTerm = request.Term;
             lastSequence = request.Sequence;
         }
+    }
+
+    private void RecordAndThrowIfConflict(HistoryConflict? newConflict)
+    {
+        if (newConflict is not null && conflict is null)
+        {
+            conflict = newConflict;
+            ConflictFound?.Invoke(newConflict);
+        }
+
+        RequireNoHistoryConflict();
     }
 
     private long ChooseLastIndexToReport(AppendEntriesRequest request, Result<ReplicationStatus> result)
@@ -200,5 +154,53 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
         return result.Value.LastIndex;
     }
 
+    /// <summary>
+    /// Installs a received snapshot with its member list, unless this node has already committed the snapshot's
+    /// entries.
+    /// </summary>
+    public async Task<InstallSnapshotResponse> InstallAsync(
+        SnapshotHeader header, ReceivedSnapshot snapshot, PeerCaller caller, CancellationToken cancellationToken)
+    {
+        await gate.WaitAsync(cancellationToken);
+        try
+        {
+            var newConflict = await HistoryCheck.FindSnapshotConflictAsync(
+                engine, header, caller.FromNodeId, cancellationToken);
+            RecordAndThrowIfConflict(newConflict);
+
+            // A snapshot from the leader of an earlier term skips the next two checks, and the engine then rejects it.
+            if (IsFromCurrentLeader(header) && header.SnapshotIndex <= engine.CommitIndex)
+            {
+                return new InstallSnapshotResponse { Term = engine.Term, Outcome = AppendOutcome.Replicated };
+            }
+
+            isInstalling = true;
+            if (IsFromCurrentLeader(header))
+            {
+                var continuesHistory = await HistoryCheck.IsContinuationAsync(engine, header, cancellationToken);
+                if (!continuesHistory)
+                {
+                    ReplacingHistory?.Invoke(header);
+                }
+            }
+
+            var result = await engine.ReceiveSnapshotAsync(caller, header, snapshot);
+            if (result.Value is not HeartbeatResult.Rejected)
+            {
+                ReplicationMetrics.SnapshotsInstalled.Add(1);
+            }
+
+            return new InstallSnapshotResponse { Term = result.Term, Outcome = WireOutcome.ToWire(result.Value) };
+        }
+        finally
+        {
+            isInstalling = false;
+            _ = gate.Release();
+        }
+    }
+
     private bool IsFromCurrentLeader(SnapshotHeader header) => header.Term >= engine.Term;
+
+    /// <inheritdoc />
+    public void Dispose() => gate.Dispose();
 }

@@ -14,13 +14,8 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>
 /// Sends the leader's log entries to one member. All append requests pass through this class, which keeps them in order
-/// and remembers what was sent. They come from three callers:
-/// <list type="bullet">
-/// <item>The <see cref="FollowerReplicator"/> calls <see cref="SendNextBatchAsync"/> as entries are appended.</item>
-/// <item>DotNext's periodic replication rounds call <see cref="SendAsync"/>, which skips what was already sent.</item>
-/// <item>The <see cref="SnapshotSender"/> calls <see cref="SendRequestAsync"/> to probe the member's log.</item>
-/// </list>
-/// The member checks each request's position in the log, so a response also acknowledges all earlier requests.
+/// and remembers what was sent. The member checks each request's position in the log, so a response also acknowledges
+/// all earlier requests.
 /// </summary>
 internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, TracedEntries tracedEntries, Func<long> nextSequence) : IDisposable
 {
@@ -76,6 +71,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     /// Sends the entries after <paramref name="prevIndex"/>, or a heartbeat when there are none. Each request holds
     /// about one chunk (<see cref="PeerChannel.ChunkSize"/> bytes) and has its own deadline.
     /// </summary>
+    /// <remarks>DotNext calls this in its periodic replication rounds.</remarks>
     public async Task<Result<ReplicationStatus>> SendAsync<TEntry, TList>(
         long term, TList entries, long prevIndex, long prevTerm, long commitIndex, CancellationToken cancellationToken)
         where TEntry : IRaftLogEntry
@@ -88,7 +84,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             await sendLock.WaitAsync(cancellationToken);
             try
             {
-                // Skip the entries that the FollowerReplicator has already sent.
+                // The FollowerReplicator sends new entries without waiting for a round. Skip what it has already sent.
                 nextOffset = Math.Max(nextOffset, CountAlreadySent(term, prevIndex, entries.Count));
 
                 var termBeforeRequest = nextOffset == 0 ? prevTerm : entries[nextOffset - 1].Term;
@@ -119,7 +115,18 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         }
     }
 
-    /// <summary>Sends one request.</summary>
+    // For example, if a list holds the entries 11 to 15 (prevIndex is 10) and 12 was sent last, the count is 2.
+    private int CountAlreadySent(long term, long prevIndex, int entryCount)
+    {
+        if (GetSentIndex(term) is not { } sentIndex)
+        {
+            return 0;
+        }
+
+        return (int)Math.Clamp(sentIndex - prevIndex, min: 0, max: entryCount);
+    }
+
+    /// <summary>Sends one request as it is. <see cref="SnapshotSender"/> probes the member's log with it.</summary>
     public async Task<Result<ReplicationStatus>> SendRequestAsync(
         AppendEntriesRequest request, CancellationToken cancellationToken)
     {
@@ -142,6 +149,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     /// response. It does nothing if the member's log is not known to match the leader's, or if this node is no longer
     /// the leader.
     /// </summary>
+    /// <remarks>The <see cref="FollowerReplicator"/> calls this as entries are appended.</remarks>
     public async Task SendNextBatchAsync(IRaftEngine engine, long term, CancellationToken cancellationToken)
     {
         if (progress.GetLastSentPosition(term) is not { } lastSent)
@@ -174,7 +182,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
 
             if (!areEntriesInLog)
             {
-                // A snapshot has replaced the entries that the member needs.
+                // A snapshot has replaced the entries that the member needs. Recording a failure makes the last sent
+                // position unknown, which leaves the member to DotNext's rounds.
                 progress.RecordFailure(term);
                 return;
             }
@@ -204,17 +213,6 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             request.Entries.Add(entry);
             size += entry.Data.Length + EntryOverheadBytes;
         }
-    }
-
-    // For example, if a list holds the entries 11 to 15 (prevIndex is 10) and 12 was sent last, the count is 2.
-    private int CountAlreadySent(long term, long prevIndex, int entryCount)
-    {
-        if (GetSentIndex(term) is not { } sentIndex)
-        {
-            return 0;
-        }
-
-        return (int)Math.Clamp(sentIndex - prevIndex, min: 0, max: entryCount);
     }
 
     // A request needs its own copy, because the log may unmap the entry's pages after the read.
@@ -313,7 +311,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
 
     private Result<ReplicationStatus> HandleResponse(AppendEntriesResponse response, FollowerProgress.LogPosition endPosition, long startTimestamp)
     {
-        if (response.Term <= endPosition.LeaderTerm)
+        var acceptsThisLeader = response.Term <= endPosition.LeaderTerm;
+        if (acceptsThisLeader)
         {
             progress.RecordConfirmed(startTimestamp);
         }
@@ -326,7 +325,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
             // Once DotNext on a member has answered ReplicatedWithLeaderTerm, it keeps doing so, even for entries of
             // earlier terms. For those entries, change the outcome to Replicated. Otherwise the leader would commit
             // them once a majority has them, although a newer leader may still replace them (Raft paper, figure 8).
-            if (endPosition.Term != endPosition.LeaderTerm)
+            var endsWithEntryOfEarlierTerm = endPosition.Term != endPosition.LeaderTerm;
+            if (endsWithEntryOfEarlierTerm)
             {
                 outcome = HeartbeatResult.Replicated;
             }

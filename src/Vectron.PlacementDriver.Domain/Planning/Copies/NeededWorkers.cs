@@ -41,31 +41,15 @@ public static class NeededWorkers
         return ids;
     }
 
+    private static bool IsAway(Worker worker) => !worker.IsServing || worker.IsSuspect;
+
+    private static bool HasStartedRecently(IPlacementState state, Worker worker) =>
+        state.ClockUnixMs - worker.RegisteredUnixMs < state.Settings.EffectiveDownAfterMs;
+
     private static bool AwaitsReplica(PlacementSnapshot snapshot, Shard shard) =>
         HealthContext.ShouldCheck(shard) && shard.Bootstrapped && snapshot.GetReplicas(shard).Any(IsExpectedBack);
 
-    private static bool IsNeeded(Replica replica)
-    {
-        // A live replica can be needed even if it does not take part, as while its group elects a new leader.
-        var couldCrash = replica is { IsLive: true, Worker.HasFullSnapshots: false };
-        if (!couldCrash)
-        {
-            return false;
-        }
-
-        var replicas = replica.State.GetReplicas(replica.Shard);
-        var othersTakingPart = replicas.Count(static other => other.TakesPart, exceptId: replica.WorkerId);
-        var othersAreMajority = 2 * othersTakingPart > replica.Shard.Replicas.Length;
-        if (othersAreMajority)
-        {
-            return false;
-        }
-
-        // The shard awaits some replica, but that must be another replica than this one.
-        return replicas.Any(IsExpectedBack, exceptId: replica.WorkerId);
-    }
-
-    // A replica is expected back only if its worker has stopped or has just restarted. Waiting for a replica that is
+    // A replica is expected back only if its worker is away or has just restarted. Waiting for a replica that is
     // dead or cut off from its group could pause the scrub for good.
     private static bool IsExpectedBack(Replica replica)
     {
@@ -110,8 +94,25 @@ public static class NeededWorkers
         return hasAppliedWrite && uptimeAtLeaderLossMs > replica.State.Settings.UnhealthyAfterMs;
     }
 
-    private static bool IsAway(Worker worker) => !worker.IsServing || worker.IsSuspect;
+    private static bool IsNeeded(Replica replica)
+    {
+        // A live replica can be needed even if it does not take part, as while its group elects a new leader.
+        var couldCrash = replica is { IsLive: true, Worker.HasFullSnapshots: false };
+        if (!couldCrash)
+        {
+            return false;
+        }
 
-    private static bool HasStartedRecently(IPlacementState state, Worker worker) =>
-        state.ClockUnixMs - worker.RegisteredUnixMs < state.Settings.EffectiveDownAfterMs;
+        var replicas = replica.State.GetReplicas(replica.Shard);
+        var othersTakingPart = replicas.Count(static other => other.TakesPart, exceptId: replica.WorkerId);
+        var othersAreMajority = 2 * othersTakingPart > replica.Shard.Replicas.Length;
+        if (othersAreMajority)
+        {
+            return false;
+        }
+
+        // This replica may itself be the only one that its shard awaits, for example if its worker is suspect. A worker
+        // is needed only while another replica is expected back.
+        return replicas.Any(IsExpectedBack, exceptId: replica.WorkerId);
+    }
 }

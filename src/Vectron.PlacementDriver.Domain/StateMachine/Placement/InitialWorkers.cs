@@ -8,14 +8,13 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
 /// Chooses the workers among which new shards are placed. If too few workers are available, workers that are suspect or
-/// in maintenance fill the gap, because a replica that is added later may never get the vectors. However, a majority of
-/// the chosen workers must be able to start the shards now.
+/// in maintenance fill the gap, because a replica that is added later may never get the vectors.
 /// </summary>
 internal static class InitialWorkers
 {
     /// <summary>Returns the workers to use. If they are fewer than the replication factor, each gets every shard.</summary>
     /// <param name="state">The state.</param>
-    /// <param name="eligible">The eligible workers that satisfy the rules.</param>
+    /// <param name="eligible">The eligible workers that satisfy the rules: maybe suspect, never in maintenance.</param>
     /// <param name="rules">The collection's rules.</param>
     /// <param name="replicationFactor">The number of replicas that each shard should have.</param>
     public static ImmutableArray<Worker> Choose(IPlacementState state, ImmutableArray<Worker> eligible, CollectionPlacement rules, int replicationFactor)
@@ -34,23 +33,40 @@ internal static class InitialWorkers
         var suspects = eligible.Where(worker => worker.IsSuspect);
         var inMaintenance = rules.Filter(FindInMaintenance(state));
         var fallbacks = suspects.Concat(inMaintenance).ToList();
-        var chosen = FillWithFallbacks(state, unsuspected, fallbacks, replicationFactor);
 
-        // If no chosen worker can start the shards now, all eligible workers are suspect. Use them anyway: they have
-        // probably not all crashed, and no other choice would start the shards sooner.
+        // The workers that can start the shards now are at the front of this list.
+        var chosen = FillWithFallbacks(state, unsuspected, fallbacks, replicationFactor);
         var startingCount = chosen.Count(CanStart);
         if (startingCount == 0)
         {
+            // All eligible workers are suspect. Use them anyway: they have probably not all crashed, and no other
+            // choice would start the shards sooner.
             return eligible;
         }
 
-        // The workers that can start the shards are at the front of the list. Cut the list so that they are a
-        // majority: if only two of five can start, keep those two and one more.
+        // A group starts only with a majority. So if only two of five workers can start, keep those two and one more.
         var maxOtherCount = startingCount - 1;
         var maxCount = startingCount + maxOtherCount;
         return [.. chosen.Take(maxCount).OrderBy(worker => worker.Id)];
     }
 
+    private static bool CanStart(Worker worker) => worker is { IsServing: true, IsSuspect: false };
+
+    // The workers that would be eligible if their maintenance were over.
+    private static ImmutableArray<Worker> FindInMaintenance(IPlacementState state)
+    {
+        var context = new PlacementContext(state);
+        var inMaintenance = state.AllWorkers.Where(worker => worker is { IsInMaintenance: true, IsDown: false });
+        return [.. inMaintenance.Where(IsEligibleAfterwards)];
+
+        bool IsEligibleAfterwards(Worker worker)
+        {
+            var returned = worker with { MaintenanceUntilUnixMs = 0, Healthy = true, State = WorkerState.Ready };
+            return DeciderChain.EvaluateWorker(new PlacementRequest(context, returned)) == Verdict.Yes;
+        }
+    }
+
+    // Appends the best fallbacks to the unsuspected workers, up to the replication factor.
     private static List<Worker> FillWithFallbacks(
         IPlacementState state, ImmutableArray<Worker> unsuspected, List<Worker> fallbacks, int replicationFactor)
     {
@@ -66,8 +82,6 @@ internal static class InitialWorkers
         return chosen;
     }
 
-    private static bool CanStart(Worker worker) => worker is { IsServing: true, IsSuspect: false };
-
     // The best fallback is in maintenance but still serving, so it can start the shards. Next comes any other worker in
     // maintenance, which is expected back. Last comes a suspect worker, which may have crashed.
     private static Worker ChooseFallback(List<Worker> fallbacks, List<Worker> chosen, LocationComparer byZone)
@@ -82,19 +96,5 @@ internal static class InitialWorkers
 
         int CountChosenInSameZone(Worker worker) =>
             chosen.Count(other => byZone.Compare(other.Location, worker.Location) == 0);
-    }
-
-    // The workers that would be eligible if their maintenance were over.
-    private static ImmutableArray<Worker> FindInMaintenance(IPlacementState state)
-    {
-        var context = new PlacementContext(state);
-        var inMaintenance = state.AllWorkers.Where(worker => worker is { IsInMaintenance: true, IsDown: false });
-        return [.. inMaintenance.Where(IsEligibleAfterwards)];
-
-        bool IsEligibleAfterwards(Worker worker)
-        {
-            var returned = worker with { MaintenanceUntilUnixMs = 0, Healthy = true, State = WorkerState.Ready };
-            return DeciderChain.EvaluateWorker(new PlacementRequest(context, returned)) == Verdict.Yes;
-        }
     }
 }

@@ -8,13 +8,9 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
 /// Chooses workers for the replicas of new shards. Where possible, the replicas of a shard go to different zones, or at
-/// least to different racks. The remaining criteria, in order, are: furthest below the worker's share of the collection,
-/// lowest load relative to capacity, largest zone, fewest shards shared with the workers already chosen, and lowest id.
+/// least to different racks. Among the workers that remain, those furthest below their share of the collection come
+/// first, and then those with the lowest load relative to their capacity.
 /// </summary>
-/// <remarks>
-/// Each pair of workers should have few shards in common. Then, if two workers fail at once, few shards lose two
-/// replicas. It also means that no collection depends on a single set of workers.
-/// </remarks>
 public sealed class ReplicaPlacer
 {
     private readonly CandidatePool pool;
@@ -49,6 +45,8 @@ public sealed class ReplicaPlacer
         allWorkers ??= workers;
         siblings ??= [];
         var getCapacity = WorkerCapacity.ChooseCapacityFunction(workers, allWorkers, featureLevel);
+
+        // The spread tells how far each worker is from its share of the collection. Earlier levels ignore shares.
         CollectionSpread? spread = null;
         if (featureLevel >= FeatureLevels.CollectionSpread)
         {
@@ -63,15 +61,21 @@ public sealed class ReplicaPlacer
         var previousReason = CodedMessage.Empty;
         for (var i = 0; i < shardCount; i++)
         {
-            var set = placer.PlaceShard(replicationFactor, reusableReason: previousReason);
-            previousReason = set.Reason;
-            sets.Add(set);
+            var (replicas, reason) = placer.PlaceShard(replicationFactor);
+            if (reason.Equals(previousReason))
+            {
+                // Consecutive shards with equal explanations share one message instance, which saves memory.
+                reason = previousReason;
+            }
+
+            sets.Add(new ReplicaSet(replicas, reason));
+            previousReason = reason;
         }
 
         return sets.MoveToImmutable();
     }
 
-    private ReplicaSet PlaceShard(int replicationFactor, CodedMessage reusableReason)
+    private (ImmutableArray<ulong> Replicas, CodedMessage Reason) PlaceShard(int replicationFactor)
     {
         var chosen = ChooseWorkers(replicationFactor);
         var replicas = OrderReplicas(chosen);
@@ -81,14 +85,7 @@ public sealed class ReplicaPlacer
             pool.AddReplica(candidate);
         }
 
-        var reason = Explain(chosen, replicationFactor);
-        if (reason.Equals(reusableReason))
-        {
-            // Consecutive shards with equal explanations share one message instance, which saves memory.
-            return new ReplicaSet(replicas, reusableReason);
-        }
-
-        return new ReplicaSet(replicas, reason);
+        return (replicas, Explain(chosen, replicationFactor));
     }
 
     private List<Candidate> ChooseWorkers(int replicationFactor)
@@ -138,27 +135,14 @@ public sealed class ReplicaPlacer
             return candidate.Rack.Zone.CandidateCount > against.Rack.Zone.CandidateCount;
         }
 
+        // Each pair of workers should have few shards in common. Then, if two workers fail at once, few shards lose two
+        // replicas, and no collection depends on a single set of workers.
         if (candidate.SharedReplicaSetCount != against.SharedReplicaSetCount)
         {
             return candidate.SharedReplicaSetCount < against.SharedReplicaSetCount;
         }
 
         return candidate.Id < against.Id;
-    }
-
-    private void CountSharedShardsAndAddPartners(Candidate chosen, List<Candidate> partners)
-    {
-        foreach (var set in chosen.ReplicaSets)
-        {
-            foreach (var member in set)
-            {
-                if (member != chosen.Id && pool.Find(member) is { } partner)
-                {
-                    partner.SharedReplicaSetCount++;
-                    partners.Add(partner);
-                }
-            }
-        }
     }
 
     // Tells a candidate which workers hold each of its existing shards. To limit the cost, old shards are skipped.
@@ -177,6 +161,23 @@ public sealed class ReplicaPlacer
             if (findShard(heldShards[i]) is { Retiring: false } shard)
             {
                 candidate.AddReplicaSet(shard.Replicas);
+            }
+        }
+    }
+
+    // For example, if worker 1 is chosen and holds shards on {1, 2, 3} and {1, 2, 4}, the count of worker 2 grows by
+    // two, and those of workers 3 and 4 by one. So only the chosen workers need to know their replica sets.
+    private void CountSharedShardsAndAddPartners(Candidate chosen, List<Candidate> partners)
+    {
+        foreach (var set in chosen.ReplicaSets)
+        {
+            foreach (var member in set)
+            {
+                if (member != chosen.Id && pool.Find(member) is { } partner)
+                {
+                    partner.SharedReplicaSetCount++;
+                    partners.Add(partner);
+                }
             }
         }
     }

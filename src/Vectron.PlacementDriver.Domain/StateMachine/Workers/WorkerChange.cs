@@ -14,10 +14,13 @@ namespace Vectron.PlacementDriver.Domain.Workers;
 /// <param name="UnixMs">When the worker registered with the new values, by the cluster clock.</param>
 public sealed record WorkerChange(long UnixMs)
 {
-    private const long ReportingPeriodMs = 86_400_000;
+    private const long RecentAfterHoldMs = 86_400_000;
 
     /// <summary>Where the worker used to be; null if only its size changed, or if it has returned there.</summary>
     public WorkerLocation? FormerLocation { get; init; }
+
+    /// <summary>When the moves that the change causes may start, by the cluster clock.</summary>
+    internal long GetHoldEndUnixMs(IPlacementState state) => UnixMs + state.Settings.EffectiveDownAfterMs;
 
     /// <summary>Whether the moves that a worker's last change causes must still wait.</summary>
     internal static bool HoldsMoves(IPlacementState state, Worker worker) =>
@@ -39,6 +42,13 @@ public sealed record WorkerChange(long UnixMs)
     /// <summary>Returns the worker at its settled location.</summary>
     internal static Worker AtSettledLocation(IPlacementState state, Worker worker) =>
         HoldsMoves(state, worker) ? worker with { Location = GetSettledLocation(state, worker) } : worker;
+
+    /// <summary>
+    /// The former location while the change is recent, and null afterwards. A change is recent until a day after its
+    /// hold has ended. Health reports mention the former location for that long.
+    /// </summary>
+    internal WorkerLocation? FindRecentFormerLocation(IPlacementState state) =>
+        state.ClockUnixMs < GetHoldEndUnixMs(state) + RecentAfterHoldMs ? FormerLocation : null;
 
     /// <summary>Records in the history what a registration changes, and returns the worker with that change.</summary>
     internal static Worker Record(PlacementDraft draft, Worker before, Worker after)
@@ -69,7 +79,8 @@ public sealed record WorkerChange(long UnixMs)
             draft.AddHistoryEntry(HistorySubject.Worker, message, after.Id);
         }
 
-        // After several changes in a row, the former location is the location from before the first change.
+        // If the worker recently went from zone A to B and now goes to C, its former location stays A. If it returns
+        // to A instead, it has no former location.
         var locationBeforeRecentChange = before.LastChange?.FindRecentFormerLocation(draft);
         var formerLocation = locationBeforeRecentChange ?? before.Location;
         var isAtFormerLocation = formerLocation == after.Location;
@@ -78,6 +89,19 @@ public sealed record WorkerChange(long UnixMs)
             FormerLocation = isAtFormerLocation ? null : formerLocation,
         };
         return after with { LastChange = change };
+    }
+
+    // The first location and size that the driver learns do not count as a change.
+    private static bool IsFirstDescription(PlacementDraft draft, Worker before)
+    {
+        var isNewWorker = before.RegisteredUnixMs == 0;
+        if (isNewWorker)
+        {
+            return true;
+        }
+
+        // An import records neither a location nor a size.
+        return draft.FeatureLevel >= FeatureLevels.ImportedWorkers && IsAsImported(before);
     }
 
     /// <summary>
@@ -94,29 +118,6 @@ public sealed record WorkerChange(long UnixMs)
     /// <summary>Names a location.</summary>
     internal static CodedMessage Describe(WorkerLocation location) =>
         MessageCode.LocationOfWorker.With(location.Region, location.Zone, location.Rack);
-
-    /// <summary>When the moves that the change causes may start, by the cluster clock.</summary>
-    internal long GetHoldEndUnixMs(IPlacementState state) => UnixMs + state.Settings.EffectiveDownAfterMs;
-
-    /// <summary>
-    /// The former location, for as long as health reports mention it: until a day after the hold has ended. Returns
-    /// null afterwards.
-    /// </summary>
-    internal WorkerLocation? FindRecentFormerLocation(IPlacementState state) =>
-        state.ClockUnixMs < GetHoldEndUnixMs(state) + ReportingPeriodMs ? FormerLocation : null;
-
-    // The first location and size that the driver learns do not count as a change.
-    private static bool IsFirstDescription(PlacementDraft draft, Worker before)
-    {
-        var isNewWorker = before.RegisteredUnixMs == 0;
-        if (isNewWorker)
-        {
-            return true;
-        }
-
-        // An import records neither a location nor a size.
-        return draft.FeatureLevel >= FeatureLevels.ImportedWorkers && IsAsImported(before);
-    }
 
     private static CodedMessage DescribeSize(WorkerResources resources) => MessageCode.SizeOfWorker.With(
         Wording.FormatBytes(resources.MemoryBytes), Wording.FormatBytes(resources.DiskBytes));

@@ -14,8 +14,6 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 /// </remarks>
 internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvider time, ILogger logger)
 {
-    // Only a sample of the CreateCollection calls is checked and logged, because gateways create collections in bulk
-    // and the CreateCollection response has no field for warnings.
     private static readonly TimeSpan CreationSampleInterval = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan MaxForecastTime = TimeSpan.FromSeconds(5);
@@ -66,9 +64,9 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
     public void Record(Command command, ImmutableArray<string> forecast, PlacementSnapshot after, ServerCallContext call)
     {
         var warnings = forecast;
-        if (IsAlwaysCheckedWithoutForecast(command, call) || TryTakeCreationSample(command))
+        if (ShouldCheckAfterwards(command, call))
         {
-            // Checks without a forecast never read the earlier state, so the later state fills both parameters.
+            // Such a command has no forecast. Its checks never read the earlier state, so the later state stands in.
             warnings = ChangeWarnings.Of(command, before: after, after: after);
         }
 
@@ -87,23 +85,21 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
         }
     }
 
-    private static bool IsAlwaysCheckedWithoutForecast(Command command, ServerCallContext call) => command switch
+    private bool ShouldCheckAfterwards(Command command, ServerCallContext call) => command switch
     {
         DeclareDiskLost => true,
 
         // A creation with options comes from an operator, not from a gateway.
         CreateCollection { Options: not null } => true,
-        CreateCollection => DryRunContext.IsDryRun(call),
+        CreateCollection when DryRunContext.IsDryRun(call) => true,
+
+        // Gateways create collections in bulk, and their response has no field for warnings. So only log a sample.
+        CreateCollection => TryTakeCreationSample(),
         _ => false,
     };
 
-    private bool TryTakeCreationSample(Command command)
+    private bool TryTakeCreationSample()
     {
-        if (command is not CreateCollection)
-        {
-            return false;
-        }
-
         lock (sync)
         {
             if (lastCreationSampleTimestamp is { } last && time.GetElapsedTime(last) < CreationSampleInterval)

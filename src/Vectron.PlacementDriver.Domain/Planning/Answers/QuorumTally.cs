@@ -1,0 +1,84 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Answers;
+
+/// <summary>Sorts shards by whether their groups would keep a majority if some workers stopped.</summary>
+/// <remarks>
+/// While a member joins or leaves, <see cref="GroupMajority"/> counts the group with and without that member. A
+/// majority is "possible" if it holds in either count, and "certain" if it holds in both.
+/// </remarks>
+internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worker> stopping)
+{
+    // The predicates are fields, so that they are not allocated again for each shard.
+    private readonly Func<Replica, bool> isLiveAndStopping = replica =>
+        replica.IsLive && stopping.ContainsKey(replica.WorkerId);
+
+    private readonly Func<Replica, bool> takesPartAfterStop = replica =>
+        replica.TakesPart && !stopping.ContainsKey(replica.WorkerId);
+
+    private readonly Func<Replica, bool> takesPartIfMaintenanceStopsToo = replica =>
+        replica.TakesPart && !stopping.ContainsKey(replica.WorkerId) && !replica.Worker!.MayBeStoppedForMaintenance;
+
+    /// <summary>The shards that have no majority even before the stop.</summary>
+    public List<ulong> AlreadyWithoutQuorum { get; } = [];
+
+    /// <summary>The shards that would lose their majority.</summary>
+    public List<ulong> LosingQuorum { get; } = [];
+
+    /// <summary>The shards that would keep their majority, but lose a live replica.</summary>
+    public List<ulong> LosingRedundancy { get; } = [];
+
+    /// <summary>
+    /// The shards that would lose their majority if the workers in maintenance stopped too. A worker whose maintenance
+    /// has ended still counts as stopped until its next heartbeat.
+    /// </summary>
+    public List<ulong> LosingQuorumWithMaintenance { get; } = [];
+
+    public void Add(Shard shard)
+    {
+        // Count every live member here, even one that takes no part. Otherwise its shard might seem to have no
+        // majority to lose, and the stop would be allowed.
+        var hasMajorityNow = GroupMajority.IsPossible(snapshot, shard, replica => replica.IsLive);
+        if (!hasMajorityNow)
+        {
+            AlreadyWithoutQuorum.Add(shard.Id);
+            return;
+        }
+
+        if (!GroupMajority.IsCertain(snapshot, shard, takesPartAfterStop))
+        {
+            LosingQuorum.Add(shard.Id);
+        }
+        else if (snapshot.GetReplicas(shard).Any(isLiveAndStopping))
+        {
+            LosingRedundancy.Add(shard.Id);
+        }
+
+        if (!GroupMajority.IsCertain(snapshot, shard, takesPartIfMaintenanceStopsToo))
+        {
+            LosingQuorumWithMaintenance.Add(shard.Id);
+        }
+    }
+
+    /// <summary>Finds the other workers in maintenance that would cost a shard its majority by stopping too.</summary>
+    public ImmutableArray<ulong> FindConflictingWorkers()
+    {
+        Func<ulong, bool> isInMaintenance = IsOtherWorkerInMaintenance;
+
+        // A worker whose maintenance has ended causes no conflict, because its next heartbeat may be seconds away. So
+        // count the majorities again, this time with such workers as running.
+        Func<Replica, bool> remains = replica => takesPartAfterStop(replica) && !isInMaintenance(replica.WorkerId);
+        var endangeredShards = LosingQuorumWithMaintenance
+            .Select(id => snapshot.Shards[id])
+            .Where(shard => shard.Hosts.Any(isInMaintenance))
+            .Where(shard => !GroupMajority.IsCertain(snapshot, shard, remains));
+        var workerIds = endangeredShards.SelectMany(shard => shard.Hosts).Where(isInMaintenance);
+        return [.. workerIds.Distinct().Order()];
+    }
+
+    private bool IsOtherWorkerInMaintenance(ulong workerId) =>
+        !stopping.ContainsKey(workerId) && snapshot.FindWorker(workerId) is { IsInMaintenance: true };
+}

@@ -1,0 +1,80 @@
+using Vectron.PlacementDriver.Domain.Collections;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Workers;
+using Vectron.PlacementDriver.Domain.Workers.Lifecycle;
+
+namespace Vectron.PlacementDriver.Domain.Health;
+
+/// <summary>Adds or corrects advice in a refusal to create a collection, or to drain or remove a worker.</summary>
+internal static class RefusalAdvice
+{
+    /// <summary>Returns the refusal with advice that fits the cluster.</summary>
+    public static CommandOutcome Fit(Command command, CommandOutcome refusal, PlacementSnapshot state)
+    {
+        if (refusal.Reason != RejectionReason.FailedPrecondition)
+        {
+            return refusal;
+        }
+
+        if (state.Freeze is not null)
+        {
+            // A frozen cluster gives the freeze as its reason, so advice about workers would not help.
+            return refusal;
+        }
+
+        if (command is CreateCollection && state.Workers.Count == 0)
+        {
+            var nextStep = LostState.IsEvident(state)
+                ? $"{LostState.Problem}; {LostState.Advice}"
+                : ReplicaAdvice.FirstWorkers;
+            return CommandOutcome.Rejected(refusal.Reason.Value, $"{refusal.Message}; {nextStep}");
+        }
+
+        var leavingWorker = command switch
+        {
+            DrainWorker drain => state.FindWorker(drain.WorkerId),
+            RemoveWorker removal => state.FindWorker(removal.WorkerId),
+            _ => null,
+        };
+        if (leavingWorker is null)
+        {
+            return refusal;
+        }
+
+        var message = RewordForLeavingWorker(state, command, leavingWorker, refusal.Message);
+        return CommandOutcome.Rejected(refusal.Reason.Value, message);
+    }
+
+    private static string RewordForLeavingWorker(
+        PlacementSnapshot state, Command command, Worker worker, CodedMessage message)
+    {
+        var advice = new ReplicaAdvice(state);
+        var text = message.ToString();
+
+        // CannotDrain advises adding a worker, and HoldsReplicas advises a drain. Both help only if replicas can move.
+        var advisesMoves = message.Code is MessageCode.CannotDrain or MessageCode.HoldsReplicas;
+        if (advisesMoves && ExplainIfUnmovable(state, advice, worker) is { } drainObstacle)
+        {
+            text = command is RemoveWorker
+                ? $"a worker that still holds replicas cannot be removed, and {drainObstacle}"
+                : drainObstacle.ToString();
+        }
+
+        // The operator wants to give up this worker, so also warn if its replicas would get no complete replacements.
+        return advice.ForLostDisk(worker, text);
+    }
+
+    private static CodedMessage? ExplainIfUnmovable(PlacementSnapshot state, ReplicaAdvice advice, Worker worker)
+    {
+        var shards = advice.FindUnmovable(worker.Shards).ToArray();
+        if (shards.Length == 0)
+        {
+            return null;
+        }
+
+        var example = shards[0];
+        return BasicWorkers.FindObstacle(state, example) is { } obstacle
+            ? MessageCode.CannotDrainBecause.With(worker.Id, obstacle)
+            : MessageCode.CannotDrainCopies.With(worker.Id, shards.Length, worker.Shards.Count, example.Id);
+    }
+}
