@@ -150,30 +150,13 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
             }
             else if (replacement is { HasPassedProbe: true })
             {
-                // The probe ended while calls were waiting, so the decision was put off until now.
+                // The replacement has waited for a call to end, which may show that the current pool works again.
                 AdoptOrDropReplacement(replacement);
             }
             else if (answer == AnswerKind.Suspicious && MayOpenReplacement())
             {
                 OpenReplacement();
             }
-        }
-    }
-
-    private void AdoptOrDropReplacement(ConnectionPool candidate)
-    {
-        replacement = null;
-
-        // A connection that works again is kept: the driver suspects a crash when a worker's connection closes.
-        if (candidate.HasPassedProbe && current.IsLatestAnswerSuspicious)
-        {
-            var previous = current;
-            current = candidate;
-            previous.DisposeIfIdle();
-        }
-        else
-        {
-            candidate.DisposeIfIdle();
         }
     }
 
@@ -234,6 +217,23 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
             }
 
             AdoptOrDropReplacement(candidate);
+        }
+    }
+
+    private void AdoptOrDropReplacement(ConnectionPool candidate)
+    {
+        replacement = null;
+
+        // A connection that works again is kept: the driver suspects a crash when a worker's connection closes.
+        if (candidate.HasPassedProbe && current.IsLatestAnswerSuspicious)
+        {
+            var previous = current;
+            current = candidate;
+            previous.DisposeIfIdle();
+        }
+        else
+        {
+            candidate.DisposeIfIdle();
         }
     }
 

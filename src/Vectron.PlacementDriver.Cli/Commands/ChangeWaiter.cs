@@ -35,15 +35,16 @@ internal static class ChangeWaiter
         int? lastRemaining = null;
         Task<(ExitCode Code, string Message)> WaitWithProgressAsync(Action<int> showRemaining)
         {
-            void ReportRemaining(int remaining)
+            void RememberAndShow(int remaining)
             {
                 lastRemaining = remaining;
                 showRemaining(remaining);
             }
 
+            // A change either polls the driver itself, or counts its remaining work in each state that a watch sends.
             return change.Poll is null
-                ? WatchAsync(session, change, ReportRemaining, timeoutSource.Token)
-                : change.Poll(ReportRemaining, timeoutSource.Token);
+                ? WatchAsync(session, change, RememberAndShow, timeoutSource.Token)
+                : change.Poll(RememberAndShow, timeoutSource.Token);
         }
 
         try

@@ -6,9 +6,9 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <summary>What a shard's replicas returned for one id.</summary>
 /// <param name="Id">The vector's id.</param>
 /// <param name="Versions">
-/// For each replica <see cref="Absent"/>, <see cref="Unknown"/>, or a positive number. Replicas with equal values have
-/// the same number. For example, [1, 1, 3, 0] means that the first two replicas agree, the third holds another value,
-/// and the fourth lacks the vector.
+/// For each replica <see cref="Absent"/>, <see cref="Unknown"/>, or the number of the first replica that returned the
+/// same value, counted from 1. For example, [1, 1, 3, 0] means that the first two replicas agree, the third holds
+/// another value, and the fourth lacks the vector.
 /// </param>
 internal sealed record VectorReading(string Id, ImmutableArray<int> Versions)
 {
@@ -44,7 +44,6 @@ internal sealed record VectorReading(string Id, ImmutableArray<int> Versions)
             return Unknown;
         }
 
-        // A value's number is the position of the first replica that returned an equal value, counted from 1.
         return value is null ? Absent : Array.IndexOf(allValues, value) + 1;
     }
 }

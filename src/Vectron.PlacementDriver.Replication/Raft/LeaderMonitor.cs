@@ -24,7 +24,7 @@ internal sealed class LeaderMonitor : IDisposable
         leaderLostTimestamp = this.time.GetTimestamp();
     }
 
-    /// <summary>Cancelled at the next change of leader, and together with <see cref="StoppedToken"/>.</summary>
+    /// <summary>Cancelled at the next change of leader. Each change creates a new token.</summary>
     public CancellationToken LeaderChangedToken => Volatile.Read(ref leaderChangedSource).Token;
 
     /// <summary>Cancelled when this node is stopping and no longer waits for anything that a leader must send.</summary>
@@ -34,7 +34,9 @@ internal sealed class LeaderMonitor : IDisposable
     public static ReplicationException CreateStoppedException() =>
         new(ReplicationFailure.Unavailable, "this node is stopping and does not hear from a leader; try another node");
 
-    /// <summary>Cancels <see cref="StoppedToken"/> after a delay.</summary>
+    /// <summary>
+    /// After a delay, cancels <see cref="StoppedToken"/> and the <see cref="LeaderChangedToken"/> of that moment.
+    /// </summary>
     public void StopAfter(TimeSpan delay)
     {
         _ = stopSource.Token.Register(CancelLeaderChangedToken);
@@ -84,10 +86,11 @@ internal sealed class LeaderMonitor : IDisposable
     /// Waits for a leader change, but only for a limited time, because the current leader may become reachable again.
     /// </summary>
     /// <exception cref="ReplicationException"><see cref="StoppedToken"/> is cancelled.</exception>
-    public async Task WaitForChangeAsync(TimeSpan timeout, TimeProvider callerTime, CancellationToken cancellationToken)
+    public async Task WaitForChangeAsync(
+        TimeSpan timeout, TimeProvider timeoutClock, CancellationToken cancellationToken)
     {
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(LeaderChangedToken, cancellationToken);
-        await Task.Delay(timeout, callerTime, linked.Token)
+        await Task.Delay(timeout, timeoutClock, linked.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
         if (stopSource.IsCancellationRequested)

@@ -34,7 +34,8 @@ internal static partial class TransportLog
         "It is not a member until it is readmitted with incarnation {Found}")]
     public static partial void PeerReplaced(ILogger logger, ulong nodeId, Guid known, string found);
 
-    // A node of another cluster is calling with the node id of a member of this cluster.
+    // A node of another cluster is calling with the node id of a member of this cluster. From is where the call came
+    // from, Claimed is the Raft address that the caller gave, and Address is the real member's.
     [LoggerMessage(2009, LogLevel.Warning,
         "A caller from {From} claims to be node {NodeId} at {Claimed}, but node {NodeId} of this cluster is at {Address}, so the caller is ignored. " +
         "The caller belongs to another cluster: correct its -initial-members setting, which is currently {InitialMembers}")]
@@ -56,6 +57,7 @@ internal static partial class TransportLog
     [LoggerMessage(2020, LogLevel.Information, "Node {NodeId} has moved: it now answers at {Address}")]
     public static partial void MemberFound(ILogger logger, ulong nodeId, PeerAddress address);
 
+    // This node runs on a copied data directory, and the original node still answers at the former address.
     [LoggerMessage(2021, LogLevel.Error, "This node takes no part in Raft: {Reason}")]
     public static partial void OriginalAnswers(ILogger logger, string reason);
 

@@ -73,7 +73,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         };
         cluster.Inspector.Announce(request);
         cluster.Groups.AnnounceCreation(request.Name);
-        SendUntilOkOrAllowedError(request, allowedError: StatusCode.AlreadyExists, _ =>
+        SendUntilOkOrAllowedError(request, allowedError: StatusCode.AlreadyExists, onDone: _ =>
         {
             cluster.RecordCreated(request.Name);
             if (writesFirstVector)
@@ -96,7 +96,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
 
         // Fetch and mark the shards first, because workers may learn of the deletion before the operator does.
         var statusRequest = new GetCollectionStatusRequest { Name = name };
-        SendUntilOkOrAllowedError(statusRequest, allowedError: StatusCode.NotFound, result =>
+        SendUntilOkOrAllowedError(statusRequest, allowedError: StatusCode.NotFound, onDone: result =>
         {
             if (result.Response is GetCollectionStatusResponse status)
             {
@@ -110,10 +110,10 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     {
         var request = new DeleteCollectionRequest { Name = name };
         cluster.Inspector.Announce(request);
-        SendUntilDone(request, result =>
+        SendUntilDone(request, handleAttempt: result =>
         {
-            // A split may have created more groups in the meantime. Even without shard ids, this call marks all
-            // existing groups of the collection.
+            // A split may have created more groups in the meantime. So after every attempt, mark all existing groups of
+            // the collection, which needs no shard ids.
             cluster.Groups.RecordShardsDeleted(name, shards: []);
             var isDone = result.Status is StatusCode.OK or StatusCode.NotFound;
             return isDone;
@@ -214,7 +214,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     {
         process.IsLeaving = true;
         var request = new DrainWorkerRequest { WorkerId = FormatWorkerId(process) };
-        SendUntilOkOrAllowedError(request, allowedError: StatusCode.FailedPrecondition, result =>
+        SendUntilOkOrAllowedError(request, allowedError: StatusCode.FailedPrecondition, onDone: result =>
         {
             if (result.Status == StatusCode.FailedPrecondition)
             {
@@ -260,17 +260,17 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             return isDone;
         });
 
-    // Passes the result of every attempt to handleResult, and repeats the request until handleResult returns true.
-    private void SendUntilDone(IMessage request, Func<DriverCallResult, bool> handleResult) =>
+    // Passes the result of every attempt to handleAttempt, and repeats the request until handleAttempt returns true.
+    private void SendUntilDone(IMessage request, Func<DriverCallResult, bool> handleAttempt) =>
         cluster.Network.Send("operator", request, isCutOff: () => false, result =>
         {
-            var isDone = handleResult(result);
+            var isDone = handleAttempt(result);
             if (isDone)
             {
                 return;
             }
 
             cluster.Log($"{request.Descriptor.Name} failed with {result.Status} and will be retried: {result.Detail}");
-            cluster.Timeline.Schedule(RetryDelay, () => SendUntilDone(request, handleResult));
+            cluster.Timeline.Schedule(RetryDelay, () => SendUntilDone(request, handleAttempt));
         });
 }

@@ -106,7 +106,8 @@ internal sealed partial class SimulatedWorker
             return false;
         }
 
-        // A search-only worker has all vectors if it connected to the shard's leader before the first write.
+        // Only a search-only worker has a FirstCopiedPosition: the log position at which it connected to the shard's
+        // leader. At position 0, it has missed no write.
         var hasCopiedFromStart = replica.FirstCopiedPosition == 0;
         return hasCopiedFromStart || !groups.HasWorseCopy(shardId, Id);
     }

@@ -16,7 +16,8 @@ internal sealed partial class LoadPlanner
         var heavyShards = FindHeaviestShards(donor, minBytes);
         foreach (var target in byteLoads.Ascending.Take(MaxTargetsToTry))
         {
-            // The least loaded targets come first, so the search ends at the first target that is too loaded.
+            // The least loaded targets come first, so the search ends at the donor itself, or at the first target that
+            // is too loaded even for the smallest move.
             if (target == donor || !byteLoads.ImprovesBalance(donor, target, minBytes))
             {
                 return false;
@@ -65,6 +66,10 @@ internal sealed partial class LoadPlanner
         return false;
     }
 
+    // The target must not end up too full, nor the donor too far below its fair share.
+    private bool EvensBytes(int donor, int target, long bytes) =>
+        byteLoads.ImprovesBalance(donor, target, bytes) && byteLoads.CanSpare(donor, bytes);
+
     private bool TrySwapHeavyShard(SizedShard[] heavyShards, long minBytes, int donor, int target)
     {
         if (heavyShards.Length == 0)
@@ -111,6 +116,7 @@ internal sealed partial class LoadPlanner
                 continue;
             }
 
+            // IsAllowed checks each move alone. CanSwap checks that the pair keeps the spread and fits the move limits.
             var areBothAllowed = IsAllowed(heavy.Shard, from: donor, to: target)
                 && IsAllowed(light.Shard, from: target, to: donor);
             if (areBothAllowed && CanSwap(heavy.Shard, light.Shard, donor, target))
@@ -121,9 +127,6 @@ internal sealed partial class LoadPlanner
 
         return null;
     }
-
-    private bool EvensBytes(int donor, int target, long bytes) =>
-        byteLoads.ImprovesBalance(donor, target, bytes) && byteLoads.CanSpare(donor, bytes);
 
     private CodedMessage ExplainByteOverload(int donor)
     {

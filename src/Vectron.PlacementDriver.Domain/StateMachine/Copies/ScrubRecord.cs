@@ -10,6 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// <remarks>
 /// An <em>empty visit</em> found no vectors in any replica. It is not a comparison, because replicas that have lost
 /// their search indexes also look empty.
+/// <para>Scrubs can overlap. The <em>newest</em> scrub began last, but another may be recorded after it.</para>
 /// </remarks>
 public sealed record ScrubRecord
 {
@@ -28,10 +29,13 @@ public sealed record ScrubRecord
     /// <summary>The revision at which the newest visit began.</summary>
     public long VisitRevision { get; init; }
 
-    /// <summary>When the last visit was recorded, by the cluster clock.</summary>
+    /// <summary>When a visit was last recorded, by the cluster clock.</summary>
     public long VisitUnixMs { get; init; }
 
-    /// <summary>When the last clean scrub was recorded, by the cluster clock; 0 for never.</summary>
+    /// <summary>
+    /// When a clean comparison was last recorded, by the cluster clock; 0 for never. An empty visit also counts, if it
+    /// left no difference, no evidence against a copy and no poor index.
+    /// </summary>
     public long CleanUnixMs { get; init; }
 
     /// <summary>
@@ -45,7 +49,7 @@ public sealed record ScrubRecord
     /// </summary>
     public long? DifferencesRevision { get; init; }
 
-    /// <summary>True if the last visit was an empty visit; otherwise null.</summary>
+    /// <summary>True if the last recorded visit was an empty visit; otherwise null.</summary>
     [SinceLevel(FeatureLevels.EmptiedShards)]
     public bool? WasEmpty { get; init; }
 

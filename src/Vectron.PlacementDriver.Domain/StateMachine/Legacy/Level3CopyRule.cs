@@ -14,18 +14,9 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// </summary>
 /// <remarks>
 /// A new replica gets its vectors from the log or, once the log is compacted, from a snapshot that may be empty.
-/// <list type="bullet">
-/// <item>A live source leaves after its replacement is added, so vector counts can still prove the new copy.</item>
-/// <item>Any other source leaves first. If its copy is needed, an empty snapshot must be ruled out in advance.</item>
-/// </list>
 /// </remarks>
 internal static class Level3CopyRule
 {
-    // While a shard's log index is below this value, a new replica can still read the whole log. The value is lower
-    // than the compaction threshold, because the log keeps growing between the removal of a silent replica and the
-    // addition of its replacement.
-    private const ulong SafeReplacementIndex = 50;
-
     /// <summary>Whether a new replica might lack vectors, or might never be proven complete.</summary>
     public static bool NewReplicaMayBeEmpty(IPlacementState state, Shard shard, Worker? target = null)
     {
@@ -40,18 +31,14 @@ internal static class Level3CopyRule
         return !canCountsProve;
     }
 
-    // Vector counts cannot help here, because they can only be compared after the new replica exists.
-    private static bool IsRemovingFirstRisky(IPlacementState state, Shard shard, Worker? target) =>
-        MayGetEmptySnapshot(state, shard, target, SafeReplacementIndex);
-
-    private static bool MayGetEmptySnapshot(IPlacementState state, Shard shard, Worker? target, ulong compactionIndex)
+    private static bool MayGetEmptySnapshot(IPlacementState state, Shard shard, Worker? target, ulong indexLimit)
     {
         if (!CopyProof.IsRequired(state))
         {
             return false;
         }
 
-        if (IsLogWhole(state, shard, compactionIndex))
+        if (IsLogWhole(state, shard, indexLimit))
         {
             return false;
         }
@@ -61,80 +48,20 @@ internal static class Level3CopyRule
     }
 
     // Whether a new replica is assumed to find every write in the log.
-    private static bool IsLogWhole(IPlacementState state, Shard shard, ulong compactionIndex)
+    private static bool IsLogWhole(IPlacementState state, Shard shard, ulong indexLimit)
     {
         var highestIndex = CopyProof.GetHighestAppliedIndex(state, shard);
-        var isKnownToBeShort = highestIndex > 0 && highestIndex < compactionIndex;
+        var isKnownToBeShort = highestIndex > 0 && highestIndex < indexLimit;
         return isKnownToBeShort || CopyProof.WasNeverWrittenTo(state, shard);
     }
 
-    /// <summary>Whether a replica may be replaced by one on another worker.</summary>
-    public static bool MayReplace(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target)
+    // Whether the new replica might be empty if the source leaves before it is added. Vector counts cannot help here,
+    // because they can only be compared after the new replica exists.
+    private static bool IsRemovingFirstRisky(IPlacementState state, Shard shard, Worker? target)
     {
-        var removesReplica = sourceId != 0;
-        if (!removesReplica)
-        {
-            return true;
-        }
-
-        return DoMarksAllowRemoval(state, shard, sourceId) && IsReplaceable(state, shard, kind, sourceId, target);
-    }
-
-    /// <summary>
-    /// Whether a replica would be kept if its worker went silent, because its replacement might be empty.
-    /// </summary>
-    public static bool IsKeptWhileSilent(IPlacementState state, Shard shard, ulong workerId)
-    {
-        if (!DoMarksAllowRemoval(state, shard, workerId))
-        {
-            return true;
-        }
-
-        return !IsDispensable(state, shard, workerId)
-            && MayGetEmptySnapshot(state, shard, target: null, SafeReplacementIndex);
-    }
-
-    /// <summary>Finds the reason why the source of a move must not leave the shard yet; null if it may.</summary>
-    public static CodedMessage? FindObstacleToLeaving(IPlacementState state, Shard shard, ShardMove move)
-    {
-        if (!move.IsRollBack && !DoMarksAllowRemoval(state, shard, move.SourceId))
-        {
-            return MessageCode.ShardHasMarkedReplica.With(shard.FindMarkedReplica(), shard.Id);
-        }
-
-        if (IsOnlyCompleteCopy(state, shard, move.SourceId))
-        {
-            return move.HasTarget
-                ? MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id)
-                : MessageCode.CopyUnproven.With(shard.Id);
-        }
-
-        var needsProof = CopyProof.IsRequired(state) && !move.IsRollBack;
-        if (!needsProof || IsDispensable(state, shard, move.SourceId))
-        {
-            return null;
-        }
-
-        return FindObstacleToReplacing(state, shard, move);
-    }
-
-    // The source's copy is still needed, so its replacement must have all vectors, or be expected to get them.
-    private static CodedMessage? FindObstacleToReplacing(IPlacementState state, Shard shard, ShardMove move)
-    {
-        var hasCompleteTarget = shard.Replicas.Contains(move.TargetId) && state.IsComplete(shard, move.TargetId);
-        if (hasCompleteTarget)
-        {
-            return null;
-        }
-
-        if (state.IsLive(shard, move.SourceId) && move.HasTarget)
-        {
-            return MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id);
-        }
-
-        return IsRemovingFirstRisky(state, shard, state.FindWorker(move.TargetId))
-            ? MessageCode.CopyUnproven.With(shard.Id)
-            : null;
+        // This is below the index at which compaction starts, because the log grows until the new replica is added.
+        const ulong SafeReplacementIndex = 50;
+        return MayGetEmptySnapshot(state, shard, target, SafeReplacementIndex);
     }
 
     /// <summary>Whether the marks on a shard's replicas, if there are any, allow one replica to be removed.</summary>
@@ -156,25 +83,6 @@ internal static class Level3CopyRule
         return replica.IsMarked && state.GetReplicas(shard).Any(other => other.IsComplete);
     }
 
-    private static bool IsReplaceable(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target)
-    {
-        var isRepairOrTrim = kind is MoveKind.Repair or MoveKind.Trim;
-        if (isRepairOrTrim && IsDispensable(state, shard, sourceId))
-        {
-            return true;
-        }
-
-        if (kind == MoveKind.Trim && IsOnlyCompleteCopy(state, shard, sourceId))
-        {
-            return false;
-        }
-
-        var mayReplacementBeEmpty = state.IsLive(shard, sourceId)
-            ? NewReplicaMayBeEmpty(state, shard, target)
-            : IsRemovingFirstRisky(state, shard, target);
-        return !mayReplacementBeEmpty;
-    }
-
     // Whether the shard can do without this copy, even if its replacement turns out to be empty.
     private static bool IsDispensable(IPlacementState state, Shard shard, ulong workerId)
     {
@@ -191,6 +99,7 @@ internal static class Level3CopyRule
 
     private static bool MayHoldAllVectors(in Replica replica)
     {
+        // Unlike IsComplete, this record ignores marks and recent restarts.
         if (replica.HasDiskAndIsRecordedAsComplete)
         {
             return true;
@@ -201,7 +110,7 @@ internal static class Level3CopyRule
         return replica is { IsInitialMember: true, IsLive: false };
     }
 
-    // Whether a new replica could get all vectors only from this replica. Such a replica is never removed.
+    // Whether a new replica could get all vectors only from this replica.
     private static bool IsOnlyCompleteCopy(IPlacementState state, Shard shard, ulong workerId)
     {
         if (!CopyProof.IsRequired(state) || !state.GetReplica(shard, workerId).HasDiskAndIsRecordedAsComplete)
@@ -215,5 +124,94 @@ internal static class Level3CopyRule
         }
 
         return !IsLogWhole(state, shard, CopyEvidence.CompactionStartIndex);
+    }
+
+    /// <summary>Before a move starts: whether it may replace or remove the replica on its source.</summary>
+    public static bool MayReplace(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target)
+    {
+        var removesReplica = sourceId != 0;
+        if (!removesReplica)
+        {
+            return true;
+        }
+
+        if (!DoMarksAllowRemoval(state, shard, sourceId))
+        {
+            return false;
+        }
+
+        var isRepairOrTrim = kind is MoveKind.Repair or MoveKind.Trim;
+        if (isRepairOrTrim && IsDispensable(state, shard, sourceId))
+        {
+            return true;
+        }
+
+        if (kind == MoveKind.Trim && IsOnlyCompleteCopy(state, shard, sourceId))
+        {
+            return false;
+        }
+
+        // A live source leaves after its replacement is added. Any other source leaves first.
+        var mayReplacementBeEmpty = state.IsLive(shard, sourceId)
+            ? NewReplicaMayBeEmpty(state, shard, target)
+            : IsRemovingFirstRisky(state, shard, target);
+        return !mayReplacementBeEmpty;
+    }
+
+    /// <summary>
+    /// Whether a replica would be kept if its worker went silent, because its replacement might be empty.
+    /// </summary>
+    public static bool IsKeptWhileSilent(IPlacementState state, Shard shard, ulong workerId)
+    {
+        if (!DoMarksAllowRemoval(state, shard, workerId))
+        {
+            return true;
+        }
+
+        return !IsDispensable(state, shard, workerId) && IsRemovingFirstRisky(state, shard, target: null);
+    }
+
+    /// <summary>During a move: why its source must not leave the shard yet; null if it may.</summary>
+    public static CodedMessage? FindObstacleToLeaving(IPlacementState state, Shard shard, ShardMove move)
+    {
+        if (!move.IsRollBack && !DoMarksAllowRemoval(state, shard, move.SourceId))
+        {
+            return MessageCode.ShardHasMarkedReplica.With(shard.FindMarkedReplica(), shard.Id);
+        }
+
+        if (IsOnlyCompleteCopy(state, shard, move.SourceId))
+        {
+            return move.HasTarget
+                ? MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id)
+                : MessageCode.CopyUnproven.With(shard.Id);
+        }
+
+        var needsProof = CopyProof.IsRequired(state) && !move.IsRollBack;
+        if (!needsProof || IsDispensable(state, shard, move.SourceId))
+        {
+            return null;
+        }
+
+        return FindRiskOfEmptyReplacement(state, shard, move);
+    }
+
+    // The source's copy is still needed, so its replacement must have all vectors, or be expected to get them.
+    private static CodedMessage? FindRiskOfEmptyReplacement(IPlacementState state, Shard shard, ShardMove move)
+    {
+        var hasCompleteTarget = shard.Replicas.Contains(move.TargetId) && state.IsComplete(shard, move.TargetId);
+        if (hasCompleteTarget)
+        {
+            return null;
+        }
+
+        // A live source waits for its replacement to become complete. Any other source would leave first.
+        if (state.IsLive(shard, move.SourceId) && move.HasTarget)
+        {
+            return MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id);
+        }
+
+        return IsRemovingFirstRisky(state, shard, state.FindWorker(move.TargetId))
+            ? MessageCode.CopyUnproven.With(shard.Id)
+            : null;
     }
 }

@@ -1,6 +1,5 @@
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
-using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -36,6 +35,79 @@ public static class MoveObstacle
             // The only phase left is Removing.
             _ => MessageCode.WaitsForRemoval.With(move.SourceId, shard.Epoch),
         };
+    }
+
+    private static CodedMessage? FindAddObstacle(IPlacementState state, Shard shard, ShardMove move)
+    {
+        var target = state.FindWorker(move.TargetId);
+        var isSuspect = target is { IsSuspect: true } && state.FeatureLevel >= FeatureLevels.Participation;
+        if (target is not { IsServing: true } || isSuspect)
+        {
+            return MessageCode.TargetSilent.With(move.TargetId);
+        }
+
+        if (!move.IsReportedRunningBy(move.TargetId))
+        {
+            return MessageCode.TargetNotRunning.With(move.TargetId);
+        }
+
+        return GroupReadiness.FindObstacleToAdding(state, shard, move) ?? FindLeaderObstacle(state, shard);
+    }
+
+    private static CodedMessage DescribeCatchUp(ShardMove move)
+    {
+        if (!move.IsReportedRunningBy(move.TargetId))
+        {
+            return MessageCode.CatchUpNotRunning.With(move.TargetId);
+        }
+
+        // If no member reports its progress, there is no catch-up goal. The target then gets a fixed time to catch up.
+        if (move.CatchUpGoal == 0)
+        {
+            return MessageCode.CatchUpByTime.With(move.TargetId);
+        }
+
+        var targetIndex = move.GetEvidence(move.TargetId).AppliedIndex;
+        return MessageCode.CatchUpProgress.With(move.TargetId, targetIndex, move.CatchUpGoal);
+    }
+
+    /// <summary>Explains why removing the source now could cost the shard its majority or its data; null if it is safe.</summary>
+    internal static CodedMessage? FindRemovalRisk(IPlacementState state, Shard shard, ShardMove move)
+    {
+        var replicas = shard.Replicas;
+        if (!replicas.Contains(move.SourceId) || replicas.Length == 1)
+        {
+            // The source has no replica of this shard, or has the only one.
+            return MessageCode.NoReplicaToSpare.With(move.SourceId);
+        }
+
+        var isSourceLive = state.IsLive(shard, move.SourceId);
+        return FindSourceObstacle(state, shard, move, isSourceLive)
+            ?? GroupReadiness.FindObstacleToRemoving(state, shard, move, isSourceLive);
+    }
+
+    private static CodedMessage? FindSourceObstacle(
+        IPlacementState state, Shard shard, ShardMove move, bool isSourceLive)
+    {
+        if (move.RemovesFirst && !state.IsDead(shard, move.SourceId))
+        {
+            // Only a dead source may be removed before its replacement is added.
+            return isSourceLive
+                ? MessageCode.SourceBack.With(move.SourceId)
+                : MessageCode.SourceNotDown.With(move.SourceId);
+        }
+
+        if (!isSourceLive)
+        {
+            var witnessId = FindLivenessWitness(state, move.SourceId);
+            if (witnessId != 0)
+            {
+                // Another worker still follows the source as a leader, so the source is only cut off from the driver.
+                return MessageCode.SourceCutOff.With(witnessId, move.SourceId);
+            }
+        }
+
+        return null;
     }
 
     /// <summary>
@@ -85,209 +157,7 @@ public static class MoveObstacle
         return 0;
     }
 
-    /// <summary>Explains why removing the source now could cost the shard its majority or its data; null if it is safe.</summary>
-    internal static CodedMessage? FindRemovalRisk(IPlacementState state, Shard shard, ShardMove move)
-    {
-        var replicas = shard.Replicas;
-        if (!replicas.Contains(move.SourceId) || replicas.Length == 1)
-        {
-            // The source has no replica of this shard, or has the only one.
-            return MessageCode.NoReplicaToSpare.With(move.SourceId);
-        }
-
-        var isSourceLive = state.IsLive(shard, move.SourceId);
-        return FindSourceObstacle(state, shard, move, isSourceLive)
-            ?? FindRiskToGroup(state, shard, move, isSourceLive);
-    }
-
-    private static CodedMessage? FindSourceObstacle(
-        IPlacementState state, Shard shard, ShardMove move, bool isSourceLive)
-    {
-        if (move.RemovesFirst && !state.IsDead(shard, move.SourceId))
-        {
-            // Only a dead source may be removed before its replacement is added.
-            return isSourceLive
-                ? MessageCode.SourceBack.With(move.SourceId)
-                : MessageCode.SourceNotDown.With(move.SourceId);
-        }
-
-        if (!isSourceLive)
-        {
-            var witnessId = FindLivenessWitness(state, move.SourceId);
-            if (witnessId != 0)
-            {
-                // The source is still running, and has only lost contact with the driver.
-                return MessageCode.SourceCutOff.With(witnessId, move.SourceId);
-            }
-        }
-
-        return null;
-    }
-
-    // The group must keep its vectors, and a majority that is live, takes part, and has reported in this phase.
-    private static CodedMessage? FindRiskToGroup(IPlacementState state, Shard shard, ShardMove move, bool isSourceLive)
-    {
-        var otherLiveCount = CountLiveOthers(state, shard, move.SourceId);
-        var obstacle = FindLiveMajorityObstacle(shard, otherLiveCount, isSourceLive)
-            ?? CopyRule.FindObstacleToLeaving(state, shard, move)
-            ?? FindParticipationObstacle(state, shard, move)
-            ?? FindUnheardMembersObstacle(state, shard, move);
-        if (obstacle is not null)
-        {
-            return obstacle;
-        }
-
-        if (isSourceLive)
-        {
-            return FindRedundancyObstacle(shard, move, otherLiveCount) ?? FindRecentRestartObstacle(state, shard, move);
-        }
-
-        return null;
-    }
-
-    private static int CountLiveOthers(IPlacementState state, Shard shard, ulong sourceId)
-    {
-        var count = 0;
-        foreach (var id in shard.Replicas)
-        {
-            if (id != sourceId && IsLiveAndRecentlyHeard(state, shard, id))
-            {
-                count++;
-            }
-        }
-
-        return count;
-    }
-
-    private static bool IsLiveAndRecentlyHeard(IPlacementState state, Shard shard, ulong workerId)
-    {
-        if (!state.IsLive(shard, workerId))
-        {
-            return false;
-        }
-
-        // A newly elected driver leader may not have noticed yet that the worker is silent.
-        var silenceMs = state.ClockUnixMs - state.FindWorker(workerId)!.LastHeartbeatUnixMs;
-        return silenceMs <= state.Settings.UnhealthyAfterMs;
-    }
-
-    // A majority of the group must be live both before and after the removal.
-    private static CodedMessage? FindLiveMajorityObstacle(Shard shard, int otherLiveCount, bool isSourceLive)
-    {
-        var memberCount = shard.Replicas.Length;
-        var liveCount = isSourceLive ? otherLiveCount + 1 : otherLiveCount;
-        var hasMajorityBefore = IsMajority(liveCount, memberCount);
-        var hasMajorityAfter = IsMajority(otherLiveCount, memberCount - 1);
-        return hasMajorityBefore && hasMajorityAfter ? null : MessageCode.NoLiveMajority.With(memberCount, liveCount);
-    }
-
-    private static bool IsMajority(int count, int memberCount) => count > memberCount / 2;
-
-    // A majority of the remaining members must take part in the group.
-    private static CodedMessage? FindParticipationObstacle(IPlacementState state, Shard shard, ShardMove move)
-    {
-        if (state.FeatureLevel < FeatureLevels.Participation)
-        {
-            return null;
-        }
-
-        var remainingCount = shard.Replicas.Length - 1;
-        var takingPartCount = state.GetReplicas(shard).Count(replica => replica.TakesPart, exceptId: move.SourceId);
-        return IsMajority(takingPartCount, remainingCount)
-            ? null
-            : MessageCode.TooFewTakePart.With(takingPartCount, remainingCount, move.SourceId);
-    }
-
-    // A majority of the remaining members must have reported since the removal became due. A member counts as live for
-    // half a minute after its death, and meanwhile the group may depend on the vote of the source, even a silent one.
-    private static CodedMessage? FindUnheardMembersObstacle(IPlacementState state, Shard shard, ShardMove move)
-    {
-        if (state.FeatureLevel < FeatureLevels.ProvenRemovals)
-        {
-            return null;
-        }
-
-        var remainingCount = shard.Replicas.Length - 1;
-        var heardCount = state.GetReplicas(shard).Count(WasHeardInThisPhase, exceptId: move.SourceId);
-        return IsMajority(heardCount, remainingCount)
-            ? null
-            : MessageCode.MembersNotHeardSinceMove.With(heardCount, remainingCount, move.SourceId);
-
-        bool WasHeardInThisPhase(Replica replica) => CountsAsTakingPart(replica)
-            && replica.Worker!.LastHeartbeatUnixMs >= move.PhaseSinceUnixMs
-            && move.IsReportedRunningBy(replica.WorkerId);
-    }
-
-    private static bool CountsAsTakingPart(in Replica replica) =>
-        replica.State.FeatureLevel >= FeatureLevels.Participation ? replica.TakesPart : replica.IsLive;
-
-    // The shard must keep as many live replicas as it had when the move began, up to its replication factor.
-    private static CodedMessage? FindRedundancyObstacle(Shard shard, ShardMove move, int otherLiveCount)
-    {
-        var requiredLiveCount = Math.Min(move.LiveAtStart, shard.ReplicationFactor);
-        return otherLiveCount >= requiredLiveCount
-            ? null
-            : MessageCode.TooFewWithoutSource.With(move.SourceId, otherLiveCount, requiredLiveCount);
-    }
-
-    // A restarted worker may have come back with an empty disk, and the driver cannot tell. So no live replica is
-    // removed until that worker has caught up or enough time has passed.
-    private static CodedMessage? FindRecentRestartObstacle(IPlacementState state, Shard shard, ShardMove move)
-    {
-        // An idle shard may give the restarted worker no progress to report. So the wait has a time limit, the same as
-        // for a new replica. The limit depends on whether any member reports its progress.
-        var doMembersReportProgress = move.GetHighestMemberIndex() != 0;
-        var requiredUptimeMs = doMembersReportProgress ? state.Settings.CatchUpIdleMs : state.Settings.CatchUpWaitMs;
-        foreach (var id in shard.Replicas)
-        {
-            if (id == move.SourceId || state.FindWorker(id) is not { } worker)
-            {
-                continue;
-            }
-
-            var uptimeMs = state.ClockUnixMs - worker.RegisteredUnixMs;
-            if (uptimeMs < requiredUptimeMs && !move.HasReachedCatchUpGoal(id))
-            {
-                // This worker started recently, and has not yet shown that it has caught up.
-                return MessageCode.NewcomerUnproven.With(id, uptimeMs / 1000);
-            }
-        }
-
-        return null;
-    }
-
-    private static CodedMessage? FindAddObstacle(IPlacementState state, Shard shard, ShardMove move)
-    {
-        var target = state.FindWorker(move.TargetId);
-        var isSuspect = target is { IsSuspect: true } && state.FeatureLevel >= FeatureLevels.Participation;
-        if (target is not { IsServing: true } || isSuspect)
-        {
-            return MessageCode.TargetSilent.With(move.TargetId);
-        }
-
-        if (!move.IsReportedRunningBy(move.TargetId))
-        {
-            return MessageCode.TargetNotRunning.With(move.TargetId);
-        }
-
-        foreach (var replicaId in shard.Replicas)
-        {
-            var isKnownToRun = IsLiveAndRecentlyHeard(state, shard, replicaId) && move.IsReportedRunningBy(replicaId);
-            if (!isKnownToRun)
-            {
-                return MessageCode.ReplicaSilent.With(replicaId);
-            }
-
-            // The source is exempt, so that a worker that is cut off from its groups can be drained.
-            if (replicaId != move.SourceId && !CountsAsTakingPart(state.GetReplica(shard, replicaId)))
-            {
-                return MessageCode.ReplicaTakesNoPart.With(replicaId);
-            }
-        }
-
-        return FindLeaderObstacle(state, shard);
-    }
-
+    // The shard's leader carries out a membership change, and learns of it from its assignment list.
     private static CodedMessage? FindLeaderObstacle(IPlacementState state, Shard shard)
     {
         if (state.FindWorker(shard.LeaderId) is not { IsServing: true } leader)
@@ -331,22 +201,5 @@ public static class MoveObstacle
         }
 
         return count;
-    }
-
-    private static CodedMessage DescribeCatchUp(ShardMove move)
-    {
-        if (!move.IsReportedRunningBy(move.TargetId))
-        {
-            return MessageCode.CatchUpNotRunning.With(move.TargetId);
-        }
-
-        // If no member reports its progress, there is no catch-up goal. The target then gets a fixed time to catch up.
-        if (move.CatchUpGoal == 0)
-        {
-            return MessageCode.CatchUpByTime.With(move.TargetId);
-        }
-
-        var targetIndex = move.GetEvidence(move.TargetId).AppliedIndex;
-        return MessageCode.CatchUpProgress.With(move.TargetId, targetIndex, move.CatchUpGoal);
     }
 }

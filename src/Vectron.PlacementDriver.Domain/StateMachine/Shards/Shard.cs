@@ -135,8 +135,8 @@ public sealed record Shard
     public ImmutableArray<Copies.CopyRecord>? CopyRecords { get; init; }
 
     /// <summary>
-    /// Removing a surplus replica needs a scrub first. This says from which revision on scrubs count, and whether an
-    /// operator has waived the scrub. If null, scrubs from any revision count.
+    /// The terms for removing a surplus replica: how recent a scrub must be to allow the removal, and whether an
+    /// operator has waived that scrub. If null, scrubs from any revision count.
     /// </summary>
     [SinceLevel(FeatureLevels.CopyReasons)]
     public Copies.Surplus? Surplus { get; init; }
@@ -182,16 +182,16 @@ public sealed record Shard
     public Copies.ScrubRecord? Scrub { get; init; }
 
     /// <summary>
-    /// The search-only workers whose copies count as complete, ascending. If null, these are all that have run since
-    /// the shard's creation, because a search-only worker gets only the writes made while it is connected.
+    /// The search-only workers whose copies count as complete, ascending. Such a worker gets only the writes made while
+    /// it is connected. Null stands for every search-only worker that has run since the shard's creation.
     /// </summary>
     [SinceLevel(FeatureLevels.SearchCopies)]
     public ImmutableArray<ulong>? SearchCopies { get; init; }
 
     /// <summary>
-    /// When a move was last rolled back after its new replica had caught up but was not proven to hold all vectors, by
-    /// the cluster clock; null for none. While this is set, plans assume that comparing vector counts would fail to
-    /// prove the next new replica too.
+    /// When a move was last rolled back for lack of proof, by the cluster clock; null for none. Its new replica had
+    /// caught up, but was not proven to hold all vectors. While this is set, plans assume that comparing vector counts
+    /// would fail to prove the next new replica too.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public long? CopyFailedUnixMs { get; init; }

@@ -1,0 +1,169 @@
+using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Messages;
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Shards;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Moves;
+
+/// <summary>Checks whether the members of a shard's group are ready for a move to add or remove a member.</summary>
+internal static class GroupReadiness
+{
+    /// <summary>Names a replica that is not ready for the target to be added; null if all are ready.</summary>
+    public static CodedMessage? FindObstacleToAdding(IPlacementState state, Shard shard, ShardMove move)
+    {
+        foreach (var replicaId in shard.Replicas)
+        {
+            var isKnownToRun = IsLiveAndRecentlyHeard(state, shard, replicaId) && move.IsReportedRunningBy(replicaId);
+            if (!isKnownToRun)
+            {
+                return MessageCode.ReplicaSilent.With(replicaId);
+            }
+
+            // The source is exempt, so that a worker that is cut off from its groups can be drained.
+            if (replicaId != move.SourceId && !CountsAsTakingPart(state.GetReplica(shard, replicaId)))
+            {
+                return MessageCode.ReplicaTakesNoPart.With(replicaId);
+            }
+        }
+
+        return null;
+    }
+
+    private static bool IsLiveAndRecentlyHeard(IPlacementState state, Shard shard, ulong workerId)
+    {
+        if (!state.IsLive(shard, workerId))
+        {
+            return false;
+        }
+
+        // A newly elected driver leader may not have noticed yet that the worker is silent.
+        var silenceMs = state.ClockUnixMs - state.FindWorker(workerId)!.LastHeartbeatUnixMs;
+        return silenceMs <= state.Settings.UnhealthyAfterMs;
+    }
+
+    // Earlier feature levels ask only that the replica is live.
+    private static bool CountsAsTakingPart(in Replica replica) =>
+        replica.State.FeatureLevel >= FeatureLevels.Participation ? replica.TakesPart : replica.IsLive;
+
+    /// <summary>Explains why the group cannot do without the source of a move yet; null if it can.</summary>
+    public static CodedMessage? FindObstacleToRemoving(
+        IPlacementState state, Shard shard, ShardMove move, bool isSourceLive)
+    {
+        var otherLiveCount = CountLiveOthers(state, shard, move.SourceId);
+        var obstacle = FindLiveMajorityObstacle(shard, otherLiveCount, isSourceLive)
+            ?? CopyRule.FindObstacleToLeaving(state, shard, move)
+            ?? FindParticipationObstacle(state, shard, move)
+            ?? FindUnheardMembersObstacle(state, shard, move);
+        if (obstacle is not null)
+        {
+            return obstacle;
+        }
+
+        if (isSourceLive)
+        {
+            return FindRedundancyObstacle(shard, move, otherLiveCount) ?? FindRecentRestartObstacle(state, shard, move);
+        }
+
+        return null;
+    }
+
+    private static int CountLiveOthers(IPlacementState state, Shard shard, ulong sourceId)
+    {
+        var count = 0;
+        foreach (var id in shard.Replicas)
+        {
+            if (id != sourceId && IsLiveAndRecentlyHeard(state, shard, id))
+            {
+                count++;
+            }
+        }
+
+        return count;
+    }
+
+    // A majority of the group must be live both before and after the removal. To go from 4 members to 3, for example,
+    // 3 of the 4 must be live, and 2 of the remaining 3.
+    private static CodedMessage? FindLiveMajorityObstacle(Shard shard, int otherLiveCount, bool isSourceLive)
+    {
+        var memberCount = shard.Replicas.Length;
+        var liveCount = isSourceLive ? otherLiveCount + 1 : otherLiveCount;
+        var hasMajorityBefore = IsMajority(liveCount, memberCount);
+        var hasMajorityAfter = IsMajority(otherLiveCount, memberCount - 1);
+        return hasMajorityBefore && hasMajorityAfter ? null : MessageCode.NoLiveMajority.With(memberCount, liveCount);
+    }
+
+    private static bool IsMajority(int count, int memberCount) => count > memberCount / 2;
+
+    // A replica is live even while it opens its data or is cut off from its group. So a majority of the remaining
+    // members must also take part.
+    private static CodedMessage? FindParticipationObstacle(IPlacementState state, Shard shard, ShardMove move)
+    {
+        if (state.FeatureLevel < FeatureLevels.Participation)
+        {
+            return null;
+        }
+
+        var remainingCount = shard.Replicas.Length - 1;
+        var takingPartCount = state.GetReplicas(shard).Count(replica => replica.TakesPart, exceptId: move.SourceId);
+        return IsMajority(takingPartCount, remainingCount)
+            ? null
+            : MessageCode.TooFewTakePart.With(takingPartCount, remainingCount, move.SourceId);
+    }
+
+    // A crashed member can seem to take part until its silence is noticed, by default for half a minute. Meanwhile the
+    // group may depend on the source's vote. So a majority of the remaining members must also have reported in this
+    // phase, that is, since the removal became due.
+    private static CodedMessage? FindUnheardMembersObstacle(IPlacementState state, Shard shard, ShardMove move)
+    {
+        if (state.FeatureLevel < FeatureLevels.ProvenRemovals)
+        {
+            return null;
+        }
+
+        var remainingCount = shard.Replicas.Length - 1;
+        var heardCount = state.GetReplicas(shard).Count(WasHeardInThisPhase, exceptId: move.SourceId);
+        return IsMajority(heardCount, remainingCount)
+            ? null
+            : MessageCode.MembersNotHeardSinceMove.With(heardCount, remainingCount, move.SourceId);
+
+        bool WasHeardInThisPhase(Replica replica) => CountsAsTakingPart(replica)
+            && replica.Worker!.LastHeartbeatUnixMs >= move.PhaseSinceUnixMs
+            && move.IsReportedRunningBy(replica.WorkerId);
+    }
+
+    // The shard must keep as many live replicas as it had when the move began, up to its replication factor.
+    private static CodedMessage? FindRedundancyObstacle(Shard shard, ShardMove move, int otherLiveCount)
+    {
+        var requiredLiveCount = Math.Min(move.LiveAtStart, shard.ReplicationFactor);
+        return otherLiveCount >= requiredLiveCount
+            ? null
+            : MessageCode.TooFewWithoutSource.With(move.SourceId, otherLiveCount, requiredLiveCount);
+    }
+
+    // A restarted worker may have come back with an empty disk, and the driver cannot tell. So no live replica is
+    // removed until that worker has caught up or enough time has passed.
+    private static CodedMessage? FindRecentRestartObstacle(IPlacementState state, Shard shard, ShardMove move)
+    {
+        // An idle shard may give the restarted worker no progress to report. So the wait has a time limit, the same as
+        // for a new replica. The limit depends on whether any member reports its progress.
+        var doMembersReportProgress = move.GetHighestMemberIndex() != 0;
+        var requiredUptimeMs = doMembersReportProgress ? state.Settings.CatchUpIdleMs : state.Settings.CatchUpWaitMs;
+        foreach (var id in shard.Replicas)
+        {
+            if (id == move.SourceId || state.FindWorker(id) is not { } worker)
+            {
+                continue;
+            }
+
+            var uptimeMs = state.ClockUnixMs - worker.RegisteredUnixMs;
+            if (uptimeMs < requiredUptimeMs && !move.HasReachedCatchUpGoal(id))
+            {
+                // This worker started recently, and has not yet shown that it has caught up.
+                return MessageCode.NewcomerUnproven.With(id, uptimeMs / 1000);
+            }
+        }
+
+        return null;
+    }
+}
