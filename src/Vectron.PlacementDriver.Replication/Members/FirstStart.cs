@@ -7,21 +7,22 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Members;
 
 /// <summary>
-/// Builds the member list on a node that has no list yet. Every initial member must either have no data yet, or
-/// already know this node by its current incarnation (the random id of its data directory). If a member meets
-/// neither condition, this node may have lost its data directory. Its vote could then undo writes that it acknowledged
-/// earlier. The node does not take part in Raft until it has built the list or received it from the leader.
+/// Builds the member list on a node that has no list yet, by asking every initial member. The node does not take part
+/// in Raft until it has built the list or received it from the leader.
 /// </summary>
 internal sealed class FirstStart(
     ReplicationOptions options, LocalPeer local, MemberListStore members, PeerHelloClient hello, TimeProvider time, ILogger logger)
 {
-    // What the latest unsuccessful round of RunAsync found. Each problem is phrased to follow the words "waiting for".
-    private volatile string latestProblems = "";
+    // RunAsync sets this after each unsuccessful round, and other threads read it.
+    private volatile string latestProblem = "";
 
-    /// <summary>The problems found in the initial members' responses; empty before the first round.</summary>
-    public string Problem => latestProblems is { Length: > 0 } problems ? $"waiting for {problems}" : "";
+    /// <summary>
+    /// What the latest round found, such as "waiting for node 2 at pd2:7001, which does not identify itself". Empty
+    /// until a round has failed.
+    /// </summary>
+    public string Problem => latestProblem;
 
-    /// <summary>Why this node cannot join yet, as a message for the operator. It is never empty.</summary>
+    /// <summary>The <see cref="Problem"/>, or a general message while none is known.</summary>
     public string WaitReason =>
         Problem is { Length: > 0 } problem ? problem : "waiting for the other initial members to answer";
 
@@ -59,11 +60,12 @@ internal sealed class FirstStart(
                 return;
             }
 
-            latestProblems = string.Join("; ", problems) + local.ListenerHint;
+            var awaitedMembers = string.Join("; ", problems) + local.ListenerHint;
+            latestProblem = $"waiting for {awaitedMembers}";
             if (IsLogMessageDue(lastLogTimestamp))
             {
                 lastLogTimestamp = time.GetTimestamp();
-                TransportLog.FirstStartWaits(logger, local.InitialMembers, latestProblems);
+                TransportLog.FirstStartWaits(logger, local.InitialMembers, awaitedMembers);
             }
 
             await Task.Delay(hello.GetRetryDelay(startTimestamp), time, cancellationToken);
@@ -96,11 +98,12 @@ internal sealed class FirstStart(
 
         var otherHasMemberList = response.KnownIncarnations.Count > 0;
         return otherHasMemberList
-            ? FindMembershipProblem(messagePrefix, response, local)
-            : FindInitialStateProblem(messagePrefix, other, local);
+            ? FindProblemWithExistingCluster(messagePrefix, response, local)
+            : FindProblemWithNewNode(messagePrefix, other, local);
     }
 
-    private static string? FindMembershipProblem(string messagePrefix, HelloResponse response, LocalPeer local)
+    // The other node's member list must already include this node.
+    private static string? FindProblemWithExistingCluster(string messagePrefix, HelloResponse response, LocalPeer local)
     {
         var self = local.Identity;
         if (!response.KnownIncarnations.TryGetValue(self.NodeId, out var knownIncarnation))
@@ -108,6 +111,8 @@ internal sealed class FirstStart(
             return $"{messagePrefix} belongs to a cluster that does not include this node (members: {FormatMemberIds(response)})";
         }
 
+        // Under another incarnation, this node may have acknowledged writes that it has lost with its data directory.
+        // Its vote could undo those writes.
         if (knownIncarnation != self.Incarnation.ToString("N"))
         {
             return $"{messagePrefix} expects this node to have incarnation {knownIncarnation}, "
@@ -134,7 +139,8 @@ internal sealed class FirstStart(
 
     private static string FormatMemberIds(HelloResponse response) => string.Join(", ", response.KnownIncarnations.Keys.Order());
 
-    private static string? FindInitialStateProblem(string messagePrefix, NodeIdentity other, LocalPeer local)
+    // The other node has no member list either. It must have no data, and the same initial members as this node.
+    private static string? FindProblemWithNewNode(string messagePrefix, NodeIdentity other, LocalPeer local)
     {
         if (!other.Empty)
         {

@@ -57,5 +57,6 @@ internal sealed class EntryWriter(IRaftEngine engine)
     private static bool IsRefusalBeforeAppend(Exception e) =>
         e is StaleTermException or NotLeaderException { InnerException: null };
 
-    private static bool IsInterruption(Exception e) => e is NotLeaderException or OperationCanceledException;
+    private static bool IsInterruption(Exception e) =>
+        e is NotLeaderException { InnerException: not null } or OperationCanceledException;
 }

@@ -32,8 +32,7 @@ internal sealed class ReadBarrier
     private readonly Func<string> getUnavailableReason;
     private readonly TimeProvider time;
 
-    // A round's result is the task for the second wait, which yields the state; null if the round got no read index.
-    private readonly RequestCoalescer<Task<PlacementSnapshot>?> rounds;
+    private readonly RequestCoalescer<RoundResult> rounds;
 
     private uint unsharedReadCount;
 
@@ -45,7 +44,7 @@ internal sealed class ReadBarrier
         this.leaderMonitor = leaderMonitor;
         this.getUnavailableReason = getUnavailableReason;
         this.time = time;
-        rounds = new RequestCoalescer<Task<PlacementSnapshot>?>(RunRoundAsync, GetPauseAfterRound, time, RequesterTag);
+        rounds = new RequestCoalescer<RoundResult>(RunRoundAsync, GetPauseAfterRound, time, RequesterTag);
     }
 
     /// <summary>
@@ -63,27 +62,25 @@ internal sealed class ReadBarrier
         var startTimestamp = time.GetTimestamp();
 
         // A single node proves its leadership without a message, which costs less than waiting for a shared round.
-        if (node.HasOneMember)
+        // If it is not the leader yet, the read joins a round after all.
+        if (node.HasOneMember && await ProveLeadershipAsync() is { } readIndex)
         {
-            if (await ProveLeadershipAsync() is { } readIndex)
-            {
-                RecordUnsharedRead(startTimestamp);
-                return await WaitForStateAsync(readIndex);
-            }
+            RecordUnsharedRead(startTimestamp);
+            return await WaitForStateAsync(readIndex);
         }
 
         while (true)
         {
             // Do not pass the caller's token. That would register a cancellation callback for each caller, and there
             // can be thousands of callers.
-            var stateTask = await rounds.JoinAsync(CancellationToken.None);
-            if (stateTask is not null)
+            var round = await rounds.JoinAsync(CancellationToken.None);
+            if (round.StateAtReadIndex is { } stateTask)
             {
                 return await stateTask;
             }
 
+            // The round got no read index, so wait for a leader and try again.
             cancellationToken.ThrowIfCancellationRequested();
-
             if (ProposalBatcher.HasLeaderWaitExpired(startTimestamp, deadline, time))
             {
                 throw new ReplicationException(ReplicationFailure.Unavailable, getUnavailableReason());
@@ -115,16 +112,37 @@ internal sealed class ReadBarrier
         }
     }
 
-    private async Task<Task<PlacementSnapshot>?> RunRoundAsync()
+    private async Task<RoundResult> RunRoundAsync()
     {
         var readIndex = node.IsLeader ? await ProveLeadershipAsync() : await RequestReadIndexAsync();
         if (readIndex is null)
         {
-            return null;
+            return new RoundResult(StateAtReadIndex: null);
         }
 
         // Do not await this task, so that the next round can start while entries are being applied.
-        return WaitForStateAsync(readIndex.Value);
+        return new RoundResult(WaitForStateAsync(readIndex.Value));
+    }
+
+    private async Task<long?> RequestReadIndexAsync()
+    {
+        // The request carries this node's term, which the leader counts towards the proof of its leadership.
+        var term = node.Term;
+        if (node.LeaderClient is not { } leader)
+        {
+            return null;
+        }
+
+        try
+        {
+            var response = await leader.ReadIndexAsync(term, ReadIndexTimeout, leaderMonitor.LeaderChangedToken);
+            return response.CommitIndex;
+        }
+        catch (Exception e) when (e is RpcException or ObjectDisposedException)
+        {
+            // The peer is no longer the leader or cannot be reached. The next round looks up the leader again.
+            return null;
+        }
     }
 
     private async Task<PlacementSnapshot> WaitForStateAsync(long index)
@@ -149,24 +167,5 @@ internal sealed class ReadBarrier
         return placement.Current;
     }
 
-    private async Task<long?> RequestReadIndexAsync()
-    {
-        // The request carries this node's term, which the leader counts towards the proof of its leadership.
-        var term = node.Term;
-        if (node.LeaderClient is not { } leader)
-        {
-            return null;
-        }
-
-        try
-        {
-            var response = await leader.ReadIndexAsync(term, ReadIndexTimeout, leaderMonitor.LeaderChangedToken);
-            return response.CommitIndex;
-        }
-        catch (Exception e) when (e is RpcException or ObjectDisposedException)
-        {
-            // The peer is no longer the leader or cannot be reached. The next round looks up the leader again.
-            return null;
-        }
-    }
+    private readonly record struct RoundResult(Task<PlacementSnapshot>? StateAtReadIndex);
 }

@@ -5,14 +5,10 @@ using System.IO.Pipelines;
 namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
-/// Counts the frames that a client sends on an HTTP/2 connection (RFC 9113, section 4.1) as the server reads them.
-/// Reading pauses when the connection's <see cref="FrameBudget"/> is spent, so that excess frames pile up in the
-/// client's own buffers. HEADERS frames and non-empty DATA frames are not counted, because they carry the calls.
+/// Counts the control frames that a client sends on an HTTP/2 connection (RFC 9113, section 4.1) as the server reads
+/// them. These are all frames except the headers and bodies of calls. Reading pauses when the connection's
+/// <see cref="FrameBudget"/> is spent, so that excess frames pile up in the client's own buffers.
 /// </summary>
-/// <remarks>
-/// Resets, which cancel calls, are counted separately: a client that resets each call at once could start any number of
-/// calls. Resetting a call that has run for a while is free. Stream ids only grow, so a lower id means an older call.
-/// </remarks>
 /// <param name="inner">The underlying reader.</param>
 /// <param name="budget">Limits the frames that the client may send.</param>
 /// <param name="pauseAsync">Called with the time to wait when the budget is spent; reading continues afterwards.</param>
@@ -32,6 +28,8 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     // Collects the header of the next frame, which may arrive in pieces.
     private readonly byte[] header = new byte[FrameHeaderBytes];
     private int headerBytesRead;
+
+    // Each call has a stream. Stream ids only grow, so a lower id means an older call.
     private int newestStreamId;
 
     // Streams up to this id are old enough that resetting them is not charged to the budget.
@@ -96,21 +94,23 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     private TimeSpan ChargeBudget(ReadResult result)
     {
         buffer = result.Buffer;
+
+        // The budget notes the newest stream id, and returns the id that was the newest a while ago.
         maxFreeResetStreamId = budget.UpdateFreeResetThreshold(newestStreamId);
-        var frames = 0;
+        var controlFrames = 0;
         var resets = 0;
         var newBytes = buffer.Slice(countedBytes);
         foreach (var segment in newBytes)
         {
-            CountFrames(segment.Span, ref frames, ref resets);
+            CountFrames(segment.Span, ref controlFrames, ref resets);
         }
 
         countedBytes = buffer.Length;
-        return budget.Spend(frames, resets);
+        return budget.Spend(controlFrames, resets);
     }
 
     // Alternates between collecting a frame's header and skipping its payload. Either may span several reads.
-    private void CountFrames(ReadOnlySpan<byte> bytes, ref int frames, ref int resets)
+    private void CountFrames(ReadOnlySpan<byte> bytes, ref int controlFrames, ref int resets)
     {
         while (!bytes.IsEmpty)
         {
@@ -131,7 +131,7 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
                 var frame = ParseHeader();
                 headerBytesRead = 0;
                 bytesToSkip = frame.PayloadLength;
-                RecordFrame(frame, ref frames, ref resets);
+                RecordFrame(frame, ref controlFrames, ref resets);
             }
         }
     }
@@ -143,7 +143,7 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
         Type: header[3],
         StreamId: BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(StreamIdOffset)) & StreamIdMask);
 
-    private void RecordFrame(FrameHeader frame, ref int frames, ref int resets)
+    private void RecordFrame(FrameHeader frame, ref int controlFrames, ref int resets)
     {
         switch (frame.Type)
         {
@@ -157,14 +157,15 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
                 // The call has run long enough for a free reset.
                 break;
             case ResetStreamFrameType:
+                // Early resets cost more: a client that resets each call at once could start any number of calls.
                 resets++;
                 break;
             case GoAwayFrameType:
                 HasReceivedGoAway = true;
-                frames++;
+                controlFrames++;
                 break;
             default:
-                frames++;
+                controlFrames++;
                 break;
         }
     }

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
@@ -9,29 +8,16 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// decides who wins an election. Not thread-safe; <see cref="ShardGroups"/> adds the locking.
 /// </summary>
 /// <remarks>
-/// The group also judges the driver. Like a real group, it commits a membership change even if the change is unsafe.
-/// The result then names the driver's mistake as its <see cref="GroupChangeResult.Problem"/>.
-/// <para>
-/// Here a replica is <em>live</em> if it runs and has finished its first catch-up. A live replica is <em>complete</em>
-/// if its data has no gaps, which arise when it installs a snapshot without vectors.
-/// </para>
-/// <para>This file has the membership. The class's other files have the log, the data, reshapes and timers.</para>
+/// Here a replica is <em>live</em> if it runs and has finished its first catch-up, which fills its empty disk. This
+/// file has the membership. The class's other files have the log, the data, reshapes, timers and safety checks.
 /// </remarks>
 internal sealed partial class ShardGroup(
     ulong shardId, string collection, ImmutableSortedDictionary<ulong, string> initialMembers, ulong seed, GroupTimings timings)
 {
     private const ulong NoLeader = 0;
 
-    // Long enough for a driver to have noticed that a member is down.
-    private static readonly TimeSpan FailureDetectionTime = TimeSpan.FromSeconds(90);
-
     private readonly Dictionary<ulong, GroupReplica> replicas = [];
     private readonly SortedSet<ulong> formerMemberIds = [];
-
-    // Tracks how many live, complete replicas the driver must keep.
-    private readonly RedundancyFloor redundancyFloor = new();
-
-    private readonly SortedDictionary<ulong, DateTimeOffset> epochFirstSeenAt = [];
 
     // The keys of Members in ascending order, which its setter keeps up to date. An array is much faster to iterate.
     private ulong[] memberIds = [.. initialMembers.Keys];
@@ -85,19 +71,17 @@ internal sealed partial class ShardGroup(
     // Only a live member can confirm writes.
     private bool CanCommit => HasLeader && memberIds.Count(IsLive) >= Majority;
 
-    private int CompleteReplicaCount => memberIds.Count(IsLiveWithoutGaps);
-
     /// <summary>
     /// Bootstraps an initial member. If the group already has data, the member catches up from the others.
     /// </summary>
-    /// <remarks>
-    /// A second bootstrap is an error only after a leader was reported. Before that, the driver cannot tell a lost disk
-    /// from a restart.
-    /// </remarks>
     public StartOutcome Bootstrap(ulong workerId, DateTimeOffset now)
     {
         var replica = GetOrAddReplica(workerId);
-        if (WasLeaderReported && replica.HasEverCaughtUp)
+
+        // A second bootstrap is an error only after a leader was reported. Before that, the driver cannot tell a lost
+        // disk from a restart.
+        var isSecondBootstrap = replica.HasEverCaughtUp;
+        if (WasLeaderReported && isSecondBootstrap)
         {
             return StartOutcome.AlreadyBootstrapped;
         }
@@ -136,6 +120,7 @@ internal sealed partial class ShardGroup(
         ApplyDueEvents(now);
         if (replica.IsInSync)
         {
+            // A replica that is in sync is at the end of the log, so its own progress is stored only when it stops.
             replica.AppliedCount = EntryCount;
             replica.LogEnd = logLength;
         }
@@ -169,20 +154,14 @@ internal sealed partial class ShardGroup(
     /// <summary>The leader as known to a replica, or 0.</summary>
     public ulong GetLeaderKnownTo(ulong workerId) => replicas.GetValueOrDefault(workerId)?.KnownLeaderId ?? NoLeader;
 
-    /// <summary>Records when any worker first saw the given epoch in an assignment list.</summary>
-    public void RecordEpochSeen(ulong epoch, DateTimeOffset now) => epochFirstSeenAt.TryAdd(epoch, now);
-
     /// <summary>
     /// Adds a voter. Fails if there is no quorum, if the id belongs to a former member, or if another member has the
-    /// address.
+    /// address. Like a real group, this group commits even an unsafe change. The result then names the driver's mistake
+    /// as its <see cref="GroupChangeResult.Problem"/>.
     /// </summary>
     /// <param name="workerId">Worker id.</param>
     /// <param name="address">The worker's Raft address.</param>
-    /// <param name="epoch">
-    /// The epoch of the assignment list that requests the change. The request is checked against the state that the
-    /// group had when a worker first saw that epoch, because the driver could not know about later events. Pass 0 to
-    /// check the request against the group's current state.
-    /// </param>
+    /// <param name="epoch">The epoch of the assignment list that requests the change; 0 for none.</param>
     /// <param name="now">The current time.</param>
     public GroupChangeResult TryAddMember(ulong workerId, string address, ulong epoch, DateTimeOffset now)
     {
@@ -196,16 +175,16 @@ internal sealed partial class ShardGroup(
             return new(IsCommitted: false);
         }
 
-        var requestedAt = epochFirstSeenAt.GetValueOrDefault(epoch, now);
+        var requestedAt = GetRequestTime(epoch, now);
         var problem = FindAdditionProblem(workerId, requestedAt);
         Members = Members.Add(workerId, address);
         OnMembershipChanged(now);
         return new(IsCommitted: true, problem);
     }
 
-    /// <summary>Removes a voter permanently. Refused without a quorum.</summary>
+    /// <summary>Removes a voter permanently, even if that is unsafe. Fails if there is no quorum.</summary>
     /// <param name="workerId">Worker id.</param>
-    /// <param name="epoch">See <see cref="TryAddMember"/>.</param>
+    /// <param name="epoch">The epoch of the assignment list that requests the change; 0 for none.</param>
     /// <param name="now">The current time.</param>
     public GroupChangeResult TryRemoveMember(ulong workerId, ulong epoch, DateTimeOffset now)
     {
@@ -214,9 +193,11 @@ internal sealed partial class ShardGroup(
             return new(IsCommitted: false);
         }
 
-        var requestedAt = epochFirstSeenAt.GetValueOrDefault(epoch, now);
+        var requestedAt = GetRequestTime(epoch, now);
         formerMemberIds.Add(workerId);
         Members = Members.Remove(workerId);
+
+        // Check the removal first, because recording the loss lowers the number of replicas that the driver must keep.
         var problem = FindRemovalProblem(workerId, requestedAt);
         redundancyFloor.RecordReplicaLoss(CompleteReplicaCount);
         OnMembershipChanged(now);
@@ -241,9 +222,6 @@ internal sealed partial class ShardGroup(
         var winnerId = candidates.FirstOrDefault(id => id > workerId, defaultValue: candidates[0]);
         TryTransferLeadership(winnerId, now);
     }
-
-    /// <summary>Records that an operator has changed the replication factor, so fewer replicas may be enough.</summary>
-    public void RecordFactorChange(int replicationFactor) => redundancyFloor.RecordFactorChange(replicationFactor);
 
     /// <summary>Transfers leadership to a live member.</summary>
     public GroupChangeResult TryTransferLeadership(ulong targetId, DateTimeOffset now)
@@ -290,47 +268,6 @@ internal sealed partial class ShardGroup(
         return null;
     }
 
-    // The driver must not add a member while another member is known to be down.
-    private string? FindAdditionProblem(ulong workerId, DateTimeOffset requestedAt)
-    {
-        foreach (var memberId in memberIds)
-        {
-            if (WasKnownDown(memberId, requestedAt))
-            {
-                return $"shard {shardId} added member {workerId} while member {memberId} was down";
-            }
-        }
-
-        return null;
-    }
-
-    // Explains why the driver should not have requested a removal; null if the removal was safe. The worker has
-    // already left the members.
-    private string? FindRemovalProblem(ulong workerId, DateTimeOffset requestedAt)
-    {
-        var remainingComplete = memberIds.Count(member => WasPresumedComplete(member, requestedAt));
-
-        // A live, complete replica may be removed only if enough others remain. The driver is not to blame if the
-        // replica came back only after the request.
-        var removesCompleteCopy = IsLiveWithoutGaps(workerId) && replicas[workerId].StartedAt <= requestedAt;
-        if (removesCompleteCopy && remainingComplete < redundancyFloor.MinCompleteReplicas)
-        {
-            var remaining = Plural.Of(remainingComplete, "complete replica");
-            return $"shard {shardId} lost its replica on worker {workerId} "
-                + $"and has only {remaining} left instead of {redundancyFloor.MinCompleteReplicas}";
-        }
-
-        // A stopped replica must stay if the shard is short of copies and the leader's snapshots cannot make a new one.
-        // The shard should have as many copies as at first, unless an operator has set a lower replication factor.
-        var wantedCount = Math.Min(InitialMembers.Count, redundancyFloor.MaxReplicas);
-        if (remainingComplete < wantedCount && IsIrreplaceableCopy(workerId))
-        {
-            return $"shard {shardId} removed worker {workerId}, whose complete copy cannot be sent to a new member";
-        }
-
-        return null;
-    }
-
     private GroupReplica GetOrAddReplica(ulong workerId)
     {
         if (!replicas.TryGetValue(workerId, out var replica))
@@ -350,47 +287,4 @@ internal sealed partial class ShardGroup(
         replicas.GetValueOrDefault(workerId) is { IsRunning: true, HasCaughtUp: true };
 
     private bool IsLiveMember(ulong workerId) => Members.ContainsKey(workerId) && IsLive(workerId);
-
-    private bool IsLiveWithoutGaps(ulong workerId) => IsLive(workerId) && replicas[workerId].Gaps.IsEmpty;
-
-    // Whether the driver could assume at the time of its request that a replica was complete.
-    private bool WasPresumedComplete(ulong workerId, DateTimeOffset requestedAt)
-    {
-        if (!replicas.TryGetValue(workerId, out var replica))
-        {
-            return false;
-        }
-
-        if (!replica.IsRunning)
-        {
-            // The driver may not have noticed the stop yet.
-            return replica.HasEverCaughtUp && !WasKnownDown(workerId, requestedAt);
-        }
-
-        if (IsLiveWithoutGaps(workerId))
-        {
-            return true;
-        }
-
-        // The driver could not foresee what a replica would lose in a later restart.
-        var wasRestartedAfterRequest = replica.StartedAt > requestedAt;
-        return replica.HasEverCaughtUp && wasRestartedAfterRequest;
-    }
-
-    private bool WasKnownDown(ulong workerId, DateTimeOffset requestedAt)
-    {
-        if (!replicas.TryGetValue(workerId, out var replica))
-        {
-            // The worker has never started its replica.
-            return true;
-        }
-
-        if (replica.IsRunning)
-        {
-            return false;
-        }
-
-        var downtime = requestedAt - replica.StoppedAt;
-        return downtime > FailureDetectionTime;
-    }
 }

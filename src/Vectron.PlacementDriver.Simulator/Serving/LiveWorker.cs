@@ -61,8 +61,8 @@ public sealed class LiveWorker : IAsyncDisposable
     public async Task StartAsync(CancellationToken cancellationToken = default)
     {
         Require(!IsRunning, "is already running");
-        var hasCrashed = heartbeatLoop is not null;
-        if (hasCrashed)
+        var isLoopLeftFromCrash = heartbeatLoop is not null;
+        if (isLoopLeftFromCrash)
         {
             await StopAsync(cancellationToken);
         }
@@ -142,11 +142,10 @@ public sealed class LiveWorker : IAsyncDisposable
                 worker.ApplyHeartbeatResponse(response.Value);
             }
 
-            var busyTime = ApplyPendingChanges();
-            while (busyTime is not null)
+            // The response may ask for membership changes. The next heartbeat waits until they commit or time out.
+            while (ApplyPendingChanges() is { } retryDelay)
             {
-                await Task.Delay(busyTime.Value, cancellationToken);
-                busyTime = ApplyPendingChanges();
+                await Task.Delay(retryDelay, cancellationToken);
             }
         }
         finally
@@ -239,7 +238,10 @@ public sealed class LiveWorker : IAsyncDisposable
     /// </summary>
     public void CrashAfterDeletes() => CrashDuringSearch(request => groups.HasDeletion(request.ShardId));
 
-    /// <summary>Cuts the worker off from its groups, or reconnects it. Meanwhile its heartbeats name no leader.</summary>
+    /// <summary>
+    /// Cuts the worker off from its groups, or reconnects it. Unlike with <see cref="RunCutOffAsync"/>, the driver
+    /// notices: the heartbeats continue, and name no leader.
+    /// </summary>
     public void SetIsolated(bool isIsolated)
     {
         lock (stateLock)

@@ -35,7 +35,7 @@ internal static class PlacementForecast
         PlacementSnapshot snapshot, ImmutableSortedSet<ulong>? scope, CancellationToken cancellationToken)
     {
         var predicted = CompleteMoves(snapshot, FindRunningMoves(snapshot));
-        predicted = AssumeCleanScrubs(predicted);
+        predicted = AssumeScrubsBeforeTrims(predicted);
         for (var round = 0; round < MaxRounds; round++)
         {
             var starts = MovePlanner.PlanFixes(predicted, scope, cancellationToken);
@@ -59,7 +59,7 @@ internal static class PlacementForecast
             var willBeCancelled = ObsoleteMoves.FindReason(snapshot, shard) is not null;
             if (willBeCancelled)
             {
-                // Cancelling takes the shard away from the move's target again.
+                // Cancelling acts like a move that only removes the target's replica.
                 yield return new AssumedMove(shard.Id, SourceId: move.TargetId, TargetId: NoWorker);
             }
             else
@@ -122,7 +122,7 @@ internal static class PlacementForecast
 
         var formerHosts = shard.FormerHosts;
 
-        // For a cancelled move, the assumed source is the joining worker, which never became a member.
+        // A worker that is still joining when its move is cancelled hosts the shard, but never became a member.
         var wasSourceMember = shard.IsHost(move.SourceId) && move.SourceId != shard.JoiningWorkerId;
         if (wasSourceMember)
         {
@@ -170,7 +170,7 @@ internal static class PlacementForecast
 
     // After a replication factor is lowered, the surplus replicas are removed only after a scrub. The forecast assumes
     // that this scrub has run and has found no new difference.
-    private static PlacementSnapshot AssumeCleanScrubs(PlacementSnapshot snapshot)
+    private static PlacementSnapshot AssumeScrubsBeforeTrims(PlacementSnapshot snapshot)
     {
         var scrubbedShardsById = snapshot.MisreplicatedShards
             .Select(id => snapshot.Shards[id])

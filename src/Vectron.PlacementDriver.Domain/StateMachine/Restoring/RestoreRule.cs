@@ -5,8 +5,12 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>The preconditions and size limits of a restore.</summary>
 /// <remarks>
-/// A restore would overwrite the cluster's own workers and shards, so the cluster must never have had any. The id
-/// counters show this: they start at 1, and stay raised after a removal.
+/// Only a <em>new</em> cluster accepts a restore or an import. A cluster is new if both conditions hold:
+/// <list type="bullet">
+/// <item>It is <em>unused</em>: it has never had a worker or shard, which a restore would overwrite.</item>
+/// <item>No reranker <em>blocks</em> it. Below <see cref="FeatureLevels.EarlyRerankers"/>, any reranker that has ever
+/// registered does.</item>
+/// </list>
 /// </remarks>
 public static class RestoreRule
 {
@@ -31,14 +35,17 @@ public static class RestoreRule
     /// <summary>A restore is abandoned if its next part does not arrive within this time.</summary>
     public static readonly TimeSpan PartTimeout = TimeSpan.FromMinutes(10);
 
+    // The id counters start here, and stay raised after a removal.
+    private const ulong FirstId = 1;
+
     /// <summary>Explains why a backup cannot be restored into a cluster now; null if it can.</summary>
     public static CodedMessage? FindObstacle(PlacementSnapshot state) =>
-        FindObstacle(state.Identity, state.FeatureLevel, NextIds.Of(state));
+        ExplainUnlessInitializedAndNew(state.Identity, state.FeatureLevel, NextIds.Of(state));
 
-    /// <summary>Whether a cluster has never had a worker or shard. Rerankers do not count.</summary>
-    public static bool IsUnused(PlacementSnapshot state) => state is { NextWorkerId: 1, NextShardId: 1 };
+    /// <summary>Whether a cluster has never had a worker or shard.</summary>
+    public static bool IsUnused(PlacementSnapshot state) => state is { NextWorkerId: FirstId, NextShardId: FirstId };
 
-    /// <summary>Whether only rerankers prevent a restore or an import, because the feature level is too low.</summary>
+    /// <summary>Whether the cluster would be new but for its rerankers, and no import has begun.</summary>
     public static bool IsBlockedByRerankers(PlacementSnapshot state) =>
         IsUnused(state)
         && state.Freeze?.Import is null
@@ -49,16 +56,14 @@ public static class RestoreRule
     /// </summary>
     internal static CodedMessage? FindObstacle(PlacementDraft draft) => draft.Freeze?.Import is not null
         ? draft.Freeze.Reason
-        : FindObstacle(draft.Identity, draft.FeatureLevel, NextIds.Of(draft));
+        : ExplainUnlessInitializedAndNew(draft.Identity, draft.FeatureLevel, NextIds.Of(draft));
 
-    /// <summary>
-    /// Whether a cluster can accept a restore or an import: it is unused, and no past or present reranker blocks it.
-    /// Rerankers block only below <see cref="FeatureLevels.EarlyRerankers"/>.
-    /// </summary>
+    /// <summary>Whether a cluster is unused, and no reranker blocks it.</summary>
     internal static bool IsNewCluster(PlacementDraft draft) => IsNewCluster(draft.FeatureLevel, NextIds.Of(draft));
 
     /// <summary>Whether a restore or import must drop a reranker, because this cluster has given out its id.</summary>
     /// <remarks>
+    /// At the levels where rerankers do not block a restore, their ids can collide with those in the backup.
     /// For example, the backup has a reranker 1, and another reranker has registered here and also got id 1. Its
     /// heartbeats would make the backup's reranker look healthy. So the restored state has no reranker 1: the
     /// heartbeats of both are rejected, and both register again.
@@ -80,7 +85,8 @@ public static class RestoreRule
         return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, message);
     }
 
-    private static CodedMessage? FindObstacle(ClusterIdentity? identity, int featureLevel, NextIds nextIds)
+    private static CodedMessage? ExplainUnlessInitializedAndNew(
+        ClusterIdentity? identity, int featureLevel, NextIds nextIds)
     {
         if (identity is null)
         {
@@ -95,13 +101,13 @@ public static class RestoreRule
 
     private static bool IsNewCluster(int featureLevel, NextIds nextIds)
     {
-        var isUnused = nextIds is { Worker: 1, Shard: 1 };
+        var isUnused = nextIds is { Worker: FirstId, Shard: FirstId };
         return isUnused && !HasBlockingRerankers(featureLevel, nextIds.Reranker);
     }
 
     private static bool HasBlockingRerankers(int featureLevel, ulong nextRerankerId)
     {
-        var hasHadReranker = nextRerankerId != 1;
+        var hasHadReranker = nextRerankerId != FirstId;
         return featureLevel < FeatureLevels.EarlyRerankers && hasHadReranker;
     }
 

@@ -32,7 +32,7 @@ internal sealed partial class PlacementDraft
         shouldRaiseAssignmentsEpoch |= requiresAction;
     }
 
-    /// <summary>Marks the whole assignment list of one worker as changed.</summary>
+    /// <summary>Marks one worker's assignment list as changed. This always raises the assignments epoch.</summary>
     public void MarkListChanged(ulong workerId)
     {
         workersWithChangedLists.Add(workerId);
@@ -57,15 +57,15 @@ internal sealed partial class PlacementDraft
     /// Ends the freeze, and raises the id counters and the assignments epoch above all values that workers reported.
     /// </summary>
     /// <param name="nextWorkerId">The next worker's id.</param>
-    /// <param name="nextShardId">The next shard's id. Any ids skipped to reach it are recorded.</param>
+    /// <param name="nextShardId">The next shard's id.</param>
     /// <param name="assignmentsEpochMargin">By how much to raise the assignments epoch.</param>
-    /// <param name="discardsLostShards">
-    /// Whether to discard shards that are running on workers but are unknown to this state. If true, all skipped ids
-    /// are forgotten, so that those shards count as deleted.
-    /// </param>
+    /// <param name="discardsLostShards">Whether to discard shards that workers run but this state lacks.</param>
     public void LeaveFreeze(ulong nextWorkerId, ulong nextShardId, ulong assignmentsEpochMargin, bool discardsLostShards)
     {
         Freeze = null;
+
+        // Raising the counter skips ids that may belong to such lost shards. Workers keep a lost shard while its id is
+        // recorded as skipped. Otherwise the shard counts as deleted.
         SkippedShardIds = discardsLostShards ? [] : IdRange.Add(SkippedShardIds, NextShardId, nextShardId);
         NextWorkerId = nextWorkerId;
         NextShardId = nextShardId;
@@ -101,6 +101,7 @@ internal sealed partial class PlacementDraft
             AssignmentsEpoch++;
         }
 
+        // A changed list counts too, because Put has set hasChanges.
         if (hasChanges)
         {
             Revision++;

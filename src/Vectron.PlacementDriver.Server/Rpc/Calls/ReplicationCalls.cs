@@ -54,11 +54,10 @@ internal sealed class ReplicationCalls(
         }
     }
 
-    /// <summary>Answers one of the reads that gateways route by. These may be <see cref="StaleReads">stale</see>.</summary>
-    /// <remarks>
-    /// A call that asks for a local or a linearizable read gets just that. For any other call, a node with stale reads
-    /// enabled tries three things in turn: a quick linearizable read, a stale answer, and waiting for a leader.
-    /// </remarks>
+    /// <summary>
+    /// Answers one of the reads that gateways route by. Unless the call asks for a local or a linearizable read, a node
+    /// without a leader may fall back to a <see cref="StaleReads">stale</see> answer.
+    /// </summary>
     /// <param name="call">The call.</param>
     /// <param name="answer">Builds the response from a state, or <see cref="RpcStatus.Refuse">refuses</see> the call.</param>
     /// <param name="collection">
@@ -68,15 +67,23 @@ internal sealed class ReplicationCalls(
         ServerCallContext call, Func<PlacementSnapshot, TResponse> answer, string? collection = null)
         where TResponse : class
     {
-        PlacementSnapshot? confirmedState = null;
-        var mayBeStale = staleReads.IsEnabled && !RpcMetadata.HasConsistency(call);
-        if (mayBeStale)
+        PlacementSnapshot snapshot;
+        var canFallBackToStale = staleReads.IsEnabled && !RpcMetadata.HasConsistency(call);
+        if (canFallBackToStale)
         {
-            // The quick read does not wait for an election. It returns null if no leader confirms the state.
-            confirmedState = await staleReads.TryConfirmAsync(GetDeadlineToken(call));
-            if (confirmedState is null && staleReads.TryAnswer(call, answer) is { } staleResponse)
+            // First try a linearizable read that does not wait for an election.
+            if (await staleReads.TryConfirmAsync(GetDeadlineToken(call)) is { } confirmedState)
+            {
+                snapshot = confirmedState;
+            }
+            else if (staleReads.TryAnswer(call, answer) is { } staleResponse)
             {
                 return staleResponse;
+            }
+            else
+            {
+                // This node's state cannot answer either, for example because it is too old. Wait for a leader.
+                snapshot = await replication.ReadAsync(call.Deadline, GetDeadlineToken(call));
             }
         }
         else if (RpcMetadata.IsLocalReadRequested(call))
@@ -85,9 +92,11 @@ internal sealed class ReplicationCalls(
             AppliedIndexTrailer.Set(call, localState);
             return answer(localState);
         }
+        else
+        {
+            snapshot = await replication.ReadAsync(call.Deadline, GetDeadlineToken(call));
+        }
 
-        // Unless the quick read has confirmed a state, wait for a leader.
-        var snapshot = confirmedState ?? await replication.ReadAsync(call.Deadline, GetDeadlineToken(call));
         if (collection is not null)
         {
             snapshot = await firstRoutes.WaitAsync(snapshot, collection, call);
@@ -147,6 +156,7 @@ internal sealed class ReplicationCalls(
     /// </summary>
     public async Task CreateCollectionAsync(CreateCollection command, IMessage request, ServerCallContext call)
     {
+        // Check before the command runs. Afterwards its idempotency key is stored, so a first call looks like a retry.
         var mayPause = !DryRunContext.IsDryRun(call) && !IsRetryOfCommittedCall(call);
         await ExecuteCommandAsync(command, request, call);
         if (mayPause)

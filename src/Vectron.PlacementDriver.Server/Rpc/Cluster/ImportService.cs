@@ -21,7 +21,8 @@ internal sealed class ImportService(ReplicationCalls calls, UnusedCluster unused
     {
         var command = ToCommand(request);
 
-        // An import arrives in parts. Before the first part, the new cluster's feature level is raised.
+        // An import arrives in parts. Before the first part, the new cluster's feature level is raised. A dry
+        // run raises the level only in the returned snapshot.
         var isFirstPart = request.Part == 0;
         var snapshot = isFirstPart
             ? await unusedCluster.PrepareAsync(NoMinimumLevel, request.DryRun, context)
