@@ -8,58 +8,20 @@ namespace Vectron.PlacementDriver.Replication.Members;
 /// Finds members whose addresses have changed. If a member does not answer at its address in the member list, this
 /// class tries its address in <c>-initial-members</c>. Only a leader can change the member list, so nodes that all got
 /// new addresses could otherwise never elect a leader.
-/// <para>
-/// It also detects whether this node was copied instead of moved. If the member list has another address for this node
-/// than the configured one, it calls that former address to see whether the original still runs there.
-/// </para>
 /// </summary>
 /// <remarks>
 /// Raft is not affected: a member is its node id and incarnation, and every call checks both. Only the route to it changes.
 /// </remarks>
 internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions options, TimeProvider time, ILogger logger)
 {
-    // The former address, if it turned out to lead to this very process, as a second name of the same host does.
-    // DetectCopiedDirectoryAsync sets it, and does not call that address again.
-    private PeerAddress? ownAlias;
+    private readonly CopiedDirectoryDetector copyDetector = new(node, options, logger);
 
     /// <summary>
-    /// Returns whether another process answers as this node at this node's former address. If so, this process runs on
-    /// a copy of the data directory, and the method sets and logs <c>LocalPeer.CopiedDirectoryReason</c>.
+    /// Returns whether this node only seems to have moved: it runs on a copy of a data directory whose original still
+    /// runs. Such a node must stay out of Raft, because it would vote under the original's identity.
     /// </summary>
-    public async Task<bool> DetectCopiedDirectoryAsync(CancellationToken cancellationToken)
-    {
-        var local = node.Local;
-        if (local.FormerAddress is not { } former)
-        {
-            return false;
-        }
-
-        if (former == ownAlias)
-        {
-            return false;
-        }
-
-        var other = await node.HelloClient.FindMemberAsync(local.Identity, former, cancellationToken);
-        if (other is null)
-        {
-            return false;
-        }
-
-        var isThisProcess = other.RunId == local.RunId;
-        if (isThisProcess)
-        {
-            ownAlias = former;
-            return false;
-        }
-
-        local.CopiedDirectoryReason =
-            $"another process answers as node {options.NodeId} at its former address {former}, so the "
-            + $"node at {options.Address} is a copy, and stays out of the cluster until it is restarted. "
-            + "To move a node, stop it before you copy its data directory. "
-            + "To rehearse, use a network that cannot reach the cluster, because a stopped original goes unnoticed";
-        TransportLog.OriginalAnswers(logger, local.CopiedDirectoryReason);
-        return true;
-    }
+    public Task<bool> DetectCopiedDirectoryAsync(CancellationToken cancellationToken) =>
+        copyDetector.DetectAsync(cancellationToken);
 
     /// <summary>Checks periodically until the node stops or turns out to be a copy.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -112,6 +74,7 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
             return false;
         }
 
+        // Locate includes the addresses that earlier searches found, which the member list may still lack.
         var isAddressAlreadyKnown = found == node.Local.Locate(member);
         if (isAddressAlreadyKnown)
         {
@@ -152,6 +115,7 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
             return member;
         }
 
+        // Reaching the member at the initial address is not enough: the member must also name that address as its own.
         var responder = await initialAddressCall;
         var claimsInitialAddress = responder is not null && responder.RaftAddress == initialAddress.ToString();
         return claimsInitialAddress ? member with { Address = initialAddress } : null;

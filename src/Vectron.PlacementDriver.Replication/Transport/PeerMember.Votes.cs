@@ -17,7 +17,7 @@ internal sealed partial class PeerMember
             cancellationToken);
         if (response is null)
         {
-            // A majority agreed before this member answered, so its answer no longer matters.
+            // The candidate already has a majority, so this member's missing answer can safely count as a refusal.
             return new Result<PreVoteResult> { Term = term, Value = PreVoteResult.RejectedByFollower };
         }
 
@@ -48,7 +48,7 @@ internal sealed partial class PeerMember
             cancellationToken);
         if (response is null)
         {
-            // A majority agreed before this member answered, so its answer no longer matters.
+            // The candidate already has a majority, so this member's missing answer can safely count as a refusal.
             return new Result<bool> { Term = term, Value = false };
         }
 

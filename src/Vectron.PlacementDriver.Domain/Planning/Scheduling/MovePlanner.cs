@@ -2,8 +2,6 @@ using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
-using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
@@ -11,10 +9,6 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// Plans the next moves: moves that fix violations come first, in the order of <see cref="CheckerList"/>. Balancing
 /// waits until no other move is due. Planning has no side effects, and depends only on its arguments.
 /// </summary>
-/// <remarks>
-/// A <em>forecast</em> is a plan that enforces no limits on concurrent moves. A <em>newcomer</em> is a worker that has
-/// just joined: for a while, automatic balancing does not use it for a shard that has no other spare worker.
-/// </remarks>
 public static class MovePlanner
 {
     /// <summary>Plans the moves that may start now.</summary>
@@ -28,8 +22,8 @@ public static class MovePlanner
         Plan(new MovePlanning(snapshot, enforcesMoveLimits: true), loads);
 
     /// <summary>
-    /// Plans the moves that will eventually be needed, regardless of the limits on concurrent moves, as far as the
-    /// <see cref="PlanBudget"/> allows.
+    /// Makes a forecast: plans the moves that will eventually be needed, regardless of the limits on concurrent moves,
+    /// as far as the <see cref="PlanBudget"/> allows.
     /// </summary>
     /// <param name="snapshot">The state.</param>
     public static ImmutableArray<MoveStart> PlanAll(PlacementSnapshot snapshot) =>
@@ -37,16 +31,22 @@ public static class MovePlanner
 
     /// <summary>
     /// Plans the <see cref="SchedulingKind.Rebalance"/> moves that may start now at an operator's request, even if a
-    /// more urgent move is waiting. Also uses the new workers that <see cref="NewcomerWait"/> keeps as spare workers.
+    /// more urgent move is waiting.
     /// </summary>
+    /// <remarks>
+    /// Automatic balancing waits before it uses a newcomer (a worker that has just joined) that is a shard's last spare
+    /// worker. An operator's request ignores this <see cref="NewcomerWait"/>.
+    /// </remarks>
     /// <param name="snapshot">The state.</param>
     /// <param name="cancellationToken">Stops the planning.</param>
     public static ImmutableArray<MoveStart> PlanRebalance(
         PlacementSnapshot snapshot, CancellationToken cancellationToken = default)
     {
         var planning = new MovePlanning(NewcomerWait.Ignore(snapshot), enforcesMoveLimits: true, cancellationToken);
-        PlanViolationFixes(planning, kind => kind == SchedulingKind.Rebalance);
-        Balance(planning, loads: null);
+
+        // The fixes of some checkers count as rebalancing too.
+        AddFixes(planning, kind => kind == SchedulingKind.Rebalance);
+        BalancingSteps.Plan(planning, loads: null);
         return [.. planning.Moves];
     }
 
@@ -62,16 +62,12 @@ public static class MovePlanner
             return moves.IsEmpty ? null : new StartMoves(moves);
         }
 
-        // The request also ends the wait that keeps new workers as spare workers. If that wait holds up balancing, the
-        // command is needed even though no move can start now.
+        // The command also ends the newcomers' wait, so it can have an effect even without moves.
         var hasEffect = !moves.IsEmpty || FindAwaitedNewcomers(new HealthContext(snapshot)).Length > 0;
         return hasEffect ? new StartMoves(moves) { EndsNewcomerWait = true } : null;
     }
 
-    /// <summary>
-    /// The new workers that balancing would use now if <see cref="NewcomerWait"/> did not keep them as spare workers,
-    /// in order of their ids.
-    /// </summary>
+    /// <summary>The ids of the newcomers whose wait holds up a balancing move, in ascending order.</summary>
     internal static ulong[] FindAwaitedNewcomers(HealthContext context)
     {
         var snapshot = context.Snapshot;
@@ -86,8 +82,9 @@ public static class MovePlanner
             return [];
         }
 
+        // Plan as if there were no wait, and then see which of those moves the wait delays.
         var planning = new MovePlanning(NewcomerWait.Ignore(snapshot), enforcesMoveLimits: false);
-        Balance(planning, loads: null);
+        BalancingSteps.Plan(planning, loads: null);
 
         var awaitedIds = new SortedSet<ulong>();
         foreach (var move in planning.Moves)
@@ -111,73 +108,30 @@ public static class MovePlanner
         PlacementSnapshot snapshot, ImmutableSortedSet<ulong>? scope, CancellationToken cancellationToken)
     {
         var planning = new MovePlanning(snapshot, enforcesMoveLimits: false, cancellationToken) { Scope = scope };
-        PlanViolationFixes(planning, isAllowed: _ => true);
+        AddFixes(planning, isAllowed: _ => true);
         return [.. planning.Moves];
     }
 
     /// <summary>Adds the moves of all kinds that are not paused to a plan, and returns them.</summary>
     internal static ImmutableArray<MoveStart> Plan(MovePlanning planning, LoadMap? loads = null)
     {
-        PlanViolationFixes(planning, planning.Snapshot.MaySchedule);
+        AddFixes(planning, planning.Snapshot.MaySchedule);
         var areFixesDue = planning.Moves.Count > 0 || planning.HasThrottledMoves;
         var isForecast = !planning.Context.EnforcesMoveLimits;
         var waitsForFixes = areFixesDue && !isForecast;
         if (planning.Snapshot.MaySchedule(SchedulingKind.Rebalance) && !waitsForFixes)
         {
-            Balance(planning, loads);
+            BalancingSteps.Plan(planning, loads);
         }
 
         return [.. planning.Moves];
-    }
-
-    /// <summary>
-    /// Spreads the collections, then evens out the replica counts, then the loads. A later step may have to wait for
-    /// an earlier one, so that they do not interfere. A forecast runs all three steps.
-    /// </summary>
-    internal static void Balance(MovePlanning planning, LoadMap? loads)
-    {
-        // A partial plan is a forecast that has used up its budget.
-        if (planning.IsPartial)
-        {
-            return;
-        }
-
-        // Balancing waits after a worker has changed its location or size. The change may be a mistake, and it affects
-        // the shares of all workers.
-        var snapshot = planning.Snapshot;
-        if (snapshot.Workers.Values.Any(worker => WorkerChange.HoldsMoves(snapshot, worker)))
-        {
-            return;
-        }
-
-        var isForecast = !planning.Context.EnforcesMoveLimits;
-        var moveCountBefore = planning.Moves.Count;
-        if (snapshot.FeatureLevel >= FeatureLevels.CollectionSpread)
-        {
-            CollectionBalancer.Plan(planning, out var isThrottled);
-            if (isThrottled && !isForecast)
-            {
-                // The move limits hold back some of the spreading, so both later steps wait.
-                return;
-            }
-        }
-
-        RebalancePlanner.Plan(planning);
-
-        // The loads wait until neither of the first two steps plans a move.
-        var hasAddedNoMoves = planning.Moves.Count == moveCountBefore;
-        if (hasAddedNoMoves || isForecast)
-        {
-            loads ??= LoadMap.Of(snapshot);
-            LoadPlanner.Plan(planning, loads);
-        }
     }
 
     // The end of the wait is 0 for a worker that is not a newcomer.
     private static bool HasNewcomer(PlacementSnapshot snapshot) =>
         snapshot.Workers.Values.Any(worker => NewcomerWait.GetEndUnixMs(snapshot, worker) != 0);
 
-    private static void PlanViolationFixes(MovePlanning planning, Func<SchedulingKind, bool> isAllowed)
+    private static void AddFixes(MovePlanning planning, Func<SchedulingKind, bool> isAllowed)
     {
         foreach (var checker in CheckerList.All)
         {

@@ -70,6 +70,8 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             return CommandOutcome.Rejected(RejectionReason.LimitReached, limit);
         }
 
+        // The suitable workers may get the replicas. They are chosen from the eligible workers that satisfy the
+        // placement rules. If those are too few, workers in maintenance fill the gap, although they are not eligible.
         var eligible = EligibleWorkers.Of(draft);
         var suitable = ChooseSuitableWorkers(draft, eligible);
         if (FindWorkerShortage(draft, eligible, suitable) is { } shortage)
@@ -116,7 +118,6 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         return lastShardId > uint.MaxValue ? MessageCode.ShardIdsUsedUp.With((ulong)uint.MaxValue) : null;
     }
 
-    // Returns the workers that may get the replicas under the placement rules.
     private ImmutableArray<Worker> ChooseSuitableWorkers(PlacementDraft draft, EligibleWorkers eligible)
     {
         var rules = Options?.Placement ?? CollectionPlacement.Anywhere;
@@ -126,8 +127,8 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
     private CodedMessage? FindWorkerShortage(
         PlacementDraft draft, EligibleWorkers eligible, ImmutableArray<Worker> suitable)
     {
-        // Workers in maintenance are not eligible, but may count as suitable when there are too few others.
-        if (eligible.Workers.IsEmpty && suitable.IsEmpty)
+        var hasNoWorkerAtAll = eligible.Workers.IsEmpty && suitable.IsEmpty;
+        if (hasNoWorkerAtAll)
         {
             return MessageCode.NoWorkerForCollection.With(Name, eligible.ExplainIneligible());
         }

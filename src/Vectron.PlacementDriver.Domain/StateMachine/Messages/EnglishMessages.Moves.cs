@@ -5,26 +5,35 @@ internal static partial class EnglishMessages
 {
     private static (MessageCode Code, string Template)[] Moves =>
     [
+        // The history of a move. {0} names the move, and the last placeholder is the cause of the event.
         (MessageCode.MoveBegun, "{0} begun: {1}"),
         (MessageCode.MoveCompleted, "{0} completed after {1} s: {2}"),
         (MessageCode.MoveGivenUp, "{0} given up after {1} s: {2}"),
         (MessageCode.MoveRolledBack, "{0} is being rolled back: {1}"),
         (MessageCode.MoveChanged, "{0} was changed: {1}"),
+        // {0} is why the move began, and {1} is why it was rolled back or changed.
         (MessageCode.ReasonRolledBack, "{0}; rolled back: {1}"),
         (MessageCode.ReasonChanged, "{0}; changed: {1}"),
+
+        // Why a move began or ended.
         (MessageCode.NewReplicaCaughtUp, "the new replica has caught up"),
         (MessageCode.ReplicaLeft, "the replica has left its group"),
+        // {0} is why the move's target cannot be added.
         (MessageCode.ReplicaLeftBut, "the replica has left its group, but {0}"),
         (MessageCode.ReplacedWorkerBack, "the worker that was being replaced came back"),
         (MessageCode.RequestedByOperator, "an operator asked for it"),
         (MessageCode.CancelledByOperator, "an operator cancelled it"),
+
+        // Why a move cannot start, go on or be cancelled.
         (MessageCode.DeciderMoveEndedLately,
             "a move of shard {1} to worker {0} was given up recently, so it is not retried for {2} min"),
         (MessageCode.DeciderAvoidedAfterFailedStart, "a shard recently failed to start on worker {0}, so other workers are preferred"),
         (MessageCode.ShardNotFound, "shard {0} not found"),
+        // For example: "shard 7 has 3 replicas (2 live) and needs exactly 3, all live".
         (MessageCode.ShardNotIntact,
             "shard {0} has {2:replica} ({1} live) and needs exactly {3}, all live: it cannot move until it is repaired"),
         (MessageCode.NoMoveToCancel, "shard {0} has no move in progress"),
+        // {0} names the move, and {1} is its source.
         (MessageCode.RemovalAlreadyServed,
             "the {0} cannot be cancelled: the shard's leader was already told to remove worker {1}, and a removed member cannot rejoin"),
         (MessageCode.MoveAlreadyRolledBack, "the move of shard {0} is already being rolled back"),
@@ -52,6 +61,7 @@ internal static partial class EnglishMessages
         (MessageCode.ReplicaDiedInstead,
             "the replica on worker {0} died, so it will be removed instead of the replica on worker {1}"),
         (MessageCode.CollectionOfShardDeleted, "the collection of shard {0} was deleted"),
+        // {0} names the move.
         (MessageCode.MoveUnderWay, "{0} is in progress, and a shard can only have one move at a time"),
         (MessageCode.ShardBeingReshaped,
             "shard {0} is part of the split or merge of shard {1} and cannot move until that ends"),
@@ -61,6 +71,8 @@ internal static partial class EnglishMessages
         (MessageCode.TooManyMovesOfLeader,
             "the shards that worker {0} leads have reached their limit on concurrent moves ({1})"),
         (MessageCode.TooManyMovesOfWorker, "worker {0} has reached its limit on concurrent moves ({1})"),
+
+        // What a move is waiting for.
         (MessageCode.NoMoveUnderWay, "no move is in progress"),
         (MessageCode.WaitsForMember, "the leader, worker {0}, has yet to report worker {1} as a member at epoch {2}"),
         (MessageCode.WaitsForRemoval,
@@ -71,9 +83,11 @@ internal static partial class EnglishMessages
             "the replica on worker {0} is silent or not running yet, so the quorum would depend on the new replica"),
         (MessageCode.NoReplicaToSpare, "worker {0} has no replica that can be removed"),
         (MessageCode.SourceNotDown, "worker {0} is not down, and its replica may come back"),
+        // {1} is the move's source, which seems dead to the driver.
         (MessageCode.SourceCutOff,
             "worker {0} reports worker {1} as a shard's leader, so worker {1} is cut off from the driver, not dead"),
         (MessageCode.NoLiveMajority, "too few replicas are live ({1} of {0}), and a membership change needs a majority"),
+        // {2} is the move's source. {1} replicas would remain, of which {0} take part.
         (MessageCode.TooFewTakePart,
             "without worker {2}, too few replicas would take part in the group ({0} of {1}): the others name no leader or may have crashed"),
         (MessageCode.ReplicaTakesNoPart,
@@ -89,9 +103,12 @@ internal static partial class EnglishMessages
         (MessageCode.CatchUpNotRunning, "worker {0} does not report the shard as running"),
         (MessageCode.CatchUpByTime, "no member of the shard reports its log position, so worker {0} is given a fixed time to catch up"),
         (MessageCode.CatchUpProgress, "worker {0} has applied {1} of {2} log entries"),
+
+        // Splits and merges.
         (MessageCode.NothingReshaped, "no shard can be split or merged"),
         // A sentence fragment that is followed by "while the cluster is frozen".
         (MessageCode.ReshapesNotReviewed, "splits and merges cannot be checked for timeouts or failures"),
+        // In the next three, {0} names the split or merge.
         (MessageCode.ReshapeBegun, "{0} begun: {1}"),
         (MessageCode.ReshapeCompleted,
             "{0} completed after {1} s: the new shards have all its data and serve its keys"),
@@ -111,6 +128,7 @@ internal static partial class EnglishMessages
         // {0} is the phase that timed out, and {2} is what the split or merge was waiting for.
         (MessageCode.ReshapeTookTooLong, "the {0} phase timed out after {1} s: {2}"),
         (MessageCode.SuccessorUnled, "shard {0} has no leader yet"),
+        // In the next two, {0} is a successor, and {2} names its origins.
         (MessageCode.SuccessorNotFollowing, "the leader of shard {0}, worker {1}, has yet to report that it follows {2}"),
         (MessageCode.SuccessorIncomplete,
             "the leader of shard {0}, worker {1}, has yet to report that it has all the data of {2}"),

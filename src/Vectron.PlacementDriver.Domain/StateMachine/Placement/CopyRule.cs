@@ -11,17 +11,10 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
 /// Keeps a move from removing a replica whose vectors may still be needed. The rule is checked when the move is
-/// planned, and again just before the move removes its source. This class works out what is known about the replacement
-/// at that time, and <see cref="RemovalTable"/> decides.
+/// planned, and again just before the move removes its source. Each time, <see cref="ReplacementRating"/> says how far
+/// the new replica can be trusted, and <see cref="RemovalTable"/> decides.
 /// </summary>
-/// <remarks>
-/// A move replaces its source in one of two orders:
-/// <list type="bullet">
-/// <item>A live source leaves last. Its replacement is <c>Proven</c> if it is known to hold all vectors by then.</item>
-/// <item>Any other source leaves first. Its replacement is <c>Assured</c> if it is certain to get all vectors.</item>
-/// </list>
-/// A replacement that might lack vectors counts as <c>None</c>, as if there were no replacement.
-/// </remarks>
+/// <remarks>Clusters at older feature levels use <c>Level3CopyRule</c> or <c>Level4CopyRule</c> in places.</remarks>
 internal static class CopyRule
 {
     // How often a move's phase may time out while it waits for its new replica to be proven. The proof may never come:
@@ -39,15 +32,7 @@ internal static class CopyRule
             return Level3CopyRule.NewReplicaMayBeEmpty(state, shard, target);
         }
 
-        if (!CopyProof.IsRequired(state) || IsCertainToGetAllVectors(state, shard, target))
-        {
-            return false;
-        }
-
-        // Equal vector counts can prove the new replica, if a proven replica reports its count. The driver no longer
-        // expects such a proof once an earlier new replica of this shard has failed to get one.
-        var canCountsProve = shard.CopyFailedUnixMs is null && CopyProof.HasReferenceVectorCount(state, shard);
-        return !canCountsProve;
+        return ReplacementRating.MayStayUnproven(state, shard, target);
     }
 
     /// <summary>Whether a move may start to replace or remove a replica.</summary>
@@ -70,7 +55,7 @@ internal static class CopyRule
         }
 
         var source = state.GetReplica(shard, sourceId);
-        var replacement = GetPlannedReplacement(source, kind, target);
+        var replacement = ReplacementRating.Predict(source, kind, target);
         return RemovalTable.Decide(source, replacement).AllowsRemoval();
     }
 
@@ -84,21 +69,13 @@ internal static class CopyRule
             return obstacle;
         }
 
-        if (UsesLevel3Rules(state))
+        if (!UsesLevel3Rules(state) && HasSurplus(shard))
         {
-            return MessageCode.CopyUnproven.With(shard.Id);
+            var provenCount = RemovalTable.CountProvenOthers(replica);
+            return MessageCode.TooFewProvenCopies.With(shard.Id, workerId, provenCount, shard.ReplicationFactor);
         }
 
-        // During a move, the shard may have both the source and the target. That extra replica is not surplus.
-        var isMovingToTarget = shard.Move is { HasTarget: true };
-        var isSurplus = shard.Replicas.Length > shard.ReplicationFactor && !isMovingToTarget;
-        if (!isSurplus)
-        {
-            return MessageCode.CopyUnproven.With(shard.Id);
-        }
-
-        var provenCount = RemovalTable.CountProvenOthers(replica);
-        return MessageCode.TooFewProvenCopies.With(shard.Id, workerId, provenCount, shard.ReplicationFactor);
+        return MessageCode.CopyUnproven.With(shard.Id);
     }
 
     /// <summary>Explains why a scrub's marks prevent a replica's removal; null if they do not.</summary>
@@ -133,7 +110,7 @@ internal static class CopyRule
         }
 
         var replica = state.GetReplica(shard, workerId);
-        var replacement = GetReplacementAddedAfterRemoval(state, shard, target: null);
+        var replacement = ReplacementRating.RateIfSourceLeavesFirst(state, shard, target: null);
         return !RemovalTable.Decide(replica, replacement).AllowsRemoval();
     }
 
@@ -148,7 +125,7 @@ internal static class CopyRule
         var source = state.GetReplica(shard, move.SourceId);
         var target = state.GetReplica(shard, move.TargetId);
         var hasTargetJoined = shard.Replicas.Contains(move.TargetId);
-        var verdict = RemovalTable.Decide(source, GetCurrentReplacement(source, target, hasTargetJoined));
+        var verdict = RemovalTable.Decide(source, ReplacementRating.RateNow(source, target, hasTargetJoined));
         if (verdict.AllowsRemoval())
         {
             return null;
@@ -213,57 +190,11 @@ internal static class CopyRule
 
     private static bool UsesLevel3Rules(IPlacementState state) => state.FeatureLevel < FeatureLevels.ProvenRemovals;
 
-    // Vector counts give no certainty in advance, because they can be compared only after the new replica exists.
-    private static bool IsCertainToGetAllVectors(IPlacementState state, Shard shard, Worker? target)
+    private static bool HasSurplus(Shard shard)
     {
-        var getsFullSnapshot = CopyProof.CanSendAllVectors(state, shard, shard.LeaderId) && AcceptsFullSnapshot(target);
-        return getsFullSnapshot || CopyProof.WasNeverWrittenTo(state, shard);
-    }
-
-    // A target that is not chosen yet is assumed to support full snapshots.
-    private static bool AcceptsFullSnapshot(Worker? target) => target is null || target.HasFullSnapshots;
-
-    private static Replacement GetPlannedReplacement(in Replica source, MoveKind kind, Worker? target)
-    {
-        if (!source.IsLive)
-        {
-            // Such a source is removed before its replacement is added, so the move cannot wait for a proof.
-            return GetReplacementAddedAfterRemoval(source.State, source.Shard, target);
-        }
-
-        if (kind == MoveKind.Trim)
-        {
-            return Replacement.None;
-        }
-
-        // A live source stays until its replacement is proven, so it is enough that a proof is possible.
-        return NewReplicaMayBeEmpty(source.State, source.Shard, target) ? Replacement.None : Replacement.Proven;
-    }
-
-    private static Replacement GetCurrentReplacement(in Replica source, in Replica target, bool hasTargetJoined)
-    {
-        if (hasTargetJoined)
-        {
-            return target is { IsProven: true, IsLive: true } ? Replacement.Proven : Replacement.None;
-        }
-
-        if (!source.IsLive)
-        {
-            return GetReplacementAddedAfterRemoval(source.State, source.Shard, target.Worker);
-        }
-
-        return Replacement.None;
-    }
-
-    private static Replacement GetReplacementAddedAfterRemoval(IPlacementState state, Shard shard, Worker? target)
-    {
-        if (!CopyProof.IsRequired(state))
-        {
-            // With trust_replicas=1, RemovalTable ignores the replacement, so the costly check below is skipped.
-            return Replacement.None;
-        }
-
-        return IsCertainToGetAllVectors(state, shard, target) ? Replacement.Assured : Replacement.None;
+        // During a move, the shard may have both the source and the target. That extra replica is not surplus.
+        var isMovingToTarget = shard.Move is { HasTarget: true };
+        return shard.Replicas.Length > shard.ReplicationFactor && !isMovingToTarget;
     }
 
     private static bool IsKeptForMark(IPlacementState state, Shard shard, ulong workerId)
@@ -273,6 +204,7 @@ internal static class CopyRule
             return !Level3CopyRule.DoMarksAllowRemoval(state, shard, workerId);
         }
 
+        // The table checks the marks before it looks at the replacement, so any rating gives the same answer.
         var replica = state.GetReplica(shard, workerId);
         return RemovalTable.Decide(replica, Replacement.None) == RemovalVerdict.KeptForMark;
     }

@@ -78,8 +78,8 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
         }
 
         // LastShard is a deleted shard that keeps the worker's assignment list from being empty. Early feature levels
-        // clear it as soon as the worker hosts another shard. Later levels keep it here, because the worker runs the
-        // deleted shard until it receives the new list.
+        // clear it as soon as the worker hosts another shard. Later levels leave that to ShardRetirement, because the
+        // worker runs the deleted shard until it receives the new list.
         var clearsLastShard = isHost && draft.FeatureLevel < FeatureLevels.PromptDeletion;
         var hostsRetiringShard = isHost && shard is { Retiring: true };
         var hostsMovingShard = isHost && shard is { IsMoving: true };

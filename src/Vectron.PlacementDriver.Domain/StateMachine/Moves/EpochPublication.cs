@@ -1,0 +1,55 @@
+using Vectron.PlacementDriver.Domain.Shards;
+
+namespace Vectron.PlacementDriver.Domain.Moves;
+
+/// <summary>
+/// Chooses the epoch and members that gateways get for a moving shard. Gateways and workers must agree on the epoch, so
+/// gateways get the newest epoch that has reached the shard's leader.
+/// </summary>
+internal static class EpochPublication
+{
+    // Shard.Published holds only an older membership. While it is null, gateways get the newest.
+    private const Membership? Newest = null;
+
+    /// <summary>Returns the shard with the membership to publish after a heartbeat of its leader.</summary>
+    public static Shard Update(Shard shard, ulong leaderId, ulong reportedEpoch)
+    {
+        var move = shard.Move!;
+        var wasNewestEpochSentToLeader = move.ServedLeaderId == leaderId;
+        if (!wasNewestEpochSentToLeader)
+        {
+            // The response to this heartbeat delivers the newest epoch, so gateways can have it at once.
+            return shard with { Published = Newest, Move = move with { ServedLeaderId = leaderId } };
+        }
+
+        // A heartbeat without an epoch does not show whether the earlier response arrived.
+        if (reportedEpoch == 0)
+        {
+            return shard;
+        }
+
+        if (reportedEpoch < shard.Epoch)
+        {
+            // The response was lost, so gateways get the epoch that the leader knows.
+            return shard with { Published = FindMembership(move, reportedEpoch) };
+        }
+
+        return shard with { Published = Newest };
+    }
+
+    // The move's earlier memberships are sorted by epoch. Among the epochs 4 and 6, a search for 5 finds 4. A search
+    // for 3 falls back to the oldest, which is also 4.
+    private static Membership? FindMembership(ShardMove move, ulong epoch)
+    {
+        var found = move.Earlier.FirstOrDefault();
+        foreach (var earlier in move.Earlier)
+        {
+            if (earlier.Epoch <= epoch)
+            {
+                found = earlier;
+            }
+        }
+
+        return found;
+    }
+}

@@ -1,0 +1,59 @@
+namespace Vectron.PlacementDriver.Domain.Moves;
+
+/// <summary>Ends a move's phase CatchingUp once the target has caught up with the other members.</summary>
+internal static class TargetCatchUp
+{
+    /// <summary>Checks the target's progress. Call this after recording a worker's report as evidence.</summary>
+    public static void Track(PlacementDraft draft, ulong shardId, ulong workerId)
+    {
+        if (draft.FindShard(shardId) is not { Move: { Phase: MovePhase.CatchingUp } move } shard)
+        {
+            return;
+        }
+
+        if (workerId != move.TargetId)
+        {
+            return;
+        }
+
+        // The goal lags by one heartbeat of the target. If the members were at index 100 then and are at 120 now, the
+        // target must have reached 100, and 120 becomes the next goal.
+        var highestMemberIndex = move.GetHighestMemberIndex();
+        var hasNewWrites = highestMemberIndex > move.CatchUpGoal;
+        var quietSinceUnixMs = hasNewWrites ? draft.ClockUnixMs : move.QuietSinceUnixMs;
+        var hasCaughtUp = HasTargetCaughtUp(draft, move, highestMemberIndex, quietSinceUnixMs);
+
+        var moveWithNextGoal = move with { CatchUpGoal = highestMemberIndex, QuietSinceUnixMs = quietSinceUnixMs };
+        var updated = shard with { Move = moveWithNextGoal };
+        if (hasCaughtUp)
+        {
+            MoveSteps.CompleteCatchUp(draft, updated);
+        }
+        else
+        {
+            draft.Put(updated);
+        }
+    }
+
+    private static bool HasTargetCaughtUp(
+        PlacementDraft draft, ShardMove move, ulong highestMemberIndex, long quietSinceUnixMs)
+    {
+        var target = move.GetEvidence(move.TargetId);
+        var catchingUpSinceUnixMs = Math.Max(move.PhaseSinceUnixMs, target.RunningSinceUnixMs);
+        var catchingUpMs = draft.ClockUnixMs - catchingUpSinceUnixMs;
+        if (highestMemberIndex == 0)
+        {
+            // No other member reports an index, so the target gets a fixed time.
+            return catchingUpMs >= draft.Settings.CatchUpWaitMs;
+        }
+
+        if (target.AppliedIndex == 0)
+        {
+            // The target reports no index, so it must have had some time to catch up without new writes.
+            var quietMs = draft.ClockUnixMs - quietSinceUnixMs;
+            return Math.Min(catchingUpMs, quietMs) >= draft.Settings.CatchUpIdleMs;
+        }
+
+        return move.HasReachedCatchUpGoal(move.TargetId);
+    }
+}
