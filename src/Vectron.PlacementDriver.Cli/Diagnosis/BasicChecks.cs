@@ -14,12 +14,16 @@ internal static class BasicChecks
 {
     private const int FullDiskMilliPercent = 85_000;
     private const int MaxShardIds = 100;
-    private const string Caveat = ". Without full_snapshots, new replicas start empty: see docs/vectron-workers.md";
+
+    // Appended to advice that leads to new replicas.
+    private const string EmptyReplicasNote =
+        ". Without full_snapshots, new replicas start empty: see docs/vectron-workers.md";
 
     /// <summary>Runs the checks.</summary>
     public static IEnumerable<HealthFinding> Run(
         ClusterPicture picture, GetSchedulingResponse scheduling, ClusterCounts counts)
     {
+        // These nodes report no health, so derive the Health of each worker and shard first.
         BasicHealth.Fill(picture);
         var isFrozen = scheduling.Freeze is not null;
         var results = CheckScheduling(scheduling, counts)
@@ -47,13 +51,15 @@ internal static class BasicChecks
             var workerIds = string.Join(", ", scheduling.WorkersWithTooLongLists);
             yield return ("list-too-long", Findings.Error(
                 $"these workers get no assignment list, because it is larger than 4 MiB: {workerIds}",
-                "delete collections, or add workers" + Caveat));
+                "delete collections, or add workers" + EmptyReplicasNote));
         }
 
         if (scheduling.DoubtfulCopies.Length > 0)
         {
             var finding = Findings.Warning(
                 problem: scheduling.DoubtfulCopies, advice: "use workers that announce the capability full_snapshots");
+
+            // Every error makes the cluster degraded. A warning does so only if Degrades is set.
             finding.Degrades = counts.DoubtfulShards > 0;
             yield return ("copies", finding);
         }
@@ -123,7 +129,8 @@ internal static class BasicChecks
             yield return ("worker-down", Findings.Create(
                 isError: worker.Replicas > 0,
                 $"{subject} is {worker.Health}",
-                $"start it again; if its disk is lost, run 'vectron-pd worker disk-lost {worker.WorkerId}'{Caveat}"));
+                $"start it again; if its disk is lost, run 'vectron-pd worker disk-lost {worker.WorkerId}'"
+                + EmptyReplicasNote));
         }
 
         if (worker.Health == "retired")
@@ -167,7 +174,7 @@ internal static class BasicChecks
         {
             yield return ("worker-disk-full", Findings.Warning(
                 $"{subject} has used {worker.Load.DiskMilliPercent / 1000}% of its disk",
-                "add workers and rebalance, or give it a larger disk" + Caveat));
+                "add workers and rebalance, or give it a larger disk" + EmptyReplicasNote));
         }
 
         if (worker is { Serving: true, Draining: true, Replicas: 0 })
@@ -190,14 +197,14 @@ internal static class BasicChecks
         {
             yield return ("replication-factor", Findings.Error(
                 $"the replication factor is {factor}, but the number of healthy workers that can hold replicas is {workerCount}",
-                "start more workers, or lower replication_factor for new collections" + Caveat));
+                "start more workers, or lower replication_factor for new collections" + EmptyReplicasNote));
         }
 
         if (highestUsedFactor > 1 && workerCount == highestUsedFactor)
         {
             yield return ("room", Findings.Warning(
                 "after the next failure, no worker is left to take the missing replicas",
-                "run at least one worker more than replicas" + Caveat));
+                "run at least one worker more than replicas" + EmptyReplicasNote));
         }
     }
 

@@ -8,10 +8,10 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>
 /// Tells the operator how to repair replicas that disagree. The repair is a refill: the operator replaces the store of
-/// one worker, the target, with the store of another, the donor. A scrub cannot tell a lost insert from a missed
-/// delete, so the advice covers both. It never suggests writing or deleting the ids again, because that damages workers
-/// that lack the changes in docs/vectron-workers.md.
+/// one worker, the target, with the store of another, the donor. In the advice, "your source" is the data from which
+/// the operator loaded the vectors.
 /// </summary>
+/// <remarks>The advice never suggests writing or deleting the ids again, which damages unchanged workers.</remarks>
 internal static class RefillAdvice
 {
     private const int MaxExampleLines = 10;
@@ -64,14 +64,16 @@ internal static class RefillAdvice
         report.Disputes.Where(dispute => !dispute.OutvotedIds.IsEmpty),
         dispute => $"The other replicas outvote values of {FormatWorkers(dispute.OutvotedIds)}");
 
+    // If one of two well-filled copies lacks a vector, it may have lost an insert, or the other may have missed a
+    // delete. The two cases need opposite refills, so the advice then has a plan for each.
     private static List<string> DescribeRepairs(ScrubReport report)
     {
         var stepsIfExisting = DescribeSteps(new RefillPlan(report, assumesDeletes: false));
-        var possibleDeletes = DescribeWithExamples(
+        var possibleDeleteLines = DescribeWithExamples(
             report.Disputes.Where(dispute => dispute.MayBeDeleted),
             dispute => $"Ids held by {FormatWorkers(dispute.HolderIds)} "
                 + $"are absent from {FormatWorkers(dispute.LackingIds)}");
-        if (possibleDeletes.Count == 0)
+        if (possibleDeleteLines.Count == 0)
         {
             return [.. stepsIfExisting.Select(Capitalize)];
         }
@@ -79,7 +81,7 @@ internal static class RefillAdvice
         var stepsIfDeleted = DescribeSteps(new RefillPlan(report, assumesDeletes: true));
         return
         [
-            .. possibleDeletes,
+            .. possibleDeleteLines,
             "A scrub cannot tell a lost insert from a missed delete. Check the ids, which --output json lists.",
             .. stepsIfExisting.Select(step => $"If they should exist, as always with inserts only, {step}"),
             .. stepsIfDeleted.Select(step => $"If they were deleted, {step}"),
@@ -109,8 +111,8 @@ internal static class RefillAdvice
 
     private static string Capitalize(string text) => char.ToUpperInvariant(text[0]) + text[1..];
 
-    // Warns that empty copies may be the correct ones, because all vectors of their shard may have been deleted. A lost
-    // store looks the same, so the plan treats these copies as wrong.
+    // If worker 1 holds vectors of a shard and the copies on workers 2 and 3 are empty, both plans refill 2 and 3.
+    // This warns that the empty copies may be right after all, because every vector may have been deleted.
     private static List<string> DescribePossiblyEmptiedShards(ScrubReport report)
     {
         var lines = DescribeWithExamples(
@@ -144,7 +146,8 @@ internal static class RefillAdvice
     // replaces all of the target's copies, including the good ones.
     private static IEnumerable<string> DescribeLosses(ScrubReport report)
     {
-        var possibleTargetIds = report.Copies.Where(MayNeedRefill).Select(copy => copy.WorkerId).ToHashSet();
+        // The operator may refill any worker with a finding, not only the targets of the plans.
+        var workerIdsWithFindings = report.Copies.Where(HasFinding).Select(copy => copy.WorkerId).ToHashSet();
         var describedRefills = new HashSet<(ulong TargetId, ulong DonorId)>();
         foreach (var (shardId, difference) in report.Differences)
         {
@@ -152,7 +155,7 @@ internal static class RefillAdvice
             var targetId = difference.HolderId;
             var donorId = difference.WorkerId;
             var isNew = describedRefills.Add((targetId, donorId));
-            if (isNew && possibleTargetIds.Contains(targetId))
+            if (isNew && workerIdsWithFindings.Contains(targetId))
             {
                 yield return $"Refilling worker {targetId} from worker {donorId} "
                     + $"would lose vectors of shard {shardId}, such as '{difference.VectorId}'.";
@@ -160,7 +163,7 @@ internal static class RefillAdvice
         }
     }
 
-    private static bool MayNeedRefill(CopyResult copy) =>
+    private static bool HasFinding(CopyResult copy) =>
         copy.Marked || copy.Missing > 0 || copy.Stale > 0 || !copy.DifferingIds.IsEmpty;
 
     // Returns one line for each distinct description, with its first dispute as the example. Descriptions name only

@@ -116,7 +116,7 @@ public static class OfflineDirectory
     }
 
     private static async Task<OfflineState> ReplayAsync(
-        string root, DirectoryIdentity identity, long? requestedIndex, bool includeUncommitted,
+        string root, DirectoryIdentity identity, long? requestedIndex, bool withUncommitted,
         Action<long, CommandBatch>? onEntryApplied, CancellationToken cancellationToken)
     {
         using var directory = DataDirectory.Open(root, identity.ClusterNumber, identity.NodeId);
@@ -141,7 +141,7 @@ public static class OfflineDirectory
 
         var commitIndex = log.LastCommittedEntryIndex;
         var lastIndex = log.LastEntryIndex;
-        var lastAvailableIndex = includeUncommitted ? lastIndex : commitIndex;
+        var lastAvailableIndex = withUncommitted ? lastIndex : commitIndex;
         if (requestedIndex.HasValue && requestedIndex.Value > lastAvailableIndex)
         {
             throw new DataDirectoryException(

@@ -13,7 +13,7 @@ internal sealed class BatchCommitter(IConsensus node, ClusterClock clock, Func<P
     /// <summary>The cluster's feature level, according to the log entries that this node has applied.</summary>
     public int FeatureLevel => getState().FeatureLevel;
 
-    /// <summary>Proposes a batch in the term in which this node became leader, never in a newer term.</summary>
+    /// <summary>Appends the proposals to the log, and waits for the result.</summary>
     /// <returns>The result of the attempt and, if the batch was applied, its outcomes and log index.</returns>
     public async Task<(SendResult Result, PendingBatch.AppliedBatch? Applied)> CommitAsync(
         ImmutableArray<Proposal> proposals, CancellationToken cancellationToken)
@@ -25,7 +25,8 @@ internal sealed class BatchCommitter(IConsensus node, ClusterClock clock, Func<P
             return (SendResult.NotAppended, null);
         }
 
-        // The state machine cannot see buffered heartbeats. If it needs some, they go first, as an extra proposal.
+        // If a worker registers again in this batch, the state machine needs that worker's last heartbeats. Any that
+        // are only buffered so far are put in front, as one extra proposal.
         var prepared = heartbeats.PrepareForLog(getState(), proposals, clock.NowUnixMs);
         var entry = Encode(new CommandBatch(clock.NowUnixMs, prepared));
         using var span = ReplicationTracing.Source.StartActivity("commit entry");

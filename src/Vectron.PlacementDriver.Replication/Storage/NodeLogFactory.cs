@@ -24,29 +24,32 @@ internal static class NodeLogFactory
         Func<CancellationToken, Task>? beforeFlush = null, TimeProvider? time = null)
     {
         var disk = new DiskMonitor(options, time ?? TimeProvider.System, logger);
-        if (LogSegments.HasSegments(directory.LogPath))
+        var hasCurrentLog = LogSegments.HasSegments(directory.LogPath);
+        if (hasCurrentLog)
         {
-            return OpenCurrentFormat();
+            return OpenCurrentAndDeleteLegacy();
         }
 
-        var isNewLog = !Directory.Exists(directory.LegacyLogPath);
-        if (isNewLog)
+        var hasLegacyLog = Directory.Exists(directory.LegacyLogPath);
+        if (!hasLegacyLog)
         {
-            return options.MaxFeatureLevel >= FeatureLevels.SegmentLog ? OpenCurrentFormat() : OpenLegacyFormat();
+            // A new log gets the newest format that this node supports, whatever the cluster's feature level.
+            var supportsCurrentFormat = options.MaxFeatureLevel >= FeatureLevels.SegmentLog;
+            return supportsCurrentFormat ? OpenCurrentAndDeleteLegacy() : OpenLegacy();
         }
 
         if (!CanConvert(directory, stateMachine, logger))
         {
-            return OpenLegacyFormat();
+            return OpenLegacy();
         }
 
         LogConversion.Run(directory, stateMachine, disk, options.LogPageSize, logger);
-        return OpenCurrentFormat();
+        return OpenCurrentAndDeleteLegacy();
 
-        DurableLog OpenLegacyFormat() =>
+        DurableLog OpenLegacy() =>
             DurableLog.Open(directory, stateMachine, disk, options.LogPageSize, logger, beforeFlush);
 
-        SegmentLog OpenCurrentFormat()
+        SegmentLog OpenCurrentAndDeleteLegacy()
         {
             var log = SegmentLog.Open(directory, stateMachine, disk, logger, beforeFlush);
             DeleteLegacyLog(directory);

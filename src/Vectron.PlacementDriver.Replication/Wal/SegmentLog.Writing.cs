@@ -3,9 +3,8 @@ using System.Diagnostics;
 namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>
-/// Writes records to disk, and commits entries. New records collect in the pending frame, under the <c>sync</c> lock.
-/// One thread at a time takes <c>writeLock</c> and writes them all. A new leader can replace the entry at an index, so
-/// each added entry also gets a sequence number. The entries up to <c>durableSequence</c> are on disk.
+/// Writes records to disk. New records collect in the pending frame, under the <c>sync</c> lock. One thread at a time
+/// takes <c>writeLock</c>, makes that frame the active frame, and writes it. Meanwhile the next pending frame fills.
 /// </summary>
 internal sealed partial class SegmentLog
 {
@@ -15,6 +14,7 @@ internal sealed partial class SegmentLog
 
     private void AddPendingEntry(long index, LogEntry entry)
     {
+        // A new leader can replace the entry at an index, so sequence numbers tell which entries are on disk.
         lastSequence++;
         entry.Sequence = lastSequence;
         content.Put(index, entry);
@@ -76,13 +76,14 @@ internal sealed partial class SegmentLog
             applier.ThrowIfStopped();
             lock (writeLock)
             {
-                BeginWriting();
+                BeginWriting(); // Throws if an earlier write never reached MarkWriteSucceeded.
 
                 // Clear isWriteScheduled only after taking the lock. That way, if the disk stalls, at most one
                 // background write is waiting for the lock, instead of one write per entry.
                 Volatile.Write(ref isWriteScheduled, false);
+
                 WritePending();
-                CompactLog();
+                CompactLog(); // Drops the entries that a new snapshot has replaced.
                 MarkWriteSucceeded();
             }
         }
@@ -99,40 +100,7 @@ internal sealed partial class SegmentLog
         }
     }
 
-    // Returns the number of newly committed entries.
-    private long Commit(long endIndex)
-    {
-        long count;
-        bool shouldApplyInline;
-        lock (sync)
-        {
-            ArgumentOutOfRangeException.ThrowIfGreaterThan(endIndex, content.LastIndex);
-            count = endIndex - commitIndex;
-            if (count <= 0)
-            {
-                return 0;
-            }
-
-            var isOneSmallEntry = count == 1 && content[endIndex].Length <= MaxInlineBytes;
-            shouldApplyInline = isLeader && isOneSmallEntry;
-            Volatile.Write(ref commitIndex, endIndex);
-        }
-
-        // Signal applies the entries on the thread that calls it.
-        if (shouldApplyInline)
-        {
-            applier.Signal();
-        }
-        else
-        {
-            _ = ThreadPool.UnsafeQueueUserWorkItem(static applier => applier.Signal(), applier, preferLocal: false);
-        }
-
-        return count;
-    }
-
-    // The caller must hold the write lock. If isWriting is still set, an earlier write failed before it could clear the
-    // flag. The end of the log is then unknown, so no further write is allowed.
+    // After a failed write, the end of the log is unknown, so no write may follow. The caller must hold the write lock.
     private void BeginWriting()
     {
         if (isWriting)
@@ -143,11 +111,10 @@ internal sealed partial class SegmentLog
         isWriting = true;
     }
 
-    // Call this only after a successful write, never in a finally block.
+    // Never call this in a finally block: a failed write must leave the flag set.
     private void MarkWriteSucceeded() => isWriting = false;
 
-    // Writes the pending records as one frame. The two buffers are swapped first, so that other threads can add records
-    // during the write. The caller must hold the write lock.
+    // Writes the pending records as one frame. The caller must hold the write lock.
     private void WritePending()
     {
         long lastSequenceInFrame;
@@ -179,6 +146,7 @@ internal sealed partial class SegmentLog
         Disk.BeginWrite();
         if (segments.IsLastSegmentFull)
         {
+            // The previous write left this record, so it describes the log just before the active frame.
             segments.StartSegment(nextSegmentStart);
         }
 
@@ -206,30 +174,4 @@ internal sealed partial class SegmentLog
     }
 
     private SegmentStart CreateSegmentStart() => new(content.LastIndex, content.LastTerm, content.Vote);
-
-    private bool IsWaitingForDisk(long index)
-    {
-        lock (sync)
-        {
-            if (index <= commitIndex)
-            {
-                return false; // Committed entries are on disk.
-            }
-
-            if (index > content.LastIndex)
-            {
-                return false; // There is no such entry to wait for. Commit rejects the index.
-            }
-
-            return content[index].Sequence > Volatile.Read(ref durableSequence);
-        }
-    }
-
-    private LogEntry? FindCommittedEntry(long index)
-    {
-        lock (sync)
-        {
-            return index <= commitIndex ? content[index] : null;
-        }
-    }
 }

@@ -8,11 +8,12 @@ namespace Vectron.PlacementDriver.Server.Page;
 
 /// <summary>A cluster state with the health of each shard. All connected browsers share one instance.</summary>
 /// <remarks>
-/// The page shows both marked and unverified copies as incomplete. It leaves out lost disks and joining replicas.
+/// Unlike the glossary, the page calls a copy "incomplete" if it is marked or unverified. Lost disks and replicas that
+/// are still joining do not count.
 /// </remarks>
 internal sealed class PageState
 {
-    // Holds only the unhealthy shards, because most shards are healthy.
+    // Most shards have no problem (PageShardHealth.Full), so only the others are stored.
     private readonly Dictionary<ulong, PageShardHealth> unhealthyShards = [];
     private readonly Dictionary<ulong, int> incompleteCopiesByWorker = [];
 
@@ -85,7 +86,7 @@ internal sealed class PageState
             return true;
         }
 
-        // Full redundancy says nothing about the replicas beyond the replication factor.
+        // A healthy shard has enough complete copies, but a surplus replica may still be incomplete.
         if (shard.Replicas.Length > shard.ReplicationFactor)
         {
             return true;

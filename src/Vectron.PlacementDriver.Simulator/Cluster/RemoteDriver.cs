@@ -7,7 +7,7 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
 /// A real driver, reached over gRPC. Calls run in the background. Their results are queued for the thread that runs the
-/// timeline (the simulation's event queue).
+/// timeline (the simulation's event queue). Faults and changes of settings are left to the user, who gets a prompt.
 /// </summary>
 internal sealed class RemoteDriver(PlacementDriverClient client, Action<string> promptUser) : IDriver
 {

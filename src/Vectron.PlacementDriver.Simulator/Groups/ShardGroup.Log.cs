@@ -2,8 +2,8 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>
 /// Numbers the entries of a group's Raft log. Each initial member, election, membership change and batch of writes
-/// takes one entry. Workers report only the index of the last write. The other entries also lead to snapshots, so a log
-/// may already be compacted although the reported index is low.
+/// takes one entry. For example, after three initial members and one election, the first write has index 5. Workers
+/// report only the index of the last write, but entries of every kind count towards the next snapshot.
 /// </summary>
 internal sealed partial class ShardGroup
 {
@@ -12,7 +12,7 @@ internal sealed partial class ShardGroup
     private const ulong SnapshotInterval = 101;
     private const ulong CompactionOverhead = 50;
 
-    // The Raft index of each write, by its position among the writes.
+    // The Raft index of each write, oldest first. The writes of a batch share an index, as in [5, 5, 6].
     private readonly List<ulong> writeIndexes = [];
 
     // The number of entries of all kinds, which is also the Raft index of the last entry.
@@ -20,7 +20,7 @@ internal sealed partial class ShardGroup
     private int writesInLastEntry;
 
     /// <summary>The Raft index of the last write; 0 before the first.</summary>
-    public ulong LastWriteIndex => GetIndexAfter(writeIndexes.Count);
+    public ulong LastWriteIndex => GetIndexAfter(writeCount: writeIndexes.Count);
 
     private ulong SnapshotCount => logLength / SnapshotInterval;
 

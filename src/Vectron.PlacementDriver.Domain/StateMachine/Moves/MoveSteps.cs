@@ -22,6 +22,8 @@ internal static class MoveSteps
         var hasSource = start.SourceId != 0;
         var removesFirst = hasSource && !draft.IsLive(shard, start.SourceId);
         var onlyRemoves = start.TargetId == 0;
+
+        // In RemovalDue, the move waits until its source may be removed. In Starting, the target starts its replica.
         var phase = removesFirst || onlyRemoves ? MovePhase.RemovalDue : MovePhase.Starting;
         var move = new ShardMove
         {
@@ -45,16 +47,12 @@ internal static class MoveSteps
         AddHistoryEntry(draft, shard, MessageCode.MoveBegun.With(MoveName.Of(shard.Id, move), start.Reason));
     }
 
-    /// <summary>Enters another phase.</summary>
-    public static void EnterPhase(PlacementDraft draft, Shard shard, MovePhase phase) =>
-        draft.Put(shard with { Move = GetMoveInPhase(draft, shard, phase) });
-
     /// <summary>Adds the target to the replicas.</summary>
     public static void AddTarget(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
 
-        // LeaderViews has one entry for each replica, so the target needs one too.
+        // Like every replica, the target gets a view of the leader. Its copy starts out unproven.
         var updated = ShardLeadership.AddView(shard).WithUnprovenCopy(draft, move.TargetId);
         if (draft.FeatureLevel >= FeatureLevels.CompleteCopies)
         {
@@ -66,16 +64,6 @@ internal static class MoveSteps
         }
 
         ChangeMembership(draft, updated, shard.Replicas.Add(move.TargetId), MovePhase.Adding);
-    }
-
-    /// <summary>Removes the source from the replicas. This cannot be undone.</summary>
-    public static void RemoveSource(PlacementDraft draft, Shard shard)
-    {
-        var sourceId = shard.Move!.SourceId;
-
-        // LeaderViews is in the order of Replicas. The view of a leaving member comes last, until ReleaseSource.
-        var updated = ShardLeadership.MoveViewToEnd(shard, sourceId).WithoutCopy(sourceId);
-        ChangeMembership(draft, updated, shard.Replicas.Remove(sourceId), MovePhase.Removing);
     }
 
     /// <summary>
@@ -98,14 +86,24 @@ internal static class MoveSteps
         }
     }
 
+    /// <summary>Removes the source from the replicas. This cannot be undone.</summary>
+    public static void RemoveSource(PlacementDraft draft, Shard shard)
+    {
+        var sourceId = shard.Move!.SourceId;
+
+        // Views are in the order of the replicas. The leaving source's view follows them, until ReleaseSource drops it.
+        var updated = ShardLeadership.MoveViewToEnd(shard, sourceId).WithoutCopy(sourceId);
+        ChangeMembership(draft, updated, shard.Replicas.Remove(sourceId), MovePhase.Removing);
+    }
+
     /// <summary>Removes the shard from the source's assignment list, after the source has left the group.</summary>
     public static void ReleaseSource(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
         var updated = ShardLeadership.RemoveLeavingView(shard);
-        updated = MakeFormerHost(draft, updated, move.SourceId, wasMember: true);
+        updated = FormerHostLedger.Add(draft, updated, move.SourceId, wasMember: true);
 
-        // The leader has confirmed the current members, so the earlier memberships can be discarded.
+        // The shard's leader has confirmed the current members, so the move can forget the earlier memberships.
         updated = updated with { Move = move with { Earlier = [] } };
 
         var isTargetYetToStart = move.RemovesFirst && move.HasTarget;
@@ -115,7 +113,7 @@ internal static class MoveSteps
             return;
         }
 
-        // The target may have changed since the move began. For example, an operator may have removed it.
+        // The target may no longer be able to take the replica, for example because an operator has removed it.
         if (MoveTimeouts.FindTargetRefusal(draft, move.TargetId) is { } refusal)
         {
             End(draft, updated, isCompleted: false, MessageCode.ReplicaLeftBut.With(refusal));
@@ -127,7 +125,8 @@ internal static class MoveSteps
     }
 
     /// <summary>
-    /// Ends a move. If the target never became a replica, the shard is removed from the target's assignment list.
+    /// Ends a move. A target that is still starting loses the shard, and is barred from it for a while. If that target
+    /// does not run the shard, a failed start is also recorded against it.
     /// </summary>
     public static void End(PlacementDraft draft, Shard shard, bool isCompleted, CodedMessage reason)
     {
@@ -136,7 +135,7 @@ internal static class MoveSteps
         var isTargetStillJoining = shard.JoiningWorkerId != 0;
         if (isTargetStillJoining)
         {
-            updated = MakeFormerHost(draft, shard, move.TargetId, wasMember: false);
+            updated = FormerHostLedger.Add(draft, shard, move.TargetId, wasMember: false);
         }
 
         // Remember where an operator has put a replica, so that balancing does not move it away again.
@@ -147,6 +146,7 @@ internal static class MoveSteps
             placedByHand = ListReplicasPlacedByHand(shard, newlyPlacedId: move.TargetId);
         }
 
+        // Published is an older membership that gateways get during a move. Without it, they get the current one.
         draft.Put(updated with { Move = null, Published = null, PlacedByHand = placedByHand });
         RecordStartResult(draft, move, isCompleted);
         var seconds = (draft.ClockUnixMs - move.StartedUnixMs) / 1000;
@@ -155,14 +155,14 @@ internal static class MoveSteps
     }
 
     /// <summary>
-    /// Ends a move whose target has not joined the group. The target is not at fault, so no failed start is recorded
-    /// against it.
+    /// Ends a move whose target has not joined the group and is not at fault. It calls <see cref="End"/>, and then
+    /// takes back the failed start.
     /// </summary>
     /// <param name="draft">The state.</param>
     /// <param name="shard">The shard.</param>
     /// <param name="reason">Why the move ends.</param>
     /// <param name="barsTarget">
-    /// Whether to bar the target from this shard for a while, so that the same move is not planned again at once.
+    /// Whether the target stays barred from this shard, so that the same move is not planned again at once.
     /// </param>
     public static void Cancel(PlacementDraft draft, Shard shard, CodedMessage reason, bool barsTarget)
     {
@@ -170,15 +170,14 @@ internal static class MoveSteps
         End(draft, shard, isCompleted: false, reason);
         if (targetBefore is not null)
         {
-            // End may have recorded a failed start. Restore the earlier value.
             var target = draft.FindWorker(targetBefore.Id)!;
             draft.Put(target with { StartFailedUnixMs = targetBefore.StartFailedUnixMs });
         }
 
         if (!barsTarget)
         {
-            // End has recorded the target as the last former host, which bars it for a while.
-            UnbarLastFormerHost(draft, shard.Id);
+            // Callers ask for this only while the target is starting, so End has just made it a former host.
+            FormerHostLedger.UnbarNewest(draft, shard.Id);
         }
     }
 
@@ -187,8 +186,12 @@ internal static class MoveSteps
     {
         var move = shard.Move!;
         AddHistoryEntry(draft, shard, MessageCode.MoveRolledBack.With(MoveName.Of(shard.Id, move), cause));
+
+        // A copy has failed if the target caught up, but could not be proven. Later plans take that into account.
         var hasCopyFailed = CopyRule.HasCopyFailed(draft, shard, move);
         var copyFailedUnixMs = hasCopyFailed ? draft.ClockUnixMs : shard.CopyFailedUnixMs;
+
+        // The move turns into a plain removal, whose source is the former target.
         var rollBack = move with
         {
             SourceId = move.TargetId,
@@ -216,12 +219,16 @@ internal static class MoveSteps
         };
         if (repair.IsRollBack && draft.FeatureLevel >= FeatureLevels.CompleteCopies)
         {
-            // A rollback skips the checks that protect complete copies, and the dead replica's copy may be complete.
+            // The dead replica's copy may be complete. It needs the checks before a removal, which a rollback skips.
             repair = repair with { IsRollBack = false };
         }
 
         EnterPhase(draft, shard with { Move = repair }, MovePhase.RemovalDue);
     }
+
+    /// <summary>Enters another phase.</summary>
+    public static void EnterPhase(PlacementDraft draft, Shard shard, MovePhase phase) =>
+        draft.Put(shard with { Move = GetMoveInPhase(draft, shard, phase) });
 
     /// <summary>Extends an expired deadline, doubling the timeout.</summary>
     public static void Retry(PlacementDraft draft, Shard shard)
@@ -256,7 +263,7 @@ internal static class MoveSteps
             Epoch = shard.Epoch + 1,
             PreferredLeaderId = 0,
             Replicas = replicas,
-            Published = null, // Null means that gateways get the new epoch and replicas at once.
+            Published = null, // Gateways get the new epoch and replicas at once.
             Move = move,
         };
         draft.Put(changed);
@@ -288,37 +295,6 @@ internal static class MoveSteps
         }
     }
 
-    private static void UnbarLastFormerHost(PlacementDraft draft, ulong shardId)
-    {
-        if (draft.FindShard(shardId) is not { FormerHosts.IsEmpty: false } shard)
-        {
-            return;
-        }
-
-        // The cooldown counts from UnixMs, so a time of 0 ends it.
-        var lastPosition = shard.FormerHosts.Length - 1;
-        var unbarred = shard.FormerHosts[lastPosition] with { UnixMs = 0 };
-        draft.Put(shard with { FormerHosts = shard.FormerHosts.SetItem(lastPosition, unbarred) });
-    }
-
     private static void AddHistoryEntry(PlacementDraft draft, Shard shard, CodedMessage text) =>
         draft.AddHistoryEntry(HistorySubject.Move, text, shardId: shard.Id, collection: shard.Collection);
-
-    // Marks the worker's assignment list as changed, and returns the shard with the worker as its last former host.
-    private static Shard MakeFormerHost(PlacementDraft draft, Shard shard, ulong workerId, bool wasMember)
-    {
-        draft.MarkListChanged(workerId);
-        var address = draft.FindWorker(workerId)?.RaftAddress ?? "";
-        var retainedHosts = shard.FormerHosts;
-        if (draft.FeatureLevel >= FeatureLevels.DeduplicatedFormerHosts)
-        {
-            // The same worker may fail to start the shard many times. Drop the entries for its earlier attempts.
-            retainedHosts = retainedHosts.RemoveAll(host => host.WorkerId == workerId && !host.WasMember);
-        }
-
-        return shard with
-        {
-            FormerHosts = retainedHosts.Add(new FormerHost(workerId, address, wasMember, draft.ClockUnixMs)),
-        };
-    }
 }

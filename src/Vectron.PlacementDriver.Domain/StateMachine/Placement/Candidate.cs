@@ -3,15 +3,12 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Placement;
 
-/// <summary>
-/// A worker that may receive replicas, with the counters that the placement algorithm needs. A candidate's load is its
-/// number of replicas.
-/// </summary>
+/// <summary>A worker that may receive replicas, with the counters that the placement algorithm needs.</summary>
 internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack rack)
 {
     /// <summary>
-    /// The maximum number of replica sets stored per candidate. A replica set lists the workers that hold one shard.
-    /// Older sets are dropped to limit the cost. The counts derived from the sets do not need to be exact.
+    /// How many replica sets a candidate remembers. A replica set lists the workers that hold one shard. Placement uses
+    /// the sets to vary which workers hold shards together. That need not be exact, so older sets are dropped.
     /// </summary>
     public const int MaxReplicaSets = 128;
 
@@ -22,6 +19,23 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     public Worker Worker { get; } = worker;
 
     public Rack Rack => rack;
+
+    /// <summary>Whether the replica sets of the shards that the worker already holds have been added.</summary>
+    public bool KnowsExistingReplicaSets { get; set; }
+
+    /// <summary>The latest replica sets that contain the candidate, at most <see cref="MaxReplicaSets"/>.</summary>
+    public IEnumerable<ImmutableArray<ulong>> ReplicaSets => replicaSets;
+
+    /// <summary>
+    /// While a shard is placed: how often the candidate appears in the replica sets of the workers chosen so far.
+    /// <see cref="ReplicaPlacer"/> prefers a low count, and resets it after each shard.
+    /// </summary>
+    public int SharedReplicaSetCount { get; set; }
+
+    /// <summary>
+    /// The number of <see cref="ReplicaSets"/> that start with the candidate. A shard's first replica tends to lead it.
+    /// </summary>
+    public int FirstReplicaCount { get; private set; }
 
     /// <summary>The candidate's capacity relative to the other candidates, at least 1.</summary>
     public ulong Capacity => capacity;
@@ -41,43 +55,10 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     public int? Excess { get; set; }
 
     /// <summary>
-    /// The load divided by the capacity, for ranking candidates. The load is first multiplied by 2^96, so that the
-    /// integer division keeps the fraction.
+    /// The load divided by the capacity, as a sort key. The load is first multiplied by 2^96, so that the integer
+    /// division keeps the fraction.
     /// </summary>
     public UInt128 RelativeLoad => ((UInt128)(uint)Math.Max(Load, 0) << 96) / capacity;
-
-    /// <summary>Whether the candidate's existing replica sets were added with <see cref="AddReplicaSet"/>.</summary>
-    public bool KnowsExistingReplicaSets { get; set; }
-
-    /// <summary>The latest replica sets that contain the candidate, at most <see cref="MaxReplicaSets"/>.</summary>
-    public IEnumerable<ImmutableArray<ulong>> ReplicaSets => replicaSets;
-
-    /// <summary>Number of replica sets that the candidate shares with the workers chosen so far for a shard.</summary>
-    public int SharedReplicaSetCount { get; set; }
-
-    /// <summary>
-    /// The number of <see cref="ReplicaSets"/> that start with the candidate. A shard's first replica tends to lead it.
-    /// </summary>
-    public int FirstReplicaCount { get; private set; }
-
-    /// <summary>Adds a replica set that contains the candidate.</summary>
-    public void AddReplicaSet(ImmutableArray<ulong> replicaSet)
-    {
-        replicaSets.Enqueue(replicaSet);
-        if (replicaSet[0] == Id)
-        {
-            FirstReplicaCount++;
-        }
-
-        if (replicaSets.Count > MaxReplicaSets)
-        {
-            var oldestSet = replicaSets.Dequeue();
-            if (oldestSet[0] == Id)
-            {
-                FirstReplicaCount--;
-            }
-        }
-    }
 
     /// <summary>
     /// Adds one replica to the load. The caller must first take the candidate out of every <see cref="SortedSet{T}"/>,
@@ -112,8 +93,8 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     }
 
     /// <summary>
-    /// Compares by <see cref="Excess"/>, then by load relative to capacity, then by
-    /// <see cref="AddedReplicaCount"/>. The lower candidate is the better choice for a new replica.
+    /// Compares two candidates for a new replica; the lower is the better choice. Their load in this collection
+    /// (<see cref="Excess"/>) counts before their total load.
     /// </summary>
     public int CompareLoad(Candidate other)
     {
@@ -134,7 +115,26 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
         return comparison != 0 ? comparison : AddedReplicaCount.CompareTo(other.AddedReplicaCount);
     }
 
-    // Compares load / capacity with otherLoad / otherCapacity. Cross-multiplying avoids rounding.
+    /// <summary>Adds a replica set that contains the candidate.</summary>
+    public void AddReplicaSet(ImmutableArray<ulong> replicaSet)
+    {
+        replicaSets.Enqueue(replicaSet);
+        if (replicaSet[0] == Id)
+        {
+            FirstReplicaCount++;
+        }
+
+        if (replicaSets.Count > MaxReplicaSets)
+        {
+            var oldestSet = replicaSets.Dequeue();
+            if (oldestSet[0] == Id)
+            {
+                FirstReplicaCount--;
+            }
+        }
+    }
+
+    // Compares load / capacity with otherLoad / otherCapacity. Unlike RelativeLoad, this does not round.
     private static int CompareRelativeLoads(int load, ulong capacity, int otherLoad, ulong otherCapacity)
     {
         var scaledLoad = (UInt128)(uint)load * otherCapacity;

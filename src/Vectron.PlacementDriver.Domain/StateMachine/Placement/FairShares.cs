@@ -4,9 +4,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// Each worker's share of a collection's replicas. Shares are proportional to capacity, with one limit: no failure
-/// domain gets more replicas of a shard than an even spread over the domains needs. The domains are the zones, or the
-/// racks if there is only one zone.
+/// Each worker's share of a collection's replicas. Shares are proportional to capacity, as far as each shard can still
+/// be spread evenly over the failure domains. The domains are the zones, or the racks if there is only one zone.
 /// </summary>
 internal sealed class FairShares
 {
@@ -86,6 +85,8 @@ internal sealed class FairShares
     {
         // Only domains with a name count, because workers that report no zone or rack could be anywhere.
         var namedDomainCount = Math.Max(domains.Count(domain => domain.IsNamed), 1);
+
+        // An even spread of 3 replicas puts at most 2 into each of two domains, or 1 into each of three or more.
         var maxPerDomain = (uint)DivideRoundingUp((uint)replicationFactor, (uint)namedDomainCount);
 
         // All domains start in one pool, and share its replicas by capacity. A domain that would get more than the
@@ -120,6 +121,8 @@ internal sealed class FairShares
         {
             // Round up. Otherwise a share of 1/3 in each of 3 shards would add up to less than one replica.
             var share = DivideRoundingUp(fixedPointReplicas * member.Capacity, totalCapacity);
+
+            // However large a worker is, it holds at most one replica of a shard.
             replicasPerShard[member.Position] = Math.Min((long)share, OneReplica);
         }
     }

@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Settings;
 /// <param name="Highest">The highest value that is allowed.</param>
 /// <param name="Description">A human-readable description, without the bounds.</param>
 /// <param name="Read">Reads the value from the settings.</param>
-/// <param name="WithValue">Returns a copy of the settings with a new value, which must be within the bounds.</param>
+/// <param name="WithValue">Returns a copy of the settings with a new value, which the caller has validated.</param>
 public sealed record SettingDefinition(
     string Name,
     SettingUnit Unit,
@@ -20,8 +20,8 @@ public sealed record SettingDefinition(
     Func<ClusterSettings, long, ClusterSettings> WithValue)
 {
     /// <summary>
-    /// The value that resets a setting whose default is derived from other settings. For example, after this reset,
-    /// <c>suspect_after_ms</c> grows with <c>unhealthy_after_ms</c> again.
+    /// Some defaults are derived from other settings: <c>suspect_after_ms</c> grows with <c>unhealthy_after_ms</c>
+    /// until an operator sets it. This value, although outside the bounds, makes such a setting follow again.
     /// </summary>
     internal const long FollowDefault = 0;
 
