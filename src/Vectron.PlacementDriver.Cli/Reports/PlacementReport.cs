@@ -8,8 +8,8 @@ namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>The rules by which a collection's replicas are placed.</summary>
 /// <remarks>
-/// Lowering the replication factor leaves surplus replicas, which the driver may remove only after a scrub. The command
-/// runs that scrub and, with <c>--wait</c>, waits for the removals. The report then also says how both ended.
+/// Lowering the replication factor leaves surplus replicas, which the driver may remove only after a scrub.
+/// <c>placement set</c> runs that scrub and, with <c>--wait</c>, waits for the removals.
 /// </remarks>
 /// <param name="Collection">The collection's name.</param>
 /// <param name="ChangeSummary">Describes the change; empty if the rules are only shown.</param>
@@ -36,12 +36,12 @@ internal sealed record PlacementReport(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? StopReason { get; init; }
 
+    /// <summary>Sets the read-only <see cref="ExitCode"/>: how the scrub and the wait for removals ended.</summary>
+    internal ExitCode ResultCode { get; init; }
+
     /// <inheritdoc/>
     [JsonIgnore]
     public override ExitCode ExitCode => ResultCode;
-
-    /// <summary>How the scrub and the wait for removals ended.</summary>
-    internal ExitCode ResultCode { get; init; }
 
     /// <summary>Creates the report from a collection's rules.</summary>
     public static PlacementReport Of(string collection, string changeSummary, PlacementRules rules) => new(

@@ -16,11 +16,11 @@ internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration adm
     /// <summary>Carries out a request here or on the leader.</summary>
     public async Task<MemberChangeResult> ChangeAsync(ChangeMembersRequest request, CancellationToken cancellationToken)
     {
-        // There is no channel if no leader is known or this node is the leader.
         var leader = node.Leader;
         if (leader?.Channel is not { } channel)
         {
-            return await ChangeLocallyAsync(request, cancellationToken);
+            // There is nobody to forward to: either this node is the leader, or no leader is known.
+            return await ChangeIfLeaderAsync(request, cancellationToken);
         }
 
         try
@@ -28,6 +28,7 @@ internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration adm
             var response = await channel.ChangeMembersAsync(request, cancellationToken);
             if (!Enum.TryParse<MemberChangeOutcome>(response.Outcome, out var outcome))
             {
+                // This release does not know the leader's outcome.
                 outcome = MemberChangeOutcome.Refused;
             }
 
@@ -43,7 +44,7 @@ internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration adm
     /// <summary>Handles a follower's request. It is never forwarded again, so that two nodes cannot pass it back and forth.</summary>
     public async Task<ChangeMembersResponse> HandleForwardedAsync(ChangeMembersRequest request, CancellationToken cancellationToken)
     {
-        var result = await ChangeLocallyAsync(request, cancellationToken);
+        var result = await ChangeIfLeaderAsync(request, cancellationToken);
         return new ChangeMembersResponse { Outcome = result.Outcome.ToString(), Message = result.Message, LeaderNodeId = result.LeaderNodeId };
     }
 
@@ -64,16 +65,18 @@ internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration adm
             MemberChangeOutcome.NotLeader, $"the leader, node {leaderId}, did not answer, so the outcome is unknown");
     }
 
-    private async Task<MemberChangeResult> ChangeLocallyAsync(ChangeMembersRequest request, CancellationToken cancellationToken)
+    private async Task<MemberChangeResult> ChangeIfLeaderAsync(
+        ChangeMembersRequest request, CancellationToken cancellationToken)
     {
-        var result = node.IsLeader ? await ChangeAsLeaderAsync(request, cancellationToken) : NoLeader;
+        var result = node.IsLeader ? await DispatchAsync(request, cancellationToken) : NoLeader;
         var leaderIdOrZero = node.Leader?.Identity.NodeId ?? 0;
         return result with { LeaderNodeId = leaderIdOrZero };
     }
 
-    private async Task<MemberChangeResult> ChangeAsLeaderAsync(
+    private async Task<MemberChangeResult> DispatchAsync(
         ChangeMembersRequest request, CancellationToken cancellationToken)
     {
+        // Only a new member's id is checked here. The administration rejects any other id that it does not know.
         var hasNodeId = request.NodeId > 0;
         var hasIncarnation = Guid.TryParseExact(request.Incarnation, "N", out var incarnation);
         return request.Kind switch

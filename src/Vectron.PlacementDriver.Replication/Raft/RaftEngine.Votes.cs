@@ -23,8 +23,8 @@ internal sealed partial class RaftEngine
     public void RecordTransferRequest(long term) => Volatile.Write(ref transferRequestTerm, term);
 
     /// <summary>
-    /// Creates a candidate's vote request. It includes the candidate's member list, for voters that do not know
-    /// yet that they are members.
+    /// Creates a candidate's request for a pre-vote or a vote. It includes the candidate's member list, for voters
+    /// that do not know yet that they are members.
     /// </summary>
     public VoteRequest CreateVoteRequest(long term, long lastIndex, long lastTerm)
     {
@@ -34,7 +34,8 @@ internal sealed partial class RaftEngine
             Term = term,
             LastIndex = lastIndex,
             LastTerm = lastTerm,
-            AskedToStand = WasAskedToStand(term),
+            // This lets a member vote although it has just heard from the old leader.
+            AskedToStand = FollowsTransferRequest(term),
         };
 
         // Only a list from the log is sent. Version 0 is the initial list, and a negative version means no list.
@@ -47,7 +48,7 @@ internal sealed partial class RaftEngine
         return request;
     }
 
-    private bool WasAskedToStand(long requestTerm)
+    private bool FollowsTransferRequest(long requestTerm)
     {
         // A pre-vote carries the term of the leader that asked, and a vote carries the next term.
         var leaderTerm = Volatile.Read(ref transferRequestTerm);
@@ -94,6 +95,8 @@ internal sealed partial class RaftEngine
     public async ValueTask<Result<bool>> HandleVoteAsync(PeerCaller caller, VoteRequest request, CancellationToken cancellationToken)
     {
         var candidate = new VoteCandidate(GetMemberId(caller), request.Term, request.LastIndex, request.LastTerm);
+
+        // Announcing the request lets the log store the new term and the vote in a single write.
         log.BeginVoteRequest(candidate);
         try
         {
@@ -101,6 +104,7 @@ internal sealed partial class RaftEngine
             var isGranted = vote.Value;
             if (isGranted)
             {
+                // The vote is already stored. The legacy log keeps a second copy of it.
                 log.OnVoted(request.Term, candidate.Id);
             }
 

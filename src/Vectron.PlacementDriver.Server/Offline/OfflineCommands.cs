@@ -20,6 +20,9 @@ internal static class OfflineCommands
     private const string AcceptLossFlag = "--accept-loss";
     private const int WriteBufferBytes = 64 * 1024;
 
+    // A backup belongs to no node.
+    private const ulong NodeIdOfBackup = 0;
+
     /// <summary>The usage of these subcommands, for the help text.</summary>
     public const string Usage =
         $"""
@@ -98,7 +101,7 @@ internal static class OfflineCommands
     {
         var loaded = await ReadStateAsync(path, index, cancellationToken);
         var state = loaded.State;
-        var isBackup = loaded.NodeId == 0;
+        var isBackup = loaded.NodeId == NodeIdOfBackup;
         var kind = isBackup ? "backup" : "directory";
         var description = new OfflineDescription(
             Kind: kind,
@@ -127,20 +130,19 @@ internal static class OfflineCommands
     }
 
     private static async Task CompareAsync(
-        string path, string from, string? to, Stream output, CancellationToken cancellationToken)
+        string path, string fromOrSecondBackup, string? to, Stream output, CancellationToken cancellationToken)
     {
         OfflineState before, after;
         if (IsBackupFile(path))
         {
             // As in "diff monday.backup friday.backup".
-            var secondBackupPath = from;
             before = await ReadStateAsync(path, index: null, cancellationToken);
-            after = await ReadStateAsync(secondBackupPath, index: null, cancellationToken);
+            after = await ReadStateAsync(fromOrSecondBackup, index: null, cancellationToken);
         }
         else
         {
             // As in "diff DIRECTORY 100 200". The second index is optional.
-            before = await ReadStateAsync(path, ParseIndex(from), cancellationToken);
+            before = await ReadStateAsync(path, ParseIndex(fromOrSecondBackup), cancellationToken);
             long? toIndex = to is null ? null : ParseIndex(to);
             after = await ReadStateAsync(path, toIndex, cancellationToken);
         }
@@ -161,24 +163,35 @@ internal static class OfflineCommands
         }
 
         var loaded = await OfflineDirectory.ReadAsync(path, index: null, withUncommitted: true, cancellationToken);
-        if (isLossAccepted)
+        if (!isLossAccepted)
         {
-            await using var target = new FileStream(
-                file, FileMode.CreateNew, FileAccess.Write, FileShare.None, WriteBufferBytes, FileOptions.WriteThrough);
-            SnapshotCodec.Write(loaded.State, target);
+            var advice =
+                $"Nothing was written. If the other nodes are gone for good, repeat the command with {AcceptLossFlag}";
+            await ReportSalvageAsync(loaded, advice, error);
+            return ServerExitCode.WrongSettings; // The flag is missing.
         }
 
+        await WriteBackupAsync(loaded, file);
+        await ReportSalvageAsync(loaded, $"Wrote {file}. Next, run 'vectron-pd restore {file}'.", error);
+        return ServerExitCode.Ok;
+    }
+
+    private static async Task WriteBackupAsync(OfflineState loaded, string file)
+    {
+        await using var target = new FileStream(
+            file, FileMode.CreateNew, FileAccess.Write, FileShare.None, WriteBufferBytes, FileOptions.WriteThrough);
+        SnapshotCodec.Write(loaded.State, target);
+    }
+
+    private static async Task ReportSalvageAsync(OfflineState loaded, string nextStep, TextWriter error)
+    {
         if (loaded.IsQuarantined)
         {
             await error.WriteLineAsync(
                 $"warning: the state of node {loaded.NodeId} differed from the majority's. Before you restore it, compare it with a backup of the cluster, using '{DiffCommand}'");
         }
 
-        var nextStep = isLossAccepted
-            ? $"Wrote {file}. Next, run 'vectron-pd restore {file}'."
-            : $"Nothing was written. If the other nodes are gone for good, repeat the command with {AcceptLossFlag}";
         await error.WriteLineAsync(DescribeSalvage(loaded, nextStep));
-        return isLossAccepted ? ServerExitCode.Ok : ServerExitCode.WrongSettings;
     }
 
     private static string DescribeSalvage(OfflineState loaded, string nextStep)
@@ -218,7 +231,7 @@ internal static class OfflineCommands
 
         // A backup has no node identity and no log, so its ids are empty and all its log indexes are the state's index.
         return new OfflineState(
-            NodeId: 0,
+            NodeId: NodeIdOfBackup,
             ClusterNumber: 0,
             ClusterUid: "",
             OldestIndex: state.AppliedIndex,

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <summary>The progress of the cluster's replica moves.</summary>
 /// <param name="Revision">The revision of the state.</param>
 /// <param name="MovingShards">Shards with a move in progress, sorted by id.</param>
-/// <param name="PlannedCount">Number of moves that are needed but have not started yet.</param>
+/// <param name="PlannedCount">Number of moves that are needed and possible, but have not started yet.</param>
 /// <param name="RecentlyCompletedCount">
 /// Number of moves completed in the last <see cref="RecentPeriodMs"/>. Moves that are no longer in the history are not
 /// counted.
@@ -30,7 +30,10 @@ public sealed record MoveProgress(
     /// <summary>The period in which a completed move counts as recent.</summary>
     public const long RecentPeriodMs = 600_000;
 
-    /// <summary>Whether the forecast stopped early, so that <see cref="PlannedCount"/> and <see cref="RemainingBytes"/> are lower bounds.</summary>
+    /// <summary>
+    /// Whether planning stopped early to limit its cost. <see cref="PlannedCount"/> and <see cref="RemainingBytes"/>
+    /// are then lower bounds.
+    /// </summary>
     public bool IsPartial { get; init; }
 
     /// <summary>Computes the progress from a snapshot.</summary>
@@ -38,7 +41,7 @@ public sealed record MoveProgress(
     {
         var moving = snapshot.MovingShards
             .Select(id => snapshot.Shards[id])
-            .Where(shard => shard.IsMoving)
+            .Where(shard => shard.IsMoving) // Leaves out retiring shards.
             .ToImmutableArray();
         var plan = MovePlan.CreateForAllMoves(snapshot, cancellationToken);
         return new MoveProgress(
@@ -52,43 +55,6 @@ public sealed record MoveProgress(
             IsPartial = plan.IsPartial,
         };
     }
-
-    /// <summary>Describes the progress in sentences.</summary>
-    public ImmutableArray<string> Describe(PlacementSnapshot snapshot)
-    {
-        var sentences = ImmutableArray.CreateBuilder<string>();
-        var (findings, needsMoves) = MoveFindings.Describe(snapshot, IsPartial);
-        sentences.Add(Summarize(snapshot, needsMoves));
-        if (RemainingBytes > 0)
-        {
-            var qualifier = IsPartial ? "At least" : "About";
-            sentences.Add($"{qualifier} {Wording.FormatBytes(RemainingBytes)} remain to be copied.");
-        }
-
-        var isTimeUnknown = RemainingMs < 0;
-        if (isTimeUnknown)
-        {
-            sentences.Add("The remaining time cannot be estimated yet.");
-        }
-        else if (RemainingMs > 0)
-        {
-            sentences.Add($"About {Wording.FormatDuration(RemainingMs)} left at the current pace.");
-        }
-
-        sentences.AddRange(snapshot.Reshapes.Values.Select(reshape => DescribeReshape(snapshot, reshape)));
-        sentences.AddRange(snapshot.Pauses.Select(pause => DescribePause(snapshot, pause)));
-        sentences.AddRange(findings);
-        if (snapshot.Freeze is { } freeze)
-        {
-            sentences.Add($"The cluster is frozen: {freeze.Reason}.");
-        }
-
-        return sentences.ToImmutable();
-    }
-
-    /// <summary>Describes what a shard's move is waiting for.</summary>
-    public static string DescribeWait(PlacementSnapshot snapshot, Shard shard) =>
-        MoveObstacle.Find(snapshot, shard) ?? "the next heartbeat of the shard's leader";
 
     private static int CountRecentlyCompleted(PlacementSnapshot snapshot)
     {
@@ -141,11 +107,49 @@ public sealed record MoveProgress(
         return MoveTimeEstimator.EstimateMs(snapshot, plan.Moves.Length);
     }
 
+    /// <summary>Describes the progress in sentences.</summary>
+    public ImmutableArray<string> Describe(PlacementSnapshot snapshot)
+    {
+        var sentences = ImmutableArray.CreateBuilder<string>();
+        var (findings, needsMoves) = MoveFindings.Describe(snapshot, IsPartial);
+        sentences.Add(Summarize(snapshot, needsMoves));
+        if (RemainingBytes > 0)
+        {
+            var qualifier = IsPartial ? "At least" : "About";
+            sentences.Add($"{qualifier} {Wording.FormatBytes(RemainingBytes)} remain to be copied.");
+        }
+
+        var isTimeUnknown = RemainingMs < 0;
+        if (isTimeUnknown)
+        {
+            sentences.Add("The remaining time cannot be estimated yet.");
+        }
+        else if (RemainingMs > 0)
+        {
+            sentences.Add($"About {Wording.FormatDuration(RemainingMs)} left at the current pace.");
+        }
+
+        sentences.AddRange(snapshot.Reshapes.Values.Select(reshape => DescribeReshape(snapshot, reshape)));
+        sentences.AddRange(snapshot.Pauses.Select(pause => DescribePause(snapshot, pause)));
+        sentences.AddRange(findings);
+        if (snapshot.Freeze is { } freeze)
+        {
+            sentences.Add($"The cluster is frozen: {freeze.Reason}.");
+        }
+
+        return sentences.ToImmutable();
+    }
+
+    /// <summary>Describes what a shard's move is waiting for.</summary>
+    public static string DescribeWait(PlacementSnapshot snapshot, Shard shard) =>
+        MoveObstacle.Find(snapshot, shard) ?? "the next heartbeat of the shard's leader";
+
     private string Summarize(PlacementSnapshot snapshot, bool needsMoves)
     {
         var isIdle = MovingShards.IsEmpty && PlannedCount == 0 && snapshot.Reshapes.IsEmpty;
         if (isIdle)
         {
+            // A health finding can call for a move that cannot be planned, for example for lack of a target.
             return needsMoves ? "No move can start now." : "No moves are in progress or needed.";
         }
 

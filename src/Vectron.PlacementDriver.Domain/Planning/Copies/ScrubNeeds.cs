@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
 using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
-using Vectron.PlacementDriver.Domain.Upgrades;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
@@ -13,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// </summary>
 public static class ScrubNeeds
 {
-    // Every scrub begins at or after this revision.
+    // Every scrub begins at or after this revision, so any scrub will do.
     private const long FirstRevision = 1;
 
     /// <summary>
@@ -22,21 +21,57 @@ public static class ScrubNeeds
     /// </summary>
     public static long? FindWantedRevision(IPlacementState state, Shard shard)
     {
-        var revisionForRemoval = FindRevisionForRemoval(state, shard);
-        var isScrubWanted = revisionForRemoval is not null;
-        var revision = revisionForRemoval ?? FirstRevision;
+        long? wanted = IsRemovalWaitingForScrub(state, shard) ? GetRevisionForRemoval(state, shard) : null;
+
+        // A record holds a reason against one copy. One scrub must serve all needs, so the latest revision wins.
         foreach (var record in shard.CopyRecords ?? [])
         {
             var isCopyWaiting = CanScrubProve(state, shard, record.WorkerId) && !WasComparedSince(shard, record);
             if (isCopyWaiting)
             {
-                isScrubWanted = true;
-                revision = Math.Max(revision, record.Revision);
+                var wantedSoFar = wanted ?? FirstRevision;
+                wanted = Math.Max(wantedSoFar, record.Revision);
             }
         }
 
-        return isScrubWanted ? revision : null;
+        return wanted;
     }
+
+    private static bool IsRemovalWaitingForScrub(IPlacementState state, Shard shard)
+    {
+        var isRemovalUnderWay = shard.Move is { Phase: MovePhase.Removing };
+        return GetSurplusCheck(state, shard) == SurplusCheck.Due && !isRemovalUnderWay;
+    }
+
+    private static long GetRevisionForRemoval(IPlacementState state, Shard shard)
+    {
+        // Ask for a newer scrub than the last only if the last has led to a removal. If its expiry were enough, a
+        // shard whose removal is paused would jump the scrub queue again and again.
+        if (WasReplicaRemovedSinceComparison(state, shard))
+        {
+            return shard.Scrub!.ComparedRevision + 1;
+        }
+
+        // Surplus.Revision is when an event, such as a restart, last made earlier scrubs worthless.
+        return shard.Surplus is { } surplus ? Math.Max(FirstRevision, surplus.Revision) : FirstRevision;
+    }
+
+    private static bool WasReplicaRemovedSinceComparison(IPlacementState state, Shard shard) =>
+        SurplusRule.WasCompared(state, shard) && !shard.Scrub!.ComparedIds.All(shard.Replicas.Contains);
+
+    private static bool CanScrubProve(IPlacementState state, Shard shard, ulong workerId)
+    {
+        if (!shard.Replicas.Contains(workerId))
+        {
+            return false;
+        }
+
+        var replica = state.GetReplica(shard, workerId);
+        return replica is { IsCatchingUp: false, IsDiskLost: false } && CopyProof.CanScrubProve(replica);
+    }
+
+    private static bool WasComparedSince(Shard shard, CopyRecord record) =>
+        shard.Scrub is { } scrub && scrub.Covers(record.Revision, [record.WorkerId]);
 
     /// <summary>Says whether the removal of a shard's surplus replicas still needs a scrub.</summary>
     public static SurplusCheck GetSurplusCheck(IPlacementState state, Shard shard)
@@ -74,70 +109,8 @@ public static class ScrubNeeds
             return null;
         }
 
-        var nextToGo = state.GetReplicas(shard).MaxBy(RankForRemoval);
+        var nextToGo = state.GetReplicas(shard).MaxBy(CopyRemovalRank.Of);
         var mayGo = CopyRule.MayReplace(state, shard, MoveKind.Trim, nextToGo.WorkerId, target: null);
         return mayGo ? null : CopyRule.ExplainWhyKept(state, shard, nextToGo.WorkerId);
     }
-
-    /// <summary>
-    /// Returns a sort key that is highest for the worst copy, which is removed first. The elements are compared in
-    /// order, and true is higher than false.
-    /// </summary>
-    internal static (
-        bool IsNotComplete,
-        bool IsNotNearlyComplete,
-        bool IsNewcomer,
-        bool IsMarked,
-        bool IsUnproven,
-        int BetterCopyCount,
-        bool HasPoorIndex) RankForRemoval(Replica replica)
-    {
-        var ranksByMarks = replica.State.FeatureLevel >= FeatureLevels.CopyReasons;
-        return (
-            IsNotComplete: !replica.IsComplete,
-            IsNotNearlyComplete: !replica.IsNearlyComplete,
-            replica.IsNewcomer,
-            IsMarked: ranksByMarks && replica.IsMarked,
-            IsUnproven: !replica.IsProven,
-            BetterCopyCount: SurplusRule.CountBetterCopies(replica),
-            replica.HasPoorIndex);
-    }
-
-    // Returns the revision at or after which a scrub must begin for the next removal; null if no scrub is due.
-    private static long? FindRevisionForRemoval(IPlacementState state, Shard shard)
-    {
-        var isScrubDue = GetSurplusCheck(state, shard) == SurplusCheck.Due;
-        var isRemovalUnderWay = shard.Move is { Phase: MovePhase.Removing };
-        if (!isScrubDue || isRemovalUnderWay)
-        {
-            return null;
-        }
-
-        // One removal has followed the last scrub, and the next removal needs a newer scrub.
-        if (WasReplicaRemovedSinceComparison(state, shard))
-        {
-            return shard.Scrub!.ComparedRevision + 1;
-        }
-
-        // Surplus.Revision is when an event, such as a restart, last made earlier scrubs worthless. A scrub's expiry
-        // does not raise the result: a shard whose removal is paused would then jump the scrub queue again and again.
-        return shard.Surplus is { } surplus ? Math.Max(FirstRevision, surplus.Revision) : FirstRevision;
-    }
-
-    private static bool WasReplicaRemovedSinceComparison(IPlacementState state, Shard shard) =>
-        SurplusRule.WasCompared(state, shard) && !shard.Scrub!.ComparedIds.All(shard.Replicas.Contains);
-
-    private static bool CanScrubProve(IPlacementState state, Shard shard, ulong workerId)
-    {
-        if (!shard.Replicas.Contains(workerId))
-        {
-            return false;
-        }
-
-        var replica = state.GetReplica(shard, workerId);
-        return replica is { IsCatchingUp: false, IsDiskLost: false } && CopyProof.CanScrubProve(replica);
-    }
-
-    private static bool WasComparedSince(Shard shard, CopyRecord record) =>
-        shard.Scrub is { } scrub && scrub.Covers(record.Revision, [record.WorkerId]);
 }

@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// </summary>
 internal static class Level4Guess
 {
-    /// <summary>Whether a replica that has caught up probably holds all vectors.</summary>
+    /// <summary>Whether a replica probably holds all vectors.</summary>
     public static bool IsProbablyComplete(in Replica replica)
     {
         if (CopyProof.WasNeverWrittenTo(replica.State, replica.Shard) || replica.WasSentFullSnapshots)
@@ -31,7 +31,8 @@ internal static class Level4Guess
     }
 
     /// <summary>
-    /// Whether a replica at the given applied index is so far behind that it probably gets a snapshot instead of log entries.
+    /// Whether a replica at the given applied index is so far behind that it probably gets a snapshot instead of log
+    /// entries. The snapshot may contain no vectors.
     /// </summary>
     public static bool MayNeedSnapshot(IPlacementState state, Shard shard, ulong workerId, ulong appliedIndex)
     {
@@ -62,24 +63,18 @@ internal static class Level4Guess
             return false;
         }
 
-        // Once any copy is recorded as complete, only complete copies are a fair comparison. That holds even if the
-        // recorded copy has since lost its disk, so that no complete copy is left to compare with.
-        var replicas = replica.State.GetReplicas(replica.Shard);
-        if (replicas.Any(other => other.IsRecordedAsComplete))
-        {
-            return IsHighestAmongComplete(replica, vectorCount);
-        }
-
-        return IsHighestAmongAll(replica, vectorCount);
-    }
-
-    // Whether no other complete replica has reported more vectors, and at least one of them has a current count.
-    private static bool IsHighestAmongComplete(in Replica replica, long vectorCount)
-    {
+        // A copy that is recorded as complete shows how many vectors there should be, so it serves as a reference.
+        var hasReference = replica.State.GetReplicas(replica.Shard).Any(other => other.IsRecordedAsComplete);
         var hasSeenCurrentCount = false;
         foreach (var other in replica.State.GetReplicas(replica.Shard))
         {
-            if (other.WorkerId == replica.WorkerId || !other.IsComplete)
+            if (other.WorkerId == replica.WorkerId)
+            {
+                continue;
+            }
+
+            // With a reference, only complete copies count. If the reference has lost its disk, there may be none.
+            if (hasReference && !other.IsComplete)
             {
                 continue;
             }
@@ -89,32 +84,18 @@ internal static class Level4Guess
                 return false;
             }
 
-            hasSeenCurrentCount |= HasCurrentCount(other);
+            if (HasCurrentCount(other))
+            {
+                hasSeenCurrentCount = true;
+            }
+            else if (!hasReference)
+            {
+                // Without a reference, any replica could hold the most vectors, so every count must be current.
+                return false;
+            }
         }
 
         return hasSeenCurrentCount;
-    }
-
-    // Whether there are other replicas, and each has a current count that is no higher.
-    private static bool IsHighestAmongAll(in Replica replica, long vectorCount)
-    {
-        var hasOtherReplica = false;
-        foreach (var other in replica.State.GetReplicas(replica.Shard))
-        {
-            if (other.WorkerId == replica.WorkerId)
-            {
-                continue;
-            }
-
-            if (HasMoreVectors(other, vectorCount) || !HasCurrentCount(other))
-            {
-                return false;
-            }
-
-            hasOtherReplica = true;
-        }
-
-        return hasOtherReplica;
     }
 
     private static bool HasMoreVectors(in Replica replica, long vectorCount) =>

@@ -5,18 +5,13 @@ using Vectron.PlacementDriver.Domain.Restoring;
 namespace Vectron.PlacementDriver.Domain.Takeover;
 
 /// <summary>Checks whether the state can accept a part of an import.</summary>
-/// <remarks>
-/// The first part replaces whatever an interrupted import left in the state. So only the later parts are compared with
-/// the state's workers, rerankers, collections and shards.
-/// </remarks>
 internal static class ImportCheck
 {
     /// <summary>Returns why the part is rejected, or null if it can be imported.</summary>
     public static CommandOutcome? FindRejection(PlacementDraft draft, ImportCluster part)
     {
-        var error = FindOrderError(draft, part)
-            ?? FindDuplicateWorkerOrReranker(draft, part)
-            ?? FindCollectionConflict(draft, part);
+        var orderError = HasEarlierParts(part) ? FindLaterPartError(draft, part) : FindFirstPartError(draft);
+        var error = orderError ?? FindDuplicateWorkerOrReranker(draft, part) ?? FindCollectionConflict(draft, part);
         if (error is not null)
         {
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, error);
@@ -26,24 +21,28 @@ internal static class ImportCheck
         return limit is null ? null : CommandOutcome.Rejected(RejectionReason.LimitReached, limit);
     }
 
-    private static CodedMessage? FindOrderError(PlacementDraft draft, ImportCluster part)
+    // What the draft holds counts only if earlier parts of this import put it there. The first part replaces whatever
+    // an interrupted import has left.
+    private static bool HasEarlierParts(ImportCluster part) => part.Part > 0;
+
+    private static CodedMessage? FindLaterPartError(PlacementDraft draft, ImportCluster part)
     {
         var currentImport = draft.Freeze?.Import;
-        if (part.Part > 0)
-        {
-            var isNextPart = currentImport is not null
-                && currentImport.ImportId == part.ImportId
-                && currentImport.NextPart == part.Part;
-            return isNextPart ? null : MessageCode.ImportPartNotNext.With(part.Part);
-        }
+        var isNextPart = currentImport is not null
+            && currentImport.ImportId == part.ImportId
+            && currentImport.NextPart == part.Part;
+        return isNextPart ? null : MessageCode.ImportPartNotNext.With(part.Part);
+    }
 
+    private static CodedMessage? FindFirstPartError(PlacementDraft draft)
+    {
         if (draft.IncomingBackup is not null)
         {
             return MessageCode.ImportDuringRestore.With();
         }
 
-        // The first part needs a new cluster, or an interrupted import that it can replace.
-        if (currentImport is not null || RestoreRule.IsNewCluster(draft))
+        var replacesInterruptedImport = draft.Freeze?.Import is not null;
+        if (replacesInterruptedImport || RestoreRule.IsNewCluster(draft))
         {
             return null;
         }
@@ -52,8 +51,6 @@ internal static class ImportCheck
         return MessageCode.ImportIntoUsedCluster.With(
             draft.WorkerCount, draft.CollectionCount, draft.NextWorkerId - 1, draft.NextShardId - 1);
     }
-
-    private static bool HasEarlierParts(ImportCluster part) => part.Part != 0;
 
     private static CodedMessage? FindDuplicateWorkerOrReranker(PlacementDraft draft, ImportCluster part)
     {

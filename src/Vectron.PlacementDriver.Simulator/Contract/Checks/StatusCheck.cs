@@ -6,6 +6,7 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Simulator.Contract.Checks;
 
 /// <summary>Checks that every call returns the expected status code.</summary>
+/// <remarks>A collection is <i>uncertain</i> while a call to create or delete it has had no response.</remarks>
 internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : IContractCheck
 {
     private static readonly StatusCode[] NoExpectation = [];
@@ -93,13 +94,8 @@ internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : ICon
             return [StatusCode.NotFound];
         }
 
-        if (actual == StatusCode.Unavailable && cluster.HasDeletedShards(collection))
-        {
-            // The driver may refuse routes while workers still run a deleted collection of the same name. The refusal
-            // is only tolerated, so the message about any other wrong status names just OK as expected.
-            return [StatusCode.OK, StatusCode.Unavailable];
-        }
-
-        return [StatusCode.OK];
+        // The driver may refuse routes while workers still run a deleted collection of the same name.
+        var isToleratedRefusal = actual == StatusCode.Unavailable && cluster.HasDeletedShards(collection);
+        return isToleratedRefusal ? NoExpectation : [StatusCode.OK];
     }
 }

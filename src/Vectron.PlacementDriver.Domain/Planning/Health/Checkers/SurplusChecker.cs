@@ -36,7 +36,7 @@ internal sealed class SurplusChecker : ShardChecker
                 + $"workers that report only shard leaders cannot give up a replica; {ReplicaAdvice.SeeBasicManual}");
         }
 
-        // A removal may need a scrub first. The shards are grouped by whether that check is due, done or waived.
+        // A removal may need a scrub first. One piece of advice covers all shards: the first that fits any of them.
         var shardsByCheck = shardIds.Select(id => snapshot.Shards[id])
             .ToLookup(shard => ScrubNeeds.GetSurplusCheck(snapshot, shard));
         if (shardsByCheck[SurplusCheck.Due].FirstOrDefault() is { } unscrubbed)
@@ -44,6 +44,7 @@ internal sealed class SurplusChecker : ShardChecker
             return new(Severity.Warning, problem + ", and the removal waits for a scrub", AdviseScrub(unscrubbed));
         }
 
+        // A finished scrub may have found, for example, that only the leaving replica holds some vectors.
         var scrubbedButWaiting = shardsByCheck[SurplusCheck.Done]
             .FirstOrDefault(shard => ScrubNeeds.ExplainWaitingRemoval(snapshot, shard) is not null);
         if (scrubbedButWaiting is not null)
@@ -63,6 +64,7 @@ internal sealed class SurplusChecker : ShardChecker
                     + $"for collection {QuotedText.Of(waived.Collection)} without --accept-loss");
         }
 
+        // Every shard has passed its scrub, or needs none.
         return new(Severity.Warning, problem, "run 'vectron-pd moves' to follow the removal of the extra replicas");
     }
 
@@ -110,7 +112,7 @@ internal sealed class SurplusChecker : ShardChecker
 
         // The criteria are compared in order. A higher number wins, and true wins over false.
         var mostDispensable = workers.MaxBy(worker => (
-            CopyDefects: ScrubNeeds.RankForRemoval(snapshot.GetReplica(shard, worker)),
+            CopyDefects: CopyRemovalRank.Of(snapshot.GetReplica(shard, worker)),
             IsOutsideGroup: snapshot.GetReplica(shard, worker).StaysOutside,
             worker.IsDraining,
             BreaksRules: rules?.FindUnmetRequirement(worker.Capabilities, worker.Location.Zone) is not null,

@@ -6,10 +6,6 @@ namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 /// <summary>
 /// Rejects former members of the shard's Raft group, and workers that have the same address as a current member.
 /// </summary>
-/// <remarks>
-/// Below <see cref="FeatureLevels.FormerMembersById"/>, members are identified by address as well as by id: a worker
-/// at the address of a former member counts as that member.
-/// </remarks>
 internal sealed class FormerMemberDecider : IDecider
 {
     /// <inheritdoc/>
@@ -19,36 +15,38 @@ internal sealed class FormerMemberDecider : IDecider
     public CodedMessage ShortReason { get; } = MessageCode.WorkersFormerMembers.With();
 
     /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementRequest request) =>
-        WasMember(request) || IsAddressInUse(request) ? Verdict.No : Verdict.Yes;
+    public Verdict Evaluate(in PlacementRequest request) => FindObjection(request) is null ? Verdict.Yes : Verdict.No;
 
     /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementRequest request)
+    public CodedMessage Explain(in PlacementRequest request) => FindObjection(request) is { } objection
+        ? objection.With(request.Worker.Id, request.Worker.RaftAddress, request.Shard!.Id)
+        : MessageCode.DeciderNeverMember.With(request.Worker.Id, request.Shard!.Id);
+
+    private static MessageCode? FindObjection(in PlacementRequest request)
     {
-        if (Evaluate(request) == Verdict.Yes)
+        if (HasIdOfFormerMember(request))
         {
-            return MessageCode.DeciderNeverMember.With(request.Worker.Id, request.Shard!.Id);
+            return MessageCode.DeciderFormerMember;
         }
 
-        // At feature levels that also identify members by address, both causes of rejection share one message.
-        var countsAsFormerMember = WasMember(request) || IdentifiesMembersByAddress(request);
-        var code = countsAsFormerMember ? MessageCode.DeciderFormerMember : MessageCode.DeciderAddressInUse;
-        return code.With(request.Worker.Id, request.Worker.RaftAddress, request.Shard!.Id);
+        if (request.Context.State.FeatureLevel < FeatureLevels.FormerMembersById)
+        {
+            // At this level a group never reuses an address: a worker at a known address counts as a former member.
+            var isAddressKnown =
+                HasAddressOfFormerMember(request) || HasAddressOfOtherHost(request, ignoresRetiredSource: false);
+            return isAddressKnown ? MessageCode.DeciderFormerMember : null;
+        }
+
+        // Suppose that worker 3 loses its disk, is retired, and comes back at its old address as worker 7. While the
+        // shard still lists worker 3, worker 7 may join only in the move that replaces worker 3.
+        return HasAddressOfOtherHost(request, ignoresRetiredSource: true) ? MessageCode.DeciderAddressInUse : null;
     }
 
-    private static bool WasMember(in PlacementRequest request)
+    private static bool HasIdOfFormerMember(in PlacementRequest request)
     {
-        var worker = request.Worker;
-        var comparesAddresses = IdentifiesMembersByAddress(request);
         foreach (var formerHost in request.Shard!.FormerHosts)
         {
-            if (!formerHost.WasMember)
-            {
-                continue;
-            }
-
-            var matchesByAddress = comparesAddresses && formerHost.RaftAddress == worker.RaftAddress;
-            if (formerHost.WorkerId == worker.Id || matchesByAddress)
+            if (formerHost.WasMember && formerHost.WorkerId == request.Worker.Id)
             {
                 return true;
             }
@@ -57,9 +55,20 @@ internal sealed class FormerMemberDecider : IDecider
         return false;
     }
 
-    // Whether another host of the shard has the worker's address. For example, worker 3 loses its disk, is retired,
-    // and comes back at its old address with the new id 7.
-    private static bool IsAddressInUse(in PlacementRequest request)
+    private static bool HasAddressOfFormerMember(in PlacementRequest request)
+    {
+        foreach (var formerHost in request.Shard!.FormerHosts)
+        {
+            if (formerHost.WasMember && formerHost.RaftAddress == request.Worker.RaftAddress)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private static bool HasAddressOfOtherHost(in PlacementRequest request, bool ignoresRetiredSource)
     {
         foreach (var hostId in request.Shard!.Hosts)
         {
@@ -74,9 +83,8 @@ internal sealed class FormerMemberDecider : IDecider
                 continue;
             }
 
-            var replacesRetiredHost = hostId == request.SourceId && host.IsRetired;
-            var mayReuseAddress = replacesRetiredHost && !IdentifiesMembersByAddress(request);
-            if (!mayReuseAddress)
+            var isIgnored = ignoresRetiredSource && hostId == request.SourceId && host.IsRetired;
+            if (!isIgnored)
             {
                 return true;
             }
@@ -84,7 +92,4 @@ internal sealed class FormerMemberDecider : IDecider
 
         return false;
     }
-
-    private static bool IdentifiesMembersByAddress(in PlacementRequest request) =>
-        request.Context.State.FeatureLevel < FeatureLevels.FormerMembersById;
 }
