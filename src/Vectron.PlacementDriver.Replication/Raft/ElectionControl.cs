@@ -6,15 +6,12 @@ using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Raft;
 
-/// <summary>
-/// Lets this node stand (start an election as its candidate) early, or keeps it out of elections.
-/// DotNext starts an election only when its timer expires and has no API to shorten the timer, so this class briefly
-/// changes the private timeout field. It also clears the time of the last leader contact. It touches no other DotNext
-/// internals, and DotNext's version is pinned.
-/// </summary>
+/// <summary>Lets this node stand (start an election as its candidate) early, or excludes it from elections.</summary>
 /// <remarks>
-/// In DotNext's standby mode, a node follows and votes, but has no election timer. Leaving standby mode starts a new
-/// timer with the current timeout. The same timeout says how long a node refuses to vote after a leader contact.
+/// <para>To exclude the node, this class puts it in DotNext's standby mode. There, a node follows and votes, but has no
+/// election timer.</para>
+/// <para>DotNext starts an election only when that timer expires. So to stand at once, the node enters standby mode and
+/// leaves it again, which starts a new timer, while the election timeout is briefly shortened.</para>
 /// </remarks>
 internal sealed class ElectionControl(RaftEngine engine) : IDisposable
 {
@@ -51,8 +48,7 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
 
             engine.RecordTransferRequest(term);
 
-            // Entering and leaving standby mode restarts the timer, which expires at once and starts the election.
-            // The timeout is short only during the restart, so the election itself has the full time.
+            // Only the new timer gets the short timeout, so the election itself has the full time.
             using (ShortenTimeout(ImmediateTimeoutMs))
             {
                 // This fails if the node is excluded from elections, because it is then in standby mode already.
@@ -170,9 +166,12 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
 
     /// <summary>
     /// Makes this node vote for any up-to-date candidate, even if it recently heard from a leader. The effect lasts
-    /// until the returned object is disposed. A leader calls this method after resigning. Call it only while the node
-    /// is excluded from elections.
+    /// until the returned object is disposed. A leader calls this method after resigning.
     /// </summary>
+    /// <remarks>
+    /// DotNext refuses to vote for one election timeout after a leader contact, so this method shortens that timeout.
+    /// Call it only while the node is excluded from elections, and so has no timer that uses the same timeout.
+    /// </remarks>
     public IDisposable AllowImmediateVoting() => ShortenTimeout(NoWaitMs);
 
     /// <summary>
@@ -239,6 +238,7 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
             Interlocked.Exchange(ref DotNextFields<PeerMember>.GetElectionTimeout(engine), milliseconds);
     }
 
+    // DotNext has no API for these two private fields. Using them relies on its pinned version.
     private static class DotNextFields<TMember>
         where TMember : class, IRaftClusterMember, IDisposable
     {

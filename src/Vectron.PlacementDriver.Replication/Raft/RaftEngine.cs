@@ -17,9 +17,6 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// </summary>
 internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
 {
-    // A new leader's first replication round resends at most this many uncommitted entries from earlier terms.
-    private const int MaxResentEntries = 16;
-
     // The inherited property AuditTrail is this same log, seen through DotNext's interface.
     private readonly INodeLog log;
     private readonly LocalPeer local;
@@ -81,8 +78,8 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     public long LeadershipTerm => Volatile.Read(ref leadershipTerm);
 
     /// <summary>
-    /// Where this leader's first replication round starts. A <see cref="PeerMember"/> that is still at DotNext's
-    /// default, <c>DotNextStartIndex</c>, goes back to <c>StartIndex</c>.
+    /// The log index at which a new leader's first replication round starts: DotNext's choice, which a follower may
+    /// reject, and the earlier index that <see cref="PeerMember"/> uses instead.
     /// </summary>
     public (long DotNextStartIndex, long StartIndex) FirstRound { get; private set; }
 
@@ -249,6 +246,8 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     // at the uncommitted entries instead, because a follower that lacks them would reject the round.
     private void PlanFirstRound()
     {
+        const int MaxResentEntries = 16;
+
         var lastIndex = AuditTrail.LastEntryIndex;
         var firstUncommittedIndex = AuditTrail.LastCommittedEntryIndex + 1;
         var startIndex = Math.Max(firstUncommittedIndex, lastIndex - MaxResentEntries);

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 internal sealed class LogContent
 {
     /// <summary>
-    /// How many payload bytes of already applied entries are kept in memory. Older payloads are read from disk if a
+    /// How many payload bytes <see cref="EvictPayloads"/> leaves in memory. Older payloads are read from disk if a
     /// lagging follower needs them. The limit is small so that most payloads are garbage-collected before they reach
     /// generation 2.
     /// </summary>
@@ -88,7 +88,8 @@ internal sealed class LogContent
     }
 
     /// <summary>
-    /// Drops the oldest payloads from memory until the rest fits the limit. Payloads after the given index are kept.
+    /// Drops the oldest payloads from memory until the rest fits the limit. Payloads after the given index are kept,
+    /// even if they exceed the limit.
     /// </summary>
     public void EvictPayloads(long maxIndex, LogSegments segments)
     {
@@ -115,8 +116,10 @@ internal sealed class LogContent
     private void Remove(int offset, int count)
     {
         // The range may begin with entries that are only on disk. The payloads of the rest are in memory.
-        var onDiskOnlyInRange = Math.Min(count, Math.Max(onDiskOnlyCount - offset, 0));
-        for (var i = offset + onDiskOnlyInRange; i < offset + count; i++)
+        var end = offset + count;
+        var onDiskOnlyFromOffset = Math.Max(onDiskOnlyCount - offset, 0);
+        var onDiskOnlyInRange = Math.Min(count, onDiskOnlyFromOffset);
+        for (var i = offset + onDiskOnlyInRange; i < end; i++)
         {
             cachedBytes -= entries[i].Length;
         }

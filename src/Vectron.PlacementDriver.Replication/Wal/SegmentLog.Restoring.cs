@@ -4,6 +4,7 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// Writes the log again after its files were lost. A new snapshot replaces the applied entries, and all later entries
 /// are still in memory.
 /// </summary>
+/// <remarks><c>writeLock</c> guards the segment files, and <c>sync</c> guards the log in memory.</remarks>
 internal sealed partial class SegmentLog
 {
     /// <inheritdoc/>
@@ -28,6 +29,7 @@ internal sealed partial class SegmentLog
         // A write in progress can make a segment look lost, so confirm the loss under the lock.
         lock (writeLock)
         {
+            // A log that is closed or has failed cannot be rewritten, so it reports no lost segment.
             return applier.IsStopped ? null : segments.FindLostFile();
         }
     }
@@ -59,15 +61,17 @@ internal sealed partial class SegmentLog
         WriteToDiskIgnoringErrors();
     }
 
-    // Replaces all segments with one that holds the entries after the snapshot. No record may be pending at that
-    // moment. So the loop first writes pending records to the old segments, and repeats if more have arrived meanwhile.
+    // Replaces all segments with one that holds the entries after the snapshot.
     private void RewriteSegments(long snapshotIndex, long snapshotTerm)
     {
         while (true)
         {
+            // No record may be pending when the segments are replaced, so write those records to the old segments.
             BeginWriting();
             WritePending();
             MarkWriteSucceeded();
+
+            // Adding a record does not need the write lock, so more may have arrived. In that case, try again.
             lock (sync)
             {
                 if (!HasPendingRecords)

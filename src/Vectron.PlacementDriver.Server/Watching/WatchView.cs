@@ -25,7 +25,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     /// </summary>
     public HealthReportCache? Health { get; init; }
 
-    private bool ShowsMoreThanRoutes => Kind == WatchKind.Everything;
+    private bool ShowsOnlyRoutes => Kind != WatchKind.Everything;
 
     private bool ShowsAllCollections => Collection.Length == 0;
 
@@ -53,7 +53,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
 
         // The last part is returned even if it is empty, so that every snapshot has a part.
         var lastPart = new StateView();
-        if (ShowsMoreThanRoutes)
+        if (!ShowsOnlyRoutes)
         {
             lastPart.Nodes.AddRange(snapshot.Peers.Values.Select(StateMessages.Of));
             lastPart.Settings.Add(StateMessages.Of(snapshot.Settings));
@@ -74,7 +74,12 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
             ToCollectionView,
             view.Collections,
             removed => view.RemovedCollections.Add(removed.Name));
-        if (ShowsMoreThanRoutes)
+        if (ShowsOnlyRoutes)
+        {
+            AddChanges(
+                step.ChangedRoutes, ToRouteView, view.Shards, removed => view.RemovedShardIds.Add(removed.Shard.Id));
+        }
+        else
         {
             AddChanges(changes.Shards, ToShardView, view.Shards, removed => view.RemovedShardIds.Add(removed.Id));
             AddChanges(changes.Peers, StateMessages.Of, view.Nodes, removed => view.RemovedNodeIds.Add(removed.NodeId));
@@ -82,11 +87,6 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
             {
                 view.Settings.Add(StateMessages.Of(newSettings));
             }
-        }
-        else
-        {
-            AddChanges(
-                step.ChangedRoutes, ToRouteView, view.Shards, removed => view.RemovedShardIds.Add(removed.Shard.Id));
         }
 
         var isEmpty = view.CalculateSize() == 0;
@@ -110,7 +110,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     private IEnumerable<ShardView> GetShardViews(PlacementSnapshot snapshot)
     {
         var shards = snapshot.Shards.Values;
-        if (!ShowsMoreThanRoutes)
+        if (ShowsOnlyRoutes)
         {
             return ToVisibleMessages(shards, shard => ToRouteView(ShardRouter.GetRoute(snapshot, shard)));
         }
@@ -122,19 +122,6 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
 
         var evaluatedState = Health.GetOrCreate(snapshot);
         return ToVisibleMessages(shards, shard => ToShardViewWithHealth(shard, evaluatedState));
-    }
-
-    // The heartbeat time and the load are sent along with other changes, but do not count as changes on their own.
-    private static EntityChange<Worker> IgnoreHeartbeatFields(EntityChange<Worker> change)
-    {
-        var (before, after) = change;
-        if (before is null || after is null)
-        {
-            return change;
-        }
-
-        var beforeWithNewHeartbeat = before with { LastHeartbeatUnixMs = after.LastHeartbeatUnixMs, Load = after.Load };
-        return new EntityChange<Worker>(beforeWithNewHeartbeat, after);
     }
 
     // Compares the messages, not the objects, so that nothing is sent for a change that the watcher cannot see.
@@ -162,6 +149,20 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
         }
     }
 
+    // The heartbeat time and the load are sent along with other changes, but do not count as changes on their own.
+    // Copying their new values into the old worker hides them from the comparison.
+    private static EntityChange<Worker> IgnoreHeartbeatFields(EntityChange<Worker> change)
+    {
+        var (before, after) = change;
+        if (before is null || after is null)
+        {
+            return change;
+        }
+
+        var beforeWithNewHeartbeat = before with { LastHeartbeatUnixMs = after.LastHeartbeatUnixMs, Load = after.Load };
+        return new EntityChange<Worker>(beforeWithNewHeartbeat, after);
+    }
+
     private WorkerView? ToWorkerView(Worker worker)
     {
         var isShown = ShowsAllWorkers || worker.Id == WorkerId;
@@ -170,7 +171,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
             return null;
         }
 
-        return ShowsMoreThanRoutes ? StateMessages.Of(worker) : StateMessages.ToRouteView(worker);
+        return ShowsOnlyRoutes ? StateMessages.ToRouteView(worker) : StateMessages.Of(worker);
     }
 
     private CollectionView? ToCollectionView(Domain.Collections.Collection collection) =>

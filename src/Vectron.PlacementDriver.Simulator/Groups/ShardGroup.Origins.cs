@@ -9,9 +9,9 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// entries are copied.
 /// </summary>
 /// <remarks>
-/// A group can play both roles. If A splits into B and C, then A is the origin, and B and C are its successors. The
-/// split ends in one of two ways. Either A is superseded: it is sealed, B and C have all its data, and the workers
-/// delete A. Or B and C are abandoned: the workers delete them while they hold only copies of A's data.
+/// If A splits into B and C, then A is the origin, and B and C are its successors. For a while, both sides hold the
+/// data, so workers may delete either side, but not both. Deleting A completes the split, and deleting B and C abandons
+/// it. A successor can become the origin of a later split or merge.
 /// </remarks>
 internal sealed partial class ShardGroup
 {
@@ -28,34 +28,33 @@ internal sealed partial class ShardGroup
     private int directWriteCount;
 
     // As an origin: a member deleted its replica after the group's successors had copied all of the group's data.
-    private bool wasDeletedAsSuperseded;
+    private bool hasHandedOver;
 
-    // As a successor: a member deleted its replica while the group held only copies. The group then stays redundant,
-    // even if a later split or merge supersedes its origins.
+    // As a successor: a member deleted its replica while the origins still had all of the group's data.
     private bool wasAbandoned;
 
     /// <summary>The epoch at which the group stopped accepting writes; 0 while it accepts them.</summary>
     public ulong SealedEpoch { get; private set; }
 
     /// <summary>
-    /// Whether the group's data can be deleted safely. This is true if the group is superseded, which means that it is
-    /// sealed and its successors have all its data. It is also true if the group holds only copies of data that its
-    /// origins still have.
+    /// Whether the group's data can be deleted safely. An abandoned group stays redundant, even if a later split or
+    /// merge deletes its origins.
     /// </summary>
-    public bool IsRedundant => wasAbandoned || IsSuperseded || HoldsOnlyCopies;
+    public bool IsRedundant => wasAbandoned || SuccessorsHaveAllData || OriginsHaveAllData;
 
     private bool IsSealed => SealedEpoch != 0;
 
     private bool HasOrigins => !origins.IsEmpty;
 
-    private bool HoldsOnlyCopies => HasOrigins && directWriteCount == 0 && !WasAnyOriginDeleted;
+    private bool OriginsHaveAllData => HasOrigins && directWriteCount == 0 && !HasAnyOriginHandedOver;
 
-    private bool WasAnyOriginDeleted => origins.Any(origin => origin.wasDeletedAsSuperseded);
+    private bool HasAnyOriginHandedOver => origins.Any(origin => origin.hasHandedOver);
 
-    private bool IsSuperseded
+    private bool SuccessorsHaveAllData
     {
         get
         {
+            // Until the group is sealed, more data may arrive.
             if (!IsSealed)
             {
                 return false;
@@ -119,17 +118,18 @@ internal sealed partial class ShardGroup
             return;
         }
 
-        if (wasDeletedAsSuperseded)
+        if (hasHandedOver)
         {
+            // Another member's deletion has already decided the outcome.
             return;
         }
 
-        if (IsSuperseded)
+        if (SuccessorsHaveAllData)
         {
             // This group is an origin, and its successors are needed from now on.
-            wasDeletedAsSuperseded = true;
+            hasHandedOver = true;
         }
-        else if (HoldsOnlyCopies)
+        else if (OriginsHaveAllData)
         {
             // This group is an unused successor, and its origins are still needed.
             wasAbandoned = true;
@@ -141,6 +141,7 @@ internal sealed partial class ShardGroup
 
     private bool HasCopiedAllEntriesOf(ShardGroup origin)
     {
+        // Even an empty origin does not count as copied before copying has started.
         var hasStartedCopying = initialCopyEndsAt is not null;
         if (!hasStartedCopying)
         {

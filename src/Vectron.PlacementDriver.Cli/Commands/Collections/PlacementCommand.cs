@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Google.Protobuf.Collections;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Cli.Scrubbing;
@@ -14,12 +13,6 @@ namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 /// </summary>
 internal static class PlacementCommand
 {
-    private const string RequireRule = "require";
-    private const string UseZoneRule = "use-zone";
-    private const string AvoidZoneRule = "avoid-zone";
-
-    private static readonly Option<string[]> Clear = CreateClearOption();
-
     private static readonly Option<bool> Force = new("--force")
     {
         Description = "Allow an even replication factor, and rules that leave fewer eligible workers than replicas",
@@ -36,30 +29,12 @@ internal static class PlacementCommand
         Description = "Wait until surplus replicas are removed, and scrub busy shards again for each removal",
     };
 
-    private static readonly Option[] RuleOptions =
-    [
-        PlacementRuleOptions.ReplicationFactor,
-        PlacementRuleOptions.RequiredCapabilities,
-        PlacementRuleOptions.AllowedZones,
-        PlacementRuleOptions.ForbiddenZones,
-        Clear,
-    ];
-
     /// <summary>Builds the command.</summary>
     public static Command Build() =>
         new("placement", "Shows or changes how many replicas a collection has, and which workers may hold them")
         {
             BuildSet(), BuildShow(),
         };
-
-    private static Option<string[]> CreateClearOption()
-    {
-        var option = PlacementRuleOptions.CreateMultiValueOption(
-            "--clear", $"Rules to remove: {RequireRule}, {UseZoneRule}, {AvoidZoneRule}");
-        option.CompletionSources.Add(RequireRule, UseZoneRule, AvoidZoneRule);
-        option.CustomParser = result => Choices.Parse(result, option.Name, RequireRule, UseZoneRule, AvoidZoneRule);
-        return option;
-    }
 
     private static Command BuildShow()
     {
@@ -83,7 +58,7 @@ internal static class PlacementCommand
         };
         Option[] options =
         [
-            .. RuleOptions, Force, AcceptLoss, ScrubOptions.SearchesOption, ScrubOptions.RateOption,
+            .. PlacementRuleEdits.Options, Force, AcceptLoss, ScrubOptions.SearchesOption, ScrubOptions.RateOption,
             ChangeCommand.DryRun, Confirmation.Yes, Wait, ChangeWaiter.TimeoutOption,
         ];
         foreach (var option in options)
@@ -98,8 +73,9 @@ internal static class PlacementCommand
     {
         var scrubOptions = ScrubOptions.Of(session);
         var oldRules = await GetRulesAsync(session, collection, cancellationToken);
-        var isAnyRuleGiven = RuleOptions.Any(option => session.ParseResult.GetResult(option) is not null);
-        var hasWork = isAnyRuleGiven || session.Get(AcceptLoss) || session.Get(Wait);
+
+        // Without a rule, --accept-loss and --wait still apply to the surplus replicas from an earlier change.
+        var hasWork = PlacementRuleEdits.IsAnyGiven(session) || session.Get(AcceptLoss) || session.Get(Wait);
         if (!hasWork)
         {
             var summary = "nothing was changed, because no rule was given; see 'vectron-pd placement set --help'";
@@ -109,7 +85,7 @@ internal static class PlacementCommand
         var request = new SetPlacementRequest
         {
             Collection = collection,
-            Rules = BuildNewRules(session, oldRules),
+            Rules = PlacementRuleEdits.BuildNewRules(session, oldRules),
             Force = session.Get(Force),
             RequireEnoughWorkers = !session.Get(Force),
             AcceptLoss = session.Get(AcceptLoss),
@@ -134,33 +110,6 @@ internal static class PlacementCommand
         var request = new GetPlacementRequest { Collection = collection };
         var response = await session.Admin.GetPlacementAsync(request, null, cancellationToken);
         return response.Value.Clone();
-    }
-
-    private static PlacementRules BuildNewRules(Session session, PlacementRules oldRules)
-    {
-        var rules = oldRules.Clone();
-        rules.ReplicationFactor = session.Get(PlacementRuleOptions.ReplicationFactor) ?? oldRules.ReplicationFactor;
-        UpdateRule(session, rules.RequiredCapabilities, PlacementRuleOptions.RequiredCapabilities, RequireRule);
-        UpdateRule(session, rules.UseZones, PlacementRuleOptions.AllowedZones, UseZoneRule);
-        UpdateRule(session, rules.AvoidZones, PlacementRuleOptions.ForbiddenZones, AvoidZoneRule);
-        return rules;
-    }
-
-    private static void UpdateRule(
-        Session session, RepeatedField<string> rule, Option<string[]> option, string ruleName)
-    {
-        // A rule that only --clear names has no new values, so it ends up empty.
-        var newValues = session.Get(option) ?? [];
-        var clearedRules = session.Get(Clear) ?? [];
-        var isMentioned = newValues.Length > 0 || clearedRules.Contains(ruleName);
-
-        // The same values in another order must not count as a change.
-        var hasSameValues = rule.ToHashSet(StringComparer.Ordinal).SetEquals(newValues);
-        if (isMentioned && !hasSameValues)
-        {
-            rule.Clear();
-            rule.AddRange(newValues);
-        }
     }
 
     private static async Task WarnAboutDiscardedCopiesAsync(
@@ -189,16 +138,12 @@ internal static class PlacementCommand
         var removalScrub = new RemovalScrub(session.Client, request.Collection, scrubOptions, TimeProvider.System);
 
         // --accept-loss waives the scrubs before removals, until a request without that option ends the waiver.
+        // So the waiver must be read before this request is sent.
         var endsWaiver = !request.AcceptLoss && await removalScrub.IsWaivedAsync(cancellationToken);
         var response = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
         var code = await ScrubIfNeededAsync(session, removalScrub, oldRules.ReplicationFactor, cancellationToken);
 
         var summary = DescribeChange(request, oldRules, endsWaiver);
-        if (endsWaiver)
-        {
-            summary += ". The earlier --accept-loss is withdrawn";
-        }
-
         if (session.Get(Wait) && code == ExitCode.Done)
         {
             summary += ". No surplus replica is left";
@@ -238,16 +183,20 @@ internal static class PlacementCommand
 
     private static string DescribeChange(SetPlacementRequest request, PlacementRules oldRules, bool endsWaiver)
     {
+        const string Changed = "changed; to see the moves, run 'vectron-pd moves'";
+        const string Unchanged = "it already has these rules";
+        const string WaiverEnded = "The earlier --accept-loss is withdrawn";
+
         if (!oldRules.Equals(request.Rules))
         {
-            return "changed; to see the moves, run 'vectron-pd moves'";
+            return endsWaiver ? $"{Changed}. {WaiverEnded}" : Changed;
         }
 
         if (request.AcceptLoss)
         {
-            return "it already has these rules; surplus replicas no longer wait for a scrub";
+            return $"{Unchanged}; surplus replicas no longer wait for a scrub";
         }
 
-        return endsWaiver ? "it already has these rules" : "nothing was changed: it already has these rules";
+        return endsWaiver ? $"{Unchanged}. {WaiverEnded}" : $"nothing was changed: {Unchanged}";
     }
 }

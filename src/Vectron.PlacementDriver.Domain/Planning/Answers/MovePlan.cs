@@ -3,11 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Scheduling;
-using Vectron.PlacementDriver.Domain.SplitMerge;
-using Vectron.PlacementDriver.Domain.Validation;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
@@ -22,8 +18,8 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     /// <summary>Whether planning stopped early to limit its cost, so that more moves may be needed.</summary>
     public bool IsPartial { get; init; }
 
-    // Whether planning finished, but was so costly that Describe skips the health findings, which are costly too.
-    private bool OmitsFindings { get; init; }
+    /// <summary>Whether planning finished, but cost so much that the description skips the health findings.</summary>
+    internal bool OmitsFindings { get; init; }
 
     /// <summary>Plans the moves that could start now, ignoring any pauses that operators have set.</summary>
     public static MovePlan CreateForNextMoves(
@@ -46,45 +42,21 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
             return [];
         }
 
-        return plan.BuildSentences(after, hypothetical: after, areStartedMovesHypothetical: true);
+        return new MovePlanDescriber(plan, plannedState: after, isHypothetical: true).Describe(after, isDryRun: true);
     }
 
     /// <summary>Describes the plan in sentences.</summary>
     /// <param name="snapshot">The current state.</param>
     /// <param name="hypothetical">
-    /// The state that the plan was made for, such as "worker 3 is down"; null if that is the real state. If
-    /// <paramref name="snapshot"/> is this same state, its moves in progress are hypothetical too.
+    /// The state that the plan was made for, such as "worker 3 is down"; null if that is the real state.
     /// </param>
-    public ImmutableArray<string> Describe(PlacementSnapshot snapshot, PlacementSnapshot? hypothetical = null) =>
-        BuildSentences(snapshot, hypothetical, areStartedMovesHypothetical: ReferenceEquals(snapshot, hypothetical));
-
-    private ImmutableArray<string> BuildSentences(
-        PlacementSnapshot snapshot, PlacementSnapshot? hypothetical, bool areStartedMovesHypothetical)
+    public ImmutableArray<string> Describe(PlacementSnapshot snapshot, PlacementSnapshot? hypothetical = null)
     {
         var plannedState = hypothetical ?? snapshot;
-        var (findings, needsMoves) = DescribeFindings(plannedState, isHypothetical: hypothetical is not null);
+        var describer = new MovePlanDescriber(this, plannedState, isHypothetical: hypothetical is not null);
 
-        var sentences = ImmutableArray.CreateBuilder<string>();
-        sentences.Add(Summarize(snapshot, needsMoves));
-        if (!snapshot.MovingShards.IsEmpty)
-        {
-            var status = areStartedMovesHypothetical ? "that would be in progress" : "already in progress";
-            sentences.Add($"Not counted: {Plural.Of(snapshot.MovingShards.Count, "move")} {status}.");
-        }
-
-        sentences.AddRange(DescribeReshapes(snapshot));
-        if (SpareWorkerWarnings.DescribeAfterMoves(plannedState, Moves) is { } spareWarning)
-        {
-            sentences.Add(Wording.ToSentence(spareWarning));
-        }
-
-        sentences.AddRange(findings);
-        if (snapshot.Freeze is { } freeze)
-        {
-            sentences.Add($"Nothing is planned while the cluster is frozen: {freeze.Reason}.");
-        }
-
-        return sentences.ToImmutable();
+        // If both arguments are the same state, even the moves in progress are hypothetical, as in a dry run.
+        return describer.Describe(snapshot, isDryRun: ReferenceEquals(snapshot, hypothetical));
     }
 
     /// <summary>Returns a state in which the given workers are draining or down. Unknown ids are ignored.</summary>
@@ -100,6 +72,8 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     {
         var planning = new MovePlanning(snapshot with { Pauses = [] }, enforcesMoveLimits, cancellationToken);
         var moves = snapshot.Freeze is null ? MovePlanner.Plan(planning) : [];
+
+        // When the budget runs out, a plan of all moves stops and is partial. A plan of the next moves still finishes.
         return new MovePlan(snapshot.Revision, ComputeHash(moves), moves)
         {
             IsPartial = planning.IsPartial,
@@ -119,47 +93,5 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
 
         var bytes = Encoding.UTF8.GetBytes(text.ToString());
         return Convert.ToHexStringLower(SHA256.HashData(bytes));
-    }
-
-    private (string[] Lines, bool NeedsMoves) DescribeFindings(PlacementSnapshot plannedState, bool isHypothetical)
-    {
-        if (OmitsFindings)
-        {
-            // Without the findings, assume that moves are needed.
-            return (Lines: [MoveFindings.OmittedFindingsNote], NeedsMoves: true);
-        }
-
-        return MoveFindings.Describe(plannedState, IsPartial, isHypothetical);
-    }
-
-    private string Summarize(PlacementSnapshot snapshot, bool needsMoves)
-    {
-        if (!Moves.IsEmpty)
-        {
-            var countsByKind = Moves.GroupBy(move => move.Kind).OrderBy(group => group.Key)
-                .Select(group => InvariantText.Of($"{group.Count()} {MoveName.Of(group.Key)}"));
-            return $"{Plural.Of(Moves.Length, "move")}: {string.Join(", ", countsByKind)}.";
-        }
-
-        if (!snapshot.MovingShards.IsEmpty)
-        {
-            return "No further move can start now.";
-        }
-
-        return needsMoves ? "No move can start now." : "Nothing has to move.";
-    }
-
-    private static IEnumerable<string> DescribeReshapes(PlacementSnapshot snapshot)
-    {
-        var loads = LoadMap.Of(snapshot);
-        foreach (var start in ReshapePlanner.Plan(snapshot, loads))
-        {
-            yield return InvariantText.Of($"A {ReshapeName.Of(start)} is due: {start.Reason}.");
-        }
-
-        if (ReshapePlanner.FindBlockedReshape(snapshot, loads) is { } blocked)
-        {
-            yield return InvariantText.Of($"A {ReshapeName.Of(blocked.Start)} is waiting: {blocked.Obstacle}.");
-        }
     }
 }

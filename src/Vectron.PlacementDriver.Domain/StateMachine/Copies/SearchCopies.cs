@@ -11,10 +11,6 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// it is connected, and loses them when it or a replica restarts. So its copy can be complete only if it was there
 /// before the shard's first write or an operator has confirmed it, and nobody has restarted since.
 /// </summary>
-/// <remarks>
-/// <see cref="Shard.SearchCopies"/> lists the workers whose copies count as complete. It starts as null, which stands
-/// for all search-only workers that have run since the shard was created. An empty list means that no copy counts.
-/// </remarks>
 internal static class SearchCopies
 {
     /// <summary>Whether gateways may search a search-only worker's copy of a shard.</summary>
@@ -42,6 +38,7 @@ internal static class SearchCopies
             return completeWorkerIds.Contains(worker.Id);
         }
 
+        // A shard stores no list until it needs an exception to this default rule.
         return state.GetReplica(shard, worker).HasRunSinceCreation;
     }
 
@@ -58,22 +55,20 @@ internal static class SearchCopies
             return shard.LeaderId;
         }
 
-        if (CanBeSource(shard.LeaderId))
+        if (SeemsComplete(state, shard, shard.LeaderId))
         {
             return shard.LeaderId;
         }
 
         foreach (var id in shard.Replicas)
         {
-            if (CanBeSource(id))
+            if (SeemsComplete(state, shard, id))
             {
                 return id;
             }
         }
 
         return shard.LeaderId;
-
-        bool CanBeSource(ulong id) => state.GetReplica(shard, id).Reason <= CopyReason.Doubt;
     }
 
     /// <summary>Returns the shard with a search-only worker's copy counted as complete.</summary>
@@ -123,26 +118,13 @@ internal static class SearchCopies
             return;
         }
 
-        // This runs even without search-only workers, because a removed worker can return with its old id.
+        // A search-only worker may have a copy of any shard.
         var shardIds = worker.IsSearchOnly ? draft.ShardIds : [.. worker.Shards];
         foreach (var shardId in shardIds)
         {
-            if (draft.FindShard(shardId) is not { } shard)
+            if (draft.FindShard(shardId) is { } shard)
             {
-                continue;
-            }
-
-            // A null list needs no removal, because it already excludes workers that have restarted.
-            var listedIds = shard.SearchCopies ?? [];
-            if (worker.IsSearchOnly && listedIds.Contains(worker.Id))
-            {
-                // A search-only worker has restarted, so its own copy no longer counts.
-                draft.Put(shard with { SearchCopies = listedIds.Remove(worker.Id) });
-            }
-            else if (shard.Replicas.Contains(worker.Id) && !GetCompleteWorkerIds(draft, shard).IsEmpty)
-            {
-                // A replica has restarted, so no search-only copy of its shard counts any more.
-                draft.Put(shard with { SearchCopies = [] });
+                DistrustCopiesAfterRestart(draft, shard, worker);
             }
         }
     }
@@ -168,6 +150,9 @@ internal static class SearchCopies
         }
     }
 
+    private static bool SeemsComplete(IPlacementState state, Shard shard, ulong workerId) =>
+        state.GetReplica(shard, workerId).Reason <= CopyReason.Doubt;
+
     private static bool ShowsShardIsUnwritten(PlacementDraft draft, Worker sender, Shard shard)
     {
         // The sender must have run the shard since its creation, because a restarted replica also reports no writes.
@@ -187,6 +172,25 @@ internal static class SearchCopies
         if (!ReferenceEquals(updated, shard))
         {
             draft.Put(updated);
+        }
+    }
+
+    private static void DistrustCopiesAfterRestart(PlacementDraft draft, Shard shard, Worker restarted)
+    {
+        // A search-only worker loses its own copy. If the shard stores no list, there is nothing to remove: only
+        // workers that have run since the shard's creation count then.
+        var listedIds = shard.SearchCopies ?? [];
+        if (restarted.IsSearchOnly && listedIds.Contains(restarted.Id))
+        {
+            draft.Put(shard with { SearchCopies = listedIds.Remove(restarted.Id) });
+            return;
+        }
+
+        // After a replica's restart, no copy counts. Even a list of only removed workers is cleared, because such a
+        // worker can return with its old id.
+        if (shard.Replicas.Contains(restarted.Id) && !GetCompleteWorkerIds(draft, shard).IsEmpty)
+        {
+            draft.Put(shard with { SearchCopies = [] });
         }
     }
 

@@ -6,48 +6,107 @@ internal static partial class EnglishMessages
 {
     private static (MessageCode Code, string Template)[] Cluster =>
     [
+        (MessageCode.ClusterInitializedBefore, "cluster {0} is already initialized, with unique id {1}"),
         (MessageCode.FeatureLevelRaised, "the feature level is {0}: every node supports it"),
         (MessageCode.FeatureLevelTooLow, "this operation needs feature level {0}, but the cluster is at level {1}: finish the upgrade of all nodes first"),
+
+        // Pauses. {0} is the name of a SchedulingKind.
+        (MessageCode.SchedulingPaused, "{0} is paused"),
+        (MessageCode.SchedulingPausedBecause, "{0} is paused: {1}"),
+        (MessageCode.SchedulingResumed, "{0} is resumed"),
+
+        // A freeze. The text after the colon is its reason.
+        (MessageCode.ClusterFrozen, "the cluster is frozen: {0}"),
         // {0} says what is refused, for example "nothing can be rebalanced".
         (MessageCode.Frozen, "{0} while the cluster is frozen: {1}"),
-        (MessageCode.ClusterFrozen, "the cluster is frozen: {0}"),
-        (MessageCode.ClusterThawed,
-            "the freeze ended after {0} s: the members reported by shard leaders were adopted (shards changed: {1}); the next worker id is {2}, and the next shard id is {3}"),
-        (MessageCode.ClusterThawedByForce,
-            "the freeze was ended by force after {0} s: the members reported by shard leaders were adopted (shards changed: {1}); the next worker id is {2}, and the next shard id is {3}"),
-        (MessageCode.ClusterStaysFrozen, "the cluster stays frozen: {0}"),
-        (MessageCode.ClusterNotFrozen, "the cluster is not frozen"),
-        // Refuses to end a freeze while an import is in progress. {0} is the reason for the freeze.
-        (MessageCode.FreezeEndsWithImport,
-            "{0}: the freeze ends when the last part arrives. If the import was interrupted, run it again"),
-        // {0} lists the problems that keep the cluster frozen.
-        (MessageCode.FreezeObstacles,
-            "{0}. Wait for the reports, restore a newer backup, or force the freeze to end and lose any data that the driver does not know about"),
-        (MessageCode.TwoFreezeObstacles, "{0}; {1}"),
+
+        // Reasons for a freeze. "It" is the cluster.
+        (MessageCode.BackupBeingRestored, "a backup is being restored"),
+        (MessageCode.BackupBeingRestoredBecause, "a backup is being restored: {0}"),
+        (MessageCode.RestoredFromBackup, "it was restored from a backup"),
+        (MessageCode.RestoredFromBackupBecause, "it was restored from a backup: {0}"),
+        (MessageCode.ImportUnderWay, "an import from {0} is in progress: part {1} of {2} has arrived"),
+
+        // Signs that a worker knows a newer state than the driver.
         (MessageCode.LaterWorkerSeen,
             "a heartbeat from worker {0} mentions worker {1}, which this cluster has not registered: the driver's state is outdated"),
         (MessageCode.LaterShardSeen,
             "a heartbeat from worker {0} mentions shard {1}, which this cluster has not created: the driver's state is outdated"),
         (MessageCode.LaterShardEpochSeen,
             "a heartbeat from worker {0} mentions shard epoch {1}, which this cluster has not reached: the driver's state is outdated"),
-        (MessageCode.BackupBeingRestored, "a backup is being restored"),
-        (MessageCode.BackupBeingRestoredBecause, "a backup is being restored: {0}"),
-        // The next two messages give the reason for a freeze, so "it" is the cluster.
-        (MessageCode.RestoredFromBackup, "it was restored from a backup"),
-        (MessageCode.RestoredFromBackupBecause, "it was restored from a backup: {0}"),
+        // {0} is one of the three messages above, {1} is the heartbeat's sender, and {2} is the sender's address.
+        (MessageCode.LaterStateSeenAt, "{0}. Worker {1} is at {2}"),
+        (MessageCode.WorkerShowsLaterState,
+            "worker {0} has seen a newer state than the driver's, so it gets no assignments"),
+
+        // The end of a freeze.
+        (MessageCode.ClusterThawed,
+            "the freeze ended after {0} s: the members reported by shard leaders were adopted (shards changed: {1}); the next worker id is {2}, and the next shard id is {3}"),
+        (MessageCode.ClusterThawedByForce,
+            "the freeze was ended by force after {0} s: the members reported by shard leaders were adopted (shards changed: {1}); the next worker id is {2}, and the next shard id is {3}"),
+        (MessageCode.GroupAdopted, "shard {0} is on workers {1}, as its leader reported, instead of {2}"),
+
+        // Refusals to end a freeze.
+        (MessageCode.ClusterNotFrozen, "the cluster is not frozen"),
+        (MessageCode.ClusterStaysFrozen, "the cluster stays frozen: {0}"),
+        // {0} says that an import is in progress.
+        (MessageCode.FreezeEndsWithImport,
+            "{0}: the freeze ends when the last part arrives. If the import was interrupted, run it again"),
+        // {0} lists the obstacles, which TwoFreezeObstacles joins.
+        (MessageCode.FreezeObstacles,
+            "{0}. Wait for the reports, restore a newer backup, or force the freeze to end and lose any data that the driver does not know about"),
+        (MessageCode.TwoFreezeObstacles, "{0}; {1}"),
+
+        // Obstacles to the end of a freeze.
         (MessageCode.LeadersUnheard,
             "the leaders of some shards ({0} in total) have not reported their members since the freeze, starting with shard {1}, which was on workers {2}"),
-        (MessageCode.MembersForeign,
-            "the leaders of some shards ({0} in total) report members that cannot be adopted, starting with shard {1}: {2}"),
+        (MessageCode.ShardsClaimed,
+            "some shards ({0} in total) have an unconfirmed leader that is not one of their replicas, starting with shard {1} and worker {2}: these workers may belong to another cluster"),
         (MessageCode.UnknownShardsRun,
             "workers are running shards that are unknown to this cluster (ids up to {0}), and would delete them"),
-        // The next three messages fill in {2} of MembersForeign. They begin with the members that the leader reported.
+        // {2} is one of the three messages after this one.
+        (MessageCode.MembersForeign,
+            "the leaders of some shards ({0} in total) report members that cannot be adopted, starting with shard {1}: {2}"),
+        // {0} lists the members that the leader reported.
         (MessageCode.MemberNotKnown, "workers {0}, but worker {1} is unknown"),
         (MessageCode.MemberCannotBeOne, "workers {0}, but worker {1} is not allowed to be a member"),
         (MessageCode.TooFewMembers, "only workers {0} instead of workers {1}"),
-        (MessageCode.GroupAdopted, "shard {0} is on workers {1}, as its leader reported, instead of {2}"),
-        // This is a reason for BackupCannotBeRestored, so "its" refers to the backup. {0} is one of the counter names
-        // below, and {1} is the counter's value.
+
+        // The end of a restore.
+        // {0} and {1} are the number and the unique id of the cluster that the backup comes from.
+        (MessageCode.ClusterRestored, "restored from a backup of cluster {0} ({1}) at revision {2} (workers: {3}, collections: {4}, shards: {5}); every counter and epoch was raised by {6}, and the cluster is frozen"),
+        (MessageCode.RestoreGivenUp, "the restore of a backup was abandoned"),
+        (MessageCode.RestoreGivenUpBecause, "the restore of a backup was abandoned: {0}"),
+
+        // Refusals of a step of a restore.
+        (MessageCode.ClusterNotBorn, "the cluster is not initialized yet: try again once it has a leader"),
+        (MessageCode.ClusterNotNew,
+            "cluster {0} is not new: its next worker id is {1}, its next shard id {2} and its next reranker id {3}. "
+            + "A backup can only be restored into an unused cluster: start one with empty data directories"),
+        (MessageCode.RestoreNotUnderWay, "restore {0} is not in progress: it was finished or abandoned"),
+        (MessageCode.OtherRestoreUnderWay,
+            "restore {0} is not in progress: it was finished or abandoned, and restore {1} has started"),
+        (MessageCode.RestorePartNotDue, "part {0} is out of order: the next one is {1}"),
+        (MessageCode.BackupTooLarge, "the backup is too large: at most {0} compressed bytes in {1} parts can be restored"),
+        (MessageCode.RestorePartsMissing, "only {0} of {1} parts of the backup have arrived"),
+        // Refuses to abandon a restore, because more parts have arrived in the meantime.
+        (MessageCode.RestoreWentOn, "restore {0} has already reached part {1}"),
+        (MessageCode.BackupCannotBeRestored, "the backup cannot be restored: {0}"),
+
+        // These follow "the backup cannot be restored:", so "it" is the backup.
+        (MessageCode.BackupPartsDiffer, "the received parts have SHA-256 {0}, not {1}"),
+        (MessageCode.BackupNotCompressed, "it is not valid gzip data: {0}"),
+        (MessageCode.BackupNeverBorn, "it comes from a cluster that was never initialized"),
+        (MessageCode.BackupCounterIsZero, "a counter is 0"),
+        (MessageCode.BackupWorkerIdTooHigh, "it contains worker {0}, but its next worker id is only {1}"),
+        (MessageCode.BackupShardIdTooHigh, "it contains shard {0}, but its next shard id is only {1}"),
+        (MessageCode.BackupRerankerIdTooHigh, "it contains reranker {0}, but its next reranker id is only {1}"),
+        (MessageCode.BackupShardUnaware, "its worker {0} holds shard {1}, but the shard does not list the worker"),
+        (MessageCode.BackupShardWithoutCollection, "its shard {0} belongs to a collection that does not exist"),
+        (MessageCode.BackupWorkerUnaware, "its shard {0} is on worker {1}, but the worker does not list the shard"),
+
+        // This follows "the backup cannot be restored:" or "the cluster stays frozen:".
+        // {0} is one of the counter names below, and {1} is the counter's value.
         (MessageCode.CounterUsedUp, "its {0}, {1}, cannot be raised by {2}: the maximum is {3}"),
         (MessageCode.NextWorkerIdName, "next worker id"),
         (MessageCode.NextShardIdName, "next shard id"),
@@ -56,54 +115,18 @@ internal static partial class EnglishMessages
         (MessageCode.RevisionName, "revision"),
         (MessageCode.HighestShardEpochName, "highest shard epoch"),
         (MessageCode.EpochOfShardName, "epoch of shard {0}"),
-        (MessageCode.ClusterInitializedBefore, "cluster {0} is already initialized, with unique id {1}"),
-        // In the next three messages, {0} is the name of a SchedulingKind.
-        (MessageCode.SchedulingPaused, "{0} is paused"),
-        (MessageCode.SchedulingPausedBecause, "{0} is paused: {1}"),
-        (MessageCode.SchedulingResumed, "{0} is resumed"),
-        // {0} says that a worker's heartbeat shows the driver's state to be outdated. {2} is that worker's address.
-        (MessageCode.LaterStateSeenAt, "{0}. Worker {1} is at {2}"),
-        (MessageCode.WorkerShowsLaterState,
-            "worker {0} has seen a newer state than the driver's, so it gets no assignments"),
-        (MessageCode.ShardsClaimed,
-            "some shards ({0} in total) have an unconfirmed leader that is not one of their replicas, starting with shard {1} and worker {2}: these workers may belong to another cluster"),
-        (MessageCode.RestoreGivenUp, "the restore of a backup was abandoned"),
-        (MessageCode.RestoreGivenUpBecause, "the restore of a backup was abandoned: {0}"),
-        // Refuses to abandon a restore, because more parts have arrived in the meantime.
-        (MessageCode.RestoreWentOn, "restore {0} has already reached part {1}"),
-        (MessageCode.RestoreNotUnderWay, "restore {0} is not in progress: it was finished or abandoned"),
-        (MessageCode.OtherRestoreUnderWay,
-            "restore {0} is not in progress: it was finished or abandoned, and restore {1} has started"),
-        (MessageCode.RestorePartNotDue, "part {0} is out of order: the next one is {1}"),
-        (MessageCode.BackupTooLarge, "the backup is too large: at most {0} compressed bytes in {1} parts can be restored"),
-        (MessageCode.RestorePartsMissing, "only {0} of {1} parts of the backup have arrived"),
-        (MessageCode.BackupCannotBeRestored, "the backup cannot be restored: {0}"),
-        (MessageCode.ClusterRestored, "restored from a backup of cluster {0} ({1}) at revision {2} (workers: {3}, collections: {4}, shards: {5}); every counter and epoch was raised by {6}, and the cluster is frozen"),
-        // The next two messages say why the cluster cannot accept a backup.
-        (MessageCode.ClusterNotBorn, "the cluster is not initialized yet: try again once it has a leader"),
-        (MessageCode.ClusterNotNew,
-            "cluster {0} is not new: its next worker id is {1}, its next shard id {2} and its next reranker id {3}. "
-            + "A backup can only be restored into an unused cluster: start one with empty data directories"),
-        // The remaining backup messages fill in {0} of BackupCannotBeRestored, so "it" is the backup.
-        (MessageCode.BackupPartsDiffer, "the received parts have SHA-256 {0}, not {1}"),
-        (MessageCode.BackupNotCompressed, "it is not valid gzip data: {0}"),
-        (MessageCode.BackupNeverBorn, "it comes from a cluster that was never initialized"),
-        (MessageCode.BackupCounterIsZero, "a counter is 0"),
-        (MessageCode.BackupWorkerIdTooHigh, "it contains worker {0}, but its next worker id is only {1}"),
-        (MessageCode.BackupShardIdTooHigh, "it contains shard {0}, but its next shard id is only {1}"),
-        (MessageCode.BackupRerankerIdTooHigh, "it contains reranker {0}, but its next reranker id is only {1}"),
-        // The next three messages report broken references between workers, shards and collections.
-        (MessageCode.BackupShardUnaware, "its worker {0} holds shard {1}, but the shard does not list the worker"),
-        (MessageCode.BackupShardWithoutCollection, "its shard {0} belongs to a collection that does not exist"),
-        (MessageCode.BackupWorkerUnaware, "its shard {0} is on worker {1}, but the worker does not list the shard"),
-        (MessageCode.ImportUnderWay, "an import from {0} is in progress: part {1} of {2} has arrived"),
-        (MessageCode.ImportedResumeLater, "imported from {0}: resume scheduling when all workers use this driver"),
+
+        // The end of an import, and the reason for the pause that follows it. {0} names the other driver.
         (MessageCode.ClusterImported,
             "imported from {0} (workers: {1}, rerankers: {2}, collections: {3}, shards: {4}); shard epochs were raised by {5}, the next worker id is {6}, and the next shard id is {7}; scheduling is paused"),
+        (MessageCode.ImportedResumeLater, "imported from {0}: resume scheduling when all workers use this driver"),
+
+        // Refusals of an import.
         (MessageCode.ImportPartNotNext, "part {0} of the import is out of order: start the import again"),
         (MessageCode.ImportDuringRestore, "a backup is being restored into this cluster"),
         (MessageCode.ImportIntoUsedCluster,
             "the cluster is not empty: it has used worker ids up to {2} and shard ids up to {3} (workers: {0}, collections: {1}); import into a cluster with empty data directories"),
+        // In the next two messages, {1} and {3} are addresses.
         (MessageCode.ImportedWorkerTwice, "worker {0} at {1} was already imported, as worker {2} at {3}"),
         (MessageCode.ImportedRerankerTwice, "reranker {0} at {1} was already imported, as reranker {2} at {3}"),
         (MessageCode.ImportedCollectionTwice, "collection {0:q} was already imported"),

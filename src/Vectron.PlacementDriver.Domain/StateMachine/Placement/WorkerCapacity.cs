@@ -14,8 +14,8 @@ internal static class WorkerCapacity
     private const long MinPlausibleMemoryBytes = 256L << 20;
 
     /// <summary>Measures capacity by memory, which limits the size of a vector index, or else by disk size.</summary>
-    /// <param name="eligibleWorkers">The workers that may get replicas now.</param>
-    /// <param name="allWorkers">All workers of the cluster.</param>
+    /// <param name="eligibleWorkers">The workers that may get replicas now. Only older levels compare these.</param>
+    /// <param name="allWorkers">All workers. Current levels compare these, so maintenance changes nothing.</param>
     /// <param name="featureLevel">The cluster's feature level.</param>
     /// <returns>A function that returns the capacity of a worker, at least 1.</returns>
     public static Func<Worker, ulong> ChooseCapacityFunction(
@@ -33,22 +33,20 @@ internal static class WorkerCapacity
         return (memory, disk);
     }
 
-    // A worker's capacity is its memory size. An unknown memory size is estimated from a typical (median) worker.
-    // Example: if that worker has 16 GiB of memory and 1 TiB of disk, a worker with 2 TiB of disk counts as 32 GiB.
     private static Func<Worker, ulong> CreateCapacityFunction(IEnumerable<Worker> workers)
     {
-        // Workers that are not eligible now count too, so that maintenance changes no capacity.
         var possibleHosts = workers.Where(worker => worker is { IsRetired: false, IsSearchOnly: false });
         var sizes = possibleHosts.Select(worker => Measure(worker.Resources)).ToArray();
-        if (Array.TrueForAll(sizes, size => size.Memory > 0))
+        var isEveryMemoryKnown = Array.TrueForAll(sizes, size => size.Memory > 0);
+        if (isEveryMemoryKnown)
         {
             return worker => Math.Max(Measure(worker.Resources).Memory, 1);
         }
 
+        // Some capacities must be estimated from a typical (median) worker. That worker's capacity is its memory size,
+        // or its disk size if no memory size is known, or 1 if no size is known at all.
         var typicalMemory = FindMedian(sizes.Select(size => size.Memory));
-        var typicalDisk = GetTypicalDisk(sizes);
-
-        // If no worker reports its memory, capacity is the disk size. If none reports either size, it is 1.
+        var typicalDisk = FindTypicalDisk(sizes) ?? 1;
         var typicalCapacity = typicalMemory ?? typicalDisk;
         return worker => EstimateCapacity(worker, typicalCapacity, typicalDisk);
     }
@@ -60,7 +58,7 @@ internal static class WorkerCapacity
         return knownSizes.Length == 0 ? null : knownSizes[(knownSizes.Length - 1) / 2];
     }
 
-    private static ulong GetTypicalDisk((ulong Memory, ulong Disk)[] sizes)
+    private static ulong? FindTypicalDisk((ulong Memory, ulong Disk)[] sizes)
     {
         // Prefer the workers that report their memory, because the typical memory size comes from them too.
         var disksOfWorkersWithMemory = sizes.Where(size => size.Memory > 0).Select(size => size.Disk);
@@ -70,7 +68,7 @@ internal static class WorkerCapacity
         }
 
         var allDisks = sizes.Select(size => size.Disk);
-        return FindMedian(allDisks) ?? 1;
+        return FindMedian(allDisks);
     }
 
     private static ulong EstimateCapacity(Worker worker, ulong typicalCapacity, ulong typicalDisk)
@@ -83,7 +81,7 @@ internal static class WorkerCapacity
 
         if (disk > 0)
         {
-            // Assume that the worker has the typical ratio of capacity to disk size.
+            // If the typical worker has 16 GiB of memory and 1 TiB of disk, then 2 TiB of disk count as 32 GiB.
             var estimate = (UInt128)disk * typicalCapacity / typicalDisk;
             return (ulong)UInt128.Clamp(estimate, min: 1, max: long.MaxValue);
         }

@@ -1,26 +1,15 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
+using Vectron.PlacementDriver.Domain.Moves;
 
 namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>Decides which replica counts as a shard's leader.</summary>
 /// <remarks>
-/// <para>A replica's view is the leader that it last named. A replica that reports the shard's members thereby names
-/// itself. Only members can name or be named, including a leaving replica until its removal is reported.</para>
-/// <para>Reports carry no Raft term, and a deposed leader may still claim to be the leader for a while, so the latest
-/// report alone proves nothing. The following rules are based on Raft's election safety (Ongaro and Ousterhout,
-/// section 5.2):</para>
-/// <list type="number">
-/// <item>The first reported leader is accepted.</item>
-/// <item>Another leader is accepted if a majority of the replicas report it.</item>
-/// <item>Another leader is also accepted if it claims to be the leader, and the current leader is unhealthy or no
-/// longer makes that claim.</item>
-/// </list>
-/// <para>A leader is kept until another one is accepted: missing reports do not mean that the shard lost its
-/// leader.</para>
-/// <para><see cref="Shard.LeaderViews"/> has one view for each replica, in the same order, followed by the view of a
-/// leaving member. The array is empty until the first report names a leader.</para>
+/// A member's view is the leader that it last named. <see cref="Shard.LeaderViews"/> stores the views, and is empty
+/// until the first report names a leader. A leader is kept until another one is accepted: missing reports do not mean
+/// that the shard lost its leader.
 /// </remarks>
 internal static class ShardLeadership
 {
@@ -33,6 +22,8 @@ internal static class ShardLeadership
     /// <param name="reportedLeaderId">The reported leader; 0 for none.</param>
     public static void RecordView(PlacementDraft draft, Shard shard, ulong reporterId, ulong reportedLeaderId)
     {
+        // The members are the replicas, followed by a leaving replica until its removal is reported.
+        // The views are stored in the same order.
         var position = shard.IndexOfMember(reporterId);
         if (position < 0)
         {
@@ -50,7 +41,8 @@ internal static class ShardLeadership
             AcceptLeader(draft, shard, view);
         }
 
-        // Start or end the record of how long members have been without a leader.
+        // The shard also records how long members have been without a leader. A view without a leader may start such
+        // a record, and any view may update an existing record.
         var hasRecordOfMissingLeader = shard.Outsiders is not null || shard.Leaderless is not null;
         if (view == NoLeader || hasRecordOfMissingLeader)
         {
@@ -99,18 +91,21 @@ internal static class ShardLeadership
         return updated;
     }
 
+    // Reports carry no Raft term, and a deposed leader may claim to lead for a while. So the latest report alone cannot
+    // replace a leader. These rules are based on Raft's election safety (Ongaro and Ousterhout, section 5.2).
     private static bool ShouldAccept(PlacementDraft draft, Shard shard, ulong candidateId)
     {
         var isFirstLeader = shard.LeaderId == NoLeader;
-        if (isFirstLeader || HasMajority(shard.LeaderViews, candidateId))
+        if (isFirstLeader || IsNamedByMajority(shard.LeaderViews, candidateId))
         {
             return true;
         }
 
-        return draft.GetReplica(shard, candidateId).ClaimsToLead && !IsCurrentLeaderStillActive(draft, shard);
+        // Without a majority, the candidate's own claim is enough, unless the current leader contradicts it.
+        return draft.GetReplica(shard, candidateId).ClaimsToLead && !DoesLeaderUpholdClaim(draft, shard);
     }
 
-    private static bool HasMajority(ImmutableArray<ulong> views, ulong candidateId)
+    private static bool IsNamedByMajority(ImmutableArray<ulong> views, ulong candidateId)
     {
         var votes = 0;
         foreach (var view in views)
@@ -124,22 +119,32 @@ internal static class ShardLeadership
         return votes > views.Length / 2;
     }
 
-    private static bool IsCurrentLeaderStillActive(PlacementDraft draft, Shard shard) =>
+    private static bool DoesLeaderUpholdClaim(PlacementDraft draft, Shard shard) =>
         draft.GetReplica(shard, shard.LeaderId) is { ClaimsToLead: true, Worker.Healthy: true };
 
     private static void AcceptLeader(PlacementDraft draft, Shard shard, ulong leaderId)
     {
-        // SentVectors means that every leader so far could send all vectors to the move's target, so the new leader is
-        // checked too. A target that becomes the leader needs no check: it has all entries from the earlier leaders.
-        var move = shard.Move;
-        if (move is { SentVectors: true } && move.TargetId != leaderId)
-        {
-            move = move with { SentVectors = CopyProof.CanSendAllVectors(draft, shard, leaderId) };
-        }
-
+        var move = RecheckSentVectors(draft, shard, leaderId);
         var endsBootstrap = !shard.Bootstrapped;
         var endsLeadershipTransfer = shard.PreferredLeaderId != NoLeader;
         draft.Put(shard with { LeaderId = leaderId, Bootstrapped = true, PreferredLeaderId = NoLeader, Move = move });
         draft.MarkListsChanged(shard, requiresAction: endsBootstrap || endsLeadershipTransfer);
+    }
+
+    // A move's SentVectors stays true only while every leader of the shard can send all vectors to the move's target.
+    private static ShardMove? RecheckSentVectors(PlacementDraft draft, Shard shard, ulong newLeaderId)
+    {
+        if (shard.Move is not { SentVectors: true } move)
+        {
+            return shard.Move;
+        }
+
+        // A target that becomes the leader has all entries from the earlier leaders.
+        if (move.TargetId == newLeaderId)
+        {
+            return move;
+        }
+
+        return move with { SentVectors = CopyProof.CanSendAllVectors(draft, shard, newLeaderId) };
     }
 }

@@ -17,7 +17,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 /// <summary>
 /// Records a worker's heartbeat with all its reports. Rejected with <see cref="RejectionReason.NotFound"/> if the
 /// worker is unknown, removed or retired. A heartbeat can freeze the cluster if it shows that the worker knows a newer
-/// state than the driver does. Even a rejected heartbeat can do so.
+/// state than the driver does.
 /// </summary>
 public sealed record RecordHeartbeat(
     ulong WorkerId,
@@ -126,6 +126,9 @@ public sealed record RecordHeartbeat(
 
         RecordReturnFromSilence(draft, before);
         draft.Put(worker);
+
+        // CopyEvidence needs the new applied indexes, which were just stored, and the old leaders. So it must run
+        // before RecordLeaderViews.
         CopyEvidence.ApplyHeartbeat(draft, before, this);
         SearchCopies.ApplyHeartbeat(draft, worker);
         RecordLeaderViews(draft, worker);
@@ -162,7 +165,7 @@ public sealed record RecordHeartbeat(
             DiskWasFull = wasDiskFull ? true : null,
             ShardLoads = ReplicaLoads.Merge(before, ShardLoads),
             Indexes = tracksIndexes ? ReplicaIndexes.Merge(before, Progress) : null,
-            StrangeShardId = FindLowestStrangeShard(draft, before),
+            StrangeShardId = StrangeShards.FindLowestId(draft, before, RunningShards),
             ShowsLaterState = showsNewerState ? true : null,
             LeftFolders = before.LeftFolders?.AfterHeartbeat(RunningShards, draft.ClockUnixMs),
             DownSinceUnixMs = 0,
@@ -170,58 +173,6 @@ public sealed record RecordHeartbeat(
             StoppedShards = FindStoppedShards(draft, before),
             Copies = before.IsSearchOnly ? FindRunningCopies(draft, before) : before.Copies,
         };
-    }
-
-    // Finds the lowest id of a shard that the worker runs although it was never assigned to the worker; 0 for none.
-    private ulong FindLowestStrangeShard(PlacementDraft draft, Worker worker)
-    {
-        ulong? lowestId = null;
-        foreach (var id in RunningShards)
-        {
-            var isLowestSoFar = lowestId is null || id < lowestId.Value;
-            if (isLowestSoFar && !MayRun(draft, worker, id))
-            {
-                lowestId = id;
-            }
-        }
-
-        if (lowestId is null)
-        {
-            return 0;
-        }
-
-        // A faulty worker may report the invalid shard id 0. That id is returned as 1, because 0 would mean "none".
-        return Math.Max(lowestId.Value, 1);
-    }
-
-    private static bool MayRun(PlacementDraft draft, Worker worker, ulong shardId)
-    {
-        if (worker.Shards.Contains(shardId))
-        {
-            return true;
-        }
-
-        var wasIdIssued = shardId > 0 && shardId < draft.NextShardId;
-        if (!wasIdIssued)
-        {
-            return false;
-        }
-
-        if (worker.IsSearchOnly)
-        {
-            return true;
-        }
-
-        if (draft.FindShard(shardId) is { } shard)
-        {
-            // A worker may not yet have dropped a shard that moved away.
-            return shard.IsFormerHost(worker.Id);
-        }
-
-        // A worker may not yet have dropped a deleted shard. But a restore skips a range of ids, and an unknown shard
-        // in that range may have been created after the backup was taken.
-        var wasDeleted = !IdRange.Contains(draft.SkippedShardIds, shardId);
-        return wasDeleted;
     }
 
     private ImmutableArray<StoppedShard> FindStoppedShards(PlacementDraft draft, Worker before)

@@ -11,13 +11,10 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 /// <param name="WorkerId">The worker.</param>
 public sealed record WorkerLoadUpdate(ulong WorkerId)
 {
-    // A rate or size counts as changed when it differs by at least a tenth, and by at least the minimum below.
-    private const int RelativeChangeDivisor = 10;
+    // Changes below these amounts are always minor. 1,000 milli-percent are one percentage point.
     private const long MinVectorChange = 100;
     private const long MinMilliQpsChange = 1_000;
     private const long MinByteChange = 64L << 20;
-
-    // A percentage counts as changed when it differs by at least these amounts.
     private const int MinMilliPercentChange = 1_000;
     private const int MinCpuMilliPercentChange = 10_000;
 
@@ -41,7 +38,7 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
     {
         var storedIndexes = stored.Indexes ?? [];
         var latestIndexes = latest.Indexes ?? [];
-        var hasLoadChanged = HasLoadChanged(stored.Load, latest.Load, includeMinorChanges);
+        var hasLoadChanged = HasWorkerLoadChanged(stored.Load, latest.Load, includeMinorChanges);
         var haveShardLoadsChanged = HaveShardLoadsChanged(stored.ShardLoads, latest.ShardLoads, includeMinorChanges);
         var haveIndexesChanged = HaveIndexesChanged(storedIndexes, latestIndexes, includeMinorChanges);
         var hasAnyChange = hasLoadChanged || haveShardLoadsChanged || haveIndexesChanged;
@@ -86,7 +83,7 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
         };
     }
 
-    private static bool HasLoadChanged(WorkerLoad before, WorkerLoad after, bool includeMinorChanges)
+    private static bool HasWorkerLoadChanged(WorkerLoad before, WorkerLoad after, bool includeMinorChanges)
     {
         if (before == after)
         {
@@ -110,7 +107,7 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
             return false;
         }
 
-        return includeMinorChanges || HasSignificantChange(before, after, IsSignificantLoadChange);
+        return includeMinorChanges || HasAnyShardChanged(before, after, IsSignificantShardLoadChange);
     }
 
     private static bool HaveIndexesChanged(
@@ -121,11 +118,11 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
             return false;
         }
 
-        return includeMinorChanges || HasSignificantChange(before, after, IsSignificantIndexChange);
+        return includeMinorChanges || HasAnyShardChanged(before, after, IsSignificantIndexChange);
     }
 
     // Whether two lists, both sorted by shard id, have different shards or differ significantly for some shard.
-    private static bool HasSignificantChange<T>(
+    private static bool HasAnyShardChanged<T>(
         ImmutableArray<T> before, ImmutableArray<T> after, Func<T, T, bool> isSignificant)
         where T : struct, IShardKeyed
     {
@@ -145,7 +142,7 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
         return false;
     }
 
-    private static bool IsSignificantLoadChange(ShardLoad before, ShardLoad after) =>
+    private static bool IsSignificantShardLoadChange(ShardLoad before, ShardLoad after) =>
         DiffersSignificantly(before.Vectors, after.Vectors, MinVectorChange)
         || DiffersSignificantly(before.MilliQueriesPerSecond, after.MilliQueriesPerSecond, MinMilliQpsChange);
 
@@ -166,8 +163,11 @@ public sealed record WorkerLoadUpdate(ulong WorkerId)
 
     private static bool IsBeforeCompaction(ReplicaIndex index) => index.Applied < CopyEvidence.CompactionStartIndex;
 
+    // A rate or size must change by at least a tenth, and by at least minChange.
     private static bool DiffersSignificantly(long before, long after, long minChange)
     {
+        const int RelativeChangeDivisor = 10;
+
         var threshold = Math.Max(minChange, before / RelativeChangeDivisor);
         return Math.Abs(after - before) >= threshold;
     }
