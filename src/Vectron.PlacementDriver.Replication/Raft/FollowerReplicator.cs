@@ -6,9 +6,12 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <summary>
 /// Sends the leader's new entries to one member as they are appended. If the member answers quickly, only one request
 /// with entries is in flight, and new entries are batched into the next request. If the member answers slowly, a
-/// request is sent every <see cref="MaxBatchDelay"/>. The commit index is sent with the next entries, or on its own if there are
-/// no new entries.
+/// request is sent every <see cref="MaxBatchDelay"/>.
 /// </summary>
+/// <remarks>
+/// <see cref="Wake"/> is called when the log or its commit index grows, and when a request completes. It starts the
+/// <em>send loop</em>, which sends whatever is due and then ends. Only one send loop runs at a time.
+/// </remarks>
 internal sealed class FollowerReplicator : IDisposable
 {
     /// <summary>How long an entry waits for responses to earlier requests before it is sent anyway.</summary>
@@ -26,7 +29,7 @@ internal sealed class FollowerReplicator : IDisposable
     private readonly CancellationTokenSource stopSource;
     private readonly CancellationToken stopToken;
 
-    // The calls to Wake that are not handled yet. The send loop, ProcessWakeupsAsync, runs while there are any.
+    // The calls to Wake that are not handled yet. The send loop runs while there are any.
     private int pendingWakeups;
 
     // When the send loop last sent a request.
@@ -74,7 +77,7 @@ internal sealed class FollowerReplicator : IDisposable
         var isFirstWakeup = Interlocked.Increment(ref pendingWakeups) == 1;
         if (isFirstWakeup)
         {
-            _ = ProcessWakeupsAsync();
+            _ = RunSendLoopAsync();
         }
     }
 
@@ -109,8 +112,8 @@ internal sealed class FollowerReplicator : IDisposable
         Wake();
     }
 
-    // Only the first pending wake-up starts this loop. The loop repeats if more wake-ups arrive while it sends.
-    private async Task ProcessWakeupsAsync()
+    // The loop repeats if more wake-ups arrive while it sends.
+    private async Task RunSendLoopAsync()
     {
         int remainingWakeups;
         do
@@ -128,8 +131,8 @@ internal sealed class FollowerReplicator : IDisposable
         {
             while (true)
             {
-                var term = engine.LeadershipTerm;
-                var step = ChooseNextStep(term);
+                var leadershipTerm = engine.LeadershipTerm;
+                var step = ChooseNextStep(leadershipTerm);
                 if (step == NextStep.WaitForWakeup)
                 {
                     return;
@@ -142,7 +145,7 @@ internal sealed class FollowerReplicator : IDisposable
                 }
 
                 lastSentTimestamp = time.GetTimestamp();
-                await Sender.SendNextBatchAsync(engine, term, stopToken);
+                await Sender.SendNextBatchAsync(engine, leadershipTerm, stopToken);
             }
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
@@ -158,15 +161,16 @@ internal sealed class FollowerReplicator : IDisposable
         }
     }
 
-    private NextStep ChooseNextStep(long term)
+    private NextStep ChooseNextStep(long leadershipTerm)
     {
-        if (engine.Term != term || engine.LeadershipToken.IsCancellationRequested)
+        var isStillLeader = engine.Term == leadershipTerm && !engine.LeadershipToken.IsCancellationRequested;
+        if (!isStillLeader)
         {
             return NextStep.WaitForWakeup;
         }
 
         // The member has a sent index only while its log is known to match the leader's log.
-        if (Sender.GetSentIndex(term) is not { } sentIndex)
+        if (Sender.GetSentIndex(leadershipTerm) is not { } sentIndex)
         {
             return NextStep.WaitForWakeup;
         }

@@ -1,15 +1,8 @@
-using Vectron.PlacementDriver.Replication.LegacyLog;
-using Vectron.PlacementDriver.Replication.Wal;
-
 namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
 /// A node's data directory. Once opened, the directory is locked, writable and complete, and belongs to this node.
 /// </summary>
-/// <remarks>
-/// A node that has lost files must not start as if it were new. So a marker file records that the log and the member
-/// list were created, and <see cref="Open"/> fails if they are gone.
-/// </remarks>
 internal sealed partial class DataDirectory : IDisposable
 {
     /// <summary>The file that keeps a node whose state differs from the majority's from starting.</summary>
@@ -18,12 +11,7 @@ internal sealed partial class DataDirectory : IDisposable
     // The format version of the JSON files that this class writes.
     private const int FileVersion = 1;
 
-    // The marker file has this version when the log is in the segment format, which the driver's first release cannot
-    // read. The higher version number makes that release stop with a clear error.
-    private const int SegmentLogMarkerVersion = 2;
-
     private const string IdentityKind = "vectron-identity";
-    private const string MarkerKind = "vectron-marker";
     private const string ClusterUidKind = "vectron-cluster";
     private const string QuarantineKind = "vectron-verdict";
 
@@ -73,8 +61,6 @@ internal sealed partial class DataDirectory : IDisposable
 
     private string IdentityPath => GetIdentityPath(Path);
 
-    private string MarkerPath => System.IO.Path.Combine(Path, "marker.json");
-
     private string QuarantinePath => System.IO.Path.Combine(Path, QuarantineFileName);
 
     private string ClusterUidPath => System.IO.Path.Combine(Path, "cluster.json");
@@ -123,33 +109,6 @@ internal sealed partial class DataDirectory : IDisposable
         return failure;
     }
 
-    /// <summary>
-    /// Updates the marker file. It records that the log exists and which format it has. If
-    /// <paramref name="hasMembers"/> is true, it also records that the member list exists.
-    /// </summary>
-    public void UpdateMarker(bool hasMembers)
-    {
-        var existingMarker = ReadMarker();
-        var hadMembers = existingMarker is { HasMembers: true };
-        var hasSegments = LogSegments.HasSegments(LogPath);
-        var marker = new DirectoryMarker(HasMembers: hasMembers || hadMembers, hasSegments);
-        if (marker == existingMarker)
-        {
-            return;
-        }
-
-        // The files must be on disk before the marker says that they exist.
-        var logFolder = Directory.Exists(LogPath) ? LogPath : LegacyLogPath;
-        DurableFile.SynchronizeDirectory(logFolder);
-        DurableFile.SynchronizeDirectory(Path);
-
-        var version = hasSegments ? SegmentLogMarkerVersion : FileVersion;
-        ChecksummedFile.Write(MarkerPath, MarkerKind, version, marker, StorageJson.Default.DirectoryMarker);
-    }
-
-    /// <summary>Whether <see cref="UpdateMarker"/> was ever called.</summary>
-    public bool HasMarker => File.Exists(MarkerPath);
-
     /// <summary>Binds this directory to the cluster with this random id.</summary>
     /// <exception cref="DataDirectoryException">The directory holds another cluster's data.</exception>
     public void BindToCluster(string uid)
@@ -184,11 +143,22 @@ internal sealed partial class DataDirectory : IDisposable
     {
         _ = Directory.CreateDirectory(SnapshotPath);
         DurableFile.DeleteDirectory(UnfinishedLogPath); // An interrupted conversion may have filled the disk.
+
+        // Check for lost files first, or a node that has lost its identity would get a new one.
         RequireFilesListedInMarker();
         ThrowIfQuarantined();
         LoadOrCreateIdentity(clusterNumber, nodeId);
         ThrowIfOwnedByOtherNode(clusterNumber, nodeId);
         LoadClusterUid();
+    }
+
+    private void ThrowIfQuarantined()
+    {
+        if (File.Exists(QuarantinePath))
+        {
+            var mismatch = ChecksummedFile.Read(QuarantinePath, QuarantineKind, FileVersion, StorageJson.Default.StateMismatch);
+            throw new DataDirectoryException($"data directory {Path} is quarantined: {mismatch.Describe()} ({QuarantinePath})");
+        }
     }
 
     private void LoadOrCreateIdentity(ulong clusterNumber, ulong nodeId)
@@ -202,25 +172,6 @@ internal sealed partial class DataDirectory : IDisposable
             UnusedSiblingNames = FindUnusedSiblingNames();
             Identity = new DirectoryIdentity(clusterNumber, nodeId, Incarnation: Guid.NewGuid());
             WriteIdentity(Identity);
-        }
-    }
-
-    private void ThrowIfOwnedByOtherNode(ulong clusterNumber, ulong nodeId)
-    {
-        if (Identity.ClusterNumber != clusterNumber || Identity.NodeId != nodeId)
-        {
-            throw new DataDirectoryException(
-                $"data directory {Path} belongs to node {Identity.NodeId} of cluster {Identity.ClusterNumber}, " +
-                $"but this is node {nodeId} of cluster {clusterNumber}: correct -data-dir, -node-id or -cluster-id");
-        }
-    }
-
-    private void LoadClusterUid()
-    {
-        if (File.Exists(ClusterUidPath))
-        {
-            var uid = ChecksummedFile.Read(ClusterUidPath, ClusterUidKind, FileVersion, StorageJson.Default.ClusterUid);
-            BoundClusterUid = uid.Value;
         }
     }
 
@@ -249,86 +200,25 @@ internal sealed partial class DataDirectory : IDisposable
     private void WriteIdentity(DirectoryIdentity identity) =>
         ChecksummedFile.Write(IdentityPath, IdentityKind, FileVersion, identity, StorageJson.Default.DirectoryIdentity);
 
+    private void ThrowIfOwnedByOtherNode(ulong clusterNumber, ulong nodeId)
+    {
+        if (Identity.ClusterNumber != clusterNumber || Identity.NodeId != nodeId)
+        {
+            throw new DataDirectoryException(
+                $"data directory {Path} belongs to node {Identity.NodeId} of cluster {Identity.ClusterNumber}, " +
+                $"but this is node {nodeId} of cluster {clusterNumber}: correct -data-dir, -node-id or -cluster-id");
+        }
+    }
+
+    private void LoadClusterUid()
+    {
+        if (File.Exists(ClusterUidPath))
+        {
+            var uid = ChecksummedFile.Read(ClusterUidPath, ClusterUidKind, FileVersion, StorageJson.Default.ClusterUid);
+            BoundClusterUid = uid.Value;
+        }
+    }
+
     private void WriteClusterUid(string uid) => ChecksummedFile.Write(
         ClusterUidPath, ClusterUidKind, FileVersion, new ClusterUid(uid), StorageJson.Default.ClusterUid);
-
-    private DirectoryMarker? ReadMarker()
-    {
-        if (!HasMarker)
-        {
-            return null;
-        }
-
-        return ChecksummedFile.Read(
-            MarkerPath, MarkerKind, maxVersion: SegmentLogMarkerVersion, StorageJson.Default.DirectoryMarker);
-    }
-
-    private void RequireFilesListedInMarker()
-    {
-        var marker = ReadMarker();
-        if (marker is null)
-        {
-            ThrowIfMarkerLost();
-            return;
-        }
-
-        RequireFile(IdentityPath);
-        RequireLog();
-        if (marker.HasMembers)
-        {
-            RequireFile(MembersPath);
-        }
-    }
-
-    // A node writes the marker before it votes or acknowledges anything. The files checked here are created only after
-    // the marker, so if any of them exists without a marker, the marker was lost.
-    private void ThrowIfMarkerLost()
-    {
-        var hasData = File.Exists(MembersPath)
-            || LogSegments.HasContent(LogPath)
-            || LogFiles.HasEntries(LegacyLogPath)
-            || SnapshotStore.HasSnapshots(SnapshotPath);
-        if (hasData)
-        {
-            throw CreateMissingFileException(MarkerPath);
-        }
-    }
-
-    private void ThrowIfQuarantined()
-    {
-        if (File.Exists(QuarantinePath))
-        {
-            var mismatch = ChecksummedFile.Read(QuarantinePath, QuarantineKind, FileVersion, StorageJson.Default.StateMismatch);
-            throw new DataDirectoryException($"data directory {Path} is quarantined: {mismatch.Describe()} ({QuarantinePath})");
-        }
-    }
-
-    private void RequireLog()
-    {
-        if (LogSegments.HasSegments(LogPath))
-        {
-            return;
-        }
-
-        var hasLegacyFiles = Directory.Exists(LegacyLogPath) || File.Exists(SealPath);
-        if (!hasLegacyFiles)
-        {
-            throw CreateMissingFileException(LogPath);
-        }
-
-        RequireFile(SealPath);
-        LogFiles.ThrowIfIncomplete(LegacyLogPath);
-    }
-
-    private void RequireFile(string path)
-    {
-        if (!File.Exists(path))
-        {
-            throw CreateMissingFileException(path);
-        }
-    }
-
-    private DataDirectoryException CreateMissingFileException(string path) => new(
-        $"data directory {Path} has lost {path}: starting without it could lose acknowledged writes. Restore what is missing, " +
-        "or, if the cluster has a majority without this node, empty the directory and readmit the node");
 }

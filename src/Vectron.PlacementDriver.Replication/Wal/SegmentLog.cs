@@ -74,7 +74,8 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     // Set during a write, under writeLock. A failed write leaves the flag set, which forbids all later writes.
     private bool isWriting;
 
-    // Whether this node appended the latest entries as the leader, rather than received them.
+    // Whether this node appended the latest entries as the leader, rather than received them. Only the leader
+    // applies entries on the committing thread.
     private bool isLeader;
 
     private SegmentLog(
@@ -156,10 +157,12 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
         }
         catch (IOException e) when (e.InnerException is IOException or UnauthorizedAccessException)
         {
+            // The applier wraps every failure in an IOException, so only the inner exception shows a disk error.
             throw DataDirectory.WrapDiskError(folder, e.InnerException);
         }
         catch (IOException e)
         {
+            // An entry is damaged, or needs a newer version.
             throw LogFailure.CreateException(folder, e);
         }
     }
@@ -246,11 +249,10 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     /// <inheritdoc/>
     public new async ValueTask<long> CommitAsync(long endIndex, CancellationToken cancellationToken)
     {
-        // Read nextWrite before each check, so that a write that ends just after the check still ends the wait.
-        var awaitedWrite = Volatile.Read(ref nextWrite);
-
         // The leader counts itself toward the majority while it is still writing the entry. The commit must wait for
         // that write, or a power failure could leave the entry on fewer nodes than a majority.
+        // Read nextWrite before each check, so that a write that ends just after the check still ends the wait.
+        var awaitedWrite = Volatile.Read(ref nextWrite);
         while (IsWaitingForDisk(endIndex))
         {
             applier.ThrowIfStopped();

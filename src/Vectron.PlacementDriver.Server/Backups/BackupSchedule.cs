@@ -16,14 +16,6 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// </summary>
 internal sealed partial class BackupSchedule : BackgroundService
 {
-    // A backup is reported as hanging after MinHangTimeout plus the time that writing its shards takes at this rate.
-    private const int ShardsPerSecond = 5_000;
-
-    // The Linux error numbers ENOSPC and EDQUOT.
-    private const int NoSpaceLeft = 28;
-    private const int QuotaExceeded = 122;
-
-    private static readonly TimeSpan MinHangTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(1);
 
@@ -33,18 +25,15 @@ internal sealed partial class BackupSchedule : BackgroundService
     private readonly OperatorNotices notices;
     private readonly ILogger<BackupSchedule> logger;
     private readonly CallGate gate;
+    private readonly BackupAge reportedAge;
     private readonly ExtraBackupTrigger extraTrigger;
 
     // Null if the node has no -backup-dir.
     private readonly BackupFolder? folder;
 
     // The time of the newest scheduled backup; null until one has been saved, or found in the folder.
-    private DateTimeOffset? newestBackupTime;
+    private DateTimeOffset? newestScheduledTime;
     private (long Timestamp, bool WasExtra)? lastFailure;
-
-    // The backup age is measured from this time: the time of the newest backup or, if there is no backup, the last time
-    // that the cluster was seen empty. The metric reads it on another thread.
-    private long ageOriginUnixMs;
 
     public BackupSchedule(
         PlacementDriverOptions options,
@@ -64,7 +53,7 @@ internal sealed partial class BackupSchedule : BackgroundService
         this.gate = gate;
         folder = options.BackupDirectory is { } path ? new BackupFolder(path, options.NodeId, createFile) : null;
         extraTrigger = new ExtraBackupTrigger(options.BackupInterval, time);
-        SetAgeOrigin(time.GetUtcNow());
+        reportedAge = new BackupAge(time);
         var meter = meters.Create(ServerMetrics.MeterName + ".Backups");
         _ = meter.CreateObservableGauge(
             "vectron_pd_backup_age_seconds",
@@ -77,16 +66,19 @@ internal sealed partial class BackupSchedule : BackgroundService
     }
 
     /// <summary>The age of the newest scheduled backup, for the metric.</summary>
-    public TimeSpan NewestBackupAge
-    {
-        get
-        {
-            var ageMs = time.GetUtcNow().ToUnixTimeMilliseconds() - Volatile.Read(ref ageOriginUnixMs);
-            return TimeSpan.FromMilliseconds(Math.Max(0, ageMs));
-        }
-    }
+    public TimeSpan NewestBackupAge => reportedAge.Value;
 
     private bool IsClusterInitialized => replication.Current.Identity is not null;
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var timer = new PeriodicTimer(CheckInterval, time);
+        while (folder is not null && await timer.WaitForNextTickAsync(stoppingToken))
+        {
+            await RunOnceAsync(stoppingToken);
+        }
+    }
 
     /// <summary>Saves a backup if one is due, and then deletes old ones.</summary>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
@@ -97,13 +89,14 @@ internal sealed partial class BackupSchedule : BackgroundService
         }
 
         // Do not back up an empty cluster. It may be waiting for a restore, and its empty backup would become the
-        // newest file in the folder. Rerankers do not count, because they register by themselves.
+        // newest file in the folder. No backup is missing either, so the reported age stays at zero.
         if (RestoreRule.IsUnused(replication.Current))
         {
-            SetAgeOrigin(time.GetUtcNow());
+            reportedAge.CountFrom(time.GetUtcNow());
             return;
         }
 
+        // Decide from memory first. Only a backup that seems due needs an up-to-date state and a look at the folder.
         var isScheduled = IsScheduledBackupDue();
         var isExtra = !isScheduled && PollExtraTrigger(replication.Current);
         var isDue = isScheduled || isExtra;
@@ -115,7 +108,7 @@ internal sealed partial class BackupSchedule : BackgroundService
         try
         {
             var state = await replication.ReadAsync(deadline: DateTime.MaxValue, cancellationToken);
-            var timeout = MinHangTimeout + TimeSpan.FromSeconds(state.Shards.Count / ShardsPerSecond);
+            var timeout = GetHangTimeout(state.Shards.Count);
             await RunAndReportHangAsync(() => SaveIfStillDue(folder, state, isExtra), timeout, cancellationToken);
         }
         catch (ReplicationException)
@@ -137,19 +130,9 @@ internal sealed partial class BackupSchedule : BackgroundService
         }
     }
 
-    /// <inheritdoc/>
-    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
-    {
-        using var timer = new PeriodicTimer(CheckInterval, time);
-        while (folder is not null && await timer.WaitForNextTickAsync(stoppingToken))
-        {
-            await RunOnceAsync(stoppingToken);
-        }
-    }
-
     private bool IsScheduledBackupDue()
     {
-        if (newestBackupTime is not { } newest)
+        if (newestScheduledTime is not { } newest)
         {
             return true;
         }
@@ -178,40 +161,12 @@ internal sealed partial class BackupSchedule : BackgroundService
         return isSameKind && time.GetElapsedTime(failure.Timestamp) < RetryDelay;
     }
 
-    // A call to a lost network mount may never return and cannot be cancelled. It blocks only one thread, because no
-    // other backup starts meanwhile.
-    private async Task RunAndReportHangAsync(Action useFolder, TimeSpan timeout, CancellationToken cancellationToken)
-    {
-        using var timer = new PeriodicTimer(timeout, time);
-        var work = Task.Factory.StartNew(useFolder, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        var hasLoggedHang = false;
-        while (true)
-        {
-            var nextTick = timer.WaitForNextTickAsync(cancellationToken).AsTask();
-            var firstCompleted = await Task.WhenAny(work, nextTick);
-            if (firstCompleted == work)
-            {
-                break;
-            }
-
-            cancellationToken.ThrowIfCancellationRequested();
-            if (!hasLoggedHang)
-            {
-                Log.Hangs(logger, options.BackupDirectory!, (long)timeout.TotalSeconds);
-                hasLoggedHang = true;
-            }
-
-            _ = notices.Add($"a scheduled backup to {options.BackupDirectory} hung within the last hour; check the volume");
-        }
-
-        await work;
-    }
-
     private void SaveIfStillDue(BackupFolder backups, PlacementSnapshot state, bool isExtra)
     {
         var now = time.GetUtcNow();
-        if (newestBackupTime is null)
+        if (newestScheduledTime is null)
         {
+            // The folder may hold backups from before the node started.
             ResumeFromExistingFiles(backups, state, now);
         }
 
@@ -228,12 +183,28 @@ internal sealed partial class BackupSchedule : BackgroundService
             return;
         }
 
-        // Check again, because ResumeFromExistingFiles may have found a recent backup.
+        // Check again, because the folder may have turned out to hold a recent backup.
         var isStillDue = isExtra ? PollExtraTrigger(state) : IsScheduledBackupDue();
         if (isStillDue)
         {
             SaveAndDeleteOldBackups(backups, state, now, isExtra);
         }
+    }
+
+    // The interval is measured from the newest backup file, not from the node's start. Otherwise, frequent restarts
+    // would either prevent backups, or create so many that all the older backups would be deleted.
+    private void ResumeFromExistingFiles(BackupFolder backups, PlacementSnapshot state, DateTimeOffset now)
+    {
+        if (backups.FindNewestBackupTime(state, now) is not { } newestFileTime)
+        {
+            return;
+        }
+
+        newestScheduledTime = newestFileTime;
+        reportedAge.CountFrom(newestFileTime);
+
+        // If the node stopped shortly after a change, no file has the current placement, and an extra backup is needed.
+        extraTrigger.Reset(state, isSaved: backups.HasPlacementOf(state, now));
     }
 
     private void SaveAndDeleteOldBackups(
@@ -247,28 +218,12 @@ internal sealed partial class BackupSchedule : BackgroundService
         }
         else
         {
-            newestBackupTime = now;
-            SetAgeOrigin(now);
+            newestScheduledTime = now;
+            reportedAge.CountFrom(now);
             Log.Saved(logger, file, state.Revision);
         }
 
         backups.DeleteOldBackups(state, now, file, options.BackupKeep);
-    }
-
-    // The interval is measured from the newest backup file, not from the node's start. Otherwise, frequent restarts
-    // would either prevent backups, or create so many that all the older backups would be deleted.
-    private void ResumeFromExistingFiles(BackupFolder backups, PlacementSnapshot state, DateTimeOffset now)
-    {
-        if (backups.FindNewestBackupTime(state, now) is not { } newestFileTime)
-        {
-            return;
-        }
-
-        newestBackupTime = newestFileTime;
-        SetAgeOrigin(newestFileTime);
-
-        // If the node stopped shortly after a change, no file has the current placement, and an extra backup is needed.
-        extraTrigger.Reset(state, isSaved: backups.HasPlacementOf(state, now));
     }
 
     // On a full volume, a scheduled backup deletes old files and tries again, until no more files may be deleted.
@@ -297,48 +252,5 @@ internal sealed partial class BackupSchedule : BackgroundService
                 extraTrigger.PauseAfter(time.GetElapsedTime(startTimestamp));
             }
         }
-    }
-
-    private void ReportFailure(Exception failure, bool isExtra)
-    {
-        var advice = IsVolumeFull(failure) ? ". Enlarge the volume, or lower -backup-keep" : "";
-        if (isExtra)
-        {
-            Log.ExtraFailed(logger, options.BackupDirectory!, failure.Message + advice);
-        }
-        else
-        {
-            Log.Failed(logger, options.BackupDirectory!, failure.Message + advice);
-        }
-
-        var kind = isExtra ? "an extra" : "a scheduled";
-        _ = notices.Add($"{kind} backup to {options.BackupDirectory} failed "
-            + "within the last hour; see the node's log for the reason");
-    }
-
-    private static bool IsVolumeFull(Exception failure) =>
-        failure is IOException { HResult: NoSpaceLeft or QuotaExceeded };
-
-    private void SetAgeOrigin(DateTimeOffset origin) => Volatile.Write(ref ageOriginUnixMs, origin.ToUnixTimeMilliseconds());
-
-    private static partial class Log
-    {
-        [LoggerMessage(3500, LogLevel.Information, "Saved and verified the backup {File}, revision {Revision}")]
-        public static partial void Saved(ILogger logger, string file, long revision);
-
-        [LoggerMessage(3501, LogLevel.Error, "A scheduled backup to {Directory} failed: {Reason}")]
-        public static partial void Failed(ILogger logger, string directory, string reason);
-
-        [LoggerMessage(3504, LogLevel.Error, "A scheduled backup to {Directory} has not finished after {Seconds} s. No other is started until it ends: check the volume")]
-        public static partial void Hangs(ILogger logger, string directory, long seconds);
-
-        [LoggerMessage(3505, LogLevel.Warning, "{Directory} is full. Old backups were deleted before the new one was written: {Count}")]
-        public static partial void MadeRoom(ILogger logger, string directory, int count);
-
-        [LoggerMessage(3510, LogLevel.Information, "Saved the extra backup {File}, revision {Revision}")]
-        public static partial void SavedExtra(ILogger logger, string file, long revision);
-
-        [LoggerMessage(3511, LogLevel.Warning, "An extra backup to {Directory} failed: {Reason}")]
-        public static partial void ExtraFailed(ILogger logger, string directory, string reason);
     }
 }

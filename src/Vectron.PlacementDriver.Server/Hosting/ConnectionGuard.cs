@@ -1,7 +1,5 @@
-using System.Collections.Concurrent;
 using System.IO.Pipelines;
 using System.Net;
-using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
@@ -16,37 +14,27 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// exceeds its budget is paused. One that exceeds it by far (a flood) is closed.
 /// </summary>
 /// <remarks>
-/// A client address that misbehaves collects strikes, which decay over time. Each strike beyond a tolerated number
-/// delays the address's new connections further. Open connections are not delayed, so other clients behind the same
-/// address keep working. A connection that merely ends without a call earns no strike, because a proxy passes on
-/// hundreds of such connections during an outage.
+/// The client's address is penalized too: <see cref="AddressStrikes"/> delays its new connections. A connection that
+/// merely ends without a call earns no strike, because a proxy passes on hundreds of such connections during an outage.
 /// </remarks>
 internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
 {
-    // Some strikes are tolerated, because many clients may share the address with one that misbehaves once.
-    private const double ToleratedStrikes = 20;
-    private const double MaxStrikes = 120;
     private const double StrikesPerFlood = 20;
-    private const int MaxTrackedAddresses = 10_000;
-    private const int IPv6NetworkBytes = 8;
 
-    private static readonly TimeSpan DelayPerStrike = TimeSpan.FromMilliseconds(50);
-
-    // A connection that exceeds its frame budget is paused. If the pause would be longer than this, the connection is
-    // closed instead. No well-behaved client exceeds its budget by that much.
+    // A connection that would need a longer pause is a flood. No well-behaved client exceeds its budget by that much.
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
 
     private static readonly PathString PlacementPath = "/" + PlacementService.Descriptor.FullName;
 
-    private readonly ConcurrentDictionary<IPAddress, AddressRecord> records = new();
+    private readonly AddressStrikes strikes = new(refusalLog, time);
 
     /// <summary>Serves a connection, after a delay if earlier connections from the same address misbehaved.</summary>
     /// <param name="connection">A connection that carries HTTP/2 in plain text; any TLS layer has already decrypted it.</param>
     /// <param name="next">The rest of the connection pipeline.</param>
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
-        var clientAddress = GetClientAddress(connection.RemoteEndPoint);
-        var isAdmitted = await AdmitAfterDelayAsync(connection, clientAddress);
+        var clientAddress = AddressStrikes.GetClientAddress(connection.RemoteEndPoint);
+        var isAdmitted = await strikes.AdmitAfterDelayAsync(connection, clientAddress);
         if (!isAdmitted)
         {
             return;
@@ -64,26 +52,6 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         var closeRequested = lifetime?.ConnectionClosedRequested ?? CancellationToken.None;
         await using var registration = closeRequested.Register(() => OnCloseRequested(connection, input));
         await next(connection);
-    }
-
-    /// <summary>Middleware that increases a connection's frame budget for each answered call.</summary>
-    public static Task AddFrameBudgetForCallAsync(HttpContext context, RequestDelegate next)
-    {
-        var isPlacementCall = context.Request.Path.StartsWithSegments(PlacementPath, StringComparison.Ordinal);
-        if (isPlacementCall)
-        {
-            // RpcInterceptor increases the budget for these calls, because it already runs code when they end.
-            return next(context);
-        }
-
-        // Unary admin calls also pass RpcInterceptor, so they count twice.
-        return InvokeAndAddBudgetAsync(context, next);
-    }
-
-    private static async Task InvokeAndAddBudgetAsync(HttpContext context, RequestDelegate next)
-    {
-        await next(context);
-        context.Features.Get<FrameBudget>()?.RecordAnsweredCall();
     }
 
     private static void OnCloseRequested(ConnectionContext connection, Http2FrameLimiter input)
@@ -106,7 +74,7 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         var isFlood = pause > MaxPause;
         if (isFlood)
         {
-            GetOrAddRecord(clientAddress).AddStrikes(StrikesPerFlood, time);
+            strikes.Add(clientAddress, StrikesPerFlood);
             refusalLog.Flood(connection.RemoteEndPoint);
             KeepWorkerFromSuspicion(connection);
             var reason = new ConnectionAbortedException("the connection sends a flood of HTTP/2 frames that belong to no call");
@@ -121,145 +89,31 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         if (budget.AnsweredCallCount == 0)
         {
             var fractionOfFlood = pause / MaxPause;
-            GetOrAddRecord(clientAddress).AddStrikes(StrikesPerFlood * fractionOfFlood, time);
+            strikes.Add(clientAddress, StrikesPerFlood * fractionOfFlood);
         }
 
-        await WaitUnlessClosedAsync(connection, pause);
+        await Task.Delay(pause, time, connection.ConnectionClosed)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private async ValueTask<bool> AdmitAfterDelayAsync(ConnectionContext connection, IPAddress clientAddress)
+    /// <summary>Middleware that increases the frame budget for each answered call outside PlacementService.</summary>
+    public static Task AddFrameBudgetForCallAsync(HttpContext context, RequestDelegate next)
     {
-        if (!records.TryGetValue(clientAddress, out var record))
+        var isPlacementCall = context.Request.Path.StartsWithSegments(PlacementPath, StringComparison.Ordinal);
+        if (isPlacementCall)
         {
-            return true;
+            // RpcInterceptor increases the budget for these calls, because it already runs code when they end.
+            return next(context);
         }
 
-        var excessStrikes = record.GetCurrentStrikes(time) - ToleratedStrikes;
-        var delay = excessStrikes * DelayPerStrike;
-        if (delay <= TimeSpan.Zero)
-        {
-            return true;
-        }
-
-        // Log that this connection is being delayed.
-        refusalLog.Tarpit(connection.RemoteEndPoint);
-        if (!record.TryStartWaiting())
-        {
-            // Too many connections from this address are already waiting.
-            connection.Abort();
-            return false;
-        }
-
-        await WaitUnlessClosedAsync(connection, delay);
-        record.StopWaiting();
-        return !connection.ConnectionClosed.IsCancellationRequested;
+        // Unary admin calls also pass RpcInterceptor, so they count twice.
+        return InvokeAndAddBudgetAsync(context, next);
     }
 
-    private ConfiguredTaskAwaitable WaitUnlessClosedAsync(ConnectionContext connection, TimeSpan delay) =>
-        Task.Delay(delay, time, connection.ConnectionClosed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-    private AddressRecord GetOrAddRecord(IPAddress clientAddress)
+    private static async Task InvokeAndAddBudgetAsync(HttpContext context, RequestDelegate next)
     {
-        if (records.Count >= MaxTrackedAddresses)
-        {
-            MakeRoomForRecord();
-        }
-
-        return records.GetOrAdd(clientAddress, static _ => new AddressRecord());
-    }
-
-    private void MakeRoomForRecord()
-    {
-        foreach (var (address, record) in records)
-        {
-            if (record.GetCurrentStrikes(time) <= 0)
-            {
-                records.TryRemove(address, out _);
-            }
-        }
-
-        if (records.Count >= MaxTrackedAddresses)
-        {
-            // All tracked addresses still have strikes. Forget them anyway, to limit memory use.
-            records.Clear();
-        }
-    }
-
-    // Treats an IPv6 /64 network as one address: a single client usually has a whole /64 network, with 2^64 addresses.
-    private static IPAddress GetClientAddress(EndPoint? endpoint)
-    {
-        if (endpoint is not IPEndPoint { Address: var address })
-        {
-            return IPAddress.None;
-        }
-
-        if (address.IsIPv4MappedToIPv6)
-        {
-            return address.MapToIPv4();
-        }
-
-        var bytes = address.GetAddressBytes();
-        var isIPv6 = bytes.Length > IPv6NetworkBytes;
-        if (isIPv6)
-        {
-            var hostPart = bytes.AsSpan(start: IPv6NetworkBytes);
-            hostPart.Clear();
-        }
-
-        return new IPAddress(bytes);
-    }
-
-    private sealed class AddressRecord
-    {
-        private const double StrikeDecayPerSecond = 1;
-
-        // Limits memory use: while a connection waits, everything that its client sends stays in a buffer.
-        private const int MaxWaitingConnections = 16;
-
-        private readonly Lock sync = new();
-        private double strikes;
-        private long lastStrikeTimestamp;
-        private int waitingCount;
-
-        public double GetCurrentStrikes(TimeProvider time)
-        {
-            lock (sync)
-            {
-                var decayedStrikes = time.GetElapsedTime(lastStrikeTimestamp).TotalSeconds * StrikeDecayPerSecond;
-                return Math.Max(0, strikes - decayedStrikes);
-            }
-        }
-
-        public void AddStrikes(double count, TimeProvider time)
-        {
-            lock (sync)
-            {
-                strikes = Math.Min(MaxStrikes, GetCurrentStrikes(time) + count);
-                lastStrikeTimestamp = time.GetTimestamp();
-            }
-        }
-
-        public bool TryStartWaiting()
-        {
-            lock (sync)
-            {
-                if (waitingCount >= MaxWaitingConnections)
-                {
-                    return false;
-                }
-
-                waitingCount++;
-                return true;
-            }
-        }
-
-        public void StopWaiting()
-        {
-            lock (sync)
-            {
-                waitingCount--;
-            }
-        }
+        await next(context);
+        context.Features.Get<FrameBudget>()?.RecordAnsweredCall();
     }
 
     private sealed record MeteredPipe(PipeReader Input, PipeWriter Output) : IDuplexPipe;

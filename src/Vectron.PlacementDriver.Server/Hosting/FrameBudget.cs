@@ -5,15 +5,6 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// a rate per second and a burst size. The connection earns extra frames for each answered call, and for the bytes sent
 /// to the client, because the client acknowledges those bytes with window updates. Any thread may add to the budget,
 /// but only the code that reads from the connection may spend it.
-/// <para>
-/// A stream reset costs more than other frames. It cancels a call, so the work already done for that call is wasted. It
-/// also frees a stream slot, so a client could use resets to start any number of calls. But well-behaved clients also
-/// reset each call whose deadline passes, and reset hundreds at once when this node stalls. So two kinds are free:
-/// </para>
-/// <list type="bullet">
-/// <item>The reset of a call that has run for a while is never charged, because that call did occupy its slot.</item>
-/// <item>For younger calls, the connection saves up one free reset for each answered call.</item>
-/// </list>
 /// </summary>
 internal sealed class FrameBudget(TimeProvider time)
 {
@@ -23,11 +14,15 @@ internal sealed class FrameBudget(TimeProvider time)
     /// <summary>The largest burst of frames.</summary>
     public const int MaxBurstFrames = 1_000;
 
-    /// <summary>The cost of a reset that is not free, in frames.</summary>
+    /// <summary>
+    /// The cost of an <em>early reset</em>, which cancels a call soon after it began. It wastes the work done for the
+    /// call, and frees a stream slot, so a client could use early resets to start any number of calls.
+    /// </summary>
     public const int FramesPerReset = 4;
 
-    /// <summary>The maximum number of free resets that a connection can save up from answered calls.</summary>
-    public const int MaxFreeResets = 5_000;
+    // Well-behaved clients also reset each call whose deadline passes, and hundreds at once when this node stalls. So
+    // each answered call prepays one early reset, up to this number.
+    private const int MaxPrepaidResets = 5_000;
 
     // Covers two window updates, a ping acknowledgement and one spare frame.
     private const int FramesPerAnsweredCall = 4;
@@ -36,25 +31,19 @@ internal sealed class FrameBudget(TimeProvider time)
     // 4 KiB allows twice that rate.
     private const int SentBytesPerEarnedFrame = 4_096;
 
-    private static readonly TimeSpan MinAgeForFreeReset = TimeSpan.FromMilliseconds(20);
+    private readonly FreeResetThreshold freeResetThreshold = new(time);
 
-    // Any thread adds to these two counters. Spend subtracts the bytes that it has turned into frames.
+    // Any thread adds to these two counters. Refill subtracts the bytes that it has turned into frames.
     private long answeredCallCount;
     private long sentBytes;
 
-    // The answered calls that Spend has already turned into frames and free resets.
+    // The answered calls that Refill has already turned into frames and prepaid resets.
     private long creditedCallCount;
-    private long freeResets;
+    private long prepaidResets;
 
     // The frames that were left at the last refill; negative if the client has exceeded its budget.
     private double balance = MaxBurstFrames;
     private long lastRefillTimestamp = time.GetTimestamp();
-
-    // Calls have no stored start times. A checkpoint notes the newest stream id instead: if that was 41 at the
-    // checkpoint, then MinAgeForFreeReset later, all streams up to 41 are old enough for a free reset.
-    private int checkpointStreamId;
-    private long checkpointTimestamp = time.GetTimestamp();
-    private int maxFreeResetStreamId;
 
     /// <summary>The number of answered calls.</summary>
     public long AnsweredCallCount => Interlocked.Read(ref answeredCallCount);
@@ -63,28 +52,17 @@ internal sealed class FrameBudget(TimeProvider time)
     public void RecordAnsweredCall() => Interlocked.Increment(ref answeredCallCount);
 
     /// <summary>
-    /// Records the connection's newest stream id, and returns the highest stream id that may be reset for free. Calls up
-    /// to that id are at least <see cref="MinAgeForFreeReset"/> old.
+    /// Records the connection's newest stream id, and returns the highest stream id whose reset is no longer early.
+    /// Such resets are free, so the caller does not pass them to <see cref="Spend"/>.
     /// </summary>
-    /// <param name="newestStreamId">The newest call's stream id. Stream ids only grow (RFC 9113, section 5.1.1).</param>
-    public int UpdateFreeResetThreshold(int newestStreamId)
-    {
-        if (time.GetElapsedTime(checkpointTimestamp) >= MinAgeForFreeReset)
-        {
-            maxFreeResetStreamId = checkpointStreamId;
-            checkpointStreamId = newestStreamId;
-            checkpointTimestamp = time.GetTimestamp();
-        }
-
-        return maxFreeResetStreamId;
-    }
+    public int UpdateFreeResetThreshold(int newestStreamId) => freeResetThreshold.Update(newestStreamId);
 
     /// <summary>Counts bytes sent to the client.</summary>
     public void RecordSentBytes(int bytes) => Interlocked.Add(ref sentBytes, bytes);
 
     /// <summary>Charges the budget for received frames.</summary>
     /// <param name="frames">The number of control frames, not counting resets.</param>
-    /// <param name="resets">The number of calls that the client reset soon after they began.</param>
+    /// <param name="resets">The number of early resets.</param>
     /// <returns>How long to wait before reading more; zero if the connection is within its budget.</returns>
     public TimeSpan Spend(int frames, int resets = 0)
     {
@@ -94,11 +72,11 @@ internal sealed class FrameBudget(TimeProvider time)
         }
 
         Refill();
-        var usedFreeResets = Math.Min(resets, freeResets);
-        freeResets -= usedFreeResets;
-        var paidResets = resets - usedFreeResets;
+        var coveredResets = Math.Min(resets, prepaidResets);
+        prepaidResets -= coveredResets;
+        var chargedResets = resets - coveredResets;
         balance -= frames;
-        balance -= paidResets * FramesPerReset;
+        balance -= chargedResets * FramesPerReset;
         if (balance >= 0)
         {
             return TimeSpan.Zero;
@@ -108,12 +86,12 @@ internal sealed class FrameBudget(TimeProvider time)
         return TimeSpan.FromSeconds(owedFrames / FramesPerSecond);
     }
 
-    // Adds the frames and free resets that the connection has earned since the last refill.
+    // Adds the frames and prepaid resets that the connection has earned since the last refill.
     private void Refill()
     {
         var newCallCount = AnsweredCallCount - creditedCallCount;
         creditedCallCount += newCallCount;
-        freeResets = Math.Min(MaxFreeResets, freeResets + newCallCount);
+        prepaidResets = Math.Min(MaxPrepaidResets, prepaidResets + newCallCount);
         var framesForCalls = newCallCount * FramesPerAnsweredCall;
 
         var now = time.GetTimestamp();

@@ -5,9 +5,8 @@ namespace Vectron.PlacementDriver.Server.Shedding;
 
 /// <summary>
 /// Under sustained overload, limits how many calls of one kind are in flight, so that a new call waits about 100 ms. If
-/// 20,000 calls finish per second, the limit is 2,000. Shedding starts once too many calls have been in flight for half
-/// a second, so short bursts of any size are admitted. Shedding stops after half a second without a refusal. This
-/// follows CoDel (RFC 8289).
+/// 20,000 calls finish per second, the limit is 2,000. The limiter is <em>shedding</em> while it has a limit. As in
+/// CoDel (RFC 8289), short bursts of any size are admitted.
 /// </summary>
 /// <remarks>
 /// The rate is measured in windows of at least 50 ms. Only a finishing call ends a window, so the limiter costs nothing
@@ -129,7 +128,7 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
         refusedCountAtWindowStart += refusedInWindow;
         if (windowLength > MaxWindowLength)
         {
-            // The node was paused or idle, so the earlier measurements are stale.
+            // No call finished for a long time: the node was paused or idle. So the earlier measurements are stale.
             StopShedding();
         }
         else if (IsShedding)
@@ -153,20 +152,25 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
         }
         else
         {
-            UpdateLimit();
+            ShedAtCurrentRate();
         }
     }
 
     private void StartSheddingIfOverloadLasts(double measuredRate, TimeSpan windowLength)
     {
-        var callsPerTargetWait = measuredRate * TargetWait.TotalSeconds;
-        var isOverloaded = Volatile.Read(ref inFlight) > Math.Max(MinLimit, callsPerTargetWait);
+        var isOverloaded = Volatile.Read(ref inFlight) > ComputeLimit(measuredRate);
         overloadDuration = isOverloaded ? overloadDuration + windowLength : TimeSpan.Zero;
         if (overloadDuration >= ReactionTime)
         {
             completionsPerSecond = measuredRate;
-            UpdateLimit();
+            ShedAtCurrentRate();
         }
+    }
+
+    private static int ComputeLimit(double callsPerSecond)
+    {
+        var callsPerTargetWait = (int)(callsPerSecond * TargetWait.TotalSeconds);
+        return Math.Max(MinLimit, callsPerTargetWait);
     }
 
     private void StopShedding()
@@ -176,10 +180,9 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
         timeWithoutRefusals = TimeSpan.Zero;
     }
 
-    private void UpdateLimit()
+    private void ShedAtCurrentRate()
     {
-        var callsPerTargetWait = (int)(completionsPerSecond * TargetWait.TotalSeconds);
-        var newLimit = Math.Max(MinLimit, callsPerTargetWait);
+        var newLimit = ComputeLimit(completionsPerSecond);
         refusal = EncodedStatus.Of(new Status(
             StatusCode.ResourceExhausted,
             $"{newLimit} {callKind} are in progress and this node completes {completionsPerSecond:F0} per second, "

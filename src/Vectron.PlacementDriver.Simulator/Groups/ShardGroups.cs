@@ -17,24 +17,6 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     private readonly TimeProvider time = time ?? TimeProvider.System;
     private readonly GroupTimings timings = timings ?? GroupTimings.Instant;
     private readonly Dictionary<ulong, ShardGroup> groups = [];
-    private readonly HashSet<ulong> deletedShardIds = [];
-    private readonly SortedSet<ulong> cutOffWorkers = [];
-    private readonly SortedSet<string> deletedCollections = new(StringComparer.Ordinal);
-
-    /// <summary>
-    /// The shards that have lost data: their group has formed, but some of its data is not on any member's disk.
-    /// Deleted shards are left out. So are redundant groups, whose data a split or merge keeps in other groups.
-    /// </summary>
-    public ImmutableArray<ulong> ShardsWithDataLoss
-    {
-        get
-        {
-            lock (gate)
-            {
-                return [.. groups.Keys.Where(HasLostNeededData).Order()];
-            }
-        }
-    }
 
     /// <summary>Starts a replica that bootstraps its group together with the other initial members.</summary>
     public StartOutcome Bootstrap(
@@ -55,6 +37,22 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
 
             return group.Bootstrap(workerId, time.GetUtcNow());
         }
+    }
+
+    private ShardGroup GetOrAddGroup(
+        ulong shardId, string collection, ImmutableSortedDictionary<ulong, string> initialMembers)
+    {
+        if (groups.TryGetValue(shardId, out var existingGroup))
+        {
+            return existingGroup;
+        }
+
+        var group = new ShardGroup(shardId, collection, initialMembers, seed, timings);
+        groups[shardId] = group;
+
+        // If the collection is already deleted, so is this shard.
+        InheritDeletion(shardId, collection);
+        return group;
     }
 
     /// <summary>Starts a replica that has data, or that waits for the leader to add it.</summary>
@@ -99,114 +97,6 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     /// <summary>The last index on a replica's disk; 0 for a new replica.</summary>
     public ulong GetIndexOnDisk(ulong shardId, ulong workerId) =>
         WithGroup(shardId, (group, _) => group.GetIndexOnDisk(workerId));
-
-    /// <summary>Whether a worker's copy of a shard is still needed.</summary>
-    public bool IsNeeded(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) =>
-    {
-        var isMemberOfFormedGroup = group.HasFormed && group.Members.ContainsKey(workerId);
-        if (!isMemberOfFormedGroup)
-        {
-            return false;
-        }
-
-        var isDataObsolete = group.IsRedundant || deletedShardIds.Contains(shardId);
-        return !isDataObsolete;
-    });
-
-    /// <summary>
-    /// Records that a collection is being deleted, so its data is no longer needed. This applies to the given shards
-    /// and to all existing groups of the collection.
-    /// </summary>
-    public void RecordShardsDeleted(string collection, IEnumerable<ulong> shards)
-    {
-        lock (gate)
-        {
-            deletedCollections.Add(collection);
-            deletedShardIds.UnionWith(shards);
-            foreach (var (shardId, group) in groups)
-            {
-                if (group.Collection == collection)
-                {
-                    deletedShardIds.Add(shardId);
-                }
-            }
-        }
-    }
-
-    /// <summary>
-    /// Announces that a collection is about to be created. The data of its new groups counts as needed, even if a
-    /// collection with the same name was deleted earlier.
-    /// </summary>
-    public void AnnounceCreation(string collection)
-    {
-        lock (gate)
-        {
-            deletedCollections.Remove(collection);
-        }
-    }
-
-    /// <summary>
-    /// Records that a collection exists, possibly under the name of a deleted collection. The data of its new groups
-    /// counts as needed, but the given shards of the deleted collection are no longer needed.
-    /// </summary>
-    public void RecordCollectionExists(string collection, IEnumerable<ulong> formerShardIds)
-    {
-        lock (gate)
-        {
-            deletedCollections.Remove(collection);
-            deletedShardIds.UnionWith(formerShardIds);
-        }
-    }
-
-    /// <summary>
-    /// Marks a worker as cut off from the driver, or clears the mark. The driver is not blamed for removing such a
-    /// worker's replicas, because the driver cannot know that those replicas are alive.
-    /// </summary>
-    public void SetCutOff(ulong workerId, bool isCutOff)
-    {
-        lock (gate)
-        {
-            if (isCutOff)
-            {
-                cutOffWorkers.Add(workerId);
-            }
-            else
-            {
-                cutOffWorkers.Remove(workerId);
-            }
-        }
-    }
-
-    /// <summary>Records when the given shard epoch first appeared in any worker's assignment list.</summary>
-    public void RecordEpochSeen(ulong shardId, ulong epoch) =>
-        WithGroup(shardId, (group, now) => group.RecordEpochSeen(epoch, now));
-
-    /// <summary>
-    /// Adds a member through the leader. The epoch is the shard epoch in the assignment that requested the change. The
-    /// driver is not blamed for what happened after a worker first saw that epoch. Pass 0 to judge it by the present.
-    /// </summary>
-    public GroupChangeResult TryAddMember(ulong shardId, ulong leader, ulong workerId, string address, ulong epoch = 0) =>
-        RunOnLeader(shardId, leader, (group, now) => group.TryAddMember(workerId, address, epoch, now));
-
-    /// <summary>
-    /// Removes a member through the leader. The epoch has the same meaning as in <see cref="TryAddMember"/>.
-    /// </summary>
-    public GroupChangeResult TryRemoveMember(ulong shardId, ulong leader, ulong workerId, ulong epoch = 0) =>
-        RunOnLeader(shardId, leader, (group, now) =>
-        {
-            var change = group.TryRemoveMember(workerId, epoch, now);
-            if (cutOffWorkers.Contains(workerId))
-            {
-                // The driver is not to blame, because it cannot know that the worker is alive.
-                return change with { Problem = null };
-            }
-
-            return change;
-        });
-
-    /// <summary>Transfers leadership from the current leader to another member.</summary>
-    public GroupChangeResult TryTransferLeadership(ulong shardId, ulong leader, ulong targetId) =>
-        RunOnLeader(shardId, leader, (group, now) => group.TryTransferLeadership(targetId, now));
 
     /// <summary>Causes a worker's leader replicas to hang, or resumes all of the worker's replicas.</summary>
     public void SetHanging(ulong workerId, bool isHanging)
@@ -290,47 +180,6 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     public void RecordReplicaDeleted(ulong shardId, ulong workerId) =>
         WithGroup(shardId, (group, _) => group.RecordReplicaDeleted(workerId));
 
-    private bool HasLostNeededData(ulong shardId)
-    {
-        if (deletedShardIds.Contains(shardId))
-        {
-            return false;
-        }
-
-        return groups[shardId] is { HasFormed: true, HasLostData: true, IsRedundant: false };
-    }
-
-    private ShardGroup GetOrAddGroup(
-        ulong shardId, string collection, ImmutableSortedDictionary<ulong, string> initialMembers)
-    {
-        if (groups.TryGetValue(shardId, out var existingGroup))
-        {
-            return existingGroup;
-        }
-
-        var group = new ShardGroup(shardId, collection, initialMembers, seed, timings);
-        groups[shardId] = group;
-        if (deletedCollections.Contains(collection))
-        {
-            // A worker may first hear of a new shard when its collection is already being deleted.
-            deletedShardIds.Add(shardId);
-        }
-
-        return group;
-    }
-
-    private GroupChangeResult RunOnLeader(
-        ulong shardId, ulong leader, Func<ShardGroup, DateTimeOffset, GroupChangeResult> change) =>
-        WithGroup(shardId, (group, now) =>
-        {
-            if (group.Leader != leader || group.IsHanging(leader))
-            {
-                return new GroupChangeResult(IsCommitted: false);
-            }
-
-            return change(group, now);
-        });
-
     private void WithGroup(ulong shardId, Action<ShardGroup, DateTimeOffset> action)
     {
         lock (gate)
@@ -344,7 +193,6 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         }
     }
 
-    // Runs the query under the lock, after the group's due events. Returns the default value if there is no such group.
     private T? WithGroup<T>(ulong shardId, Func<ShardGroup, DateTimeOffset, T> query)
     {
         lock (gate)

@@ -14,10 +14,10 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// Live replicas that have caught up, and whose copy is <see cref="CopyHealth.Complete"/>.
 /// </param>
 /// <param name="UnverifiedCount">
-/// Replicas that may lack vectors, because they may have caught up from a Raft snapshot without vectors.
+/// Replicas whose copy is late or has a gap: they may have caught up from a Raft snapshot without vectors.
 /// </param>
 /// <param name="UnprovenCount">
-/// Replicas that are good enough for routes, but not proven, because they once seemed far behind.
+/// Replicas whose copy is only in doubt, because they once seemed far behind. Such a copy still counts as complete.
 /// </param>
 /// <param name="HasLeader">Whether the shard's leader is serving, and the shard is not <see cref="Shard.Leaderless"/>.</param>
 public readonly record struct ShardTally(
@@ -57,6 +57,10 @@ public readonly record struct ShardTally(
 
     private bool HasPendingMember => FindPendingMember(Shard) != 0;
 
+    // Returns 0 if the shard has no pending member.
+    private static ulong FindPendingMember(Shard shard) =>
+        shard.Move is { Phase: MovePhase.Adding } move ? move.TargetId : 0;
+
     /// <summary>Counts the replicas of a shard.</summary>
     public static ShardTally Of(IPlacementState state, Shard shard)
     {
@@ -80,13 +84,13 @@ public readonly record struct ShardTally(
             var isUsable = replicaHealth.Allows(Permission.Redundancy) && hasCompleteCopy;
             var isLiveAndComplete = isLive && replicaHealth != ReplicaHealth.CatchingUp && hasCompleteCopy;
             var isUnverified = copyHealth == CopyHealth.Unverified;
-            var isRoutableButUnproven = replica is { IsProven: false, IsComplete: true };
+            var isOnlyInDoubt = replica is { IsProven: false, IsComplete: true };
 
             live += isLive ? 1 : 0;
             usable += isUsable ? 1 : 0;
             liveAndComplete += isLiveAndComplete ? 1 : 0;
             unverified += isUnverified ? 1 : 0;
-            unproven += isRoutableButUnproven ? 1 : 0;
+            unproven += isOnlyInDoubt ? 1 : 0;
         }
 
         return new ShardTally(shard, live, usable, liveAndComplete, unverified, unproven, state.HasLeader(shard));
@@ -94,10 +98,6 @@ public readonly record struct ShardTally(
 
     /// <summary>Describes the redundancy, such as "2 of 3 replicas".</summary>
     public string Describe() => InvariantText.Of($"{UsableCount} of {Shard.ReplicationFactor} replicas");
-
-    // Returns 0 if the shard has no pending member.
-    private static ulong FindPendingMember(Shard shard) =>
-        shard.Move is { Phase: MovePhase.Adding } move ? move.TargetId : 0;
 
     // A replica that is about to run does not count as stopped.
     private static ReplicaHealth GetCountedHealth(in Replica replica)
@@ -108,7 +108,7 @@ public readonly record struct ShardTally(
             return health;
         }
 
-        // A replica is assumed to run before its shard's first election, or if it claims to lead.
+        // ExpectedHealth assumes that a replica runs before its shard's first election, or if it claims to lead.
         var expectedHealth = replica.ExpectedHealth;
         var isAssumedToRun = expectedHealth != ReplicaHealth.Stopped;
         if (isAssumedToRun)

@@ -103,7 +103,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             }
         }
 
-        // If the history does not reach back to the start of the scrub, a change cannot be ruled out.
+        // If the history does not reach back to the start of the scrub, what happened to the worker is unknown.
         var reachesBackToScrub = !entries.IsEmpty && entries[0].Revision <= Revision;
         return reachesBackToScrub ? null : MessageCode.ConfirmedWorkerUnknown.With(WorkerId);
     }
@@ -142,21 +142,22 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
 
     private CodedMessage? FindShardChange(PlacementDraft draft, Worker worker, ImmutableArray<Shard> heldShards)
     {
-        var epochs = new SortedDictionary<ulong, ulong>();
+        var checkedEpochs = new SortedDictionary<ulong, ulong>();
         foreach (var (id, epoch) in Shards)
         {
-            epochs[id] = epoch;
+            checkedEpochs[id] = epoch;
         }
 
         foreach (var shard in heldShards)
         {
-            if (!epochs.TryGetValue(shard.Id, out var checkedEpoch))
+            if (!checkedEpochs.TryGetValue(shard.Id, out var checkedEpoch))
             {
                 return MessageCode.ConfirmedShardUnchecked.With(WorkerId, shard.Id);
             }
 
-            var isChanging = shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp or MovePhase.Removing };
-            if (checkedEpoch != shard.Epoch || isChanging)
+            var areMembersChanging =
+                shard.Move is { Phase: MovePhase.Adding or MovePhase.CatchingUp or MovePhase.Removing };
+            if (checkedEpoch != shard.Epoch || areMembersChanging)
             {
                 return MessageCode.ConfirmedShardChanged.With(WorkerId, shard.Id);
             }
@@ -185,6 +186,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             return true;
         }
 
+        // A search-only worker is no member of the group, so SearchCopies tracks its copy instead of copy.Reason.
         if (worker.IsSearchOnly)
         {
             var mayHaveMissedWrites = !SearchCopies.CanBeComplete(draft, shard, worker);

@@ -47,6 +47,7 @@ public sealed record LeaveFreeze(bool Force) : Command
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, DescribeObstacles(review));
         }
 
+        // Heartbeats may have shown ids that this state has not issued yet.
         var nextWorkerId = Math.Max(draft.NextWorkerId, freeze.SeenWorkerId + 1);
         var nextShardId = Math.Max(draft.NextShardId, freeze.SeenShardId + 1);
         if (FindOverflow(draft, freeze, nextWorkerId, nextShardId) is { } overflow)
@@ -55,8 +56,10 @@ public sealed record LeaveFreeze(bool Force) : Command
         }
 
         // A restored state may show splits and merges as unfinished that the workers completed after the backup.
+        // Find them now, because the evidence is in the reports that UpdateShards clears.
         var completedReshapes = CompletedReshapes.Find(draft, freeze);
-        draft.LeaveFreeze(nextWorkerId + SafetyMargin, nextShardId + SafetyMargin, AssignmentsEpochMargin, Force);
+        draft.LeaveFreeze(
+            nextWorkerId + SafetyMargin, nextShardId + SafetyMargin, AssignmentsEpochMargin, discardsLostShards: Force);
         UpdateShards(draft, freeze);
         foreach (var reshape in completedReshapes)
         {
@@ -77,6 +80,7 @@ public sealed record LeaveFreeze(bool Force) : Command
         return MessageCode.FreezeObstacles.With(joined);
     }
 
+    // Names the first counter that has no room left for SafetyMargin; null if all have room.
     private static CodedMessage? FindOverflow(PlacementDraft draft, ClusterFreeze freeze, ulong nextWorkerId, ulong nextShardId)
     {
         var highestEpoch = freeze.SeenShardEpoch;
@@ -100,11 +104,14 @@ public sealed record LeaveFreeze(bool Force) : Command
                 shard = MembershipAdoption.Adopt(draft, shard, group);
             }
 
-            // Raise the epoch, and clear what workers reported during the freeze.
             draft.Put(shard with
             {
                 Epoch = Math.Max(shard.Epoch, freeze.SeenShardEpoch) + SafetyMargin,
+
+                // Gateways get the raised epoch, not an older one.
                 Published = null,
+
+                // Clear what workers reported during the freeze.
                 Reported = null,
                 ReportedEpochs = null,
                 NamedLeaderId = null,

@@ -14,10 +14,6 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 [JsonConverter(typeof(CodedMessageConverter))]
 public sealed class CodedMessage : IEquatable<CodedMessage>
 {
-    private const MessageCode FirstCodeOfLevel3 = MessageCode.CopiesMarked;
-    private const MessageCode FirstCodeOfLevel4 = MessageCode.MembersNotHeardSinceMove;
-    private const MessageCode FirstCodeOfLevel5 = MessageCode.SecondVoterAlone;
-
     internal CodedMessage(MessageCode code, ImmutableArray<MessageArgument> arguments)
     {
         Code = code;
@@ -60,12 +56,12 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
         or MessageCode.WorkerUnhealthy or MessageCode.WorkerDown or MessageCode.WorkerRetired or MessageCode.WorkerBack
         or MessageCode.WorkerBackFromDown or MessageCode.ReplicasHung or MessageCode.ReplicasServeAgain;
 
-    /// <summary>Converts the message to text.</summary>
+    /// <summary>Converts the message to text, which loses its code and arguments.</summary>
     [return: NotNullIfNotNull(nameof(message))]
     public static implicit operator string?(CodedMessage? message) => message?.ToString();
 
     /// <summary>
-    /// Converts the message to text for display, and rewords one unclear sentence of feature level 1. Even a new
+    /// Converts the message to English text, and rewords one unclear sentence of feature level 1. Even a new
     /// cluster can store that sentence as the reason for a freeze, because every cluster starts at level 1.
     /// </summary>
     public override string ToString() => EnglishMessages.Table.Render(this).Replace(
@@ -131,9 +127,9 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     // unsupported too. Returns null if the level supports every code.
     private static MessageCode? FindFirstUnsupportedCode(int featureLevel) => featureLevel switch
     {
-        < FeatureLevels.MarkedCopies => FirstCodeOfLevel3,
-        < FeatureLevels.ProvenRemovals => FirstCodeOfLevel4,
-        < FeatureLevels.FirstPlacement => FirstCodeOfLevel5,
+        < FeatureLevels.MarkedCopies => MessageCode.CopiesMarked, // The first code of level 3.
+        < FeatureLevels.ProvenRemovals => MessageCode.MembersNotHeardSinceMove, // The first code of level 4.
+        < FeatureLevels.FirstPlacement => MessageCode.SecondVoterAlone, // The first code of level 5.
         _ => null,
     };
 

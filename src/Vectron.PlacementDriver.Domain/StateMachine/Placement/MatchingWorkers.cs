@@ -17,7 +17,7 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     private Topology? known;
     private Topology? eligible;
     private Topology? stable;
-    private Topology? withDiskSpace;
+    private Topology? stableWithDiskSpace;
 
     public CollectionPlacement Rules => rules;
 
@@ -35,13 +35,13 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     /// <summary>The eligible workers that could be the target of this kind of move, regardless of the shard.</summary>
     /// <remarks>No move goes to a worker that keeps restarting. Balancing also avoids nearly full disks.</remarks>
     public Topology GetMoveTargets(MoveKind kind) =>
-        kind == MoveKind.Rebalance ? StableWorkersWithDiskSpace : StableWorkers;
+        kind == MoveKind.Rebalance ? StableWithDiskSpace : Stable;
 
-    private Topology StableWorkers =>
+    private Topology Stable =>
         stable ??= Exclude(Eligible, worker => worker.IsUnstableAt(context.State.ClockUnixMs));
 
-    private Topology StableWorkersWithDiskSpace =>
-        withDiskSpace ??= Exclude(StableWorkers, worker => DiskSpaceDecider.IsTooFullToBalance(context, worker));
+    private Topology StableWithDiskSpace =>
+        stableWithDiskSpace ??= Exclude(Stable, worker => DiskSpaceDecider.IsTooFullToBalance(context, worker));
 
     /// <summary>The workers' shares of a collection. A worker that is silent or in maintenance keeps its share.</summary>
     public FairShares GetShares(int replicationFactor)
@@ -62,20 +62,29 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     /// <summary>Whether a shard has a spare worker left after one more move.</summary>
     public bool HasSpareWorkerAfterMove(Shard shard) => HasEnoughSpareWorkers(shard, needed: 2);
 
+    private bool HasEnoughSpareWorkers(Shard shard, int needed)
+    {
+        // In a large cluster, a lower bound is enough and saves counting.
+        const int SourceAndTargetOfMove = 2;
+        var maxUsedCount = shard.Replicas.Length + shard.FormerHosts.Length + SourceAndTargetOfMove;
+        var minSpareCount = EligibleWorkers.Length - maxUsedCount;
+        return minSpareCount >= needed || CountSpareWorkers(shard) >= needed;
+    }
+
     /// <summary>Counts the eligible workers that were never members of the shard, and are not the target of its move.</summary>
     public int CountSpareWorkers(Shard shard)
     {
         var spareCount = EligibleWorkers.Length;
 
-        // A target is not a host yet while its move removes a dead source first.
-        if (shard.Move is { } move && !shard.IsHost(move.TargetId))
-        {
-            SubtractIfEligible(move.TargetId);
-        }
-
         foreach (var hostId in shard.Hosts)
         {
             SubtractIfEligible(hostId);
+        }
+
+        // A move's target is usually among the hosts, but not yet while the move removes a dead source first.
+        if (shard.Move is { } move && !shard.IsHost(move.TargetId))
+        {
+            SubtractIfEligible(move.TargetId);
         }
 
         foreach (var formerHost in shard.FormerHosts)
@@ -98,15 +107,6 @@ internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacem
     }
 
     private WorkerIndex EligibleIndex => eligibleIndex ??= new WorkerIndex([.. EligibleWorkers]);
-
-    private bool HasEnoughSpareWorkers(Shard shard, int needed)
-    {
-        // In a large cluster, a lower bound is enough and saves counting.
-        const int SourceAndTargetOfMove = 2;
-        var maxUsedCount = shard.Replicas.Length + shard.FormerHosts.Length + SourceAndTargetOfMove;
-        var minSpareCount = EligibleWorkers.Length - maxUsedCount;
-        return minSpareCount >= needed || CountSpareWorkers(shard) >= needed;
-    }
 
     private Topology CreateKnownTopology()
     {

@@ -11,8 +11,8 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 internal static class LeaderAbsence
 {
     /// <summary>
-    /// A member that has reported no leader for this long counts as outside its group
-    /// (<see cref="Replica.StaysOutside"/>). The time spans three heartbeats in a row.
+    /// An outsider is a member whose last report named no leader. After this time, which spans three heartbeats in a
+    /// row, it counts as staying outside its group. <see cref="Replica.StaysOutside"/> applies this limit.
     /// </summary>
     public const long OutsideAfterMs = 10_000;
 
@@ -40,7 +40,7 @@ internal static class LeaderAbsence
         }
     }
 
-    // Returns the members whose last report named no leader; null if there are none.
+    // Returns the shard's outsiders after the report; null if there are none.
     private static ImmutableArray<Outsider>? ComputeOutsiders(Replica reporter)
     {
         var outsiders = reporter.Shard.Outsiders ?? [];
@@ -92,7 +92,8 @@ internal static class LeaderAbsence
             return nowUnixMs - outsideSinceUnixMs < LeaderlessAfterMs;
         }
 
-        // The replica is not an outsider, so it may have seen a leader until its worker's last heartbeat.
+        // The replica takes no part, but has not reported the loss of its leader: its worker may be silent, for
+        // example. It may have seen a leader until the worker's last heartbeat.
         return replica.Worker is { } worker && nowUnixMs - worker.LastHeartbeatUnixMs < LeaderlessAfterMs;
     }
 }

@@ -1,0 +1,86 @@
+namespace Vectron.PlacementDriver.Server.Backups;
+
+/// <content>Tells the operator about backups that hang or fail, and has the schedule's log messages.</content>
+internal sealed partial class BackupSchedule
+{
+    // The Linux error numbers ENOSPC and EDQUOT.
+    private const int NoSpaceLeft = 28;
+    private const int QuotaExceeded = 122;
+
+    private const int ShardsWrittenPerSecond = 5_000;
+
+    private static readonly TimeSpan MinHangTimeout = TimeSpan.FromSeconds(30);
+
+    private static TimeSpan GetHangTimeout(int shardCount) =>
+        MinHangTimeout + TimeSpan.FromSeconds(shardCount / ShardsWrittenPerSecond);
+
+    // A call to a lost network mount may never return and cannot be cancelled. It blocks only one thread, because no
+    // other backup starts meanwhile.
+    private async Task RunAndReportHangAsync(Action useFolder, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        using var timer = new PeriodicTimer(timeout, time);
+        var work = Task.Factory.StartNew(useFolder, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        var hasLoggedHang = false;
+        while (true)
+        {
+            var nextTick = timer.WaitForNextTickAsync(cancellationToken).AsTask();
+            var firstCompleted = await Task.WhenAny(work, nextTick);
+            if (firstCompleted == work)
+            {
+                break;
+            }
+
+            cancellationToken.ThrowIfCancellationRequested();
+            if (!hasLoggedHang)
+            {
+                Log.Hangs(logger, options.BackupDirectory!, (long)timeout.TotalSeconds);
+                hasLoggedHang = true;
+            }
+
+            _ = notices.Add($"a scheduled backup to {options.BackupDirectory} hung within the last hour; check the volume");
+        }
+
+        await work;
+    }
+
+    private void ReportFailure(Exception failure, bool isExtra)
+    {
+        var advice = IsVolumeFull(failure) ? ". Enlarge the volume, or lower -backup-keep" : "";
+        if (isExtra)
+        {
+            Log.ExtraFailed(logger, options.BackupDirectory!, failure.Message + advice);
+        }
+        else
+        {
+            Log.Failed(logger, options.BackupDirectory!, failure.Message + advice);
+        }
+
+        var kind = isExtra ? "an extra" : "a scheduled";
+        _ = notices.Add($"{kind} backup to {options.BackupDirectory} failed "
+            + "within the last hour; see the node's log for the reason");
+    }
+
+    private static bool IsVolumeFull(Exception failure) =>
+        failure is IOException { HResult: NoSpaceLeft or QuotaExceeded };
+
+    private static partial class Log
+    {
+        [LoggerMessage(3500, LogLevel.Information, "Saved and verified the backup {File}, revision {Revision}")]
+        public static partial void Saved(ILogger logger, string file, long revision);
+
+        [LoggerMessage(3501, LogLevel.Error, "A scheduled backup to {Directory} failed: {Reason}")]
+        public static partial void Failed(ILogger logger, string directory, string reason);
+
+        [LoggerMessage(3504, LogLevel.Error, "A scheduled backup to {Directory} has not finished after {Seconds} s. No other is started until it ends: check the volume")]
+        public static partial void Hangs(ILogger logger, string directory, long seconds);
+
+        [LoggerMessage(3505, LogLevel.Warning, "{Directory} is full. Old backups were deleted before the new one was written: {Count}")]
+        public static partial void MadeRoom(ILogger logger, string directory, int count);
+
+        [LoggerMessage(3510, LogLevel.Information, "Saved the extra backup {File}, revision {Revision}")]
+        public static partial void SavedExtra(ILogger logger, string file, long revision);
+
+        [LoggerMessage(3511, LogLevel.Warning, "An extra backup to {Directory} failed: {Reason}")]
+        public static partial void ExtraFailed(ILogger logger, string directory, string reason);
+    }
+}

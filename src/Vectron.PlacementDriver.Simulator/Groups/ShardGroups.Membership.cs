@@ -1,0 +1,73 @@
+namespace Vectron.PlacementDriver.Simulator.Groups;
+
+/// <content>Changes the members and leaders of groups, as the driver requests.</content>
+/// <remarks>
+/// A result has a <see cref="GroupChangeResult.Problem"/> if the driver should not have requested the change.
+/// <c>WithGroup</c> takes the lock, and passes the shard's group, if any, and the current time to its callback.
+/// </remarks>
+internal sealed partial class ShardGroups
+{
+    private readonly SortedSet<ulong> cutOffWorkers = [];
+
+    /// <summary>Marks a worker as cut off from the driver, or clears the mark.</summary>
+    public void SetCutOff(ulong workerId, bool isCutOff)
+    {
+        lock (gate)
+        {
+            if (isCutOff)
+            {
+                cutOffWorkers.Add(workerId);
+            }
+            else
+            {
+                cutOffWorkers.Remove(workerId);
+            }
+        }
+    }
+
+    /// <summary>Records when the given shard epoch first appeared in any worker's assignment list.</summary>
+    public void RecordEpochSeen(ulong shardId, ulong epoch) =>
+        WithGroup(shardId, (group, now) => group.RecordEpochSeen(epoch, now));
+
+    /// <summary>Adds a member through the leader.</summary>
+    /// <remarks>
+    /// <paramref name="epoch"/> is the shard epoch of the assignment that requests the change. The request is judged as
+    /// of the time when that epoch first appeared, because the driver could not know of later events. Without an epoch,
+    /// the request is judged as of now.
+    /// </remarks>
+    public GroupChangeResult TryAddMember(
+        ulong shardId, ulong leader, ulong workerId, string address, ulong epoch = 0) =>
+        RunOnLeader(shardId, leader, (group, now) => group.TryAddMember(workerId, address, epoch, now));
+
+    /// <summary>
+    /// Removes a member through the leader. The epoch has the same meaning as in <see cref="TryAddMember"/>.
+    /// </summary>
+    public GroupChangeResult TryRemoveMember(ulong shardId, ulong leader, ulong workerId, ulong epoch = 0) =>
+        RunOnLeader(shardId, leader, (group, now) =>
+        {
+            var change = group.TryRemoveMember(workerId, epoch, now);
+            if (cutOffWorkers.Contains(workerId))
+            {
+                // The removal is no mistake, because the driver cannot know that the worker is alive.
+                return change with { Problem = null };
+            }
+
+            return change;
+        });
+
+    /// <summary>Transfers leadership from the current leader to another member.</summary>
+    public GroupChangeResult TryTransferLeadership(ulong shardId, ulong leader, ulong targetId) =>
+        RunOnLeader(shardId, leader, (group, now) => group.TryTransferLeadership(targetId, now));
+
+    private GroupChangeResult RunOnLeader(
+        ulong shardId, ulong leader, Func<ShardGroup, DateTimeOffset, GroupChangeResult> change) =>
+        WithGroup(shardId, (group, now) =>
+        {
+            if (group.Leader != leader || group.IsHanging(leader))
+            {
+                return new GroupChangeResult(IsCommitted: false);
+            }
+
+            return change(group, now);
+        });
+}
