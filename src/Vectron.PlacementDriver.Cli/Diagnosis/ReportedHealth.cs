@@ -9,14 +9,6 @@ namespace Vectron.PlacementDriver.Cli.Diagnosis;
 /// Adds missing findings to the health that a node reported. Nodes of earlier releases lack some checks, so this class
 /// runs those checks. It also adds a finding if this client's linearizable read failed, which no node can report.
 /// </summary>
-/// <remarks>
-/// Depending on its release, a node sends one of three things:
-/// <list type="bullet">
-/// <item>No health at all. Basic checks of workers and shards run here instead.</item>
-/// <item>Findings without an overall status. The checks of nodes and addresses, and the status, are added here.</item>
-/// <item>Findings and an overall status. Nothing is missing.</item>
-/// </list>
-/// </remarks>
 internal static class ReportedHealth
 {
     /// <summary>The status to show if nothing was found, but not every check could run.</summary>
@@ -35,6 +27,17 @@ internal static class ReportedHealth
     /// <summary>What to do about <see cref="OldVersionProblem"/>.</summary>
     public const string OldVersionRemedy = "ask an upgraded node with --address";
 
+    // How much of the health a node sends, from the oldest releases to the newest.
+    private enum Coverage
+    {
+        Nothing,
+
+        // The checks of nodes and addresses are missing, and so is the overall status.
+        WorkersAndShards,
+
+        Everything,
+    }
+
     /// <summary>Completes the response of a linearizable read.</summary>
     /// <param name="session">The session.</param>
     /// <param name="status">The response.</param>
@@ -46,17 +49,15 @@ internal static class ReportedHealth
     public static async Task<GetClusterStatusResponse> CompleteAsync(
         Session session, GetClusterStatusResponse status, bool isThorough, CancellationToken cancellationToken)
     {
-        // The first two releases send no health, so all checks must run here.
-        if (status.Health is null)
+        var coverage = GetCoverage(status);
+        if (coverage == Coverage.Nothing)
         {
             var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
             var scheduling = await session.FetchSchedulingAsync(cancellationToken);
             return Complete(status, picture, scheduling);
         }
 
-        // The releases that send findings without an overall status do not check the workers' addresses.
-        var lacksAddressCheck = status.Health.Status.Length == 0;
-        if (isThorough && lacksAddressCheck)
+        if (coverage == Coverage.WorkersAndShards && isThorough)
         {
             var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
             return Complete(status, picture, scheduling: null);
@@ -81,37 +82,40 @@ internal static class ReportedHealth
     }
 
     /// <summary>
-    /// Adds what an earlier release left out to <paramref name="status"/>, and returns that same object. The picture
-    /// and the scheduling are null if they were not read.
+    /// Adds what an earlier release left out to <paramref name="status"/>, and returns that same object. If the picture
+    /// or the scheduling is null, the checks that need it are skipped.
     /// </summary>
     public static GetClusterStatusResponse Complete(
         GetClusterStatusResponse status, ClusterPicture? picture, GetSchedulingResponse? scheduling)
     {
-        // A node that sends an overall status has run all checks itself.
-        if (status.Health is { Status.Length: > 0 })
+        var coverage = GetCoverage(status);
+        if (coverage == Coverage.Everything)
         {
             return status;
         }
 
-        var hasOnlyBasicChecks = status.Health is null;
-        status.Health ??= RunBasicChecks(picture, scheduling, status.Counts);
-
-        // The overall status is derived from the Degrades flags, and every error must make the cluster degraded.
-        foreach (var error in status.Health.Findings.Where(Findings.IsError))
+        if (coverage == Coverage.Nothing)
         {
-            error.Degrades = true;
+            status.Health = RunBasicChecks(picture, scheduling, status.Counts);
         }
 
-        var workers = picture?.Workers.Values ?? [];
-        var addressFindings = AddressCheckers.CheckWorkers(workers.Select(GetAddresses).ToArray());
-        ClusterVerdict.Complete(status, addressFindings, isServing: true);
-        if (hasOnlyBasicChecks && status.Health.Status == ClusterVerdict.Healthy)
+        AddNodeFindingsAndOverallStatus(status, picture);
+
+        // The basic checks are too few to show that a cluster is healthy.
+        if (coverage == Coverage.Nothing && status.Health.Status == ClusterVerdict.Healthy)
         {
             status.Health.Status = UnknownStatus;
         }
 
         return status;
     }
+
+    private static Coverage GetCoverage(GetClusterStatusResponse status) => status.Health switch
+    {
+        null => Coverage.Nothing,
+        { Status: "" } => Coverage.WorkersAndShards,
+        _ => Coverage.Everything,
+    };
 
     private static HealthFinding CreateNoAnswerFinding(string readFailure)
     {
@@ -137,6 +141,21 @@ internal static class ReportedHealth
         oldVersionWarning.Check = OldVersionCheck;
         health.Findings.Add(oldVersionWarning);
         return health;
+    }
+
+    private static void AddNodeFindingsAndOverallStatus(GetClusterStatusResponse status, ClusterPicture? picture)
+    {
+        // The overall status is derived from the Degrades flags, and every error must make the cluster degraded.
+        foreach (var error in status.Health.Findings.Where(Findings.IsError))
+        {
+            error.Degrades = true;
+        }
+
+        var workers = picture?.Workers.Values ?? [];
+        var addressFindings = AddressCheckers.CheckWorkers(workers.Select(GetAddresses).ToArray());
+
+        // If the node does not serve, CompleteLocal overwrites the overall status afterwards.
+        ClusterVerdict.Complete(status, addressFindings, isServing: true);
     }
 
     private static WorkerAddresses GetAddresses(WorkerView worker) =>

@@ -143,25 +143,7 @@ internal static partial class EntryPoint
         try
         {
             GoDriverData.ThrowIfPresent(options);
-            var app = BuildApp(options);
-
-            // Disposing of the queue flushes the log. The app may not get that far, because its disposal ends at the
-            // first service that throws.
-            using var logQueue = app.Services.GetRequiredService<LogQueue>();
-            Task failure;
-            await using (app)
-            {
-                var logger = app.Services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(EntryPoint));
-                ignoredSignals.Logger = logger;
-                Array.ForEach(warnings, warning => Log.SettingIgnored(logger, warning));
-                await StartUnlessStoppedAsync(app);
-
-                // This task completes only if the Raft log or the state machine fails.
-                failure = app.Services.GetRequiredService<ReplicationHost>().Failure;
-                await app.WaitForShutdownAsync();
-            }
-
-            return failure.IsCompleted ? ServerExitCode.Broken : ServerExitCode.Ok;
+            return await RunUntilShutdownAsync(BuildApp(options), warnings, ignoredSignals);
         }
 #pragma warning disable CA1031 // The outermost handler: every exception becomes a message and an exit code.
         catch (Exception exception)
@@ -185,6 +167,28 @@ internal static partial class EntryPoint
             builder.Services.AddSingleton<IHostLifetime, SignalLifetime>();
         },
         ReplicationWiring.MapPeers);
+
+    private static async Task<ServerExitCode> RunUntilShutdownAsync(
+        WebApplication app, string[] warnings, IgnoredSignals ignoredSignals)
+    {
+        // Disposing of the queue flushes the log. That cannot be left to the app, whose disposal ends at the first
+        // service that throws.
+        using var logQueue = app.Services.GetRequiredService<LogQueue>();
+
+        // This task completes only if the Raft log or the state machine fails. It is checked once the app is disposed.
+        Task replicationFailure;
+        await using (app)
+        {
+            var logger = app.Services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(EntryPoint));
+            ignoredSignals.Logger = logger;
+            Array.ForEach(warnings, warning => Log.SettingIgnored(logger, warning));
+            await StartUnlessStoppedAsync(app);
+            replicationFailure = app.Services.GetRequiredService<ReplicationHost>().Failure;
+            await app.WaitForShutdownAsync();
+        }
+
+        return replicationFailure.IsCompleted ? ServerExitCode.Broken : ServerExitCode.Ok;
+    }
 
     private static async Task StartUnlessStoppedAsync(WebApplication app)
     {

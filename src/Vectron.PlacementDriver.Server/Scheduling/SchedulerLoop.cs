@@ -18,11 +18,6 @@ internal sealed partial class SchedulerLoop(
     // A new cluster serves nobody until these tasks have initialized it.
     private static readonly TimeSpan NewClusterPollInterval = TimeSpan.FromMilliseconds(20);
 
-    private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(500);
-
-    // Keep this below 5 s (ObservationPeriod.MaxCheckGap). After a longer gap, a task that looks for silent workers
-    // assumes that this node was paused, and counts their silence from zero again.
-    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(5);
 
     private readonly TaskState[] tasks = [.. tasks.Select(task => new TaskState(task))];
@@ -59,8 +54,7 @@ internal sealed partial class SchedulerLoop(
 
     private async Task RunAsync(TaskState task, CancellationToken stoppingToken)
     {
-        var didLastRunFail = task.Backoff > TimeSpan.Zero;
-        if (didLastRunFail && time.GetElapsedTime(task.FailureTimestamp) < task.Backoff)
+        if (task.IsBackingOff(time))
         {
             return;
         }
@@ -72,19 +66,19 @@ internal sealed partial class SchedulerLoop(
                 await ProposeAsync(command, stoppingToken);
             }
 
-            task.Backoff = TimeSpan.Zero;
+            task.RecordSuccess();
         }
         catch (ReplicationException exception)
         {
             Log.NotPossibleNow(logger, task.Name, exception.Message);
-            RecordFailure(task);
+            task.RecordFailure(time);
         }
 #pragma warning disable CA1031 // A task that fails may succeed later, and must not stop the node's other work.
         catch (Exception exception) when (!IsCausedByStop(exception, stoppingToken))
 #pragma warning restore CA1031
         {
             Log.Failed(logger, exception, task.Name);
-            RecordFailure(task);
+            task.RecordFailure(time);
         }
     }
 
@@ -108,27 +102,38 @@ internal sealed partial class SchedulerLoop(
         }
     }
 
-    private void RecordFailure(TaskState task)
-    {
-        task.ScheduledTask.OnProposalFailed();
-        task.FailureTimestamp = time.GetTimestamp();
-        var doubledTicks = task.Backoff.Ticks * 2;
-        task.Backoff = TimeSpan.FromTicks(Math.Clamp(doubledTicks, MinBackoff.Ticks, MaxBackoff.Ticks));
-    }
-
     private static bool IsCausedByStop(Exception exception, CancellationToken stoppingToken) =>
         exception is OperationCanceledException && stoppingToken.IsCancellationRequested;
 
     /// <summary>A task and its backoff after a failure.</summary>
     private sealed class TaskState(IScheduledTask task)
     {
+        private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(500);
+
+        // Keep this below 5 s (ObservationPeriod.MaxCheckGap). After a longer gap, a task that looks for silent workers
+        // assumes that this node was paused, and counts their silence from zero again.
+        private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(4);
+
+        // How long to wait after the last failure; zero unless the last run failed.
+        private TimeSpan backoff;
+        private long failureTimestamp;
+
         public IScheduledTask ScheduledTask => task;
 
         public string Name => task.GetType().Name;
 
-        public TimeSpan Backoff { get; set; }
+        public bool IsBackingOff(TimeProvider clock) =>
+            backoff > TimeSpan.Zero && clock.GetElapsedTime(failureTimestamp) < backoff;
 
-        public long FailureTimestamp { get; set; }
+        public void RecordSuccess() => backoff = TimeSpan.Zero;
+
+        public void RecordFailure(TimeProvider clock)
+        {
+            task.OnProposalFailed();
+            failureTimestamp = clock.GetTimestamp();
+            var doubledTicks = backoff.Ticks * 2;
+            backoff = TimeSpan.FromTicks(Math.Clamp(doubledTicks, MinBackoff.Ticks, MaxBackoff.Ticks));
+        }
     }
 
     private static partial class Log

@@ -23,9 +23,9 @@ internal sealed class RemovalScrub(
     // normal, because a change of members makes copies unreadable for a moment.
     private const int MaxBlockedRounds = 10;
 
-    // The pause between rounds. It is long enough for heartbeats to report a recent write to the driver, and to deliver
-    // a new shard epoch to the workers.
-    private static readonly TimeSpan HeartbeatTime = TimeSpan.FromSeconds(6);
+    // This pause is long enough for heartbeats to report a recent write to the driver, and to deliver a new shard
+    // epoch to the workers.
+    private static readonly TimeSpan RoundPause = TimeSpan.FromSeconds(6);
 
     private readonly Scrubber scrubber = new(client, options, time);
     private readonly List<string> warnings = [];
@@ -51,6 +51,7 @@ internal sealed class RemovalScrub(
         }
         catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented)
         {
+            // The driver is too old to list copies.
             return false;
         }
     }
@@ -62,14 +63,13 @@ internal sealed class RemovalScrub(
     public async Task<ExitCode> RunAsync(
         Func<Task<(ExitCode Code, string Message)>>? wait, CancellationToken cancellationToken)
     {
-        // With a wait, the command counts as failed until the wait has succeeded.
-        var code = wait is null ? ExitCode.Done : ExitCode.No;
+        ExitCode? waitCode = null;
         try
         {
-            await ScrubOnceAsync(cancellationToken);
+            await RunFirstScrubAsync(cancellationToken);
             if (wait is not null && StopReason is null)
             {
-                code = WarnIfFailed(await wait());
+                waitCode = WarnIfFailed(await wait());
             }
 
             await WarnAboutWaitingRemovalsAsync(cancellationToken);
@@ -83,7 +83,18 @@ internal sealed class RemovalScrub(
             warnings.Add($"the change is accepted, but removals may wait; see 'vectron-pd doctor': {failure.Message}");
         }
 
-        return StopReason is null ? code : ExitCode.No;
+        if (StopReason is not null)
+        {
+            return ExitCode.No;
+        }
+
+        if (wait is null)
+        {
+            return ExitCode.Done;
+        }
+
+        // The wait has no exit code if a call to the driver failed before the wait was over.
+        return waitCode ?? ExitCode.No;
     }
 
     /// <summary>Waits until the surplus replicas are gone, and repeats the scrubs that expire meanwhile.</summary>
@@ -108,8 +119,8 @@ internal sealed class RemovalScrub(
                 return (ExitCode.No, "the rules are set, but the removals cannot go on now");
             }
 
-            await ScrubDueShardsAsync(shards, cancellationToken);
-            await Task.Delay(HeartbeatTime, time, cancellationToken);
+            await RepeatDueScrubsAsync(shards, cancellationToken);
+            await Task.Delay(RoundPause, time, cancellationToken);
         }
     }
 
@@ -125,24 +136,9 @@ internal sealed class RemovalScrub(
 
     private static bool IsRemovalBlocked(ShardCopies shard) => shard.RemovalObstacle.Length > 0;
 
-    private async Task ScrubDueShardsAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken)
+    private async Task RunFirstScrubAsync(CancellationToken cancellationToken)
     {
-        var dueShards = shards.Where(shard => shard.SurplusCheck == SurplusCheck.Due).ToImmutableArray();
-        if (dueShards.IsEmpty)
-        {
-            return;
-        }
-
-        var report = await scrubber.RunAsync(dueShards, reportRemaining: _ => { }, cancellationToken);
-
-        // Unchecked copies are expected here, because each removal makes copies unreadable for a moment.
-        problems.AddRange(report.GetProblems().Where(copy => copy.Status != CopyStatus.Unchecked));
-        StopReason = report.StopReason;
-    }
-
-    private async Task ScrubOnceAsync(CancellationToken cancellationToken)
-    {
-        var shards = (await ListSurplusAsync(cancellationToken)).Where(NeedsScrub).ToImmutableArray();
+        var shards = (await ListSurplusAsync(cancellationToken)).Where(NeedsFirstScrub).ToImmutableArray();
         if (shards.IsEmpty)
         {
             return;
@@ -163,7 +159,7 @@ internal sealed class RemovalScrub(
         }
     }
 
-    private static bool NeedsScrub(ShardCopies shard)
+    private static bool NeedsFirstScrub(ShardCopies shard)
     {
         // ScrubStart is null below feature level 5, where removals do not wait for a scrub.
         var driverWaitsForScrub = shard.ScrubStart is not null;
@@ -174,6 +170,21 @@ internal sealed class RemovalScrub(
 
         // Copies that are known to hold every vector need no scrub, unless the driver still blocks the removal.
         return !shard.KnownComplete || IsRemovalBlocked(shard);
+    }
+
+    private async Task RepeatDueScrubsAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken)
+    {
+        var dueShards = shards.Where(shard => shard.SurplusCheck == SurplusCheck.Due).ToImmutableArray();
+        if (dueShards.IsEmpty)
+        {
+            return;
+        }
+
+        var report = await scrubber.RunAsync(dueShards, reportRemaining: _ => { }, cancellationToken);
+
+        // Unchecked copies are expected here, because each removal makes copies unreadable for a moment.
+        problems.AddRange(report.GetProblems().Where(copy => copy.Status != CopyStatus.Unchecked));
+        StopReason = report.StopReason;
     }
 
     private async Task WarnAboutWaitingRemovalsAsync(CancellationToken cancellationToken)
@@ -191,14 +202,14 @@ internal sealed class RemovalScrub(
             warnings.Add($"the removal waits in {Plural.Of(blocked.Length, "shard")}: {blocked[0].RemovalObstacle}");
         }
 
-        var pending = shards.Where(shard => !IsRemovalBlocked(shard)).ToArray();
-        if (pending.Length > 0)
+        var unblocked = shards.Where(shard => !IsRemovalBlocked(shard)).ToArray();
+        if (unblocked.Length > 0)
         {
-            var id = pending[0].ShardId;
+            var id = unblocked[0].ShardId;
 
             // The last two sentences of an explanation describe the shard's move and what the move waits for.
             var explanation = await client.Admin.ExplainShardAsync(new() { ShardId = id }, null, cancellationToken);
-            warnings.Add($"surplus replicas remain in {Plural.Of(pending.Length, "shard")}, such as shard {id}. "
+            warnings.Add($"surplus replicas remain in {Plural.Of(unblocked.Length, "shard")}, such as shard {id}. "
                 + string.Join(' ', explanation.Value.Sentences.TakeLast(2)));
         }
 

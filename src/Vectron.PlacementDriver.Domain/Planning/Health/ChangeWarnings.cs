@@ -63,7 +63,7 @@ public static class ChangeWarnings
     {
         var forecast = new ChangeForecast(before, after, after.Workers[workerId].Shards, cancellationToken);
         return forecast.GetWarnings(
-            SchedulingKind.Drain, planning => CheckDrain(planning, workerId), cancellationToken);
+            SchedulingKind.Drain, findRemainingProblems: planning => CheckDrain(planning, workerId), cancellationToken);
     }
 
     private static IEnumerable<Finding> CheckDrain(MovePlanning planning, ulong workerId) =>
@@ -126,7 +126,7 @@ public static class ChangeWarnings
         var kindOfMoves = oldFactor == collection.ReplicationFactor ? SchedulingKind.Rebalance : SchedulingKind.Repair;
         var forecast = new ChangeForecast(before, after, collection.Routes.ShardIds, cancellationToken);
         var moveWarnings = forecast.GetWarnings(
-            kindOfMoves, planning => CheckShards(planning, collection), cancellationToken);
+            kindOfMoves, findRemainingProblems: planning => CheckShards(planning, collection), cancellationToken);
         return [.. ruleWarnings, .. moveWarnings];
     }
 
@@ -160,6 +160,8 @@ public static class ChangeWarnings
 
         var context = new HealthContext(snapshot);
         var hasMultipleZones = context.GetMatchingWorkers(CollectionPlacement.Anywhere).Known.ZoneCount > 1;
+
+        // A spare worker helps only if a repair could put a complete replica on it.
         var wouldSpareHelp = context.Advice.FindRepairObstacle(collection.Routes.ShardIds) is null;
         var weakShards = new WeakShards();
         foreach (var shard in context.GetShards(collection))

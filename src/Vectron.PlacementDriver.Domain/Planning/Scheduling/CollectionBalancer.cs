@@ -24,9 +24,6 @@ internal sealed class CollectionBalancer
     // The target's excess must be this much lower than the donor's. Otherwise replicas would move back and forth.
     private const int MinExcessGap = 2;
 
-    // Shares are rounded down, so some workers must hold one replica beyond their share.
-    private const int MaxFairExcess = 1;
-
     private readonly MovePlanning planning;
     private readonly Collection collection;
     private readonly CollectionSpread spread;
@@ -38,8 +35,7 @@ internal sealed class CollectionBalancer
     // The donors that were tried and must wait for other moves, best first.
     private readonly List<(int Excess, UInt128 Load, ulong Id)> throttledDonors = [];
 
-    // The lowest excess among the targets. A planned move may raise it, but it is recomputed only when a donor finds
-    // no move.
+    // The lowest excess among the targets. It is stale, and may be too low, once another move has been planned.
     private int lowestExcess;
     private bool isLowestExcessStale;
 
@@ -114,29 +110,24 @@ internal sealed class CollectionBalancer
 
         var best = donors.Max;
         var isBalanced = best.Excess < MinDonorExcess;
-        if (isBalanced)
+        return !isBalanced && !MustYieldToThrottledDonor(best.Excess, best.Load);
+    }
+
+    // A donor that could keep its replicas must not take a target that a better donor is waiting for.
+    private bool MustYieldToThrottledDonor(int excess, UInt128 load)
+    {
+        if (throttledDonors.Count == 0)
         {
             return false;
         }
 
-        if (throttledDonors.Count == 0)
-        {
-            return true;
-        }
-
-        var mustGiveUpReplica = best.Excess > MaxFairExcess;
-        if (mustGiveUpReplica)
-        {
-            return true;
-        }
-
-        // This donor could keep its replicas, so it must not take a target that a more urgent donor is waiting for.
+        // Shares are rounded down, so some workers must hold one replica beyond their share.
+        var couldKeepReplicas = excess <= 1;
         var bestThrottled = throttledDonors[0];
-        var isEquallyUrgent = best.Excess == bestThrottled.Excess && best.Load == bestThrottled.Load;
-        return isEquallyUrgent;
+        var isEquallyGood = excess == bestThrottled.Excess && load == bestThrottled.Load;
+        return couldKeepReplicas && !isEquallyGood;
     }
 
-    // Takes the best donor out of the set, and puts it back only if it is worth another try.
     private void PlanForBestDonor(ILookup<ulong, Shard> shardsByWorker)
     {
         var best = donors.Max;
@@ -148,17 +139,25 @@ internal sealed class CollectionBalancer
         if (found is { } move)
         {
             planning.Add(move.Shard, MoveKind.Rebalance, donor.Id, move.Target, ExplainMove(donor));
-            AddDonor(donor);
             isLowestExcessStale = true;
+
+            // The donor competes again, with its new excess and load.
+            AddDonor(donor);
+            return;
         }
-        else if (isLowestExcessStale)
+
+        if (isLowestExcessStale)
         {
-            // The collection may be balanced by now. If it is not, this donor is tried again.
+            // Perhaps there was no move because the collection is balanced by now. The next step checks that with a
+            // fresh value, and otherwise tries this donor again.
             lowestExcess = spread.FindLowestExcess(targets);
             isLowestExcessStale = false;
             donors.Add(best);
+            return;
         }
-        else if (search.IsThrottled)
+
+        // The donor has no further move in this plan, so it is not put back.
+        if (search.IsThrottled)
         {
             throttledDonors.Add(best);
         }

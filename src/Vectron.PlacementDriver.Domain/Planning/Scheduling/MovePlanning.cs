@@ -12,29 +12,20 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Collects the moves of one plan, and tracks their effect on the workers' replica counts and on the limits on
-/// concurrent moves. A plan that does not enforce those limits is called a <em>forecast</em>.
+/// Collects the moves of one plan, and tracks their effect on the workers' replica counts. The limits on a plan's size
+/// are in <c>MovePlanning.Limits.cs</c>.
 /// </summary>
 /// <remarks>
-/// <para>A checker asks for a move with <see cref="AddReplicaOrWait"/> or <see cref="RemoveReplicaOrWait"/>. Either the
-/// move is added to <see cref="Moves"/>, or the checker gets a <see cref="Wait"/> that says why not.</para>
-/// <para>A move is <em>optional</em> if it only places an intact shard better. Others are <em>necessary</em>.</para>
+/// A checker asks for a move with <see cref="AddReplicaOrWait"/> or <see cref="RemoveReplicaOrWait"/>. Either the move
+/// is added to <see cref="Moves"/>, or the checker gets a <see cref="Wait"/> that says why not.
 /// </remarks>
-internal sealed class MovePlanning
+internal sealed partial class MovePlanning
 {
-    // Once this many moves have found their targets busy, planning leaves the remaining shards to a later plan.
-    private const int MaxBusyTargets = 1_000;
-
-    // The sample has one shard or worker in this many.
-    private const int SamplingRatio = 64;
-    private const int MovesPerSwap = 2;
-
     // One pool of possible targets for each set of placement rules. A worker can be in several pools.
     private readonly List<(MatchingWorkers Workers, CandidatePool Pool)> pools = [];
     private readonly SortedSet<ulong> plannedShardIds = [];
     private readonly CachedPredicate isCutOff;
     private readonly CachedPredicate canCopySafely;
-    private int busyTargetCount;
 
     public MovePlanning(
         PlacementSnapshot snapshot, bool enforcesMoveLimits, CancellationToken cancellationToken = default)
@@ -57,9 +48,6 @@ internal sealed class MovePlanning
 
     public TargetSearch Targets { get; }
 
-    /// <summary>Limits the work of planning. See <see cref="IsPartial"/> and <see cref="ShouldTry"/>.</summary>
-    public PlanBudget Budget { get; }
-
     /// <summary>The only shards whose violations are fixed; null for all shards.</summary>
     public ImmutableSortedSet<ulong>? Scope { get; init; }
 
@@ -69,59 +57,16 @@ internal sealed class MovePlanning
     /// </summary>
     public bool SpreadsCollections => Scope is null && Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread;
 
-    /// <summary>Whether this is a forecast that stopped early, so that more moves may be needed.</summary>
-    public bool IsPartial => !Context.EnforcesMoveLimits && Budget.IsExhausted;
-
     /// <summary>The moves planned so far, most urgent first.</summary>
     public List<MoveStart> Moves { get; } = [];
 
-    /// <summary>The workers that may get replicas; created when the first target is needed.</summary>
+    /// <summary>All workers that may get replicas, regardless of any collection's placement rules.</summary>
     public CandidatePool Pool => GetOrCreatePool(Context.GetMatchingWorkers(CollectionPlacement.Anywhere));
 
-    /// <summary>Whether no further move may start, not even a repair, which has the highest limit.</summary>
-    public bool IsMoveLimitReached => IsPartial || AreTooManyTargetsBusy || IsLimitReachedFor(MoveKind.Repair);
-
-    /// <summary>
-    /// Whether a concurrency limit delays a necessary move. Balancing then has to wait, because that move will change
-    /// the balance.
-    /// </summary>
-    public bool HasThrottledMoves => ThrottledMoveCount > 0;
-
-    /// <summary>The number of moves that are delayed by a concurrency limit.</summary>
-    public int ThrottledMoveCount { get; private set; }
-
-    /// <summary>Whether no further balancing move may start. Balancing leaves room for moves that are necessary.</summary>
-    public bool IsBalancingLimitReached => IsPartial || IsHalfOfMoveLimitUsed;
-
-    private bool AreTooManyTargetsBusy => Context.EnforcesMoveLimits && busyTargetCount >= MaxBusyTargets;
-
-    private bool IsHalfOfMoveLimitUsed =>
-        Context.EnforcesMoveLimits && Context.InFlight.Total >= (Snapshot.Settings.MaxMoves + 1) / 2;
-
-    /// <summary>Whether the cluster-wide limit allows no further move of a kind.</summary>
-    public bool IsLimitReachedFor(MoveKind kind) =>
-        Context.EnforcesMoveLimits && Context.InFlight.FindReachedLimit(kind) is not null;
-
-    /// <summary>The workers among which the target for a shard is searched.</summary>
+    /// <summary>The possible targets for a shard. Earlier feature levels do not narrow them by its rules.</summary>
     public CandidatePool GetPool(Shard shard) => Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread
         ? GetOrCreatePool(Context.GetMatchingWorkers(shard))
         : Pool;
-
-    /// <summary>
-    /// Whether to look for an optional move for the given shard id or worker id. Once the <see cref="Budget"/> is used
-    /// up, only a sample of the ids is tried. The sample changes with the clock, so later plans try the other ids.
-    /// </summary>
-    public bool ShouldTry(ulong id)
-    {
-        var isSampling = Budget.IsExhausted && Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread;
-        if (!isSampling)
-        {
-            return true;
-        }
-
-        var clockSeconds = (ulong)(Snapshot.ClockUnixMs / 1000);
-        return (id + clockSeconds) % SamplingRatio == 0;
-    }
 
     /// <summary>
     /// Whether automatic balancing may make a move. It must not move a replica that an operator placed. Nor may it use
@@ -131,18 +76,17 @@ internal sealed class MovePlanning
         !WasPlacedByHand(shard, sourceId)
         && !NewcomerWait.DelaysMove(Snapshot, Context.GetMatchingWorkers(shard), shard, target);
 
-    /// <summary>Whether a move may be planned for a shard.</summary>
-    public bool CanPlanMove(Shard shard) =>
-        !plannedShardIds.Contains(shard.Id) && MoveStartRule.FindObstacle(Snapshot, shard) is null;
+    /// <summary>Whether this plan has a move for a shard.</summary>
+    public bool IsPlanned(Shard shard) => plannedShardIds.Contains(shard.Id);
 
-    /// <summary>Whether a shard has a move in progress or in this plan. Another move must wait for it.</summary>
-    public bool HasPendingMove(Shard shard) => plannedShardIds.Contains(shard.Id) || shard.IsMoving;
+    /// <summary>Whether a shard has a move in this plan or in progress. Another move must wait for it.</summary>
+    public bool HasPendingMove(Shard shard) => IsPlanned(shard) || shard.IsMoving;
+
+    /// <summary>Whether a shard has neither a pending move nor another obstacle, such as a reshape.</summary>
+    public bool CanPlanMove(Shard shard) => !IsPlanned(shard) && MoveStartRule.FindObstacle(Snapshot, shard) is null;
 
     /// <summary>Whether a new replica of a shard would be complete.</summary>
     public bool CanCopySafely(ulong shardId) => canCopySafely.IsTrueFor(shardId);
-
-    /// <summary>Whether this plan has a move for a shard.</summary>
-    public bool IsPlanned(Shard shard) => plannedShardIds.Contains(shard.Id);
 
     /// <summary>Returns the reason to wait if the shard is busy or any replica is not live; otherwise null.</summary>
     public Wait? CheckIdleAndFullyLive(Shard shard)
@@ -171,7 +115,9 @@ internal sealed class MovePlanning
         return null;
     }
 
-    /// <summary>Returns why an optional move must wait; null if it may start.</summary>
+    /// <summary>
+    /// Returns why an optional move must wait; null if it may start. Such a move only places an intact shard better.
+    /// </summary>
     public Wait? FindWaitForOptionalMove(Shard shard)
     {
         if (Snapshot.FeatureLevel < FeatureLevels.PlacementFixes)
@@ -189,7 +135,7 @@ internal sealed class MovePlanning
             return new Wait(WaitReason.NotIntact, shard);
         }
 
-        return IsHalfOfMoveLimitUsed ? RecordThrottledMove(shard) : null;
+        return IsOptionalMoveLimitReached ? RecordThrottledMove(shard) : null;
     }
 
     /// <summary>Whether a silent worker has only lost contact with the driver, and still serves its shards.</summary>
@@ -226,11 +172,7 @@ internal sealed class MovePlanning
 
         if (choice.IsThrottled)
         {
-            if (Snapshot.FeatureLevel >= FeatureLevels.RepairsFirst)
-            {
-                busyTargetCount++;
-            }
-
+            RecordBusyTarget();
             return RecordThrottledMove(shard);
         }
 
@@ -279,42 +221,6 @@ internal sealed class MovePlanning
     /// </summary>
     public Verdict Evaluate(Worker worker, Shard shard, MoveKind kind, ulong sourceId) =>
         DeciderChain.EvaluateShard(new PlacementRequest(Context, worker, shard, kind, sourceId));
-
-    /// <summary>Whether a concurrency limit forbids a move. Without a target, the limits on targets are skipped.</summary>
-    public bool IsMoveThrottled(Shard shard, MoveKind kind, ulong sourceId, Worker? target = null) =>
-        Context.EnforcesMoveLimits
-        && Context.InFlight.FindReachedLimit(kind, shard.LeaderId, sourceId, target) is not null;
-
-    /// <summary>
-    /// Whether two workers may exchange replicas. The caller has checked each of the two moves on its own. This method
-    /// checks that the concurrency limits allow both at once.
-    /// </summary>
-    public bool HasRoomForSwap(Shard firstShard, Shard secondShard, Worker firstWorker, Worker secondWorker)
-    {
-        if (!Context.EnforcesMoveLimits)
-        {
-            return true;
-        }
-
-        var moves = Context.InFlight;
-        var settings = Snapshot.Settings;
-        var hasRoom = moves.Total + MovesPerSwap <= settings.MaxMoves
-            && CanTakePartInSwap(firstWorker)
-            && CanTakePartInSwap(secondWorker);
-        if (!hasRoom)
-        {
-            return false;
-        }
-
-        var haveSameLeader = firstShard.LeaderId == secondShard.LeaderId;
-        return !haveSameLeader
-            || moves.CountForLeader(firstShard.LeaderId) + MovesPerSwap <= settings.MaxMovesPerLeader;
-    }
-
-    // The worker's zone needs room for both moves, even if it receives only one of them.
-    private bool CanTakePartInSwap(Worker worker) =>
-        Context.InFlight.CountForWorker(worker.Id) + MovesPerSwap <= Snapshot.Settings.MaxMovesPerWorker
-        && Context.InFlight.CountIntoZone(worker.Location) + MovesPerSwap <= Snapshot.Settings.MaxMovesPerZone;
 
     private bool IsSilentButSeenAsLeader(ulong workerId) => MoveObstacle.FindLivenessWitness(Snapshot, workerId) != 0;
 
@@ -376,12 +282,6 @@ internal sealed class MovePlanning
             Context.State.FeatureLevel);
         pools.Add((workers, pool));
         return pool;
-    }
-
-    private Wait RecordThrottledMove(Shard shard)
-    {
-        ThrottledMoveCount++;
-        return new Wait(WaitReason.Limit, shard);
     }
 
     private void RecordMove(Shard shard, MoveKind kind, ulong sourceId, ulong targetId, CodedMessage reason)

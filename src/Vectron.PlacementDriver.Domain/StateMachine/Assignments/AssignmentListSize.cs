@@ -25,10 +25,6 @@ public static class AssignmentListSize
     /// <summary>A list of up to this many shards always fits, no matter how long the names and addresses are.</summary>
     internal const int ShardsThatAlwaysFit = 1_000;
 
-    // A shard's JSON takes 236 bytes, not counting its collection name, numbers and members. The fields that change
-    // over time take at most 40 bytes more.
-    private const int FixedBytesPerShard = 236 + 40;
-
     /// <summary>
     /// Finds the workers whose lists are too large for their gRPC clients, in order of id. This can be slow: if a
     /// worker has many shards, all of them are scanned.
@@ -66,47 +62,35 @@ public static class AssignmentListSize
     /// <summary>Whether a worker's client rejects its list.</summary>
     internal static bool IsUndeliverable(PlacementSnapshot snapshot, Worker worker)
     {
-        var estimate = worker.IsSearchOnly
-            ? snapshot.Shards.Values.Sum(shard => EstimateEntry(snapshot, shard))
-            : EstimateList(snapshot, worker);
-
-        // The estimate is an upper bound, or 0 for a list that always fits.
-        // Serializing gives the exact size but is slow, so it is done only if the estimate exceeds the limit.
-        if (estimate <= ClientLimitBytes)
+        if (IsCertainToFit(snapshot, worker))
         {
             return false;
         }
 
+        // Serializing is slow, but gives the exact size.
         var list = new ArrayBufferWriter<byte>();
         AssignmentList.Write(snapshot, worker, list);
         return list.WrittenCount > ClientLimitBytes;
     }
 
-    /// <summary>
-    /// Approximate size of a worker's list in bytes; 0 if the worker has fewer than <see cref="ShardsThatAlwaysFit"/> shards.
-    /// </summary>
-    internal static long EstimateList(IPlacementState state, Worker worker)
+    private static bool IsCertainToFit(PlacementSnapshot snapshot, Worker worker)
     {
-        if (worker.Shards.Count < ShardsThatAlwaysFit)
+        if (worker.IsSearchOnly)
         {
-            return 0;
+            return snapshot.Shards.Values.Sum(shard => EstimateEntry(snapshot, shard)) <= ClientLimitBytes;
         }
 
-        var bytes = 0L;
-        foreach (var id in worker.Shards)
-        {
-            if (state.FindShard(id) is { } shard)
-            {
-                bytes += EstimateEntry(state, shard);
-            }
-        }
-
-        return bytes;
+        return HasShortList(worker) || SumEntries(snapshot, worker) <= ClientLimitBytes;
     }
 
-    /// <summary>Approximate size of a shard in the list of each of its workers, in bytes.</summary>
-    internal static long EstimateEntry(IPlacementState state, Shard shard) =>
-        EstimateEntry(state, shard.Collection, shard.Replicas);
+    private static bool HasShortList(Worker worker) => worker.Shards.Count < ShardsThatAlwaysFit;
+
+    /// <summary>
+    /// The bytes of a worker's current list that count towards <see cref="MaxBytes"/> when shards are added. A short
+    /// list is not measured: only the added shards count then, so the total is too low by the size of that list.
+    /// </summary>
+    internal static long EstimateList(IPlacementState state, Worker worker) =>
+        HasShortList(worker) ? 0 : SumEntries(state, worker);
 
     /// <summary>Finds a worker whose list would become too long with new shards of a collection.</summary>
     /// <returns>The worker; null if every list stays within the limit.</returns>
@@ -133,8 +117,30 @@ public static class AssignmentListSize
         return null;
     }
 
+    private static long SumEntries(IPlacementState state, Worker worker)
+    {
+        var bytes = 0L;
+        foreach (var id in worker.Shards)
+        {
+            if (state.FindShard(id) is { } shard)
+            {
+                bytes += EstimateEntry(state, shard);
+            }
+        }
+
+        return bytes;
+    }
+
+    /// <summary>An upper bound for the size of a shard in the list of each of its workers, in bytes.</summary>
+    internal static long EstimateEntry(IPlacementState state, Shard shard) =>
+        EstimateEntry(state, shard.Collection, shard.Replicas);
+
     private static long EstimateEntry(IPlacementState state, string collection, ImmutableArray<ulong> replicas)
     {
+        // A shard's JSON takes 236 bytes, not counting its collection name, numbers and members. The fields that
+        // change over time take at most 40 bytes more.
+        const int FixedBytesPerShard = 236 + 40;
+
         // An id appears in replicas, initial_members and bootstrap_members, with up to 10 digits and a separator.
         const int BytesPerReplicaId = 3 * 11;
         long bytes = FixedBytesPerShard + JsonEncodedText.Encode(collection).EncodedUtf8Bytes.Length;

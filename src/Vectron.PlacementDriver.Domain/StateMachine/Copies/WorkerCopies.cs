@@ -63,21 +63,23 @@ public static class WorkerCopies
     }
 
     /// <summary>
-    /// Whether a copy is complete: it has its disk and no <see cref="CopyReason"/> stronger than a doubt. Below feature
-    /// level 5 it must be proven, so even a doubt counts against it. Ignores <c>trust_replicas</c>.
+    /// Whether a copy is complete, which despite the name allows a doubt. Ignores <c>trust_replicas</c>.
     /// </summary>
     public static bool IsProvenComplete(IPlacementState state, Shard shard, Worker worker)
     {
         var replica = state.GetReplica(shard, worker);
-
-        // HasJustRestarted is true only below feature level 5, until the driver knows which writes the worker missed.
-        if (replica.IsDiskLost || replica.HasJustRestarted)
+        if (replica.IsDiskLost)
         {
             return false;
         }
 
-        var worstAllowedReason = state.FeatureLevel < FeatureLevels.CopyReasons ? CopyReason.None : CopyReason.Doubt;
-        return replica.Reason <= worstAllowedReason;
+        if (state.FeatureLevel >= FeatureLevels.CopyReasons)
+        {
+            return replica.Reason is CopyReason.None or CopyReason.Doubt;
+        }
+
+        // Earlier levels allow no doubt. After a restart, the driver must also first learn which writes were missed.
+        return !replica.HasJustRestarted && replica.Reason == CopyReason.None;
     }
 
     /// <summary>Explains why a copy cannot be compared with the others now; null if it can be compared.</summary>

@@ -11,10 +11,9 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// freeze.
 /// </summary>
 /// <remarks>
-/// When the freeze ends, each shard's leader follows the assignments from this state. This state may be outdated, so it
-/// first adopts the members that each leader has reported. A leader that has not reported yet might be told to remove
-/// members that joined after the backup was taken. Those members would then delete data that exists nowhere else.
-/// Ending the freeze would also make workers delete any running shard that is unknown to this state.
+/// A frozen state may be outdated. Say it comes from a backup in which a shard is on workers 1, 2 and 3, but worker 4
+/// has since replaced worker 3. If the old members were assigned again, worker 4 would delete its data. So the state
+/// must first <em>adopt</em> the members that each shard's leader reports.
 /// </remarks>
 public sealed record FreezeReview
 {
@@ -95,19 +94,14 @@ public sealed record FreezeReview
             ShardsWithUnconfirmedLeader = unconfirmed.ToImmutable(),
             Obstacles = [],
         };
+
+        // The obstacles are derived from the lists above.
         return review with { Obstacles = [.. review.FindObstacles(state, freeze, isRestoring)] };
     }
 
-    private static bool MustWaitForReport(IPlacementState state, Shard shard, ClusterFreeze freeze)
-    {
-        if (!MayReportStillArrive(state, shard, freeze))
-        {
-            return false;
-        }
-
-        // A successor in an unfinished split or merge needs no report while its origins still serve its data.
-        return !CompletedReshapes.IsRedundantSuccessor(state, shard);
-    }
+    // A successor in an unfinished split or merge is redundant while its origins still serve its data.
+    private static bool MustWaitForReport(IPlacementState state, Shard shard, ClusterFreeze freeze) =>
+        MayReportStillArrive(state, shard, freeze) && !CompletedReshapes.IsRedundantSuccessor(state, shard);
 
     private static bool MayReportStillArrive(IPlacementState state, Shard shard, ClusterFreeze freeze)
     {
@@ -165,12 +159,12 @@ public sealed record FreezeReview
 
         if (!ShardsWithUnconfirmedLeader.IsEmpty)
         {
-            // Some workers claim to be shard leaders, but no replica has confirmed their claims.
             var firstId = ShardsWithUnconfirmedLeader[0];
             var claimantId = state.FindShard(firstId)!.ClaimedById!.Value;
             yield return MessageCode.ShardsClaimed.With(ShardsWithUnconfirmedLeader.Length, firstId, claimantId);
         }
 
+        // Once the freeze ends, workers would delete any running shard that this state does not know.
         var isUnknownShardRunning = freeze.SeenShardId != 0;
         if (isUnknownShardRunning)
         {

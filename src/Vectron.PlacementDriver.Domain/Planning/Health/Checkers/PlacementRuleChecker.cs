@@ -74,19 +74,6 @@ internal sealed class PlacementRuleChecker : ShardChecker
             .Select(id => planning.Snapshot.Shards[id])
             .Where(shard => BreaksRules(planning.Snapshot, shard, collection.Placement));
 
-    private static bool BreaksRules(PlacementSnapshot snapshot, Shard shard, CollectionPlacement rules)
-    {
-        foreach (var id in shard.Replicas)
-        {
-            if (!rules.Allows(snapshot.Workers[id]))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
     private static IEnumerable<(ulong WorkerId, CodedMessage UnmetRequirement)> FindViolatingReplicas(
         PlacementSnapshot snapshot, Shard shard)
     {
@@ -104,5 +91,19 @@ internal sealed class PlacementRuleChecker : ShardChecker
                 yield return (id, unmetRequirement);
             }
         }
+    }
+
+    // Whether FindViolatingReplicas would find anything. This runs for every shard, so it allocates nothing.
+    private static bool BreaksRules(PlacementSnapshot snapshot, Shard shard, CollectionPlacement rules)
+    {
+        foreach (var id in shard.Replicas)
+        {
+            if (!rules.Allows(snapshot.Workers[id]))
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 }
