@@ -11,10 +11,6 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// this class keeps the error for the report instead of throwing. The findings took long to collect, and the operator
 /// still needs them for the repair.
 /// </summary>
-/// <remarks>
-/// From feature level 5 on, an outcome is <em>stored in full</em>: one RecordScrub call stores the result and marks the
-/// bad copies. Below that level, the marks need separate MarkCopies calls.
-/// </remarks>
 internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
 {
     private const int MaxShardsPerCall = 200;
@@ -67,7 +63,11 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
             while (IsBatchDue(hasScrubEnded))
             {
                 var batch = TakeBatch();
-                await MarkUnlessStoredInFullAsync(batch, cancellationToken);
+
+                // From feature level 5 on, an outcome is stored in full: its record also marks the bad copies. Below
+                // that level, the marks need separate calls.
+                var needingSeparateMarks = batch.Where(outcome => !outcome.IsStoredInFull);
+                await MarkAsync(needingSeparateMarks, cancellationToken);
                 await RecordAsync(batch, cancellationToken);
             }
         }
@@ -102,9 +102,9 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
         return batch;
     }
 
-    private async Task MarkUnlessStoredInFullAsync(List<ShardOutcome> batch, CancellationToken cancellationToken)
+    private async Task MarkAsync(IEnumerable<ShardOutcome> outcomes, CancellationToken cancellationToken)
     {
-        var copiesToMark = batch.Where(outcome => !outcome.IsStoredInFull).SelectMany(GetCopiesToMark);
+        var copiesToMark = outcomes.SelectMany(GetCopiesToMark);
         foreach (var copies in copiesToMark.GroupBy(copy => copy.WorkerId))
         {
             try
@@ -127,18 +127,17 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
 
     private async Task RecordAsync(List<ShardOutcome> batch, CancellationToken cancellationToken)
     {
-        // The record of an outcome that is stored in full also sets its marks.
-        var copiesToMark = batch.Where(outcome => outcome.IsStoredInFull).SelectMany(GetCopiesToMark).ToArray();
+        var marksInRecords = batch.Where(outcome => outcome.IsStoredInFull).SelectMany(GetCopiesToMark).ToArray();
         try
         {
             var request = new RecordScrubRequest { Shards = { batch.Select(outcome => outcome.ToRecord()) } };
             var response = await admin.RecordScrubAsync(request, call: null, cancellationToken);
             confirmedWorkerIds.UnionWith(response.Value.ConfirmedWorkerIds);
-            marked.UnionWith(copiesToMark.Select(copy => (copy.ShardId, copy.WorkerId)));
+            marked.UnionWith(marksInRecords.Select(copy => (copy.ShardId, copy.WorkerId)));
         }
         catch (PlacementDriverException failure)
         {
-            // Older drivers and feature levels do not support RecordScrub.
+            // Older drivers and feature levels do not support RecordScrub. That is a failure only if a record matters.
             var isUnsupported = failure.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition;
             if (isUnsupported && !batch.Any(NeedsRecord))
             {
@@ -146,7 +145,7 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
             }
 
             RecordFailure = Describe(failure);
-            if (copiesToMark.Length > 0)
+            if (marksInRecords.Length > 0)
             {
                 MarkFailure = RecordFailure;
             }

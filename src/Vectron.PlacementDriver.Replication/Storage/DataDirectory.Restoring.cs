@@ -31,6 +31,15 @@ internal sealed partial class DataDirectory
         }
     }
 
+    /// <summary>
+    /// Whether a file is missing or empty. Use this only for files that are always written with content.
+    /// </summary>
+    public static bool IsLost(string path)
+    {
+        var file = new FileInfo(path);
+        return !file.Exists || file.Length == 0;
+    }
+
     /// <summary>Returns the path of a missing file; null if there is none.</summary>
     public string? FindLostFile()
     {
@@ -49,6 +58,7 @@ internal sealed partial class DataDirectory
             return ClusterUidPath;
         }
 
+        // The lock file is always empty, so IsLost does not apply.
         return File.Exists(directoryLock.FilePath) ? null : directoryLock.FilePath;
     }
 
@@ -62,6 +72,7 @@ internal sealed partial class DataDirectory
             throw new DataDirectoryException($"data directory {Path} now holds the data of another node");
         }
 
+        // This also creates the data directory, which is the snapshot folder's parent.
         EnsureFolder(SnapshotPath);
         DurableFile.SynchronizeDirectory(System.IO.Path.GetDirectoryName(Path)!);
         if (!File.Exists(directoryLock.FilePath))
@@ -91,14 +102,5 @@ internal sealed partial class DataDirectory
         {
             WriteIdentity(Identity);
         }
-    }
-
-    /// <summary>
-    /// Whether a file is missing or empty. Use this only for files that are always written with content.
-    /// </summary>
-    public static bool IsLost(string path)
-    {
-        var file = new FileInfo(path);
-        return !file.Exists || file.Length == 0;
     }
 }

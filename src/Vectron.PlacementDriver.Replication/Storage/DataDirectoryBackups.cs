@@ -16,7 +16,7 @@ internal static class DataDirectoryBackups
     /// <summary>The largest number of backups.</summary>
     public const int MaxBackups = 16;
 
-    /// <summary>The number of backups that are kept whatever their age and size.</summary>
+    /// <summary>The number of backups that remain even if they are old or the disk is short of space.</summary>
     public const int MinBackups = 2;
 
     /// <summary>How long an operator has to notice that a backup is needed.</summary>
@@ -47,30 +47,28 @@ internal static class DataDirectoryBackups
         return backupPath;
     }
 
-    /// <summary>
-    /// Chooses the backups to delete in two steps: first by age, which spares the latest <see cref="MinBackups"/>, and
-    /// then by number, which spares the oldest of the rest.
-    /// </summary>
+    /// <summary>Chooses the backups to delete: the expired ones, and more if too many would remain.</summary>
     /// <param name="newestPath">The backup that was just created. It is always kept.</param>
     /// <param name="now">The current time.</param>
     /// <param name="isDiskShort">Whether to keep only <see cref="MinBackups"/>.</param>
     public static List<string> FindSurplus(string newestPath, DateTimeOffset now, bool isDiskShort)
     {
-        var older = Directory.GetDirectories(Path.GetDirectoryName(newestPath)!)
+        var othersOldestFirst = Directory.GetDirectories(Path.GetDirectoryName(newestPath)!)
             .Where(path => path != newestPath)
             .Order(StringComparer.Ordinal)
             .ToList();
 
-        // The list runs from old to new. The counts below subtract 1 for the newest backup, which is not in the list.
-        var mayExpire = older.SkipLast(MinBackups - 1);
-        var expired = mayExpire.Where(path => IsPastRetention(path, now)).ToList();
-
-        // If too many remain, keep the oldest: of backups 1 to 4, a short disk keeps 1 and the newest, 4. An old backup
-        // may hold the only copy of writes that the cluster has lost, so later, routine backups must not displace it.
-        var allowedCount = isDiskShort ? MinBackups : MaxBackups;
-        var beyondLimit = older.Except(expired).Skip(allowedCount - 1);
+        // The newest backup takes one place under both limits.
+        const int MinOthers = MinBackups - 1, MaxOthers = MaxBackups - 1;
+        var expired = FindExpired(othersOldestFirst, sparedCount: MinOthers, now);
+        var allowedCount = isDiskShort ? MinOthers : MaxOthers;
+        var beyondLimit = FindBeyondLimit(othersOldestFirst.Except(expired), allowedCount);
         return [.. expired, .. beyondLimit];
     }
+
+    // The most recent backups are spared, however old they are.
+    private static List<string> FindExpired(List<string> oldestFirst, int sparedCount, DateTimeOffset now) =>
+        [.. oldestFirst.SkipLast(sparedCount).Where(path => IsPastRetention(path, now))];
 
     private static bool IsPastRetention(string backupPath, DateTimeOffset now)
     {
@@ -78,8 +76,13 @@ internal static class DataDirectoryBackups
         return age > RetentionTime;
     }
 
-    // First copy the files that record where the log ends, then the log, then the snapshot. This order keeps the backup
-    // complete even if the node finishes writing a new snapshot in the meantime.
+    // Until it expires, an old backup takes priority: it may hold the only copy of writes that the cluster has lost, so
+    // later, routine backups must not displace it. If one of the backups 1 to 3 may stay, 2 and 3 go.
+    private static IEnumerable<string> FindBeyondLimit(IEnumerable<string> oldestFirst, int allowedCount) =>
+        oldestFirst.Skip(allowedCount);
+
+    // First copy the metadata, which records where the log ends, then the log, then the snapshot. This order keeps the
+    // backup complete even if the node finishes writing a new snapshot in the meantime.
     private static void CopyFiles(string target, DataDirectory directory, SnapshotStore snapshots)
     {
         string PrepareDestination(string file)

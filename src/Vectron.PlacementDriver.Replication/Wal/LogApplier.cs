@@ -74,6 +74,8 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
         finally
         {
             _ = applyLock.Release();
+
+            // Signals during the pause could not take the lock, so their entries are still to be applied.
             Signal();
         }
 
@@ -122,41 +124,6 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
 
     private bool TryTakeApplyLock() => applyLock.Wait(millisecondsTimeout: 0);
 
-    private void Stop(Exception error)
-    {
-        Waiter[] pendingWaiters;
-        lock (waiters)
-        {
-            stopError ??= error;
-            pendingWaiters = [.. waiters];
-            waiters.Clear();
-        }
-
-        foreach (var waiter in pendingWaiters)
-        {
-            _ = waiter.TrySetException(WrapFailure(error));
-        }
-    }
-
-    private static IOException WrapFailure(Exception error) => new($"the log or the state machine failed: {error.Message}", error);
-
-    private async Task WaitUnlessCancelledAsync(Waiter waiter, CancellationToken cancellationToken)
-    {
-        await using var registration =
-            cancellationToken.UnsafeRegister((_, token) => CancelWaiter(waiter, token), state: null);
-        await waiter.Task;
-    }
-
-    private void CancelWaiter(Waiter waiter, CancellationToken cancellationToken)
-    {
-        lock (waiters)
-        {
-            _ = waiters.Remove(waiter);
-        }
-
-        _ = waiter.TrySetCanceled(cancellationToken);
-    }
-
     // The caller must have taken applyLock, which this method releases.
     private async Task RunApplyLoopAsync()
     {
@@ -183,7 +150,7 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
                 Fail(e);
             }
 
-            // Release the semaphore first, because the waiters continue on this thread.
+            // Release applyLock first, because the waiters continue on this thread.
             _ = applyLock.Release();
             CompleteWaiters();
 
@@ -228,6 +195,42 @@ internal sealed class LogApplier(ReplicatedStateMachine stateMachine, Func<long,
         {
             _ = waiter.TrySetResult();
         }
+    }
+
+    private void Stop(Exception error)
+    {
+        Waiter[] pendingWaiters;
+        lock (waiters)
+        {
+            stopError ??= error;
+            pendingWaiters = [.. waiters];
+            waiters.Clear();
+        }
+
+        foreach (var waiter in pendingWaiters)
+        {
+            _ = waiter.TrySetException(WrapFailure(error));
+        }
+    }
+
+    private static IOException WrapFailure(Exception error) =>
+        new($"the log or the state machine failed: {error.Message}", error);
+
+    private async Task WaitUnlessCancelledAsync(Waiter waiter, CancellationToken cancellationToken)
+    {
+        await using var registration =
+            cancellationToken.UnsafeRegister((_, token) => CancelWaiter(waiter, token), state: null);
+        await waiter.Task;
+    }
+
+    private void CancelWaiter(Waiter waiter, CancellationToken cancellationToken)
+    {
+        lock (waiters)
+        {
+            _ = waiters.Remove(waiter);
+        }
+
+        _ = waiter.TrySetCanceled(cancellationToken);
     }
 
     private sealed class Waiter(long index) : TaskCompletionSource

@@ -90,6 +90,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         }
     }
 
+    // The other nodes dial this node's entry in -initial-members, which is also the default advertised address.
     private void CheckAdvertisedRaftAddress(PlacementDriverOptions options)
     {
         var isAdvertisedAddressSet = values[NodeSettings.AdvertiseRaftAddr].Text.Length > 0;
@@ -151,6 +152,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         }
     }
 
+    // A call to this node's entry in -initial-members must arrive at the address on which the node listens.
     private void CheckReachability(PlacementDriverOptions options)
     {
         var entry = FindOwnMember(options);
@@ -167,7 +169,8 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
                 $"listens on a different port than this node's entry in -initial-members ({entry.RaftAddress}); if a proxy or a port mapping is in between, set -advertise-raft-addr {entry.RaftAddress}");
         }
 
-        if (options.InitialMembers.Length == 1)
+        var isOnlyNode = options.InitialMembers.Length == 1;
+        if (isOnlyNode)
         {
             return;
         }

@@ -58,7 +58,7 @@ internal static class LeaderCommand
                 var isNodeGiven = session.ParseResult.GetResult(node) is { Tokens.Count: > 0 };
                 if (isNodeGiven)
                 {
-                    await CheckTargetAsync(session, nodeId, cancellationToken);
+                    await CheckGivenNodeAsync(session, nodeId, cancellationToken);
                 }
 
                 return [new DryRunRequest { TransferLeadership = new() { NodeId = nodeId } }];
@@ -68,8 +68,9 @@ internal static class LeaderCommand
     }
 
     // Throws if the driver would choose a node that the operator did not ask for.
-    private static async Task CheckTargetAsync(Session session, ulong nodeId, CancellationToken cancellationToken)
+    private static async Task CheckGivenNodeAsync(Session session, ulong nodeId, CancellationToken cancellationToken)
     {
+        // The driver cannot tell a typed 0 from an omitted argument.
         if (nodeId == AnyNode)
         {
             throw new UsageException("node is 0, must be at least 1");

@@ -77,7 +77,7 @@ internal static class DrainCommand
 
     /// <summary>
     /// Creates a function that checks whether the drain was cancelled. The function returns a message if so, and null
-    /// otherwise. Older drivers report draining only in the worker's <c>State</c> field, or not at all.
+    /// otherwise.
     /// </summary>
     internal static Func<ClusterPicture, string?> CreateUndrainDetector(ulong worker)
     {
@@ -90,7 +90,7 @@ internal static class DrainCommand
                 return null;
             }
 
-            if (view.Draining || view.State == "draining")
+            if (IsKnownToDrain(view))
             {
                 wasDraining = true;
             }
@@ -104,6 +104,9 @@ internal static class DrainCommand
             return null;
         };
     }
+
+    // Older drivers report draining only in State, or not at all. So a worker may pass neither this test nor the next.
+    private static bool IsKnownToDrain(WorkerView worker) => worker.Draining || worker.State == "draining";
 
     private static bool IsKnownNotToDrain(WorkerView worker)
     {

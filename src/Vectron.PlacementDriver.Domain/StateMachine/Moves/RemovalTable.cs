@@ -12,11 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// </summary>
 internal static class RemovalTable
 {
-    /// <summary>Finds the first row that applies.</summary>
-    /// <remarks>
-    /// A proven replacement holds all vectors by the time of the removal. An assured replacement is added only after
-    /// the removal, but is certain to get all vectors. Other proven replicas count only while they are live.
-    /// </remarks>
+    /// <summary>Finds the first row that applies. Only the verdicts named <c>Kept...</c> forbid removal.</summary>
     public static RemovalVerdict Decide(in Replica replica, Replacement replacement) => replica switch
     {
         { IsDiskLost: true } => RemovalVerdict.DiskLost,
@@ -25,9 +21,13 @@ internal static class RemovalTable
         _ when IsKeptForMark(replica) => RemovalVerdict.KeptForMark,
         _ when replica.State.Settings.TrustsReplicas => RemovalVerdict.Trusted,
         _ when IsKeptForScrub(replica, replacement) => RemovalVerdict.KeptForScrub,
+
+        // From here on, a removal relies on other replicas that are proven and live.
         { IsNewcomer: true } when HasProvenOthers(replica, atLeast: 1) => RemovalVerdict.NeverProven,
         _ when HasProvenOthers(replica, atLeast: replica.Shard.ReplicationFactor) => RemovalVerdict.EnoughProven,
         _ when replacement == Replacement.Proven => RemovalVerdict.Replaced,
+
+        // An assured replacement is added only after the removal, but is certain to get all vectors.
         _ when replacement == Replacement.Assured && HasProvenOthers(replica, atLeast: 1) => RemovalVerdict.Replaceable,
         _ => RemovalVerdict.KeptAsUnproven,
     };
@@ -69,7 +69,7 @@ internal static class RemovalTable
             return HasCompleteOther(replica);
         }
 
-        // A copy without a reason against it is left to the later rows, like any other replica.
+        // A copy with a stronger reason against it may go. A copy without any reason is left to the later rows.
         var hasEvidenceAgainstCopy = replica.Reason > CopyReason.Doubt;
         return hasEvidenceAgainstCopy;
     }

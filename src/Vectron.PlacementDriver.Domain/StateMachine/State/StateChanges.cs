@@ -76,7 +76,7 @@ public sealed record StateChanges(long FromRevision, long Revision)
             return CompareAll(before, after);
         }
 
-        if (before == after)
+        if (ReferenceEquals(before, after))
         {
             return [];
         }
@@ -84,7 +84,7 @@ public sealed record StateChanges(long FromRevision, long Revision)
         var changes = ImmutableArray.CreateBuilder<EntityChange<Collection>>();
         foreach (var name in touchedNames)
         {
-            AddIfChanged(changes, before.GetValueOrDefault(name), after.GetValueOrDefault(name));
+            AddUnlessSameInstance(changes, before.GetValueOrDefault(name), after.GetValueOrDefault(name));
         }
 
         return changes.ToImmutable();
@@ -95,7 +95,7 @@ public sealed record StateChanges(long FromRevision, long Revision)
         where TKey : notnull
         where T : class
     {
-        if (before == after)
+        if (ReferenceEquals(before, after))
         {
             return [];
         }
@@ -122,7 +122,7 @@ public sealed record StateChanges(long FromRevision, long Revision)
             }
             else
             {
-                AddIfChanged(changes, oldEntries.Current.Value, newEntries.Current.Value);
+                AddUnlessSameInstance(changes, oldEntries.Current.Value, newEntries.Current.Value);
                 hasOld = oldEntries.MoveNext();
                 hasNew = newEntries.MoveNext();
             }
@@ -143,7 +143,7 @@ public sealed record StateChanges(long FromRevision, long Revision)
         return changes.ToImmutable();
     }
 
-    private static void AddIfChanged<T>(ImmutableArray<EntityChange<T>>.Builder changes, T? before, T? after)
+    private static void AddUnlessSameInstance<T>(ImmutableArray<EntityChange<T>>.Builder changes, T? before, T? after)
         where T : class
     {
         if (!ReferenceEquals(before, after))

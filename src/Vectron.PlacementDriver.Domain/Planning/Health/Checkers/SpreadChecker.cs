@@ -12,8 +12,8 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>Moves a replica out of a crowded zone or rack if a less crowded zone or rack is available.</summary>
 /// <remarks>
-/// Each move reduces the number of replicas that share a zone, or else the number that share a rack. Balancing never
-/// worsens the spread (see <see cref="SpreadDecider"/>), so it never undoes these moves.
+/// A replica's <em>neighbours</em> are the shard's other replicas in its zone or rack. Each move gives the replica
+/// fewer neighbours. Balancing never worsens the spread (see <see cref="SpreadDecider"/>), so it undoes no such move.
 /// </remarks>
 internal abstract class SpreadChecker : ShardChecker
 {
@@ -23,8 +23,9 @@ internal abstract class SpreadChecker : ShardChecker
 
     public override SchedulingKind? FixedBy => SchedulingKind.Rebalance;
 
+    // Crowding is a violation only if one of the crowded replicas has a better place to go.
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
-        HasCrowdedLocation(context, tally.Shard) && FindCrowdedWorkers(context, tally.Shard).Any();
+        HasCrowdedLocation(context, tally.Shard) && FindPossibleSources(context, tally.Shard).Any();
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard)
     {
@@ -41,9 +42,13 @@ internal abstract class SpreadChecker : ShardChecker
 
     protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)
     {
-        var canSpread = planning.Snapshot.FeatureLevel >= FeatureLevels.PlacementFixes
-            && HasEnoughLocations(planning.Health.GetMatchingWorkers(CollectionPlacement.Anywhere).Eligible);
-        if (!canSpread)
+        if (planning.Snapshot.FeatureLevel < FeatureLevels.PlacementFixes)
+        {
+            return [];
+        }
+
+        var possibleTargets = planning.Health.GetMatchingWorkers(CollectionPlacement.Anywhere).Eligible;
+        if (!HasEnoughLocations(possibleTargets))
         {
             return [];
         }
@@ -66,9 +71,8 @@ internal abstract class SpreadChecker : ShardChecker
     protected abstract bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated);
 
     /// <summary>
-    /// Returns the neighbour limit for a move. A replica's neighbours are the shard's other replicas in the same zone
-    /// or rack. After the move, the replica must have fewer neighbours than this limit. The counts in the zone are
-    /// compared first, and those in the rack only break a tie: (1, 1) is below (2, 0), and (2, 0) is below (2, 1).
+    /// After a move, the replica must have fewer neighbours than this limit. The counts in the zone are compared first,
+    /// and those in the rack only break a tie: (1, 1) is below (2, 0), and (2, 0) is below (2, 1).
     /// </summary>
     /// <param name="neighbours">How many neighbours the replica has before the move.</param>
     protected abstract (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours);
@@ -84,20 +88,20 @@ internal abstract class SpreadChecker : ShardChecker
         HealthContext.ShouldCheck(shard)
         && HasCrowdedLocation(planning.Health, shard)
         && planning.CanCopySafely(shard.Id)
-        && FindCrowdedWorkers(planning.Health, shard).Any();
+        && FindPossibleSources(planning.Health, shard).Any();
 
     // The criteria are compared in order. A higher number wins, and true wins over false.
     private Worker ChooseSource(MovePlanning planning, Shard shard) =>
-        FindCrowdedWorkers(planning.Health, shard).MaxBy(worker => (
+        FindPossibleSources(planning.Health, shard).MaxBy(worker => (
             Neighbours: Topology.CountNeighbours(planning.Snapshot, shard, worker.Location, worker.Id),
             ReplicaCount: planning.Context.InFlight.GetProjectedReplicaCount(worker),
             IsFollower: worker.Id != shard.LeaderId,
             worker.Id))!;
 
-    // Whether some zone or rack holds too many of the shard's replicas, even if no better location exists.
+    // Tests the shard as a whole, by its fullest zone and rack.
     private bool HasCrowdedLocation(HealthContext context, Shard shard)
     {
-        // The known workers include those that cannot take a replica now, because they are down, draining or full.
+        // Crowding is judged by all known workers, even those that are down, draining or full and cannot be targets.
         var topology = context.GetMatchingWorkers(shard).Known;
         if (!HasEnoughLocations(topology))
         {
@@ -113,8 +117,8 @@ internal abstract class SpreadChecker : ShardChecker
         return IsCrowded(shard, topology, Topology.CountMaxColocated(context.Snapshot, shard));
     }
 
-    // Finds the workers whose replica is in a crowded zone or rack, and for which a less crowded location exists.
-    private IEnumerable<Worker> FindCrowdedWorkers(HealthContext context, Shard shard)
+    // Tests each replica: its worker is a possible source if its own location is crowded, and a better one exists.
+    private IEnumerable<Worker> FindPossibleSources(HealthContext context, Shard shard)
     {
         var topology = context.GetMatchingWorkers(shard).Known;
         foreach (var id in shard.Replicas)
