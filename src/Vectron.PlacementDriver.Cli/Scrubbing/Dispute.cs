@@ -4,6 +4,7 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>
 /// Describes how the replicas of a shard disagree about one vector, and what <see cref="ShardVote"/> could not decide.
+/// The vote <em>blames</em> a replica if it finds that replica's answer wrong.
 /// </summary>
 /// <param name="ShardId">The shard.</param>
 /// <param name="VectorId">The vector.</param>
@@ -32,14 +33,10 @@ internal sealed record Dispute(
     {
         get
         {
-            if (MayBeDeleted)
-            {
-                return false;
-            }
-
-            // The vote has blamed every copy that lacks the vector: either a majority outvoted it, or it is empty.
-            // If the holders are no majority, these copies must be empty.
-            return HolderIds.Length <= LackingIds.Length;
+            // A copy is blamed for lacking the vector only if a majority outvotes it, or if it is empty.
+            var areAllLackingCopiesBlamed = !MayBeDeleted;
+            var areHoldersMajority = HolderIds.Length > LackingIds.Length;
+            return areAllLackingCopiesBlamed && !areHoldersMajority;
         }
     }
 

@@ -64,11 +64,15 @@ public sealed class MemberAdministration
                 : Refuse($"{existing} is a member under another address: remove it first");
         }
 
-        var (identity, errorResult) = await QueryIdentityAsync(nodeId, address, cancellationToken);
-        errorResult ??= FindAdditionRejection(nodeId, address, identity);
-        if (errorResult is not null)
+        var (identity, unreachable) = await QueryIdentityAsync(nodeId, address, cancellationToken);
+        if (unreachable is not null)
         {
-            return errorResult;
+            return unreachable;
+        }
+
+        if (FindAdditionRejection(nodeId, address, identity) is { } rejection)
+        {
+            return rejection;
         }
 
         var incarnation = Guid.ParseExact(identity!.Incarnation, "N");
@@ -164,11 +168,15 @@ public sealed class MemberAdministration
         }
 
         var member = new PeerIdentity(nodeId, incarnation, address);
-        var (identity, errorResult) = await QueryIdentityAsync(nodeId, address, cancellationToken);
-        errorResult ??= FindReadmissionRejection(member, identity);
-        if (errorResult is not null)
+        var (identity, unreachable) = await QueryIdentityAsync(nodeId, address, cancellationToken);
+        if (unreachable is not null)
         {
-            return errorResult;
+            return unreachable;
+        }
+
+        if (FindReadmissionRejection(member, identity) is { } rejection)
+        {
+            return rejection;
         }
 
         if (!await LeadsMajorityAsync(cancellationToken))
@@ -202,19 +210,20 @@ public sealed class MemberAdministration
             return UnknownNode(nodeId);
         }
 
-        // A real transfer would wait for a dead target until the caller cancels. This check has a time limit.
-        if (dryRun || hasTarget)
+        if (dryRun)
         {
             var successorId = await node.LeadershipTransfer.FindSuccessorIdAsync(nodeId, cancellationToken);
             var hasSuccessor = successorId != 0;
-            if (!hasSuccessor)
+            return hasSuccessor ? Done($"node {successorId} is up to date and can lead") : RefuseTransfer(nodeId);
+        }
+
+        if (hasTarget)
+        {
+            // The transfer would wait for a dead target until the caller cancels. This check has a time limit.
+            var canTargetLead = await node.LeadershipTransfer.FindSuccessorIdAsync(nodeId, cancellationToken) != 0;
+            if (!canTargetLead)
             {
                 return RefuseTransfer(nodeId);
-            }
-
-            if (dryRun)
-            {
-                return Done($"node {successorId} is up to date and can lead");
             }
         }
 
@@ -241,7 +250,8 @@ public sealed class MemberAdministration
         return Refuse($"{subject} both reachable and up to date, so node {node.Local.Identity.NodeId} keeps leading");
     }
 
-    // Asks the other members for their terms, to prove that a majority still follows this node.
+    // Asks the other members for their terms, to prove that a majority still follows this node. There is no witness,
+    // which would be a member that has just reported its term and need not be asked.
     private async Task<bool> LeadsMajorityAsync(CancellationToken cancellationToken) =>
         await node.ProveLeadershipAsync(witness: default, cancellationToken) is not null;
 
@@ -295,13 +305,13 @@ public sealed class MemberAdministration
     }
 
     // The node may still be starting, so retry for a few seconds.
-    private async Task<(NodeIdentity? Identity, MemberChangeResult? ErrorResult)> QueryIdentityAsync(
+    private async Task<(NodeIdentity? Identity, MemberChangeResult? Unreachable)> QueryIdentityAsync(
         ulong nodeId, PeerAddress address, CancellationToken cancellationToken)
     {
         try
         {
             var response = await node.HelloClient.SendHelloWithRetriesAsync(nodeId, address, cancellationToken);
-            return (Identity: response.Receiver, ErrorResult: null);
+            return (Identity: response.Receiver, Unreachable: null);
         }
         catch (RpcException failure)
         {
@@ -309,7 +319,7 @@ public sealed class MemberAdministration
             var message = PeerCallFailure.FindMisconfiguration(failure) is { } misconfiguration
                 ? $"node {nodeId} at {address} cannot be reached: {misconfiguration}"
                 : $"nothing answers at {address} ({failure.StatusCode}): start node {nodeId} there, then retry";
-            return (Identity: null, ErrorResult: new MemberChangeResult(MemberChangeOutcome.Unreachable, message));
+            return (Identity: null, Unreachable: new MemberChangeResult(MemberChangeOutcome.Unreachable, message));
         }
     }
 
@@ -321,8 +331,8 @@ public sealed class MemberAdministration
                 + "correct -node-id or -cluster-id");
         }
 
-        var holdsForeignData = !identity.Empty && identity.ClusterUid != node.Local.ClusterUid;
-        if (holdsForeignData)
+        var mayHoldForeignData = !identity.Empty && identity.ClusterUid != node.Local.ClusterUid;
+        if (mayHoldForeignData)
         {
             // A node learns the cluster's id when it applies the log. Until then, nothing shows whose data it holds.
             var cause = identity.ClusterUid.Length == 0

@@ -12,18 +12,14 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// Only the last frame can be incomplete after a power failure, because each write waits for the previous write. An
 /// incomplete last frame was never acknowledged, so it is removed. Any other invalid frame means that the log is
 /// corrupt.
-/// <para>
-/// If a write fails, the kernel keeps the frame in the page cache until the next boot. So the last frame may look valid
-/// without being on disk, and rewriting it in place might not fix that. When the log is opened, the last file is
-/// therefore replaced with a fresh copy if it extends past the position that <see cref="LogEndMarker"/> recorded.
-/// </para>
 /// </remarks>
 internal sealed partial class LogSegments
 {
     /// <summary>Opens the log, and reads and verifies all its files.</summary>
     /// <param name="folder">The log's folder. If it has no files, an empty log is created.</param>
     /// <param name="knownEndPosition">
-    /// A position that the log is known to have reached; 0 for a new log, and null if its end marker file is lost.
+    /// The position in the <see cref="LogEndMarker"/>, a separate file. The log has reached at least this position.
+    /// It is 0 for a new log, and null if the marker is lost.
     /// </param>
     /// <param name="log">Receives the records that are read from the files.</param>
     /// <param name="logger">Where to report an incomplete write.</param>
@@ -73,6 +69,7 @@ internal sealed partial class LogSegments
     private void LoadAndRepair(
         string path, long position, bool isLast, long? knownEndPosition, LogContent log, ILogger logger)
     {
+        // EndPosition is the end of the valid frames that were read so far. Each file must continue there.
         if (segments.Count > 0 && position != EndPosition)
         {
             throw DataDirectoryException.CreateForDamage(
@@ -95,10 +92,10 @@ internal sealed partial class LogSegments
 
         segments.Add(new Segment(position, baseIndex));
         log.EvictPayloads(log.LastIndex, this); // Keeps a long log from filling the memory.
-        RewriteIfNeeded(path, bytes, validLength, isLast, knownEndPosition, logger);
+        ReplaceFileIfNeeded(path, bytes, validLength, isLast, knownEndPosition, logger);
     }
 
-    // Reads up to the first invalid frame.
+    // Reads up to the first invalid frame. BaseIndex is the log index just before the file's entries.
     private static (int ValidLength, long BaseIndex) ReadFrames(
         string path, byte[] bytes, long position, LogContent log)
     {
@@ -144,6 +141,8 @@ internal sealed partial class LogSegments
     {
         var hasEndMarker = knownEndPosition is not null;
         var isWhollyValid = validLength > 0 && validLength == bytes.Length;
+
+        // The log must reach its marker. If it does not, its end is either missing or invalid.
         var endsBeforeMarker = hasEndMarker && isLast && EndPosition < knownEndPosition;
         if (endsBeforeMarker && isWhollyValid)
         {
@@ -158,7 +157,8 @@ internal sealed partial class LogSegments
         }
 
         // Old files are deleted only after a later file has a frame, so the oldest remaining file must have a frame.
-        var followsDeletedFiles = segments.Count == 0 && position > 0;
+        var isOldestFile = segments.Count == 0;
+        var followsDeletedFiles = isOldestFile && position > 0;
         if (followsDeletedFiles && validLength == 0)
         {
             throw CreateInvalidFrameError(path, validLength);
@@ -191,7 +191,7 @@ internal sealed partial class LogSegments
         return LogFrame.ContainsLaterFrame(bytes.AsSpan(validLength), EndPosition);
     }
 
-    private void RewriteIfNeeded(
+    private void ReplaceFileIfNeeded(
         string path, byte[] bytes, int validLength, bool isLast, long? knownEndPosition, ILogger logger)
     {
         var endsWithIncompleteFrame = validLength < bytes.Length;
@@ -200,8 +200,11 @@ internal sealed partial class LogSegments
             StorageLog.IncompleteWriteRemoved(logger, path, bytes.Length - validLength);
         }
 
-        var extendsPastKnownEnd = knownEndPosition is null || EndPosition > knownEndPosition.Value;
-        var mayBeOnlyInPageCache = isLast && extendsPastKnownEnd;
+        // If a write fails, the kernel keeps the frame in the page cache until the next boot. So a last frame beyond
+        // the marker may look valid without being on disk. Rewriting it in place might not fix that, so the whole file
+        // is replaced with a fresh copy.
+        var mayExtendPastMarker = knownEndPosition is null || EndPosition > knownEndPosition.Value;
+        var mayBeOnlyInPageCache = isLast && mayExtendPastMarker;
         if (endsWithIncompleteFrame || mayBeOnlyInPageCache)
         {
             DurableFile.Write(path, bytes.AsSpan(0, validLength));

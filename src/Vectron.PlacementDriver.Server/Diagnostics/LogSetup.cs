@@ -15,8 +15,8 @@ internal static class LogSetup
 {
     private const string LinePrefix = "{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u3} ";
 
-    // The two sinks need different templates to print the same text. With the console's "{Message:lj}", the pipe's
-    // formatter would put quotes around enums, ids and durations.
+    // Text goes through PipeSink if standard output is a pipe or socket, and otherwise through Serilog's console sink.
+    // Both templates print the same text. With ":lj", the pipe's formatter would quote enums, ids and durations.
     private const string ConsoleTemplate = LinePrefix + "{Message:lj}{NewLine}{Exception}";
     private const string PipeTemplate = LinePrefix + "{Message:l}{NewLine}{Exception}";
 
@@ -85,7 +85,7 @@ internal static class LogSetup
             : new RenderedCompactJsonFormatter();
         if (PipeSink.TryCreate(formatter) is { } pipe)
         {
-            // Standard output is a pipe or socket. Unlike the console's sink, PipeSink notices if the reader has gone.
+            // Unlike the console's sink, PipeSink notices if the reader has gone.
             sink.Sink(pipe);
         }
         else if (isText)

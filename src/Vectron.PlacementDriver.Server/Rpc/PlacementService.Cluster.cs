@@ -46,6 +46,7 @@ internal sealed partial class PlacementService
             throw RpcStatus.FailedPrecondition("rebalancing is paused: resume it first");
         }
 
+        // The command is null if it would change nothing.
         var (command, message) = await calls.ForecastAsync(
             snapshot, question: request, context, token => PlanRebalance(snapshot, token));
         if (command is not null)

@@ -2,26 +2,20 @@ using Vectron.PlacementDriver.Domain.History;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
-/// <summary>
-/// Estimates how long the remaining moves take, from the pace of the current series (a run of moves without a long
-/// gap). A move that takes far longer than a typical move is "held up", and is left out of the pace. The other moves in
-/// progress are "active", and count as partly done.
-/// </summary>
+/// <summary>Estimates how long the remaining moves take, from the pace of the recent moves.</summary>
 internal static class MoveTimeEstimator
 {
-    /// <summary>The estimate while the pace is not known, or if all moves are held up.</summary>
+    /// <summary>The estimate while the pace is not known.</summary>
     public const long Unknown = -1;
 
     private const long MinDurationMs = 1_000;
 
-    // Within a series, the scheduler starts the next move after a few seconds at most.
+    // A series is a run of moves without a longer gap than this. While there is work, the scheduler starts the next
+    // move after a few seconds at most.
     private const long MaxGapInSeriesMs = 15_000;
 
     // The typical duration is the median of this many moves.
     private const int SampleSize = 5;
-
-    // A majority of the sample, so that a slow start of the series cannot decide the median.
-    private const int MinMovesAfterFirstWave = (SampleSize / 2) + 1;
 
     /// <summary>Returns the estimate in milliseconds, or <see cref="Unknown"/>.</summary>
     /// <param name="snapshot">The state.</param>
@@ -34,38 +28,34 @@ internal static class MoveTimeEstimator
             return Unknown;
         }
 
+        // A move in progress is "held up" if it has taken far longer than is typical, and otherwise "active".
         var typicalMs = GetTypicalDurationMs(completed);
         var activeAgesMs = GetAgesOfActiveMoves(snapshot, typicalMs);
         var areAllHeldUp = activeAgesMs.Length == 0 && !snapshot.MovingShards.IsEmpty;
-        var series = FindCurrentSeries(completed, activeAgesMs, typicalMs, snapshot.ClockUnixMs);
-        if (!ShowsPace(series) || areAllHeldUp)
+        if (areAllHeldUp)
         {
             return Unknown;
         }
 
-        // Each move counts as typicalMs of work, and an active move has done as much work as it is old. If 100 s of
-        // work were done in 20 s, because moves run in parallel, then a remaining 50 s of work take 10 s.
+        var series = FindCurrentSeries(completed, activeAgesMs, typicalMs, snapshot.ClockUnixMs);
+        if (!ShowsPace(series))
+        {
+            return Unknown;
+        }
+
+        // Each move counts as typicalMs of work. An active move has done as much work as it is old, and a held-up move
+        // has done none.
         var partlyDoneWork = activeAgesMs.Sum(ageMs => Math.Min(ageMs, typicalMs));
         var doneWork = (series.MovesNewestFirst.Count * typicalMs) + partlyDoneWork;
         var unfinishedCount = plannedCount + snapshot.MovingShards.Count;
         var remainingWork = (unfinishedCount * typicalMs) - partlyDoneWork;
+
+        // Moves run in parallel. If 100 s of work were done in 20 s, then a remaining 50 s of work take 10 s.
         var elapsedMs = snapshot.ClockUnixMs - series.StartUnixMs;
         var atCurrentPaceMs = (long)((Int128)remainingWork * elapsedMs / doneWork);
 
         // A single move does not get faster when fewer moves run beside it, so the last move sets a lower bound.
         return Math.Max(atCurrentPaceMs, EstimateLastMoveMs(plannedCount, activeAgesMs, typicalMs));
-    }
-
-    // The time that the last move still needs. That move is a planned move, or else the youngest active move.
-    private static long EstimateLastMoveMs(int plannedCount, long[] activeAgesMs, long typicalMs)
-    {
-        if (plannedCount > 0)
-        {
-            return typicalMs;
-        }
-
-        var youngestAgeMs = activeAgesMs.DefaultIfEmpty(0).Min();
-        return Math.Max(typicalMs - youngestAgeMs, MinDurationMs);
     }
 
     // Returns the completed moves in the history, oldest first. A move starts with the previous entry about its shard.
@@ -102,9 +92,11 @@ internal static class MoveTimeEstimator
         return [.. agesMs.Where(ageMs => !IsHeldUp(ageMs, typicalMs))];
     }
 
+    // If a typical move takes 10 s, a move is held up after 35 s.
     private static bool IsHeldUp(long durationMs, long typicalMs) => durationMs > (2 * typicalMs) + MaxGapInSeriesMs;
 
-    // The series begins with the oldest active move, and is extended backwards through the completed moves.
+    // Walks back in time from the start of the oldest active move, or from now if there is none, and collects the
+    // completed moves. Those that were held up are left out of the pace.
     private static Series FindCurrentSeries(
         List<CompletedMove> completed, long[] activeAgesMs, long typicalMs, long nowUnixMs)
     {
@@ -137,9 +129,23 @@ internal static class MoveTimeEstimator
             return false;
         }
 
+        // A majority of the sample, so that a slow first wave cannot decide the typical duration.
+        const int MinMovesAfterFirstWave = (SampleSize / 2) + 1;
         var oldestMove = series.MovesNewestFirst[^1];
         var countAfterFirstWave = series.MovesNewestFirst.Count(move => move.StartUnixMs >= oldestMove.EndUnixMs);
         return countAfterFirstWave >= MinMovesAfterFirstWave;
+    }
+
+    // The time that the last move still needs. That move is a planned move, or else the youngest active move.
+    private static long EstimateLastMoveMs(int plannedCount, long[] activeAgesMs, long typicalMs)
+    {
+        if (plannedCount > 0)
+        {
+            return typicalMs;
+        }
+
+        var youngestAgeMs = activeAgesMs.DefaultIfEmpty(0).Min();
+        return Math.Max(typicalMs - youngestAgeMs, MinDurationMs);
     }
 
     private readonly record struct CompletedMove(long StartUnixMs, long EndUnixMs)

@@ -48,6 +48,8 @@ public static class ShardContents
 
         var memberIds = shard.Replicas.Where(id =>
             snapshot.GetReplica(shard, id) is { IsDiskLost: false, IsCatchingUp: false, HasEvidence: true });
+
+        // Search-only workers are not among the replicas, but a scrub can mark their copies too.
         var searchOnlyIds = shard.GetMarkedWorkerIds().Where(snapshot.SearchOnlyWorkerIds.Contains);
         return memberIds.Concat(searchOnlyIds);
     }

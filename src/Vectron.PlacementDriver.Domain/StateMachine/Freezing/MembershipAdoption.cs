@@ -27,7 +27,10 @@ internal static class MembershipAdoption
         return earlierMemberships.Any(earlier => HaveSameIds(group.Members, earlier.Replicas));
     }
 
-    /// <summary>Explains why the reported members cannot be adopted; null if they can.</summary>
+    /// <summary>
+    /// Explains why the reported members cannot be adopted as they are; null if they can. With such an obstacle, the
+    /// freeze ends only if the operator forces it.
+    /// </summary>
     public static CodedMessage? FindObstacleToAdoption(IPlacementState state, Shard shard, ReportedGroup group)
     {
         foreach (var member in group.Members)
@@ -54,6 +57,7 @@ internal static class MembershipAdoption
     {
         if (MatchesReplicas(shard, group))
         {
+            // The members stay. If the state knows of no leader yet, the report supplies the first.
             return shard.Bootstrapped ? shard : shard with { Bootstrapped = true, LeaderId = group.LeaderId };
         }
 

@@ -7,11 +7,9 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 
 /// <summary>Records the members and epochs that workers report for their shards while the cluster is frozen.</summary>
 /// <remarks>
-/// A worker may claim to lead a shard even though the driver knows of no replica on that worker. The driver's state may
-/// come from a backup that was taken before the shard moved there. But the worker may also belong to another cluster
-/// that uses the same shard ids. So at feature level <see cref="FeatureLevels.ConfirmedFreezes"/> and above, the claim
-/// is accepted only after a known replica has reported that worker as leader. Until then, the claim blocks the end of
-/// the freeze.
+/// A worker that reports a shard's members claims to lead that shard. If the driver does not know the worker as a
+/// member, it is a <em>stranger</em>. The state may come from a backup that was taken before the shard moved there. But
+/// the stranger may also belong to another cluster with the same shard ids, so its claim needs confirmation.
 /// </remarks>
 internal static class ReportedMembers
 {
@@ -20,13 +18,13 @@ internal static class ReportedMembers
         var needsConfirmation = draft.FeatureLevel >= FeatureLevels.ConfirmedFreezes;
         if (needsConfirmation)
         {
-            RecordConfirmedLeaders(draft, heartbeat);
+            RecordConfirmedStrangers(draft, heartbeat);
         }
 
         // Epochs are recorded only after a restore, because routes then use the workers' epochs (see RestoredRoute).
         if (draft.Freeze?.EpochsRaisedBy is not null)
         {
-            RecordEpochs(draft, heartbeat);
+            EpochReports.Record(draft, heartbeat);
         }
 
         foreach (var report in heartbeat.Memberships)
@@ -36,9 +34,9 @@ internal static class ReportedMembers
                 continue;
             }
 
-            // A worker that reports a shard's members claims to lead that shard.
-            if (needsConfirmation && !IsCredibleLeader(shard, heartbeat.WorkerId))
+            if (needsConfirmation && !IsMemberOrConfirmedStranger(shard, heartbeat.WorkerId))
             {
+                // An unconfirmed claim blocks the end of the freeze.
                 RecordFirstClaim(draft, shard, heartbeat.WorkerId);
             }
             else
@@ -49,7 +47,7 @@ internal static class ReportedMembers
     }
 
     // A known member confirms a stranger's claim by naming it as leader. NamedLeaderId stores that stranger.
-    private static void RecordConfirmedLeaders(PlacementDraft draft, RecordHeartbeat heartbeat)
+    private static void RecordConfirmedStrangers(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
         foreach (var (shardId, leaderId) in LeaderViews.Of(heartbeat))
         {
@@ -67,46 +65,10 @@ internal static class ReportedMembers
         }
     }
 
-    private static void RecordEpochs(PlacementDraft draft, RecordHeartbeat heartbeat)
-    {
-        var senderId = heartbeat.WorkerId;
-        var epochsByShardId = GetEpochsOfRunningShards(heartbeat);
-        var assignedShardIds = draft.FindWorker(senderId)?.Shards ?? [];
-        foreach (var shardId in assignedShardIds)
-        {
-            if (draft.FindShard(shardId) is not { Retiring: false } shard)
-            {
-                continue;
-            }
+    private static bool IsKnownMember(Shard shard, ulong workerId) => shard.IndexOfMember(workerId) >= 0;
 
-            // The epoch is 0 if the sender reports none.
-            var epoch = epochsByShardId.GetValueOrDefault(shardId);
-            if (shard.Replicas.Contains(senderId) && shard.GetReportedEpoch(senderId) != epoch)
-            {
-                draft.Put(WithReportedEpoch(shard, senderId, epoch));
-            }
-        }
-    }
-
-    // A worker remembers the epochs of shards that it has stopped, so only those of running shards count.
-    private static SortedDictionary<ulong, ulong> GetEpochsOfRunningShards(RecordHeartbeat heartbeat)
-    {
-        var running = new SortedSet<ulong>(heartbeat.RunningShards);
-        var epochs = new SortedDictionary<ulong, ulong>();
-        foreach (var report in heartbeat.Progress.Where(report => running.Contains(report.ShardId)))
-        {
-            epochs[report.ShardId] = Math.Max(report.ShardEpoch, epochs.GetValueOrDefault(report.ShardId));
-        }
-
-        return epochs;
-    }
-
-    // ReportedEpochs has one epoch for each replica, in the order of the replicas.
-    private static Shard WithReportedEpoch(Shard shard, ulong senderId, ulong epoch)
-    {
-        ulong GetEpoch(ulong workerId) => workerId == senderId ? epoch : shard.GetReportedEpoch(workerId);
-        return shard with { ReportedEpochs = [.. shard.Replicas.Select(GetEpoch)] };
-    }
+    private static bool IsMemberOrConfirmedStranger(Shard shard, ulong workerId) =>
+        IsKnownMember(shard, workerId) || shard.NamedLeaderId == workerId;
 
     private static Shard? FindShardIfReportIsValid(PlacementDraft draft, ulong senderId, ShardMembershipReport report)
     {
@@ -128,11 +90,6 @@ internal static class ReportedMembers
         var hasDuplicates = report.Members.Distinct().Count() != report.Members.Length;
         return hasDuplicates ? null : shard;
     }
-
-    private static bool IsCredibleLeader(Shard shard, ulong workerId) =>
-        IsKnownMember(shard, workerId) || shard.NamedLeaderId == workerId;
-
-    private static bool IsKnownMember(Shard shard, ulong workerId) => shard.IndexOfMember(workerId) >= 0;
 
     private static void RecordFirstClaim(PlacementDraft draft, Shard shard, ulong claimantId)
     {

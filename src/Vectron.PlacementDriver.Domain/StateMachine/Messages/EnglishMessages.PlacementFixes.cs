@@ -1,6 +1,7 @@
 namespace Vectron.PlacementDriver.Domain.Messages;
 
 /// <summary>Messages about full disks, crowded zones and workers that keep restarting.</summary>
+/// <remarks>In a template, {0} is the first argument, and {0:q} is that argument in quotes.</remarks>
 internal static partial class EnglishMessages
 {
     private static (MessageCode Code, string Template)[] PlacementFixes =>
@@ -17,6 +18,7 @@ internal static partial class EnglishMessages
         (MessageCode.DeciderHasSpace, "worker {0} has enough disk space for shard {1}"),
         // The worker's free space is already reserved for incoming replicas.
         (MessageCode.DeciderSpacePromised, "the replicas that are being moved to worker {0} may fill its disk"),
+        // {0} is the worker, {1} its disk usage now, {2} the shard to be placed, and {3} the limit on disk usage.
         (MessageCode.DeciderNoSpace, "the disk of worker {0} is {1} % full, and with shard {2} it might reach the limit of {3} %"),
     ];
 }

@@ -208,7 +208,7 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     /// <summary>
     /// Stores a worker as absent, so that it is no longer listed. The worker keeps its id. It also keeps its Raft
-    /// address unless it is retired.
+    /// address, unless the caller uses <see cref="ReleaseAddress"/>, as it does for a retired worker.
     /// </summary>
     public void PutAbsent(AbsentWorker absent)
     {

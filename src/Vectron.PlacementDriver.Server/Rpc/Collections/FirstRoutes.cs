@@ -16,6 +16,10 @@ namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 /// <see cref="NewCollections"/> decides for how long. The delay is needed because gateways ignore the field
 /// <c>ready</c>, and do not retry a write that a worker refused because it did not run the shard yet.
 /// </summary>
+/// <remarks>
+/// A <see cref="RouteHold"/> says why the routes are held back: workers are starting the shards, or still run the
+/// shards of a deleted collection with the same name.
+/// </remarks>
 internal sealed class FirstRoutes
 {
     /// <summary>
@@ -32,7 +36,8 @@ internal sealed class FirstRoutes
     private static readonly TimeSpan DeadlineMargin = TimeSpan.FromMilliseconds(400);
 
     // If a collection reuses a deleted collection's name, its routes are held back for up to 12 s. Vectron's clients
-    // allow a call only 10 s, so the first 3 s of the wait are spent in CreateCollection.
+    // allow a call only 10 s, so the first 3 s of the wait are spent in CreateCollection. At most 9 s then remain for
+    // the request for routes.
     private static readonly TimeSpan CreationPause = TimeSpan.FromSeconds(3);
 
     private readonly NewCollections newCollections;
