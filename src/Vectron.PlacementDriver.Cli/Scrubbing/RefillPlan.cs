@@ -85,8 +85,8 @@ internal sealed class RefillPlan
             return (RefillOutlook.Tied, NoDonorId);
         }
 
-        // Prefer the donor with the fewest unproven copies, which may lack vectors outside the sample.
-        var bestFirst = untied.OrderBy(candidate => candidate.UnprovenCopies).ThenBy(candidate => candidate.WorkerId);
+        // Prefer the donor with the fewest copies that may lack vectors outside the sample.
+        var bestFirst = untied.OrderBy(candidate => candidate.RiskyCopies).ThenBy(candidate => candidate.WorkerId);
         return (RefillOutlook.Possible, bestFirst.First().WorkerId);
     }
 
@@ -104,8 +104,8 @@ internal sealed class RefillPlan
             var coversEveryShard = workerCopies.Count() == shards.Length;
             if (coversEveryShard)
             {
-                var unprovenCopies = workerCopies.Count(copy => !copy.Proven);
-                candidates.Add(new Candidate(WorkerId: workerCopies.Key, unprovenCopies));
+                var riskyCopies = workerCopies.Count(copy => !IsComplete(copy));
+                candidates.Add(new Candidate(WorkerId: workerCopies.Key, riskyCopies));
             }
         }
 
@@ -137,16 +137,19 @@ internal sealed class RefillPlan
             return false;
         }
 
-        var isTargetProven = shard.Copies.Any(other => other.WorkerId == targetId && other.Proven);
-        if (isTargetProven && emptyShardIds.Contains(shard.ShardId))
+        var isTargetComplete = shard.Copies.Any(other => other.WorkerId == targetId && IsComplete(other));
+        if (isTargetComplete && emptyShardIds.Contains(shard.ShardId))
         {
-            // A full store also looks empty once its search index is lost. So the target may still hold vectors, and
-            // only another proven copy may replace its copy.
-            return copy.Proven;
+            // The scrub found no vectors, but a full store also looks empty once its search index is lost. So the
+            // target's complete copy may hold vectors, and only another complete copy may replace it.
+            return IsComplete(copy);
         }
 
         return true;
     }
+
+    // The protocol calls a complete copy "proven".
+    private static bool IsComplete(CopyDescription copy) => copy.Proven;
 
     private bool HaveAllReplicasAnswered(ShardCopies shard)
     {
@@ -168,5 +171,5 @@ internal sealed class RefillPlan
     private CopyResult? FindResult(ShardCopies shard, CopyDescription copy) =>
         results.GetValueOrDefault((shard.ShardId, copy.WorkerId));
 
-    private sealed record Candidate(ulong WorkerId, int UnprovenCopies);
+    private sealed record Candidate(ulong WorkerId, int RiskyCopies);
 }

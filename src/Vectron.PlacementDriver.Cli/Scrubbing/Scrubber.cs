@@ -11,11 +11,6 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <summary>
 /// Scrubs shards: compares their copies, and tells the driver the results. The scrubber never writes to workers.
 /// </summary>
-/// <remarks>
-/// Several shards are scrubbed at once, and every search passes through one <see cref="SearchGate"/>. The gate cancels
-/// all running shards if a search breaks a connection, or would go to one of the <see cref="NeededWorkers"/>.
-/// <see cref="EndsAfter"/> can also end a scrub early, but lets the running shards finish.
-/// </remarks>
 /// <param name="client">The driver's client.</param>
 /// <param name="options">The sample size and the rate limit.</param>
 /// <param name="time">The clock.</param>
@@ -45,13 +40,15 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         ProgressDisplay.RunAsync("shards to scrub", reportRemaining => RunAsync(shards, reportRemaining, cancellationToken));
 
     /// <summary>
-    /// Scrubs and reports shards in the given order. Stops if a connection breaks during a search, because the search
-    /// may have crashed the worker.
+    /// Scrubs several shards at once, and reports them in the given order. Stops if a connection breaks during a
+    /// search, because the search may have crashed the worker.
     /// </summary>
     public async Task<ScrubReport> RunAsync(ImmutableArray<ShardCopies> shards, Action<int> reportRemaining, CancellationToken cancellationToken)
     {
         await FillInDistanceMetricsAsync(shards, cancellationToken);
         var recorder = new ScrubRecorder(client.Admin);
+
+        // Every search passes through the gate. To stop the scrub, the gate cancels its Stopped token.
         using var gate = new SearchGate(time, cancellationToken) { NeededWorkers = NeededWorkers };
 
         // The recorder sends the outcomes that it is given to the driver, until the comparison task ends.
@@ -63,7 +60,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
 
         var allOutcomes = await comparison;
         var outcomes = await RemoveDeletedAsync(allOutcomes, cancellationToken);
-        return CreateReport(outcomes, recorder, gate, skippedShards: allOutcomes.Length - outcomes.Length);
+        return CreateReport(outcomes, recorder, gate, deletedShardCount: allOutcomes.Length - outcomes.Length);
     }
 
     // Nodes before version 1.1 list shards without their distance metric, so it is read from the collection.
@@ -104,7 +101,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
             var limits = new ParallelOptions { MaxDegreeOfParallelism = concurrency, CancellationToken = gate.Stopped };
             await Parallel.ForAsync(0, shards.Length, limits, async (i, token) =>
             {
-                if (progress.HasEndedEarly)
+                if (progress.StartsNoMoreShards)
                 {
                     return;
                 }
@@ -194,7 +191,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     private static bool HasProblem(ShardOutcome outcome) => outcome.Copies.Any(copy => copy.Status != CopyStatus.Ok);
 
     private ScrubReport CreateReport(
-        ShardOutcome[] outcomes, ScrubRecorder recorder, SearchGate gate, int skippedShards)
+        ShardOutcome[] outcomes, ScrubRecorder recorder, SearchGate gate, int deletedShardCount)
     {
         var copies = outcomes.SelectMany(outcome => outcome.GetReportedCopies()).Select(recorder.UpdateMark);
         var emptyIds = outcomes.Where(outcome => outcome.IsEmpty).Select(outcome => outcome.Shard.ShardId);
@@ -202,7 +199,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
             options.DryRun, outcomes.Length, [.. copies], recorder.MarkFailure, recorder.RecordFailure, [.. emptyIds])
         {
             Breaks = [.. gate.Breaks],
-            SkippedShards = skippedShards,
+            SkippedShards = deletedShardCount,
             Differences = [.. outcomes.SelectMany(GetDifferences)],
             Disputes = [.. outcomes.SelectMany(outcome => outcome.Disputes)],
         };
@@ -211,15 +208,15 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     private static IEnumerable<(ulong ShardId, CopyDifference Pair)> GetDifferences(ShardOutcome outcome) =>
         outcome.Differences.Select(pair => (outcome.Shard.ShardId, pair));
 
-    // Counts the finished shards, and notices when the scrub should end early. This class is thread-safe.
+    // Counts the finished shards, and applies EndsAfter to their results. This class is thread-safe.
     private sealed class ScrubProgress(int shardCount, Func<CopyResult, bool> endsAfter, Action<int> reportRemaining)
     {
         // Guards the writes to both fields, and the callbacks, which are not thread-safe.
         private readonly Lock sync = new();
         private int remaining = shardCount;
-        private bool hasEndedEarly;
+        private bool startsNoMoreShards;
 
-        public bool HasEndedEarly => Volatile.Read(ref hasEndedEarly);
+        public bool StartsNoMoreShards => Volatile.Read(ref startsNoMoreShards);
 
         public void Add(ShardOutcome outcome)
         {
@@ -227,7 +224,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
             {
                 if (outcome.Copies.Any(endsAfter))
                 {
-                    hasEndedEarly = true;
+                    startsNoMoreShards = true;
                 }
 
                 remaining--;

@@ -8,20 +8,14 @@ using Vectron.PlacementDriver.Replication.Reads;
 namespace Vectron.PlacementDriver.Replication.Heartbeats;
 
 /// <summary>
-/// Handles worker heartbeats on the leader. A steady heartbeat changes nothing important, so it is answered like a
-/// read: it bypasses the proposal queue and the log. Heartbeats sent directly to the leader are answered one by one.
-/// Heartbeats that a follower forwards in a batch are answered together.
+/// Answers steady heartbeats on the leader like reads, without a log entry. As for a read, the answer needs a confirmed
+/// state: one that contains every write acknowledged before the heartbeat arrived. Getting that state costs a
+/// leadership check with a majority of the nodes, so concurrent heartbeats share one check.
 /// </summary>
-/// <remarks>
-/// A heartbeat must be evaluated against a state that contains every write acknowledged before it arrived. So the
-/// leader first confirms its leadership with a majority, and applies the log up to its commit index. The response is
-/// based on the resulting state. If a follower forwarded the heartbeat, that follower may build the response from an
-/// even newer state. Concurrent heartbeats share one leadership check. Heartbeats are not urgent, so under light load
-/// the leader waits a few milliseconds between checks to collect a larger batch.
-/// </remarks>
 internal sealed class SteadyHeartbeatHandler
 {
-    // If at least this many callers share a leadership check, the leader does not pause between checks.
+    // Heartbeats are not urgent, so the leader pauses between checks to let more of them share the next check.
+    // It does not pause after a check that had at least this many callers.
     private const int BusyCallerCount = 64;
 
     private static readonly TimeSpan BatchingPause = TimeSpan.FromMilliseconds(5);
@@ -64,10 +58,9 @@ internal sealed class SteadyHeartbeatHandler
         // Check the local state first, so that a heartbeat that needs a log entry skips the leadership check.
         var localState = getState();
         var term = node.LeadershipTerm;
-        var worker = buffer.Evaluate(localState, command, key, clock.NowUnixMs);
+        var worker = GetUpdatedWorkerIfSteady(localState, command, key);
         if (worker is null)
         {
-            // The buffer returns the updated worker only for a steady heartbeat.
             return null;
         }
 
@@ -80,7 +73,7 @@ internal sealed class SteadyHeartbeatHandler
         var hasStateChanged = !ReferenceEquals(confirmedState, localState);
         if (hasStateChanged)
         {
-            worker = buffer.Evaluate(confirmedState, command, key, clock.NowUnixMs);
+            worker = GetUpdatedWorkerIfSteady(confirmedState, command, key);
             if (worker is null)
             {
                 return null;
@@ -96,6 +89,8 @@ internal sealed class SteadyHeartbeatHandler
         var previousBufferedUnixMs = buffer.Record(heartbeat, worker);
         if (WasSilentTooLong(confirmedState, worker.Id, previousBufferedUnixMs))
         {
+            // An entry that marks the worker as unhealthy may already be pending. Only the log can put that entry and
+            // this heartbeat in a definite order.
             return null;
         }
 
@@ -164,10 +159,13 @@ internal sealed class SteadyHeartbeatHandler
         return isBusy ? TimeSpan.Zero : BatchingPause;
     }
 
-    // Returns a state that contains every write committed before this call, or null if this node is not the leader.
+    private Worker? GetUpdatedWorkerIfSteady(PlacementSnapshot state, Command command, IdempotencyKey? key) =>
+        buffer.Evaluate(state, command, key, clock.NowUnixMs);
+
+    // Runs one leadership check. Returns null if this node is not the leader.
     private async Task<PlacementSnapshot?> GetConfirmedStateAsync()
     {
-        // No member has just reported its term, so there is no witness that the proof could skip.
+        // A witness is a node that has just reported its term, and need not be asked again. There is none here.
         if (await node.ProveLeadershipAsync(witness: default, node.Lifetime) is not { } index)
         {
             return null;
@@ -185,7 +183,7 @@ internal sealed class SteadyHeartbeatHandler
         var count = 0;
         for (var i = 0; i < proposals.Length; i++)
         {
-            if (buffer.Evaluate(state, proposals[i].Command, proposals[i].Key, clock.NowUnixMs) is { } worker)
+            if (GetUpdatedWorkerIfSteady(state, proposals[i].Command, proposals[i].Key) is { } worker)
             {
                 found ??= new SteadyProposal[proposals.Length];
                 found[count] = new SteadyProposal(i, worker);
@@ -196,8 +194,6 @@ internal sealed class SteadyHeartbeatHandler
         return found is null ? ArraySegment<SteadyProposal>.Empty : new ArraySegment<SteadyProposal>(found, 0, count);
     }
 
-    // After a long silence, an entry that marks the worker as unhealthy may already be pending. The heartbeat must then
-    // go through the log, which puts the heartbeat and that entry in a definite order.
     private bool WasSilentTooLong(PlacementSnapshot confirmedState, ulong workerId, long? previousBufferedUnixMs)
     {
         var previousLoggedUnixMs = confirmedState.FindWorker(workerId)!.LastHeartbeatUnixMs;

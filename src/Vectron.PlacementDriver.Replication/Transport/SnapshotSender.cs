@@ -14,14 +14,8 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// connection.
 /// </summary>
 /// <remarks>
-/// DotNext calls <see cref="SendAsync"/> in every replication round until the member has the snapshot. Each round:
-/// <list type="number">
-/// <item>Sends a probe, which is an empty append right after the snapshot's last entry. The member rejects the probe
-/// if it still lacks that entry. The probe also serves as a heartbeat.</item>
-/// <item>Starts a transfer, if the member needs one and none is running.</item>
-/// <item>Waits briefly for the transfer, so that a small snapshot needs only one round.</item>
-/// <item>Reports "rejected" to DotNext, unless the member now has the snapshot.</item>
-/// </list>
+/// DotNext calls <see cref="SendAsync"/> in every replication round, and gets "rejected" until the member has the
+/// snapshot. So one transfer can span many rounds.
 /// </remarks>
 internal sealed class SnapshotSender(
     PeerIdentity peer, PeerChannel channel, AppendSender appendSender, SnapshotStore snapshots, RaftTimings timings, ILogger logger)
@@ -35,16 +29,15 @@ internal sealed class SnapshotSender(
     private volatile Task<InstallSnapshotResponse?>? transfer;
     private long transferIndex;
 
-    // Backs the OlderInstalledIndex property. CollectFinishedTransfer sets it, and the next round resets it.
     private long olderInstalledIndex = NoIndex;
 
     /// <summary>Whether a transfer is running.</summary>
     public bool IsSending => transfer is { IsCompleted: false };
 
     /// <summary>
-    /// The index of the snapshot that the member has just installed, if the leader wrote a newer snapshot during the
-    /// transfer; otherwise null. The next round should continue from this index, because the leader usually still has
-    /// the entries that follow it.
+    /// The index of a snapshot that became outdated during its transfer; otherwise null. For example, the member has
+    /// just installed snapshot 100, but the leader has meanwhile written snapshot 200. The next round should continue
+    /// from 100, because the leader usually still has the entries that follow.
     /// </summary>
     public long? OlderInstalledIndex
     {
@@ -71,11 +64,18 @@ internal sealed class SnapshotSender(
     {
         ForgetOlderInstalledIndex();
 
-        // Open the file first, so that it stays readable if a newer snapshot replaces it during the probe. If that has
-        // already happened, OpenCurrent returns null.
-        var fileToSend = IsSending ? null : snapshots.OpenCurrent(index);
+        FileStream? fileToSend = null;
+        if (!IsSending)
+        {
+            // An open file stays readable if a newer snapshot replaces it during this round. If that has already
+            // happened, OpenCurrent returns null, and this round starts no transfer.
+            fileToSend = snapshots.OpenCurrent(index);
+        }
+
         try
         {
+            // The probe is an empty append right after the snapshot's last entry, and also serves as a heartbeat.
+            // The member rejects it as long as it lacks that entry.
             var probe = await ProbeAsync(term, index, snapshotTerm, cancellationToken);
             var hasNewerTerm = probe.Term > term;
             var hasSnapshot = probe.Value.Result is not HeartbeatResult.Rejected;
@@ -84,7 +84,7 @@ internal sealed class SnapshotSender(
                 return CreateResult(probe.Term, probe.Value.Result);
             }
 
-            // A transfer from an earlier round may have ended. If it has no usable result, a new one starts below.
+            // A transfer from an earlier round may have succeeded meanwhile.
             if (CollectFinishedTransfer(index) is { } transferResult)
             {
                 return transferResult;
@@ -99,6 +99,7 @@ internal sealed class SnapshotSender(
 
             if (transfer is { } runningTransfer)
             {
+                // Wait briefly, so that a small snapshot needs only one round.
                 _ = await Task.WhenAny(runningTransfer, Task.Delay(timings.SnapshotWaitTime, cancellationToken));
             }
 

@@ -26,8 +26,9 @@ internal sealed partial class SegmentLog
         LogSegments? segments = null;
         try
         {
-            // A new directory has no end marker yet, which reads as position 0. Only a used directory can have lost it.
-            var isEndMarkerLost = endMarker.IsUnknown && WasUsedBefore(directory, stateMachine);
+            // A missing or damaged end marker reads as position 0. That is right only for a new directory.
+            var needsEndMarker = endMarker.IsUnknown;
+            var isEndMarkerLost = needsEndMarker && WasUsedBefore(directory, stateMachine);
             long? knownEndPosition = isEndMarkerLost ? null : endMarker.Position;
             segments = LogSegments.Open(folder, knownEndPosition, content, logger);
             segments.EnsureFolder = directory.EnsureFolder;
@@ -37,8 +38,9 @@ internal sealed partial class SegmentLog
                 StorageLog.EndUnknown(logger, endMarkerPath, content.LastIndex);
             }
 
-            if (endMarker.IsUnknown)
+            if (needsEndMarker)
             {
+                // Whether new or lost, the marker starts at the end that was just found.
                 endMarker.AdvancePosition(segments.EndPosition);
                 endMarker.FlushToDisk();
             }
@@ -60,6 +62,7 @@ internal sealed partial class SegmentLog
     private static void RequireNoGapAfterSnapshot(
         ReplicatedStateMachine stateMachine, LogContent content, string folder, DataDirectory directory)
     {
+        // The log's first entry follows BaseIndex, so the snapshot must reach at least that far.
         var snapshotIndex = stateMachine.Snapshot?.Index ?? 0;
         if (snapshotIndex < content.BaseIndex)
         {

@@ -18,8 +18,7 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// <item>Its shard was still unwritten after it had joined.</item>
 /// <item>An operator has confirmed it.</item>
 /// </list>
-/// A replica loses its proof if the shard is written while it is away. <see cref="Level4Guess"/> has the weaker evidence
-/// that is good enough for routes.
+/// <see cref="Level4Guess"/> has the weaker evidence that is good enough for routes.
 /// </remarks>
 internal static class Level4Proof
 {
@@ -59,8 +58,9 @@ internal static class Level4Proof
     {
         var state = witness.State;
         var shard = witness.Shard;
-        var recordsProofs = state.FeatureLevel >= FeatureLevels.ProvenRemovals && CopyProof.IsRequired(state);
-        if (!recordsProofs || AreAllProven(state, shard))
+        var recordsProofs = state.FeatureLevel >= FeatureLevels.ProvenRemovals;
+        var needsProofs = recordsProofs && CopyProof.IsRequired(state);
+        if (!needsProofs || AreAllProven(state, shard))
         {
             return shard;
         }
@@ -75,7 +75,7 @@ internal static class Level4Proof
         {
             var namesLeader = replica.LeaderView != 0;
 
-            // IsCatchingUp covers two phases of a move. The target has joined only in the second, after Adding.
+            // A move's target counts as catching up already in the Adding phase, when it may not have joined yet.
             var isBeingAdded = replica.IsCatchingUp && shard.Move!.Phase == MovePhase.Adding;
             var hasJoined = namesLeader && !isBeingAdded;
             if (hasJoined && replica is { IsRecordedAsProven: false, IsLive: true })
@@ -88,8 +88,7 @@ internal static class Level4Proof
     }
 
     /// <summary>
-    /// Revokes a replica's proof if the replica was away and missed a write. Even one missed write may mean that the
-    /// replica gets a snapshot without vectors, because elections compact the log too and no heartbeat shows them.
+    /// Revokes a replica's proof if it missed a write while it was away: stopped, restarting, hung or cut off.
     /// Returns the updated shard.
     /// </summary>
     /// <param name="before">The replica as its worker was before the heartbeat. The state already contains the heartbeat.</param>
@@ -107,6 +106,8 @@ internal static class Level4Proof
             return shard;
         }
 
+        // Even one missed write may arrive as a snapshot without vectors: elections also fill the log until it is
+        // compacted, and no heartbeat shows them.
         var hasMissedWrites = CopyProof.GetHighestAppliedIndex(state, shard) > before.HighestAppliedIndex;
         if (!hasMissedWrites || CopyProof.ReceivesFullSnapshots(before, IsProvenSender))
         {

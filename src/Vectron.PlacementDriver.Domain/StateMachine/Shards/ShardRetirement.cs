@@ -15,9 +15,7 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// <item>Once all healthy hosts have released the shard, it leaves the state. No tombstone is needed: an allocated id
 /// without a shard means that the shard was deleted.</item>
 /// </list>
-/// <para>A worker ignores an empty assignment list, so it would keep running its shards if all of them were removed at
-/// once. To prevent that, the last shard stays in the list, at an epoch that no gateway uses, until the worker gets
-/// another shard (see <see cref="Worker.LastShard"/>).</para>
+/// <para>A worker ignores an empty list, so <see cref="LastShardKeeper"/> holds back the last shard of a list.</para>
 /// </remarks>
 internal static class ShardRetirement
 {
@@ -63,7 +61,7 @@ internal static class ShardRetirement
     /// </summary>
     public static bool HasListedShard(IPlacementState state, Worker worker, ulong exceptShardId = 0)
     {
-        // The order of the search does not affect the result.
+        // If the worker got a new shard after a deletion, this order finds that shard at once.
         var idsNewestFirst = worker.Shards.Reverse();
         foreach (var id in idsNewestFirst)
         {
@@ -72,7 +70,7 @@ internal static class ShardRetirement
                 continue;
             }
 
-            // An id that has no shard in the state counts as listed.
+            // Null is not expected: a shard that leaves the state also leaves its hosts' Shards.
             var shard = state.FindShard(id);
             if (shard is null || IsListed(state, shard, worker.Id))
             {
@@ -119,7 +117,7 @@ internal static class ShardRetirement
 
             if (hasRetiringShards && draft.FindShard(worker.RetiringShards.Max) is { } newestRetiringShard)
             {
-                SetLastShardIfNoOtherIsListed(draft, newestRetiringShard, worker.Id);
+                LastShardKeeper.KeepIfLast(draft, newestRetiringShard, worker.Id);
             }
         }
     }
@@ -130,7 +128,7 @@ internal static class ShardRetirement
         if (worker.LastShard is not null)
         {
             var currentWorker = draft.FindWorker(worker.Id)!;
-            ForgetLastShardIfReplaced(draft, currentWorker);
+            LastShardKeeper.ForgetIfReplaced(draft, currentWorker);
         }
 
         if (worker.RetiringShards.IsEmpty)
@@ -151,27 +149,6 @@ internal static class ShardRetirement
             {
                 RemoveIfReleased(draft, shard);
             }
-        }
-    }
-
-    // LastShard only keeps the worker's assignment list from being empty. It is cleared once the answer to a heartbeat
-    // lists another shard, because the worker then drops the deleted shard.
-    private static void ForgetLastShardIfReplaced(PlacementDraft draft, Worker worker)
-    {
-        if (draft.FeatureLevel < FeatureLevels.PromptDeletion)
-        {
-            return;
-        }
-
-        var getsEmptyList = draft.Freeze is not null || worker.AreAssignmentsWithheld;
-        if (getsEmptyList)
-        {
-            return;
-        }
-
-        if (HasListedShard(draft, worker))
-        {
-            draft.Put(worker with { LastShard = null });
         }
     }
 
@@ -231,9 +208,10 @@ internal static class ShardRetirement
 
         var released = shard with { ReleasedBy = shard.ReleasedBy.Add(workerId) };
         draft.Put(released);
-        if (!IsListed(draft, released, workerId))
+        var leavesListOnRelease = !IsListed(draft, released, workerId);
+        if (leavesListOnRelease)
         {
-            SetLastShardIfNoOtherIsListed(draft, released, workerId);
+            LastShardKeeper.KeepIfLast(draft, released, workerId);
             draft.MarkListChanged(workerId);
         }
 
@@ -247,22 +225,17 @@ internal static class ShardRetirement
             return;
         }
 
+        // The shard now leaves the lists that no release has taken it out of, such as those of unhealthy hosts.
         foreach (var hostId in shard.Hosts)
         {
-            if (IsListed(draft, shard, hostId))
+            var leavesListOnRemoval = IsListed(draft, shard, hostId);
+            if (leavesListOnRemoval)
             {
-                SetLastShardIfNoOtherIsListed(draft, shard, hostId);
+                LastShardKeeper.KeepIfLast(draft, shard, hostId);
             }
         }
 
-        if (draft.ShardCount == 1 && draft.FeatureLevel >= FeatureLevels.NonEmptyAssignmentLists)
-        {
-            // This is the cluster's last shard. Search-only workers keep it, so that their lists are not empty.
-            foreach (var id in draft.SearchOnlyWorkerIds)
-            {
-                draft.Put(draft.FindWorker(id)! with { LastShard = shard });
-            }
-        }
+        LastShardKeeper.KeepIfLastInCluster(draft, shard);
 
         // The shard's folder may stay on the hosts' disks. Record skips the hosts that have released the shard.
         LeftFolders.Record(draft, shard, shard.Hosts);
@@ -281,24 +254,5 @@ internal static class ShardRetirement
         }
 
         return false;
-    }
-
-    private static void SetLastShardIfNoOtherIsListed(PlacementDraft draft, Shard shard, ulong workerId)
-    {
-        if (draft.FeatureLevel < FeatureLevels.NonEmptyAssignmentLists)
-        {
-            return;
-        }
-
-        var worker = draft.FindWorker(workerId);
-        if (worker is null || worker.Shards.IsEmpty)
-        {
-            return;
-        }
-
-        if (!HasListedShard(draft, worker, exceptShardId: shard.Id))
-        {
-            draft.Put(worker with { LastShard = shard });
-        }
     }
 }

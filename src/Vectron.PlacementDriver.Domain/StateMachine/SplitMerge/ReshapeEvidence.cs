@@ -9,10 +9,8 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 
 /// <summary>Advances splits and merges based on what workers report in heartbeats.</summary>
 /// <remarks>
-/// A successor's progress is accepted only from its leader. In the Copying phase, a successor is ready once it
-/// follows each origin: it has caught up and keeps copying new writes. In the Sealing phase, it is ready once it
-/// reports the epoch at which each origin was last sealed. The epoch of an earlier seal does not count, because the
-/// origin may have accepted writes since then.
+/// A reshape has two phases, Copying and Sealing. Each ends when the leaders of all successors have reported that they
+/// are ready.
 /// </remarks>
 internal static class ReshapeEvidence
 {
@@ -31,7 +29,8 @@ internal static class ReshapeEvidence
         }
     }
 
-    // Sealing gives an origin a new epoch. Gateways get that epoch only once the origin's leader has reported it.
+    // Sealing gives an origin a new epoch. Gateways get that epoch only once the origin's leader has reported it. Until
+    // then, they get the older epoch in Published.
     private static void PublishSealedEpoch(
         PlacementDraft draft, ShardReshape reshape, Worker worker, RecordHeartbeat heartbeat)
     {
@@ -44,7 +43,6 @@ internal static class ReshapeEvidence
 
             if (origin.LeaderId == worker.Id && ReportsCurrentEpoch(heartbeat, origin))
             {
-                // Published holds the older epoch and members. Without it, gateways get the current ones.
                 draft.Put(origin with { Published = null });
             }
         }
@@ -89,7 +87,7 @@ internal static class ReshapeEvidence
                 continue;
             }
 
-            if (reshape.Origins.All(originId => IsPhaseComplete(draft, reshape.Phase, reports, id, originId)))
+            if (reshape.Origins.All(originId => IsReadyForOrigin(draft, reshape.Phase, reports, id, originId)))
             {
                 readyIds = readyIds.Add(id);
             }
@@ -103,7 +101,7 @@ internal static class ReshapeEvidence
         && shard.LeaderId == worker.Id
         && draft.GetReplica(shard, worker).ClaimsToLead;
 
-    private static bool IsPhaseComplete(
+    private static bool IsReadyForOrigin(
         PlacementDraft draft,
         ReshapePhase phase,
         ImmutableArray<OriginReport> reports,
@@ -114,6 +112,7 @@ internal static class ReshapeEvidence
         {
             if (report.ShardId == successorId && report.OriginId == originId)
             {
+                // A successor "follows" an origin once it has caught up and keeps copying new writes.
                 return phase == ReshapePhase.Copying ? report.IsFollowing : NamesCurrentSeal(draft, report);
             }
         }
@@ -121,6 +120,7 @@ internal static class ReshapeEvidence
         return false;
     }
 
+    // The epoch of an earlier seal does not count, because the origin may have accepted writes since then.
     private static bool NamesCurrentSeal(PlacementDraft draft, OriginReport report) =>
         draft.FindShard(report.OriginId) is { Sealed: true } origin && report.SealedEpoch == origin.Epoch;
 

@@ -17,7 +17,8 @@ public sealed partial class IdDictionary<T>
         // The current tree; null if it is empty. It shares all unchanged nodes with lastImmutable.
         private Node? root;
 
-        // An id is shifted right by this many bits to find its slot in the root.
+        // An id is shifted right by this many bits to find its slot in the root. It is 0 (LeafShift) for a tree of one
+        // level, which holds the ids below 32. It is 5 for two levels, which hold the ids below 1024, and so on.
         private int shift;
 
         // This token marks the nodes that the builder may change in place. ToImmutable replaces the token, so that the
@@ -132,6 +133,7 @@ public sealed partial class IdDictionary<T>
         {
             if (root is { } oldRoot)
             {
+                // In all existing ids, the bits that the new level uses are 0.
                 root = new Node(owner) { UsedSlotCount = 1 };
                 root.Slots[0] = oldRoot;
             }

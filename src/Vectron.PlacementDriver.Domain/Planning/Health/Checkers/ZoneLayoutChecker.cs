@@ -18,6 +18,7 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
 
     public override IEnumerable<Violation> Check(HealthContext context)
     {
+        // The known workers include those that are down, draining or full.
         var topology = context.GetMatchingWorkers(CollectionPlacement.Anywhere).Known;
         if (topology.ZoneCount < 2)
         {
@@ -28,7 +29,7 @@ internal sealed class ZoneLayoutChecker : ClusterChecker
         var hasRegions = topology.Workers.Any(worker => worker.Location.Region != firstRegion);
         var zones = GroupByZone(topology.Workers, hasRegions);
 
-        // Workers without a zone form one group here, whereas ZoneCount counts them once per region.
+        // If no worker has a zone, there is one group here, although ZoneCount has counted one for each region.
         if (zones.Length < 2)
         {
             yield break;

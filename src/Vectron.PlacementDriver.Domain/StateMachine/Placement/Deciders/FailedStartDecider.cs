@@ -6,12 +6,6 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>Rejects the targets of recently aborted moves, so that those moves are not planned again at once.</summary>
-/// <remarks>
-/// <list type="bullet">
-/// <item>After a cancellation or a failed start, the worker cannot get that shard for <c>FailureCooldownMs</c>.</item>
-/// <item>After a failed start, balancing also gives it no shard for the longer <c>BalancingCooldownMs</c>.</item>
-/// </list>
-/// </remarks>
 internal sealed class FailedStartDecider : IDecider
 {
     /// <inheritdoc/>
@@ -25,17 +19,20 @@ internal sealed class FailedStartDecider : IDecider
     /// other necessary moves can still fall back on this worker. Balancing moves never use it.
     /// </summary>
     public static bool ShouldAvoid(IPlacementState state, Worker worker) =>
-        state.FeatureLevel >= FeatureLevels.ReturningWorkers && HasRecentFailure(worker, state.ClockUnixMs);
+        state.FeatureLevel >= FeatureLevels.ReturningWorkers && HasRecentFailedStart(worker, state.ClockUnixMs);
 
     /// <inheritdoc/>
     public Verdict Evaluate(in PlacementRequest request)
     {
         var nowUnixMs = request.Context.State.ClockUnixMs;
-        if (request.Kind == MoveKind.Rebalance && HasRecentFailure(request.Worker, nowUnixMs))
+
+        // After a failed start, balancing gives the worker no shard at all for an hour.
+        if (request.Kind == MoveKind.Rebalance && HasRecentFailedStart(request.Worker, nowUnixMs))
         {
             return Verdict.No;
         }
 
+        // After a failed or cancelled move, no kind of move gives the worker the same shard for ten minutes.
         foreach (var formerHost in request.Shard!.FormerHosts)
         {
             // A former host that never became a member was the target of a move that failed or was cancelled.
@@ -72,11 +69,12 @@ internal sealed class FailedStartDecider : IDecider
     }
 
     // StartFailedUnixMs is reset to 0 when a move to the worker completes.
-    private static bool HasRecentFailure(Worker worker, long nowUnixMs) =>
+    private static bool HasRecentFailedStart(Worker worker, long nowUnixMs) =>
         worker.StartFailedUnixMs != 0 && nowUnixMs - worker.StartFailedUnixMs < MoveLimits.BalancingCooldownMs;
 
-    // If a rejected worker has no recent failed start, its aborted move counts as cancelled.
+    // If a rejected worker has no recent failed start, its aborted move counts as cancelled. Before ManualMoves,
+    // every rejection is explained as a failed start.
     private static bool WasOnlyCancelled(in PlacementRequest request) =>
         request.Context.State.FeatureLevel >= FeatureLevels.ManualMoves
-        && !HasRecentFailure(request.Worker, request.Context.State.ClockUnixMs);
+        && !HasRecentFailedStart(request.Worker, request.Context.State.ClockUnixMs);
 }

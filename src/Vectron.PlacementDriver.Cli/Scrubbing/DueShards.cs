@@ -1,0 +1,63 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Cli.Reports;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Scrubbing;
+
+/// <summary>
+/// Chooses the shards for a round of <see cref="ScrubFollower"/> from the driver's schedule. It takes only a few shards
+/// of failing workers: those with a copy that could not be read in their latest scrub.
+/// </summary>
+internal sealed class DueShards(PlacementDriverClient client)
+{
+    /// <summary>Rounds are small, so that a shard which becomes urgent soon gets its turn.</summary>
+    public const int ShardsPerRound = 16;
+
+    // Each shard of a failing worker can cost a timeout. A few are enough to notice when the worker answers again.
+    private const int FailingShardsPerRound = 2;
+
+    private readonly HashSet<ulong> failingWorkerIds = [];
+
+    /// <summary>Reads the shards for one round. Returns null if the driver keeps no schedule.</summary>
+    public async Task<ImmutableArray<ShardCopies>?> TryReadAsync(
+        ShardFilter filter, CancellationToken cancellationToken)
+    {
+        if (await ScrubQueue.TryReadDueAsync(client, ShardsPerRound, filter, cancellationToken) is not { } due)
+        {
+            return null;
+        }
+
+        var shardsOfFailingWorkers = due.Where(HasFailingWorker).ToArray();
+        if (shardsOfFailingWorkers.Length <= FailingShardsPerRound)
+        {
+            return due;
+        }
+
+        // Read again without the failing workers, to fill the round with other shards.
+        var withoutFailing = filter with { SkippedWorkerIds = filter.SkippedWorkerIds.Union(failingWorkerIds) };
+        var otherShards = await ScrubQueue.TryReadDueAsync(client, ShardsPerRound, withoutFailing, cancellationToken);
+        if (otherShards is null)
+        {
+            return null;
+        }
+
+        return [.. shardsOfFailingWorkers.Take(FailingShardsPerRound), .. otherShards.Value];
+    }
+
+    /// <summary>Whether a copy could not be read, although its worker was not failing so far.</summary>
+    public bool IsNewFailure(CopyResult copy) => copy.Failure is not null && !failingWorkerIds.Contains(copy.WorkerId);
+
+    /// <summary>Records which of the scrubbed workers are failing now.</summary>
+    public void UpdateFailingWorkers(ScrubReport report)
+    {
+        var scrubbedWorkerIds = report.Copies.Select(copy => copy.WorkerId);
+        failingWorkerIds.ExceptWith(scrubbedWorkerIds);
+
+        var unreadableCopies = report.GetProblems().Where(copy => copy.Failure is not null);
+        failingWorkerIds.UnionWith(unreadableCopies.Select(copy => copy.WorkerId));
+    }
+
+    private bool HasFailingWorker(ShardCopies shard) =>
+        shard.Copies.Any(copy => failingWorkerIds.Contains(copy.WorkerId));
+}

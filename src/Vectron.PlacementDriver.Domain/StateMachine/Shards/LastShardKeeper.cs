@@ -1,0 +1,68 @@
+using Vectron.PlacementDriver.Domain.Upgrades;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Shards;
+
+/// <summary>
+/// Keeps assignment lists from becoming empty. A worker ignores an empty list, so it would go on running all its
+/// deleted shards. The last of them therefore stays in the list as <see cref="Worker.LastShard"/>, at an epoch that no
+/// gateway uses, until the worker gets another shard.
+/// </summary>
+internal static class LastShardKeeper
+{
+    /// <summary>Keeps a shard that is leaving a worker's list, if the list has no other shard.</summary>
+    public static void KeepIfLast(PlacementDraft draft, Shard shard, ulong workerId)
+    {
+        if (draft.FeatureLevel < FeatureLevels.NonEmptyAssignmentLists)
+        {
+            return;
+        }
+
+        var worker = draft.FindWorker(workerId);
+        if (worker is null || worker.Shards.IsEmpty)
+        {
+            return;
+        }
+
+        if (!ShardRetirement.HasListedShard(draft, worker, exceptShardId: shard.Id))
+        {
+            draft.Put(worker with { LastShard = shard });
+        }
+    }
+
+    /// <summary>
+    /// Keeps the cluster's last shard for the search-only workers, whose lists are made from all shards. Call this
+    /// before the shard leaves the state.
+    /// </summary>
+    public static void KeepIfLastInCluster(PlacementDraft draft, Shard shard)
+    {
+        if (draft.ShardCount == 1 && draft.FeatureLevel >= FeatureLevels.NonEmptyAssignmentLists)
+        {
+            foreach (var id in draft.SearchOnlyWorkerIds)
+            {
+                draft.Put(draft.FindWorker(id)! with { LastShard = shard });
+            }
+        }
+    }
+
+    /// <summary>Forgets the kept shard, if the answer to the worker's current heartbeat lists another shard.</summary>
+    public static void ForgetIfReplaced(PlacementDraft draft, Worker worker)
+    {
+        // At earlier levels, HostIndex forgets it as soon as the worker hosts another shard.
+        if (draft.FeatureLevel < FeatureLevels.PromptDeletion)
+        {
+            return;
+        }
+
+        var getsEmptyList = draft.Freeze is not null || worker.AreAssignmentsWithheld;
+        if (getsEmptyList)
+        {
+            return;
+        }
+
+        if (ShardRetirement.HasListedShard(draft, worker))
+        {
+            draft.Put(worker with { LastShard = null });
+        }
+    }
+}
