@@ -11,8 +11,7 @@ namespace Vectron.PlacementDriver.Replication.Integrity;
 
 /// <summary>
 /// Handles the leader's side of the state comparison. It collects the nodes' hashes and notifies any node whose hash
-/// differs from the majority's. If no hash has a majority, it only logs the difference. When there are no writes, it
-/// also asks the nodes to hash their current state, because their periodic hashes may not cover the latest entries.
+/// differs from the majority's. If no hash has a majority, it only logs the difference.
 /// </summary>
 internal sealed class StateComparison(
     RaftNode node, ReplicatedPlacement placement, StateDigests digests, Quarantine quarantine, ulong nodeId, TimeSpan interval,
@@ -48,6 +47,7 @@ internal sealed class StateComparison(
     /// <summary>Requests the hashes that each member has computed so far, and compares them.</summary>
     public async Task CompareOnceAsync(CancellationToken cancellationToken)
     {
+        // The state's index advances only with writes, not with the log's other entries.
         var lastWriteIndex = placement.Current.AppliedIndex;
         var previousIndex = Interlocked.Exchange(ref writeIndexAtLastComparison, lastWriteIndex);
         var hasNewWrites = lastWriteIndex != previousIndex;
@@ -58,18 +58,20 @@ internal sealed class StateComparison(
             return;
         }
 
-        var highestIndex = await CollectAndCompareAsync(lastWriteIndex, cancellationToken);
-        var isAnotherNodeAhead = highestIndex > placement.Current.AppliedIndex;
+        // The cluster is idle, and its periodic hashes may not cover the last writes. Ask for a hash that does.
+        var highestHashedIndex = await CollectAndCompareAsync(lastWriteIndex, cancellationToken);
+        var isAnotherNodeAhead = highestHashedIndex > placement.Current.AppliedIndex;
         if (isAnotherNodeAhead)
         {
-            await CompareWithNodeAheadAsync(highestIndex, cancellationToken);
+            await CompareWithNodeAheadAsync(highestHashedIndex, cancellationToken);
         }
     }
 
     // Another node has applied a write that this leader lacks, so their logs may have diverged.
     private async Task CompareWithNodeAheadAsync(long otherNodeIndex, CancellationToken cancellationToken)
     {
-        if (otherNodeIndex > node.LastIndex)
+        var isBeyondOwnLog = otherNodeIndex > node.LastIndex;
+        if (isBeyondOwnLog)
         {
             // Append an empty entry. When the other node receives the entry, it detects the conflict with its own log.
             _ = await node.ReplicateAsync(
@@ -84,6 +86,7 @@ internal sealed class StateComparison(
     // for which any node has a hash, or 0 if there are no hashes.
     private async Task<long> CollectAndCompareAsync(long wantedIndex, CancellationToken cancellationToken)
     {
+        // Quarantine handles each node's side of the comparison, including the leader's own hashing.
         await quarantine.HashIfAppliedAsync(wantedIndex).WaitAsync(cancellationToken);
         var request = new CompareStateRequest { WantedIndex = wantedIndex };
         var peers = node.Engine.Members.Where(member => member.IsRemote).ToImmutableArray();

@@ -1,14 +1,10 @@
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
-/// <summary>
-/// Tracks which vectors each replica holds. If a replica needs log entries that compaction has already removed, it gets
-/// a snapshot instead. If that snapshot contains no vectors, the replica never gets the vectors from those entries. It
-/// still reports the same log index as a complete replica, and may become leader.
-/// </summary>
+/// <summary>Tracks the group's writes, and which of them each replica holds.</summary>
 /// <remarks>
-/// A <em>position</em> counts only writes of vectors: it is an offset in <see cref="log"/>. A replica's <c>Gaps</c> and
-/// <c>AppliedCount</c> use positions. An <em>index</em> counts Raft entries, including those of elections and
-/// membership changes. A replica's <c>LogStart</c> and <c>LogEnd</c> are indexes.
+/// A <em>position</em> counts only writes of vectors: it is an offset in <see cref="log"/>. A <em>gap</em> is a range
+/// of positions that a replica lacks. An <em>index</em> counts Raft entries, including those of elections and
+/// membership changes.
 /// </remarks>
 internal sealed partial class ShardGroup
 {
@@ -42,6 +38,7 @@ internal sealed partial class ShardGroup
         var wasEachKeyWrittenOnce = latestPositionByKey.Count == log.Count;
         if (wasEachKeyWrittenOnce)
         {
+            // A shortcut: no write replaces another, so each missing write is one missing vector.
             var missingCount = GetMissingWriteRanges(workerId).Sum(gap => gap.Length);
             return Math.Max(0, log.Count - missingCount);
         }
@@ -165,81 +162,11 @@ internal sealed partial class ShardGroup
         return overlaps;
     }
 
-    // Whether a stopped replica has a complete copy that the group cannot recreate. Such a replica should remain a
-    // member, because its worker may come back.
-    private bool IsIrreplaceableCopy(ulong workerId)
-    {
-        var hasSnapshotWithWrites = CountWritesUpTo(SnapshotIndex) > 0;
-        if (!hasSnapshotWithWrites)
-        {
-            return false;
-        }
-
-        // A new member would get the older writes only through the leader's snapshot.
-        var replica = replicas.GetValueOrDefault(workerId);
-        var isStoppedCompleteCopy = replica is { IsRunning: false, HasCaughtUp: true, Gaps.IsEmpty: true };
-        return isStoppedCompleteCopy && !replicas[Leader].SendsVectors;
-    }
-
     private void Append(VectorWrite entry, int batchSize = 1)
     {
         log.Add(entry with { PreviousPosition = GetLatestPosition(entry.Key) });
         latestPositionByKey[entry.Key] = log.Count - 1;
         AppendWriteEntry(batchSize);
-    }
-
-    // Catches a replica up with the leader. A restarted member continues where it stopped, and a new member starts
-    // empty.
-    private void CatchUp(GroupReplica replica)
-    {
-        var leader = replicas[Leader];
-        if (replica == leader)
-        {
-            // This replica won the election because it has the most entries. So if it lacks any entries, no other
-            // member can supply them.
-            AddGapUpTo(replica, log.Count);
-        }
-        else if (NeedsCompactedEntries(replica, leader))
-        {
-            InstallSnapshot(replica, leader);
-        }
-
-        replica.IsInSync = true;
-    }
-
-    private bool NeedsCompactedEntries(GroupReplica replica, GroupReplica leader)
-    {
-        // A leader that once installed a snapshot has no entries from before that snapshot.
-        if (replica.LogEnd < leader.LogStart)
-        {
-            return true;
-        }
-
-        // Compaction keeps only the last CompactionOverhead entries before the newest snapshot.
-        return replica.LogEnd + CompactionOverhead < SnapshotIndex;
-    }
-
-    private void InstallSnapshot(GroupReplica replica, GroupReplica leader)
-    {
-        if (leader.SendsVectors)
-        {
-            // The replica gets the leader's store, so it lacks exactly what the leader lacks.
-            replica.Gaps = leader.Gaps;
-        }
-        else
-        {
-            AddGapUpTo(replica, CountWritesUpTo(SnapshotIndex));
-        }
-
-        replica.LogStart = SnapshotIndex;
-    }
-
-    private static void AddGapUpTo(GroupReplica replica, int endPosition)
-    {
-        if (replica.AppliedCount < endPosition)
-        {
-            replica.Gaps = replica.Gaps.Add(new LogGap(replica.AppliedCount, endPosition));
-        }
     }
 
     // Returns the replica's permanent gaps, and the end of the log that the replica has not applied yet.

@@ -124,4 +124,20 @@ internal sealed partial class ShardGroup
 
         return null;
     }
+
+    private bool IsIrreplaceableCopy(ulong workerId)
+    {
+        var hasSnapshotWithWrites = CountWritesUpTo(SnapshotIndex) > 0;
+        if (!hasSnapshotWithWrites)
+        {
+            // A new member can get every write from the log.
+            return false;
+        }
+
+        var replica = replicas.GetValueOrDefault(workerId);
+        var isStoppedWithoutGaps = replica is { IsRunning: false, HasCaughtUp: true, Gaps.IsEmpty: true };
+
+        // A new member would get the older writes only through the leader's snapshot.
+        return isStoppedWithoutGaps && !replicas[Leader].SendsVectors;
+    }
 }

@@ -118,6 +118,7 @@ internal sealed partial class ShardGroup
         Leader = workerId;
         if (!replicas[workerId].IsInSync)
         {
+            // The winner has had no leader to follow since it started. Any writes that it missed become a gap.
             CatchUp(replicas[workerId]);
         }
 
@@ -148,7 +149,7 @@ internal sealed partial class ShardGroup
     {
         replica.KnownLeaderId = Leader;
 
-        // Only the first catch-up on an empty disk takes time.
+        // Only the first catch-up, on an empty disk, takes time. The replica waits here, and then gets all at once.
         var isFirstCatchUp = !replica.HasCaughtUp;
         if (isFirstCatchUp)
         {

@@ -31,8 +31,7 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
     }
 
     /// <summary>
-    /// Waits until no gateway has a cached route to the worker, and then decides whether the worker may stop. An
-    /// obstacle counts only after <paramref name="routeTtl"/>, which gives other workers time to finish their restarts.
+    /// Waits until no gateway has a cached route to the worker, and then decides whether the worker may stop.
     /// </summary>
     /// <param name="routeTtl">How long gateways cache routes.</param>
     /// <param name="untilUnixMs">The end of the maintenance.</param>
@@ -56,13 +55,14 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
             TimeSpan remaining;
             if (stopImpact.ShardsRouted > 0)
             {
-                // The worker is still in a route. If this time runs out, the stop is refused.
+                // The worker is still in a route, perhaps until another worker has finished its restart. Give up
+                // once the whole wait has lasted for routeTtl. The route is then an obstacle.
                 leftRoutesTimestamp = null;
                 remaining = routeTtl - time.GetElapsedTime(startTimestamp);
             }
             else
             {
-                // The worker has left all routes. When this time runs out, the gateways' caches have expired.
+                // The worker has left all routes. From that moment, gateways may use a cached route for routeTtl.
                 leftRoutesTimestamp ??= time.GetTimestamp();
                 remaining = routeTtl - time.GetElapsedTime(leftRoutesTimestamp.Value);
             }
@@ -142,10 +142,12 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
 
         if (!stopImpact.CanStop)
         {
-            // Despite its name, LosingQuorum here lists the shards that would lose their last complete copy.
+            // No majority is at risk, so the driver refuses because shards would lose their last complete copy. It
+            // lists those shards in LosingQuorum too.
             return $"it holds the last complete copy of shard {stopImpact.LosingQuorum[0]}";
         }
 
+        // A majority depends on another worker whose maintenance has not been ended.
         if (stopImpact.ConflictingWorkerIds.Count > 0)
         {
             var shards = Plural.Of(stopImpact.ShardsLosingQuorumWithMaintenance, "shard");
@@ -156,11 +158,10 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
         return null;
     }
 
-    // Finds an obstacle that usually passes during the wait, so it counts only once the wait is over.
+    // Assumes that there is no lasting obstacle. These obstacles usually pass, so they count only after the wait.
     private static string? FindTransientObstacle(CanStopResponse stopImpact)
     {
-        // Unlike ConflictingWorkerIds, this count also considers workers whose maintenance has ended, but which have
-        // not sent a heartbeat since.
+        // A majority depends on another worker whose maintenance has ended, but which has sent no heartbeat since.
         if (stopImpact.ShardsLosingQuorumWithMaintenance > 0)
         {
             return $"{Plural.Of(stopImpact.ShardsLosingQuorumWithMaintenance, "shard")} would have no majority, "

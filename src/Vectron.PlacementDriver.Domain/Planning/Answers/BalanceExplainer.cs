@@ -82,6 +82,7 @@ public static class BalanceExplainer
         return InvariantText.Of($"the replicas are {balanced}: {pool.Count} eligible workers hold {loads} each");
     }
 
+    // Even if the totals are balanced, one worker may hold much more than its share of one collection.
     private static string DescribeLopsidedCollection(MovePlanning planning)
     {
         var (collection, fullest, emptier) = CollectionSpreadChecker.FindLopsided(planning.Health).FirstOrDefault();

@@ -12,6 +12,7 @@ internal static class EpochBump
     /// <summary>The amount by which each counter and epoch is raised.</summary>
     public const ulong Increment = 1 << 20;
 
+    // Worker and shard ids must fit in 32 bits.
     private const ulong MaxId = uint.MaxValue;
     private const ulong MaxCounterValue = long.MaxValue;
 
@@ -82,18 +83,20 @@ internal static class EpochBump
         {
             Epoch = shard.Epoch + Increment,
 
-            // Gateways get the raised epoch, not an older one.
+            // Published holds an older membership for gateways. Without it, they get the raised epoch.
             Published = null,
 
-            // These reports belong to an earlier freeze.
+            // Forget the members and epochs that workers reported during an earlier freeze.
             Reported = null,
             ReportedEpochs = null,
 
             // Workers may have restarted since the backup. A restart empties the copies on search-only workers, and
             // makes earlier scrub results outdated.
             SearchCopies = null,
-            Surplus = null,
             Scrub = scrubWithoutComparison,
+
+            // Forget the terms for removing surplus replicas, including an operator's waiver of the scrub.
+            Surplus = null,
         });
     }
 }

@@ -8,6 +8,7 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>A worker node of the database.</summary>
+/// <remarks>Properties with <c>[SinceLevel]</c> are null while unset, so such flags are true or null.</remarks>
 public sealed partial record Worker
 {
     /// <summary>
@@ -193,7 +194,7 @@ public sealed partial record Worker
     public bool? Suspected { get; init; }
 
     /// <summary>
-    /// Whether the worker still counts as serving, but has probably crashed. Its replicas still count as live, but
+    /// Whether the worker is still healthy and Ready, but has probably crashed. Its replicas still count as live, but
     /// routes avoid them and membership changes do not rely on them.
     /// </summary>
     [JsonIgnore]

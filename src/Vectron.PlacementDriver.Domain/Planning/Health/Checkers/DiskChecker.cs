@@ -49,7 +49,7 @@ internal sealed class DiskChecker : WorkerChecker
             return [];
         }
 
-        // Large replicas are preferred, so that fewer have to move.
+        // Large replicas are preferred, so that fewer have to move. Their sizes are calculated from vector counts.
         var preferredFirst = WorkerCopies.GetShards(planning.Snapshot, worker)
             .OrderBy(shard => WouldLeaveNoSpareWorker(planning, shard)) // Shards that keep a spare worker go first.
             .ThenByDescending(shard => ReplicaSize.GetReportedBytes(planning.Snapshot, shard))

@@ -38,14 +38,15 @@ internal sealed class EmptySnapshotChecker : ShardChecker
             + "so the current replicas stay where they are, even if their worker is down; see docs/vectron-workers.md",
         "use workers that announce full_snapshots; once all do, run 'vectron-pd scrub --all'");
 
+    // A dead replica is kept if its copy may still be needed and its replacement might be empty.
     private static bool KeepsDeadReplica(PlacementSnapshot snapshot, in ShardTally tally) =>
         tally.LiveCount < tally.Shard.Replicas.Length && snapshot.GetReplicas(tally.Shard).Any(IsDeadButKept);
 
     private static bool IsDeadButKept(Replica replica) =>
         replica.IsDead && CopyRule.IsKeptWhileSilent(replica.State, replica.Shard, replica.WorkerId);
 
-    // Whether the leader is gone, but every other replica could send all vectors once it is elected. Such a shard is
-    // not reported here, because other checks report the missing leader.
+    // The leader sends the snapshot, so a missing leader alone can make a new replica look unsafe. That passes if
+    // every other replica could send all vectors once it is elected. Other checks report the missing leader.
     private static bool NeedsOnlyAnElection(PlacementSnapshot snapshot, Shard shard)
     {
         if (snapshot.IsLive(shard, shard.LeaderId))
