@@ -9,11 +9,6 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// retries them during an election. A single write is sent immediately. Under load the batches get larger, because
 /// proposals accumulate while the maximum number of batches is in flight.
 /// </summary>
-/// <remarks>
-/// A follower keeps only one batch of heartbeats in flight, because each batch adds overhead on the leader: as much
-/// work as processing several heartbeats. Any other proposal is urgent: it is sent at once, together with the waiting
-/// heartbeats.
-/// </remarks>
 internal sealed partial class ProposalBatcher(
     ProposalQueue queue, ProposalRouter router, LeaderMonitor leaderMonitor, TimeProvider time, ILogger logger) : IAsyncDisposable
 {
@@ -101,7 +96,8 @@ internal sealed partial class ProposalBatcher(
         {
             while (await queue.WaitAsync(cancellationToken))
             {
-                // A follower waits until its batch of heartbeats is answered, or until an urgent proposal arrives.
+                // A follower keeps only one batch of heartbeats in flight, because each batch costs the leader as much
+                // as several heartbeats. Any other proposal is urgent: it ends the wait, and the heartbeats go with it.
                 var isForwardingHeartbeats = !heartbeatSendTask.IsCompleted && !router.IsLeader;
                 if (isForwardingHeartbeats)
                 {

@@ -65,6 +65,7 @@ internal static class OptionsReader
         return options;
     }
 
+    // The default list, "1:localhost:7001", follows the port of -raft-addr, unless an address is advertised explicitly.
     private static ImmutableArray<Member> ReadInitialMembers(SettingReader reader, SettingValues values, HostPort raft)
     {
         var members = reader.ReadMembers(NodeSettings.InitialMembers);
@@ -80,7 +81,6 @@ internal static class OptionsReader
             return members;
         }
 
-        // The list is the default, "1:localhost:7001". Its only member gets the port of -raft-addr.
         var onlyMember = members.Single();
         var address = onlyMember.RaftAddress with { Port = raft.Port };
         return [new Member(onlyMember.NodeId, address)];
@@ -88,6 +88,7 @@ internal static class OptionsReader
 
     private static ClusterSettings ReadInitialClusterSettings(SettingReader reader) => new()
     {
+        // The original Go driver's environment variables can replace the defaults of the first two settings.
         ShardsPerCollection = reader.ReadIntOrGoVariable(NodeSettings.ShardsPerCollection, 1, MaxShardsPerCollection),
         ReplicationFactor = reader.ReadIntOrGoVariable(
             NodeSettings.ReplicationFactor, 1, MaxReplicationFactor, mustGoValueBeOdd: true),

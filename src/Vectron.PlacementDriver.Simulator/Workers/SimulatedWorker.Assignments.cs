@@ -47,6 +47,8 @@ internal sealed partial class SimulatedWorker
         }
 
         DeleteUnassignedReplicas(assignments);
+
+        // ApplyPendingChanges works through this queue later. The new list replaces what is left of the old list.
         assignmentsToReconcile.Clear();
         foreach (var assignment in assignments)
         {
@@ -78,7 +80,7 @@ internal sealed partial class SimulatedWorker
 
             groups.RecordReplicaDeleted(shardId, Id);
             groups.Stop(shardId, Id);
-            groups.LoseDisk(shardId, Id);
+            groups.LoseDisk(shardId, Id); // Only this replica's data is lost.
             runningReplicas.Remove(shardId);
             disk.Directories.Remove(shardId);
             tally.CountDeleted();

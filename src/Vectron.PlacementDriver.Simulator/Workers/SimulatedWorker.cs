@@ -13,7 +13,6 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 internal sealed partial class SimulatedWorker(
     WorkerProfile profile, WorkerDisk disk, ShardGroups groups, WorkerTally tally)
 {
-    private const int HeartbeatsPerMembershipReport = 3;
     private const long BytesPerGibibyte = 1024 * 1024 * 1024;
 
     private readonly SortedDictionary<ulong, RunningReplica> runningReplicas = [];
@@ -27,11 +26,6 @@ internal sealed partial class SimulatedWorker(
     // must not tell any worker to bootstrap these shards.
     private readonly List<ulong> shardsWithReportedLeader = [];
 
-    // The memberships held back for the next heartbeat, if the profile says that the worker reports them late.
-    private ImmutableArray<ShardMembershipInfo> delayedMemberships = [];
-
-    // When this process last collected at least one membership; null if it never has.
-    private DateTimeOffset? membershipCollectedAt;
     private DateTimeOffset lastHeartbeatAt;
     private ulong highestAssignmentsEpoch;
 
@@ -102,7 +96,7 @@ internal sealed partial class SimulatedWorker(
             DiskUsagePercent = 50,
         };
         lastHeartbeatAt = now;
-        FinishOpening(now);
+        FinishOpening(now); // Replicas that have rebuilt their search index by now begin to take part.
         ReportMembership(heartbeat, now);
         shardsWithReportedLeader.Clear();
         foreach (var (shardId, replica) in runningReplicas)
@@ -150,9 +144,8 @@ internal sealed partial class SimulatedWorker(
         assignmentsToReconcile.Clear();
         failedTargets.Clear();
         currentChange = null;
-        delayedMemberships = [];
         highestAssignmentsEpoch = 0;
-        membershipCollectedAt = null;
+        ForgetMembershipReports();
         Id = 0;
     }
 
@@ -178,65 +171,6 @@ internal sealed partial class SimulatedWorker(
         ImmutableArray<string> result = [.. problems];
         problems.Clear();
         return result;
-    }
-
-    private void ReportMembership(HeartbeatRequest heartbeat, DateTimeOffset now)
-    {
-        if (IsTimeToCollectMembership(now))
-        {
-            ReportOrDelayFreshMembership(heartbeat, now);
-        }
-        else
-        {
-            heartbeat.ShardMembership.AddRange(delayedMemberships);
-            delayedMemberships = [];
-        }
-    }
-
-    private void ReportOrDelayFreshMembership(HeartbeatRequest heartbeat, DateTimeOffset now)
-    {
-        // The fresh memberships replace any that were not sent yet.
-        delayedMemberships = [];
-        var memberships = CollectMembership();
-        if (!memberships.IsEmpty)
-        {
-            membershipCollectedAt = now;
-        }
-
-        if (Profile.ReportsMembershipLate)
-        {
-            delayedMemberships = memberships;
-        }
-        else
-        {
-            heartbeat.ShardMembership.AddRange(memberships);
-        }
-    }
-
-    private bool IsTimeToCollectMembership(DateTimeOffset now)
-    {
-        var reportInterval = Profile.HeartbeatInterval * HeartbeatsPerMembershipReport;
-        return membershipCollectedAt is null || now - membershipCollectedAt.Value >= reportInterval;
-    }
-
-    private ImmutableArray<ShardMembershipInfo> CollectMembership()
-    {
-        var memberships = ImmutableArray.CreateBuilder<ShardMembershipInfo>();
-        foreach (var shardId in runningReplicas.Keys)
-        {
-            var group = FindGroupIfLeader(shardId);
-            if (group is not null && !groups.IsHanging(shardId, Id))
-            {
-                memberships.Add(new ShardMembershipInfo
-                {
-                    ShardId = shardId,
-                    ConfigChangeId = group.ConfigChangeId,
-                    NodeIds = { group.Members.Keys },
-                });
-            }
-        }
-
-        return memberships.ToImmutable();
     }
 
     private GroupView? FindGroupIfLeader(ulong shardId)

@@ -18,9 +18,6 @@ public static class CollectionStart
     // How long the creation of a collection is assumed to take from its timestamp to its commit.
     private const long MaxCommitTimeMs = 1_000;
 
-    // A delivery time so long ago that the server waits for no election.
-    private const long NothingToWaitFor = 0;
-
     /// <summary>
     /// Finds the time of the last heartbeat answer that delivered a shard of the collection. The server's wait for
     /// elections starts then.
@@ -28,12 +25,12 @@ public static class CollectionStart
     /// <param name="snapshot">The state.</param>
     /// <param name="collection">A collection of that state.</param>
     /// <returns>
-    /// The time by the cluster clock, or an upper bound if the exact time is unknown. Null if a member has not got its
-    /// shards yet. 0 if nothing is left to wait for, because all members run the shards and each shard has a leader.
+    /// Null while a worker has not got its shards yet. Otherwise the time by the cluster clock, or an upper bound.
+    /// Once all replicas run and each shard has had a leader, the time is 0, so the wait is long over.
     /// </returns>
     public static long? FindLastAnswerUnixMs(PlacementSnapshot snapshot, Collection collection)
     {
-        var lastDeliveryUnixMs = NothingToWaitFor;
+        var lastDeliveryUnixMs = 0L;
         foreach (var id in collection.Routes.ShardIds)
         {
             // Imported and restored shards start at a higher epoch. Their workers already run them.
@@ -46,21 +43,70 @@ public static class CollectionStart
 
             foreach (var replica in snapshot.GetReplicas(shard))
             {
-                if (!ShouldWaitFor(replica.Worker))
+                if (!CanExpectReportFrom(replica.Worker))
                 {
                     continue;
                 }
 
-                if (EstimateDeliveryUnixMs(replica, collection) is not { } deliveryUnixMs)
+                if (!WasDelivered(replica, collection))
                 {
                     return null;
                 }
 
-                lastDeliveryUnixMs = Math.Max(lastDeliveryUnixMs, deliveryUnixMs);
+                var isStillStarting = replica.IsStopped || !shard.Bootstrapped;
+                if (isStillStarting)
+                {
+                    lastDeliveryUnixMs = Math.Max(lastDeliveryUnixMs, EstimateDeliveryUnixMs(replica));
+                }
             }
         }
 
         return lastDeliveryUnixMs;
+    }
+
+    // A silent or suspect worker may never send another heartbeat. Only an extended (not basic) worker reports which
+    // shards it runs.
+    private static bool CanExpectReportFrom(Worker? worker) =>
+        worker is { Healthy: true, IsSuspect: false } && BasicWorkers.IsExtended(worker);
+
+    // The state does not record deliveries, so look for signs of a heartbeat since the collection was created.
+    private static bool WasDelivered(in Replica replica, Collection collection)
+    {
+        var worker = replica.Worker!;
+        if (!worker.IsServing)
+        {
+            // The worker has just started, and its first heartbeat is still to come.
+            return false;
+        }
+
+        if (replica.IsStopped)
+        {
+            // A heartbeat has lacked the new shard, and the answer to that heartbeat delivered it.
+            return true;
+        }
+
+        var hasNamedLeader = replica.LeaderView != 0;
+        if (hasNamedLeader || replica.Shard.StartedBy.Contains(replica.WorkerId))
+        {
+            return true;
+        }
+
+        // A heartbeat just after the creation may have been answered from a state without the collection.
+        var committedByUnixMs = collection.CreatedUnixMs + MaxCommitTimeMs;
+        return worker.LastHeartbeatUnixMs >= committedByUnixMs;
+    }
+
+    private static long EstimateDeliveryUnixMs(in Replica replica)
+    {
+        var worker = replica.Worker!;
+        if (replica.IsStopped)
+        {
+            // Use the first heartbeat that lacked the shard. If the worker has restarted since, the wait starts over.
+            return Math.Max(replica.StoppedSinceUnixMs, worker.RegisteredUnixMs);
+        }
+
+        // The shard was delivered by the last heartbeat at the latest.
+        return worker.LastHeartbeatUnixMs;
     }
 
     /// <summary>
@@ -82,53 +128,6 @@ public static class CollectionStart
             .Where(shard => ShardRetirement.IsSuperseded(snapshot, shard))
             .Select(shard => shard.Collection)
             .Distinct();
-
-    // A suspect worker may never send another heartbeat. Only an extended (not basic) worker reports what it runs.
-    private static bool ShouldWaitFor(Worker? worker) =>
-        worker is { Healthy: true, IsSuspect: false } && BasicWorkers.IsExtended(worker);
-
-    // The state does not record deliveries, so the time is inferred from heartbeats. Null if not delivered yet.
-    private static long? EstimateDeliveryUnixMs(in Replica replica, Collection collection)
-    {
-        var worker = replica.Worker!;
-        if (!worker.IsServing)
-        {
-            return null;
-        }
-
-        // A new replica goes through three stages:
-        // 1. The worker has sent no heartbeat since the creation, so it has not got the shard.
-        // 2. Its next heartbeat lacks the shard, so the replica counts as stopped. The answer delivers the shard.
-        // 3. A later heartbeat reports the shard as running.
-        if (replica.IsStopped)
-        {
-            // Stage 2. If the worker has restarted since, the wait starts over at its new registration.
-            return Math.Max(replica.StoppedSinceUnixMs, worker.RegisteredUnixMs);
-        }
-
-        if (!HasReportedSinceCreation(replica, collection))
-        {
-            // Stage 1.
-            return null;
-        }
-
-        // Stage 3. The shard was delivered by the last heartbeat at the latest.
-        var hasElectedLeader = replica.Shard.Bootstrapped;
-        return hasElectedLeader ? NothingToWaitFor : worker.LastHeartbeatUnixMs;
-    }
-
-    private static bool HasReportedSinceCreation(in Replica replica, Collection collection)
-    {
-        var hasNamedLeader = replica.LeaderView != 0;
-        if (hasNamedLeader || replica.Shard.StartedBy.Contains(replica.WorkerId))
-        {
-            return true;
-        }
-
-        // A heartbeat just after the creation may have been answered from a state without the collection.
-        var committedByUnixMs = collection.CreatedUnixMs + MaxCommitTimeMs;
-        return replica.Worker!.LastHeartbeatUnixMs >= committedByUnixMs;
-    }
 
     private static IEnumerable<Shard> FindDroppedShards(StateChanges changes)
     {

@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <param name="donor">The worker that gives up a replica.</param>
 internal sealed class FirstMoveSearch(MovePlanning planning, Candidate donor)
 {
-    /// <summary>Whether the search skipped a move that must wait for other moves.</summary>
+    /// <summary>Becomes true as soon as the search skips a move that must wait for other moves.</summary>
     public bool IsThrottled { get; private set; }
 
     /// <summary>Returns a move; null if there is none or it must wait.</summary>
@@ -33,7 +33,7 @@ internal sealed class FirstMoveSearch(MovePlanning planning, Candidate donor)
     private (Shard Shard, Candidate Target)? FindPreferringFollowers(bool keepsSpareWorker) =>
         FindFirst(keepsSpareWorker, isDonorLeader: false) ?? FindFirst(keepsSpareWorker, isDonorLeader: true);
 
-    // Considers only the shards that match both arguments.
+    // Both arguments are exact filters: with isDonorLeader false, the shards that the donor leads are skipped.
     private (Shard Shard, Candidate Target)? FindFirst(bool keepsSpareWorker, bool isDonorLeader)
     {
         foreach (var id in donor.Worker.Shards)

@@ -4,8 +4,7 @@ namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>
 /// Compares two maps by walking both trees together. Each level of a tree uses 5 bits of the id, and is identified by
-/// its shift: 0 for the leaves, 5 for their parents, and so on. Higher ids need a taller tree, so the two trees may
-/// differ in height. The walk starts at the level of the taller tree's root.
+/// its shift: 0 for the leaves, 5 for their parents, and so on. The field <c>shift</c> is the level of the root.
 /// </summary>
 public sealed partial class IdDictionary<T>
 {
@@ -16,6 +15,8 @@ public sealed partial class IdDictionary<T>
     public ImmutableArray<EntityChange<T>> FindChangesSince(IdDictionary<T> before)
     {
         List<EntityChange<T>>? changes = null;
+
+        // Higher ids need a taller tree, so the two trees may differ in height.
         var tallerRootShift = Math.Max(shift, before.shift);
         Compare(before.root, root, tallerRootShift);
         return changes is null ? [] : [.. changes];
@@ -55,12 +56,11 @@ public sealed partial class IdDictionary<T>
         var isAboveRoot = levelShift > shift;
         if (isAboveRoot)
         {
-            // This tree is the shorter of the two, and the node is still its root. All its ids belong in the first slot
-            // of a higher level, so the root is passed down through that slot.
+            // The walk has not reached this shorter tree yet, so pass its root down through slot 0. For example, a tree
+            // that is a single leaf has the ids 0 to 31, which a tree with two levels keeps under slot 0 of its root.
             return index == 0 ? node : null;
         }
 
-        var childOrValue = node?.Slots[index];
-        return childOrValue;
+        return node?.Slots[index];
     }
 }

@@ -20,8 +20,8 @@ namespace Vectron.PlacementDriver.Domain.Takeover;
 /// </summary>
 /// <remarks>
 /// <para>An import arrives in parts, because messages and log entries are limited in size. The cluster is frozen from
-/// the first part to the last, so no worker acts on half an import. The first part of a new import replaces any
-/// interrupted import.</para> <para>Rejected with <see cref="RejectionReason.FailedPrecondition"/> if the cluster is
+/// the first part to the last, so no worker acts on half an import.</para>
+/// <para>Rejected with <see cref="RejectionReason.FailedPrecondition"/> if the cluster is
 /// not empty, or the part is out of order or contradicts an earlier part. Rejected with
 /// <see cref="RejectionReason.LimitReached"/> if the import exceeds the cluster's limits.</para>
 /// </remarks>
@@ -84,6 +84,7 @@ public sealed record ImportCluster(
 
         if (Part == 0)
         {
+            // Remove whatever an interrupted import has left.
             draft.Clear();
         }
 
@@ -94,7 +95,8 @@ public sealed record ImportCluster(
 
         foreach (var reranker in Rerankers)
         {
-            // A reranker is dropped if this cluster has already given out its id. The reranker then registers again.
+            // Rerankers may have registered here before the import. An imported reranker with the id of one of them
+            // is dropped, and registers again.
             if (!RestoreRule.IsRerankerIdTaken(draft, reranker.Id))
             {
                 draft.Put(ToReranker(reranker, draft.ClockUnixMs));
@@ -218,6 +220,8 @@ public sealed record ImportCluster(
     private static ImmutableArray<CopyRecord> RecordOthersAsLate(ImportedShard shard, ImmutableArray<ulong> completeIds)
     {
         var lateIds = shard.Replicas.Except(completeIds).Order();
+
+        // With revision 0, no scrub is too old to clear the record.
         return [.. lateIds.Select(id => new CopyRecord(id, CopyReason.Late, Revision: 0))];
     }
 

@@ -63,15 +63,15 @@ internal static class ReplicaIndexes
         }
 
         var knownIndexes = worker.Shards
-            .Select(id => new ReplicaIndex(id, GetCurrentIndex(state, id)))
+            .Select(id => new ReplicaIndex(id, GetHighestIndex(state, id)))
             .Where(index => index.Applied > 0);
         return worker with { EarlierIndexes = null, Indexes = [.. knownIndexes] };
     }
 
     /// <summary>
-    /// Keeps restarted replicas from seeming far behind. Such a replica names a leader, but reports no index until the
-    /// next write. For each of the given shards that the heartbeat reports in this way, the returned worker has the
-    /// shard's highest applied index.
+    /// Returns the worker with the stored index of each restarted replica raised to its shard's highest. Such a replica
+    /// names a leader, but reports no index until the next write, so every heartbeat would find the same old lag again.
+    /// Only the given shards, whose lag the caller has already judged, are considered.
     /// </summary>
     public static Worker RaiseUnreported(
         IPlacementState state, Worker worker, IEnumerable<ulong> shardIds, RecordHeartbeat heartbeat)
@@ -80,12 +80,12 @@ internal static class ReplicaIndexes
         var idsWithIndex = heartbeat.Progress
             .Where(report => report.AppliedIndex != 0)
             .Select(report => report.ShardId);
-        var idsToReset = new SortedSet<ulong>(shardIds);
-        idsToReset.IntersectWith(idsWithLeader);
-        idsToReset.ExceptWith(idsWithIndex);
+        var idsToRaise = new SortedSet<ulong>(shardIds);
+        idsToRaise.IntersectWith(idsWithLeader);
+        idsToRaise.ExceptWith(idsWithIndex);
 
-        // The current indexes are merged as if the worker had reported them.
-        var reports = idsToReset.Select(id => new ShardProgressReport(id, GetCurrentIndex(state, id), ShardEpoch: 0));
+        // The highest indexes are merged as if the worker had reported them.
+        var reports = idsToRaise.Select(id => new ShardProgressReport(id, GetHighestIndex(state, id), ShardEpoch: 0));
         return worker with { Indexes = Merge(worker, [.. reports]) };
     }
 
@@ -134,6 +134,6 @@ internal static class ReplicaIndexes
         return isReported ? reports[position].AppliedIndex : 0;
     }
 
-    private static ulong GetCurrentIndex(IPlacementState state, ulong shardId) =>
+    private static ulong GetHighestIndex(IPlacementState state, ulong shardId) =>
         CopyProof.GetHighestAppliedIndex(state, state.FindShard(shardId)!);
 }

@@ -1,0 +1,68 @@
+using System.Collections.Immutable;
+using Vectron.PlacementDriver.Protocol.V1;
+
+namespace Vectron.PlacementDriver.Simulator.Workers;
+
+/// <summary>How a worker reports the members of the groups that it leads, about every third heartbeat.</summary>
+internal sealed partial class SimulatedWorker
+{
+    private const int HeartbeatsPerMembershipReport = 3;
+
+    private ImmutableArray<ShardMembershipInfo> unsentMemberships = [];
+
+    // When this process last collected at least one membership; null if it never has.
+    private DateTimeOffset? membershipCollectedAt;
+
+    private void ReportMembership(HeartbeatRequest heartbeat, DateTimeOffset now)
+    {
+        if (IsTimeToCollectMembership(now))
+        {
+            unsentMemberships = CollectMembership();
+            if (!unsentMemberships.IsEmpty)
+            {
+                membershipCollectedAt = now;
+            }
+
+            if (Profile.ReportsMembershipLate)
+            {
+                // Keep the memberships for the next heartbeat.
+                return;
+            }
+        }
+
+        heartbeat.ShardMembership.AddRange(unsentMemberships);
+        unsentMemberships = [];
+    }
+
+    private bool IsTimeToCollectMembership(DateTimeOffset now)
+    {
+        var reportInterval = Profile.HeartbeatInterval * HeartbeatsPerMembershipReport;
+        return membershipCollectedAt is null || now - membershipCollectedAt.Value >= reportInterval;
+    }
+
+    private ImmutableArray<ShardMembershipInfo> CollectMembership()
+    {
+        var memberships = ImmutableArray.CreateBuilder<ShardMembershipInfo>();
+        foreach (var shardId in runningReplicas.Keys)
+        {
+            var group = FindGroupIfLeader(shardId);
+            if (group is not null && !groups.IsHanging(shardId, Id))
+            {
+                memberships.Add(new ShardMembershipInfo
+                {
+                    ShardId = shardId,
+                    ConfigChangeId = group.ConfigChangeId,
+                    NodeIds = { group.Members.Keys },
+                });
+            }
+        }
+
+        return memberships.ToImmutable();
+    }
+
+    private void ForgetMembershipReports()
+    {
+        unsentMemberships = [];
+        membershipCollectedAt = null;
+    }
+}
