@@ -65,8 +65,8 @@ internal sealed class Quarantine(
         // so this state contains every write up to the index.
         var state = placement.Current;
 
-        // Unlike the node's applied index, the state's index advances only with writes. If the state already contains
-        // a later write, its hash belongs to the index of that write.
+        // The state's own index advances only with writes. Suppose that index 100 is wanted. If the last write was at
+        // 98, this is also the state at 100. If it was at 103, the state at 100 is gone, so the hash is for 103.
         var lastWriteIndex = state.AppliedIndex;
         var hashIndex = Math.Max(index, lastWriteIndex);
         return digests.HashAsync(state, hashIndex);
@@ -83,6 +83,7 @@ internal sealed class Quarantine(
             return;
         }
 
+        // Hashes of different versions cover different parts of the state.
         var isComparable = actual.Version == expected.Version;
         if (!isComparable || actual == expected)
         {

@@ -21,6 +21,34 @@ internal static class LogCheck
         RepairCheckpoint(Path.Combine(logPath, LogFiles.CheckpointFileName), seal, logger);
     }
 
+    private static void CheckVote(string path, LogSealRecord seal)
+    {
+        if (!File.Exists(path))
+        {
+            // The file does not exist before the first start. On later starts, DataDirectory detects a missing file.
+            return;
+        }
+
+        var bytes = File.ReadAllBytes(path);
+        var voteFlag = bytes[LogFiles.VoteFlagOffset];
+        var vote = bytes.AsSpan(LogFiles.VoteOffset, ClusterMemberId.Size);
+        var term = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(LogFiles.TermOffset));
+
+        var isFlagInvalid = voteFlag is not (0 or 1);
+
+        // The file may have a newer term than the seal. In the same term, it must have the vote that the seal has.
+        var hasVoted = voteFlag != 0;
+        var sealHasVoteForTerm = term == seal.Term && !seal.Vote.IsEmpty;
+        var fileHasSameVote = hasVoted && vote.SequenceEqual(seal.Vote.Span);
+        var isVoteLost = sealHasVoteForTerm && !fileHasSameVote;
+        if (isFlagInvalid || term < seal.Term || isVoteLost)
+        {
+            throw new DataDirectoryException(
+                $"{path} is damaged: it lacks this node's vote in term {seal.Term}, and voting again could " +
+                $"elect a second leader. {DataDirectoryException.Advice}");
+        }
+    }
+
     private static void RepairCheckpoint(string path, LogSealRecord seal, ILogger logger)
     {
         var bytes = File.ReadAllBytes(path);
@@ -39,7 +67,7 @@ internal static class LogCheck
         LogFiles.WriteCheckpoint(path, repairedCommitIndex, repairedLastIndex);
     }
 
-    // Chooses between the checkpoint's last index and the seal's, and logs a repair.
+    // Chooses the log's last index, and logs a repair. The indexes commit and last come from the checkpoint.
     private static long ChooseLastIndex(string path, long commit, long last, LogSealRecord seal, ILogger logger)
     {
         // IsReplacing means that the node stopped while it was overwriting the entries after the seal's last index.
@@ -59,31 +87,5 @@ internal static class LogCheck
 
         // A last index that is too high is detected later, when the entries are verified.
         return Math.Max(last, seal.LastIndex);
-    }
-
-    private static void CheckVote(string path, LogSealRecord seal)
-    {
-        if (!File.Exists(path))
-        {
-            // The file does not exist before the first start. On later starts, DataDirectory detects a missing file.
-            return;
-        }
-
-        var bytes = File.ReadAllBytes(path);
-        var voteFlag = bytes[LogFiles.VoteFlagOffset];
-        var vote = bytes.AsSpan(LogFiles.VoteOffset, ClusterMemberId.Size);
-        var term = BinaryPrimitives.ReadInt64LittleEndian(bytes.AsSpan(LogFiles.TermOffset));
-
-        var isFlagInvalid = voteFlag is not (0 or 1);
-        var hasVoted = voteFlag != 0;
-        var sealHasVoteForTerm = term == seal.Term && !seal.Vote.IsEmpty;
-        var fileHasSameVote = hasVoted && vote.SequenceEqual(seal.Vote.Span);
-        var isVoteLost = sealHasVoteForTerm && !fileHasSameVote;
-        if (isFlagInvalid || term < seal.Term || isVoteLost)
-        {
-            throw new DataDirectoryException(
-                $"{path} is damaged: it lacks this node's vote in term {seal.Term}, and voting again could " +
-                $"elect a second leader. {DataDirectoryException.Advice}");
-        }
     }
 }

@@ -13,7 +13,7 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     /// <summary>The version of the peer protocol that this program implements.</summary>
     public const uint ProtocolVersion = 1;
 
-    // The members that answer at another address than the listed one, by node id.
+    // The members that answer at another address than the member list gives, by node id.
     private readonly ConcurrentDictionary<ulong, MovedMember> movedMembers = new();
 
     /// <summary>This node's id, incarnation and address.</summary>
@@ -78,7 +78,11 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     /// <summary>The ids of the initial members.</summary>
     public ImmutableSortedSet<ulong> InitialMemberIds { get; } = [.. options.InitialMembers.Select(member => member.NodeId)];
 
-    /// <summary>Returns a listed member with the address at which it runs now, as far as this node knows.</summary>
+    /// <summary>Records that a member answers at another address than the listed one.</summary>
+    public void RecordNewAddress(PeerIdentity member, PeerAddress address) =>
+        movedMembers[member.NodeId] = new MovedMember(ListedAs: member, NewAddress: address);
+
+    /// <summary>Returns an entry of the member list with the member's latest known address.</summary>
     public PeerIdentity Locate(PeerIdentity member)
     {
         if (member.MemberId == Identity.MemberId)
@@ -91,13 +95,10 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
             return member;
         }
 
+        // A recorded address is outdated once the member's entry in the list has changed.
         var isListingUnchanged = moved.ListedAs == member;
         return isListingUnchanged ? member with { Address = moved.NewAddress } : member;
     }
-
-    /// <summary>Records that a member answers at another address than the listed one.</summary>
-    public void RecordNewAddress(PeerIdentity member, PeerAddress address) =>
-        movedMembers[member.NodeId] = new MovedMember(member, address);
 
     /// <summary>
     /// Forgets each address from <see cref="RecordNewAddress"/> whose member has since been changed in the member list
@@ -109,7 +110,7 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
         {
             if (list.Find(nodeId) != moved.ListedAs)
             {
-                // Remove exactly this pair, so that a move that was recorded meanwhile stays.
+                // Remove exactly this pair, so that an address that was recorded meanwhile stays.
                 _ = movedMembers.TryRemove(KeyValuePair.Create(nodeId, moved));
             }
         }

@@ -13,6 +13,7 @@ internal static class PeerConnection
     private static readonly TimeSpan MinReconnectInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>Creates a gRPC channel with the settings for peers.</summary>
+    /// <remarks>Without <paramref name="configureTls"/>, the channel uses plain text.</remarks>
     public static GrpcChannel Open(
         ulong nodeId, PeerAddress address, RaftTimings timings, Action<SocketsHttpHandler, ulong>? configureTls,
         Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? dial = null)
@@ -50,15 +51,14 @@ internal static class PeerConnection
     private static SocketsHttpHandler CreateHandler(
         ulong nodeId, RaftTimings timings, Action<SocketsHttpHandler, ulong>? configureTls, Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? dial)
     {
-        // Plain text needs no timeout in the handler, because ConnectAsync has its own. With TLS, twice that time is
-        // allowed, to cover the handshake too.
+        // Dialing has its own timeout. The handler's timeout also covers the TLS handshake, so only TLS needs it.
         var usesTls = configureTls is not null;
-        var handlerTimeout = usesTls ? timings.ConnectTimeout * 2 : Timeout.InfiniteTimeSpan;
+        var dialAndHandshakeTimeout = usesTls ? timings.ConnectTimeout * 2 : Timeout.InfiniteTimeSpan;
         var handler = new SocketsHttpHandler
         {
-            ConnectCallback = (context, cancellationToken) =>
-                ConnectAsync(dial ?? Dialer.DialAsync, context.DnsEndPoint, timings.ConnectTimeout, cancellationToken),
-            ConnectTimeout = handlerTimeout,
+            ConnectCallback = (context, cancellationToken) => DialWithTimeoutAsync(
+                dial ?? Dialer.DialAsync, context.DnsEndPoint, timings.ConnectTimeout, cancellationToken),
+            ConnectTimeout = dialAndHandshakeTimeout,
             EnableMultipleHttp2Connections = false,
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
             KeepAlivePingDelay = timings.KeepAlivePingInterval,
@@ -70,7 +70,7 @@ internal static class PeerConnection
         return handler;
     }
 
-    private static async ValueTask<Stream> ConnectAsync(
+    private static async ValueTask<Stream> DialWithTimeoutAsync(
         Func<DnsEndPoint, CancellationToken, ValueTask<Stream>> dial, DnsEndPoint peer, TimeSpan connectTimeout, CancellationToken cancellationToken)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);

@@ -11,6 +11,10 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// The gRPC service for peers, served at this node's Raft address. Its error messages include the node and the reason.
 /// Register the service as a singleton, with no limit on the size of received messages.
 /// </summary>
+/// <remarks>
+/// Most callers must be in this node's member list. A leader need not be, if its own list is newer. Calls that go to
+/// <see cref="PeerHandlers"/> fail as "not serving" until the starting node has set their handler.
+/// </remarks>
 internal sealed class PeerServer(
     RaftEngine engine, ElectionControl elections, LocalPeer local, CallGuard guard, AppendGate gate, SnapshotReceiver snapshotReceiver,
     PeerHandlers handlers, UnknownCallerReporter unknownCallers, EarlyElection earlyElection)
@@ -30,6 +34,8 @@ internal sealed class PeerServer(
 
         return Task.FromResult(response);
     }
+
+    private bool HasNoRaftState => local.Members.Count == 0 && engine.AuditTrail is { LastEntryIndex: 0, Term: 0 };
 
     /// <inheritdoc />
     public override async Task<PreVoteResponse> PreVote(VoteRequest request, ServerCallContext context)
@@ -55,6 +61,45 @@ internal sealed class PeerServer(
         elections.AllowVoteIfTransferRequested(request);
         var result = await FailIfStoppingAsync(engine.HandleVoteAsync(caller, request, context.CancellationToken));
         return new VoteResponse { Term = result.Term, Granted = result.Value };
+    }
+
+    // This node may have just been added to the cluster without knowing it yet. So if the candidate has a newer member
+    // list, adopt that list first. Otherwise an election that needs this node's vote could never succeed.
+    private async Task<PeerCaller> AdoptNewerListAndRequireMemberAsync(
+        VoteRequest request, ServerCallContext context)
+    {
+        PeerRequestValidator.Validate(request);
+
+        var carriesMemberList = request.ConfigurationVersion > 0;
+        if (carriesMemberList && request.ConfigurationVersion > local.Members.Version)
+        {
+            guard.RequireExpectedRecipient(context);
+            var candidateMembers = MemberConfiguration.Decode(request.Configuration.Span, "the candidate's member list");
+            await engine.AdoptNewerMemberListAsync(candidateMembers, request.ConfigurationVersion);
+        }
+
+        var caller = guard.RequireMember(context);
+        var isListUnknownToDotNext = engine.Members.Count == 0;
+        if (isListUnknownToDotNext)
+        {
+            // The first member list has just been saved. DotNext refuses every candidate until it has that list too.
+            await engine.SyncMembersAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        return caller;
+    }
+
+    // DotNext cancels a pending vote when the node stops. Without this, gRPC would log the cancellation as an error.
+    private async ValueTask<T> FailIfStoppingAsync<T>(ValueTask<T> vote)
+    {
+        try
+        {
+            return await vote;
+        }
+        catch (OperationCanceledException) when (engine.Lifetime.IsCancellationRequested)
+        {
+            throw CreateNotServingError();
+        }
     }
 
     /// <inheritdoc />
@@ -98,6 +143,13 @@ internal sealed class PeerServer(
                 earlyElection.OnStreamEnded(lastRequest.Term, lastRequest.Sequence);
             }
         }
+    }
+
+    private async Task<AppendEntriesResponse> ReceiveAppendAsync(
+        AppendEntriesRequest request, PeerCaller leader, CancellationToken cancellationToken)
+    {
+        using var span = ReplicationTracing.StartReceiveSpan(request.Traceparent, request.Entries.Count);
+        return await gate.AppendAsync(request, leader, cancellationToken);
     }
 
     /// <inheritdoc />
@@ -156,7 +208,10 @@ internal sealed class PeerServer(
         RequireServing();
         var caller = guard.RequireMember(context);
         var handler = handlers.ReadIndex ?? throw CreateNotServingError();
-        var response = await handler(new TermWitness(caller.FromNodeId, request.Term), context);
+
+        // The caller's term shows that it has not voted for a leader of a newer term.
+        var callerTerm = new TermWitness(caller.FromNodeId, request.Term);
+        var response = await handler(callerTerm, context);
 
         // The caller now waits to apply the log up to this index, so tell it at once that those entries are committed.
         engine.Pipeline.SendCommitIndex(caller.FromNodeId, response.CommitIndex);
@@ -200,53 +255,6 @@ internal sealed class PeerServer(
         guard.RequireExpectedRecipient(context);
         var handler = handlers.Describe ?? throw CreateNotServingError();
         return Task.FromResult(handler());
-    }
-
-    private bool HasNoRaftState => local.Members.Count == 0 && engine.AuditTrail is { LastEntryIndex: 0, Term: 0 };
-
-    private async Task<AppendEntriesResponse> ReceiveAppendAsync(
-        AppendEntriesRequest request, PeerCaller leader, CancellationToken cancellationToken)
-    {
-        using var span = ReplicationTracing.StartReceiveSpan(request.Traceparent, request.Entries.Count);
-        return await gate.AppendAsync(request, leader, cancellationToken);
-    }
-
-    // This node may have just been added to the cluster without knowing it yet. So if the candidate has a newer member
-    // list, adopt that list first. Otherwise an election that needs this node's vote could never succeed.
-    private async Task<PeerCaller> AdoptNewerListAndRequireMemberAsync(
-        VoteRequest request, ServerCallContext context)
-    {
-        PeerRequestValidator.Validate(request);
-
-        var carriesMemberList = request.ConfigurationVersion > 0;
-        if (carriesMemberList && request.ConfigurationVersion > local.Members.Version)
-        {
-            guard.RequireExpectedRecipient(context);
-            var candidateMembers = MemberConfiguration.Decode(request.Configuration.Span, "the candidate's member list");
-            await engine.AdoptNewerMemberListAsync(candidateMembers, request.ConfigurationVersion);
-        }
-
-        var caller = guard.RequireMember(context);
-        if (engine.Members.Count == 0)
-        {
-            // The first member list has just been saved. DotNext refuses every candidate until it has that list too.
-            await engine.SyncMembersAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        }
-
-        return caller;
-    }
-
-    // DotNext cancels a pending vote when the node stops. Without this, gRPC would log the cancellation as an error.
-    private async ValueTask<T> FailIfStoppingAsync<T>(ValueTask<T> vote)
-    {
-        try
-        {
-            return await vote;
-        }
-        catch (OperationCanceledException) when (engine.Lifetime.IsCancellationRequested)
-        {
-            throw CreateNotServingError();
-        }
     }
 
     private void RequireServing()

@@ -39,11 +39,7 @@ internal sealed class AssignmentSession(
         {
             // Look at the confirmation before the feed, so that the feed has everything that was confirmed.
             var hasConfirmationEnded = confirmation.IsCompleted;
-
-            // A step is one change of the state. This lookup skips the past steps. It serves to get the latest state
-            // together with NextStep, a task that completes at the next change.
-            var lookup = feed.FindStepsAfter(feed.LatestState.Revision);
-            var state = lookup.LatestState;
+            var (state, nextChange) = ReadFeed();
             var worker = state.Workers.GetValueOrDefault(workerId)
                 ?? throw RpcStatus.NotFound(WorkerRule.NotFound(workerId));
             if (sentRevision is null)
@@ -69,9 +65,16 @@ internal sealed class AssignmentSession(
             }
             else
             {
-                await Task.WhenAny(lookup.NextStep, confirmation).WaitAsync(cancellationToken);
+                await Task.WhenAny(nextChange, confirmation).WaitAsync(cancellationToken);
             }
         }
+    }
+
+    private (PlacementSnapshot LatestState, Task NextChange) ReadFeed()
+    {
+        // The feed calls each change of the state a step. Past steps are skipped, because only the newest list matters.
+        var lookup = feed.FindStepsAfter(feed.LatestState.Revision);
+        return (lookup.LatestState, lookup.NextStep);
     }
 
     private WatchResponse CreateSnapshotResponse(PlacementSnapshot state, Worker worker)

@@ -9,12 +9,13 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 /// Plays a scenario on a timeline. It starts the workers, creates the initial collections, plays the steps once
 /// everything is ready, and waits for the required final state. The caller runs the timeline, in real or virtual time.
 /// </summary>
-internal sealed class ScenarioRun
+/// <remarks>
+/// <c>ScenarioRun.Startup.cs</c> leads from <see cref="Begin"/> to <see cref="PlaySteps"/>. This file continues from
+/// there, until it calls <see cref="Finish"/> in <c>ScenarioRun.Report.cs</c>.
+/// </remarks>
+internal sealed partial class ScenarioRun
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan StartupRetryDelay = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan StartupTimeout = TimeSpan.FromMinutes(10);
 
     private readonly Scenario scenario;
     private readonly Timeline timeline;
@@ -49,95 +50,15 @@ internal sealed class ScenarioRun
     /// <summary>The result; null until the end.</summary>
     public ScenarioReport? Report { get; private set; }
 
-    /// <summary>Ends the run with a permanent failure, such as a violated safety rule.</summary>
+    /// <summary>Ends the run with a failure that no waiting can heal, such as a violated safety rule.</summary>
     public void Fail(string reason) => Finish([reason], result: null, isPermanentFailure: true);
-
-    // The workers that are started when the run begins.
-    private IEnumerable<WorkerProcess> InitialWorkers =>
-        Cluster.Processes.Where(process => process.Number <= scenario.Workers || process.Worker.Profile.IsSearchOnly);
 
     private bool IsFinished => Report is not null;
 
     private TimeSpan StepsEndAt => readyAt + scenario.LastStepEnd;
 
-    private void Begin()
-    {
-        Cluster.Log(string.Create(CultureInfo.InvariantCulture, $"workers to start: {scenario.Workers}"));
-        var workerCount = scenario.Workers + scenario.SearchOnly;
-        foreach (var process in InitialWorkers)
-        {
-            // Stagger the starts over one heartbeat interval, so that the heartbeats are not in sync.
-            process.Start(HeartbeatInterval * process.Number / workerCount);
-        }
-
-        WaitForWorkers();
-    }
-
-    private void WaitForWorkers()
-    {
-        if (InitialWorkers.Any(process => process.HeartbeatCount == 0))
-        {
-            RetryStartup(WaitForWorkers);
-            return;
-        }
-
-        foreach (var collection in scenario.InitialCollections)
-        {
-            stepPlayer.CreateCollection(collection);
-        }
-
-        WaitForCollections();
-    }
-
-    private void WaitForCollections()
-    {
-        // The steps may begin before the replicas are balanced, so this check allows any spread.
-        var readyState = scenario.End with { Spread = int.MaxValue };
-        clusterCheck.Run(readyState, result =>
-        {
-            var areAllCreated = Cluster.Collections.Count >= scenario.Collections;
-            if (areAllCreated && result.Problems.IsEmpty)
-            {
-                Cluster.Groups.BatchSize = scenario.BatchSize;
-                FillCollections(new Queue<string>(Cluster.Collections), onCompleted: () => PlaySteps(result));
-            }
-            else
-            {
-                RetryStartup(WaitForCollections, result);
-            }
-        });
-    }
-
-    private void RetryStartup(Action retry, ClusterCheckResult? result = null)
-    {
-        if (timeline.Elapsed > StartupTimeout)
-        {
-            var problems = result?.Problems ?? [];
-            Finish([.. problems, "the initial workers and collections never became ready"], result);
-        }
-        else if (!IsFinished)
-        {
-            timeline.Schedule(StartupRetryDelay, retry);
-        }
-    }
-
-    // Writes the initial vectors to one collection after the other.
-    private void FillCollections(Queue<string> remaining, Action onCompleted)
-    {
-        if (remaining.Count == 0 || scenario.Vectors == 0)
-        {
-            onCompleted();
-            return;
-        }
-
-        var collection = remaining.Dequeue();
-        Cluster.Gateway.Fill(collection, scenario.Vectors, () => FillCollections(remaining, onCompleted));
-    }
-
     private void PlaySteps(ClusterCheckResult result)
     {
-        // Only the initial vectors are batched. Each later write gets its own log entry.
-        Cluster.Groups.BatchSize = 1;
         readyAt = timeline.Elapsed;
         initialReplicasByWorker = result.ReplicaCountsByWorker;
         membersAddedBeforeSteps = Cluster.Tally.AddedMembers;
@@ -286,70 +207,4 @@ internal sealed class ScenarioRun
                 $"{unreadableCount} of {totalCount} acknowledged vectors cannot be read at the end");
             Finish(missedGoals.Add(loss), result, isPermanentFailure: true);
         });
-
-    private void Finish(ImmutableArray<string> missedGoals, ClusterCheckResult? result, bool isPermanentFailure = false)
-    {
-        if (IsFinished)
-        {
-            return;
-        }
-
-        var moves = Cluster.Tally.AddedMembers - membersAddedBeforeSteps;
-        if (scenario.End.Moves is { } maxMoves && moves > maxMoves)
-        {
-            missedGoals = missedGoals.Add(string.Create(
-                CultureInfo.InvariantCulture, $"replicas added: {moves}, expected at most {maxMoves}"));
-        }
-
-        if (missedGoals.IsEmpty && FindRefusalCountProblem() is { } problem)
-        {
-            missedGoals = [problem];
-        }
-
-        var timeToHeal = missedGoals.IsEmpty ? GetTimeToHeal() : null;
-        var usableWorkers = Cluster.Processes.Where(process => process.IsUsable).Select(process => process.Number);
-        Report = new ScenarioReport
-        {
-            Scenario = scenario,
-            MissedGoals = missedGoals,
-            IsPermanentFailure = isPermanentFailure,
-            Duration = timeline.Elapsed,
-            ReadyAt = readyAt,
-            TimeToHeal = timeToHeal,
-            Shards = result?.ShardCount ?? 0,
-            Moves = moves,
-            MinimumMoves = MinimumMoves.Compute(initialReplicasByWorker, [.. usableWorkers]),
-            Tally = Cluster.Tally,
-            Requests = Cluster.Gateway.Requests,
-            FirstWrites = Cluster.Gateway.FirstWrites,
-            Searches = Cluster.Gateway.Searches,
-            FanOutSearches = Cluster.Gateway.FanOutSearches,
-            InvalidInstructions = [.. Cluster.Problems],
-            Breaches = Cluster.Inspector.Breaches,
-            EventLog = [.. Cluster.EventLog],
-        };
-    }
-
-    private string? FindRefusalCountProblem()
-    {
-        var expected = scenario.End.Refusals;
-        if (expected is null || Cluster.RefusalCount == expected.Value)
-        {
-            return null;
-        }
-
-        return string.Create(
-            CultureInfo.InvariantCulture,
-            $"drain requests that the driver refused: {Cluster.RefusalCount}, expected {expected}");
-    }
-
-    private TimeSpan? GetTimeToHeal()
-    {
-        if (quietSince is not { } healedTime)
-        {
-            return null;
-        }
-
-        return healedTime > StepsEndAt ? healedTime - StepsEndAt : TimeSpan.Zero;
-    }
 }

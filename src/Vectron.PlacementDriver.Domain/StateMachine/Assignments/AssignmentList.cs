@@ -52,8 +52,8 @@ public static class AssignmentList
 
         if (worker.LastShard is { } lastShard && !ShardRetirement.HasListedShard(snapshot, worker))
         {
-            // The worker's last shard was deleted. Keep listing that shard, so that the list is not empty. The worker
-            // would ignore an empty list, and keep all the shards of its previous list.
+            // LastShard is a deleted shard that serves as a filler. The worker would ignore an empty list, and keep all
+            // the shards of its previous list.
             WriteReplica(json, snapshot, lastShard, worker.Id);
             return;
         }
@@ -70,7 +70,7 @@ public static class AssignmentList
 
     private static void WriteSearchOnlyEntries(Utf8JsonWriter json, PlacementSnapshot snapshot, Worker worker)
     {
-        // A worker ignores an empty list, so the last deleted shard stays listed while the cluster has no shards.
+        // A search-only worker gets the shards of the whole cluster, so it needs the filler when the cluster has none.
         if (snapshot.Shards.Count == 0 && worker.LastShard is { } last)
         {
             WriteSearchOnlyCopy(json, snapshot, last);
@@ -97,9 +97,8 @@ public static class AssignmentList
             return true;
         }
 
-        // A deleted shard leaves the list as soon as a new collection takes its collection's name. Otherwise searches
-        // in the new collection would reach the deleted shard. Other workers drop a deleted shard once they have
-        // released it. A search-only worker never releases a shard, because it reports no epochs.
+        // A search-only worker reports no epochs, so it never releases a deleted shard. The shard stays listed, unless
+        // a new collection has taken its collection's name: searches in the new collection must not reach it.
         return !ShardRetirement.IsSuperseded(snapshot, shard);
     }
 
@@ -139,7 +138,7 @@ public static class AssignmentList
     private static void WriteSearchOnlyCopy(Utf8JsonWriter json, PlacementSnapshot snapshot, Shard shard)
     {
         json.WriteStartObject();
-        WriteShardInfo(json, shard, SearchCopies.FindCopySource(snapshot, shard));
+        WriteShardInfo(json, shard, leaderId: SearchCopies.FindCopySource(snapshot, shard));
         json.WriteStartObject("initial_members"u8);
         json.WriteEndObject();
         json.WriteBoolean("bootstrap"u8, false);

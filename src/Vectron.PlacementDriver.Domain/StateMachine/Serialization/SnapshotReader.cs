@@ -21,9 +21,7 @@ internal sealed class SnapshotReader(
     private readonly IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
     private readonly SnapshotBuilder builder = new();
 
-    // Read puts each finished chunk here, and ReadChunks, which runs lazily, fills it again.
-    private readonly Stack<SnapshotChunk> reusableChunks = [];
-
+    // The feature level that the header names as its version.
     private int headerLevel;
 
     // Null until ProcessLine has reached the footer.
@@ -33,10 +31,12 @@ internal sealed class SnapshotReader(
     public PlacementSnapshot Read()
     {
         ReadHeader();
-        foreach (var chunk in parseChunks(ReadChunks()))
+        var omitsInitialValues = headerLevel >= FeatureLevels.CompactSnapshots;
+        var chunkReader = new SnapshotChunkReader(lineReader, omitsInitialValues);
+        foreach (var chunk in parseChunks(chunkReader.ReadChunks()))
         {
             ProcessChunk(chunk);
-            reusableChunks.Push(chunk);
+            chunkReader.Recycle(chunk);
         }
 
         return completeState ?? throw new UnreadableStateException(
@@ -62,49 +62,6 @@ internal sealed class SnapshotReader(
         headerLevel = header.Version;
     }
 
-    private IEnumerable<SnapshotChunk> ReadChunks()
-    {
-        SnapshotChunk chunk;
-        do
-        {
-            chunk = ReuseOrCreateChunk();
-            Fill(chunk);
-            if (!chunk.IsEmpty)
-            {
-                yield return chunk;
-            }
-        }
-        while (chunk.IsFull && chunk.Error is null);
-    }
-
-    private SnapshotChunk ReuseOrCreateChunk() => reusableChunks.TryPop(out var chunk)
-        ? chunk
-        : new SnapshotChunk(omitsInitialValues: headerLevel >= FeatureLevels.CompactSnapshots);
-
-    private void Fill(SnapshotChunk chunk)
-    {
-        chunk.Reset(lineReader.LineNumber, lineReader.BytesConsumed);
-        try
-        {
-            while (!chunk.IsFull)
-            {
-                var line = lineReader.ReadLine();
-                var isEndOfStream = line.IsEmpty;
-                if (isEndOfStream)
-                {
-                    return;
-                }
-
-                chunk.Add(line);
-            }
-        }
-        catch (UnreadableStateException exception)
-        {
-            // The error is thrown only after the earlier lines are parsed, because they may be damaged too.
-            chunk.Error = exception;
-        }
-    }
-
     private void ProcessChunk(SnapshotChunk chunk)
     {
         for (var lineIndex = 0; lineIndex < chunk.Lines.Count; lineIndex++)
@@ -112,11 +69,13 @@ internal sealed class SnapshotReader(
             ProcessLine(chunk, lineIndex);
         }
 
+        // A damaged chunk has only the lines before the damage.
         if (chunk.Error is { } error)
         {
             throw error;
         }
 
+        // Hash the chunk for a footer in a later chunk. Once the footer has been checked, the hash is no longer used.
         hash.AppendData(chunk.GetBytesOfFirstLines(chunk.Lines.Count));
     }
 
@@ -140,15 +99,19 @@ internal sealed class SnapshotReader(
         }
     }
 
-    private void AddToBuilder(SnapshotChunk chunk, int lineIndex)
+    private void ValidateFooter(SnapshotChunk chunk, int lineIndex, SnapshotFooter footer)
     {
-        try
+        var earlierLines = chunk.GetLineNumber(lineIndex) - 1;
+        if (footer.Lines != earlierLines)
         {
-            builder.Add(chunk.Lines[lineIndex]);
+            throw chunk.CreateDamageError(
+                lineIndex,
+                $"it gives the number of earlier lines as {footer.Lines}, but the actual number is {earlierLines}");
         }
-        catch (ArgumentException exception)
+
+        if (footer.Sha256 != Convert.ToHexStringLower(hash.GetCurrentHash()))
         {
-            throw chunk.CreateDamageError(lineIndex, exception.Message, exception);
+            throw chunk.CreateDamageError(lineIndex, "its checksum does not match the earlier lines");
         }
     }
 
@@ -172,19 +135,15 @@ internal sealed class SnapshotReader(
         }
     }
 
-    private void ValidateFooter(SnapshotChunk chunk, int lineIndex, SnapshotFooter footer)
+    private void AddToBuilder(SnapshotChunk chunk, int lineIndex)
     {
-        var earlierLines = chunk.GetLineNumber(lineIndex) - 1;
-        if (footer.Lines != earlierLines)
+        try
         {
-            throw chunk.CreateDamageError(
-                lineIndex,
-                $"it gives the number of earlier lines as {footer.Lines}, but the actual number is {earlierLines}");
+            builder.Add(chunk.Lines[lineIndex]);
         }
-
-        if (footer.Sha256 != Convert.ToHexStringLower(hash.GetCurrentHash()))
+        catch (ArgumentException exception)
         {
-            throw chunk.CreateDamageError(lineIndex, "its checksum does not match the earlier lines");
+            throw chunk.CreateDamageError(lineIndex, exception.Message, exception);
         }
     }
 }

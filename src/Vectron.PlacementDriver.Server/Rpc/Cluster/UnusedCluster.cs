@@ -10,10 +10,11 @@ using Vectron.PlacementDriver.Server.Rpc.Calls;
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>
-/// Raises a new cluster's feature level before a restore or an import. A new cluster stays at the first level until its
-/// leader has asked every node which levels it supports. Without this step, an early restore or import would run by the
-/// rules of the first level.
+/// Raises the feature level before a restore or an import, which need an <em>unused</em> cluster: one that never had a
+/// worker or shard. A cluster stays at the first level until its leader has asked every node which levels it supports.
+/// Without this step, an early restore or import would run by the rules of the first level.
 /// </summary>
+/// <remarks>This class checks only the level. The restore or import itself refuses a used cluster.</remarks>
 internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost replication)
 {
     /// <summary>Raises the feature level to the highest that all members support.</summary>
@@ -26,7 +27,8 @@ internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost rep
     {
         var state = await calls.ReadAsync(context);
         var isUnusedAtOldLevel = RestoreRule.IsUnused(state) && state.FeatureLevel < FeatureLevels.Newest;
-        var needsHigherLevel = isUnusedAtOldLevel || backupLevel > state.FeatureLevel;
+        var isBackupTooNew = backupLevel > state.FeatureLevel;
+        var needsHigherLevel = isUnusedAtOldLevel || isBackupTooNew;
         if (!needsHigherLevel)
         {
             return state;
@@ -36,8 +38,9 @@ internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost rep
 
         // A member that did not answer has level 0, which prevents a raise.
         var commonLevel = members.IsEmpty ? 0 : members.Min(member => member.MaxFeatureLevel);
-        var raised = state with { FeatureLevel = Math.Max(state.FeatureLevel, commonLevel) };
-        EnsureLevelSuffices(raised, backupLevel, members);
+        var raisedState = state with { FeatureLevel = Math.Max(state.FeatureLevel, commonLevel) };
+        RequireLevelForBackup(raisedState.FeatureLevel, backupLevel, members);
+        RequireLevelForRerankers(raisedState, members);
         if (!isDryRun && commonLevel > state.FeatureLevel)
         {
             // Do not pass the call's idempotency key: it belongs to the restore or import.
@@ -45,24 +48,26 @@ internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost rep
                 new RaiseFeatureLevel(commonLevel), key: null, context.Deadline, calls.GetDeadlineToken(context));
         }
 
-        return raised;
+        return raisedState;
     }
 
-    private static void EnsureLevelSuffices(
-        PlacementSnapshot state, uint backupLevel, ImmutableArray<MemberReport> members)
+    private static void RequireLevelForBackup(int raisedLevel, uint backupLevel, ImmutableArray<MemberReport> members)
     {
-        if (backupLevel > state.FeatureLevel)
+        if (backupLevel > raisedLevel)
         {
             throw RpcStatus.FailedPrecondition(string.Create(
                 CultureInfo.InvariantCulture,
                 $"the backup was made at feature level {backupLevel}, and this cluster is at level "
-                + $"{state.FeatureLevel}. {DescribeNodesBelow(backupLevel, members)}. "
+                + $"{raisedLevel}. {DescribeNodesBelow(backupLevel, members)}. "
                 + $"Run a version that supports it on every node, without -max-feature-level, and restore again"));
         }
+    }
 
-        // The state machine refuses this case too, but cannot give the advice below, because its messages at feature
-        // level 1 must not change.
-        if (RestoreRule.IsBlockedByRerankers(state))
+    // Below the level EarlyRerankers, being unused is not enough: the cluster must never have had a reranker either.
+    // The state machine checks that too, but cannot give this advice, because its messages at level 1 must not change.
+    private static void RequireLevelForRerankers(PlacementSnapshot raisedState, ImmutableArray<MemberReport> members)
+    {
+        if (RestoreRule.IsBlockedByRerankers(raisedState))
         {
             throw RpcStatus.FailedPrecondition(string.Create(
                 CultureInfo.InvariantCulture,

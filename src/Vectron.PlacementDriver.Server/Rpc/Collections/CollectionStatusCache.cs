@@ -106,25 +106,25 @@ internal sealed class CollectionStatusCache
     {
         lock (sync)
         {
-            if (changes is null || AffectsAllRoutes(state, changes))
+            if (changes is null || AffectsAllRoutes(before: latestState, after: state, changes))
             {
                 Clear();
             }
             else if (Bytes > 0)
             {
-                RemoveAffectedCollections(state, changes);
+                RemoveAffectedResponses(state, changes);
             }
 
             latestState = state;
         }
     }
 
-    private bool AffectsAllRoutes(PlacementSnapshot state, StateChanges changes) =>
+    private static bool AffectsAllRoutes(PlacementSnapshot before, PlacementSnapshot after, StateChanges changes) =>
         changes.Settings is not null
-        || state.FeatureLevel != latestState.FeatureLevel
-        || state.Freeze != latestState.Freeze;
+        || after.FeatureLevel != before.FeatureLevel
+        || after.Freeze != before.Freeze;
 
-    private void RemoveAffectedCollections(PlacementSnapshot state, StateChanges changes)
+    private void RemoveAffectedResponses(PlacementSnapshot state, StateChanges changes)
     {
         foreach (var (before, after) in changes.Collections)
         {
@@ -132,7 +132,7 @@ internal sealed class CollectionStatusCache
             Remove(collection!.Name);
         }
 
-        RemoveCollectionsOfDroppedShards(changes);
+        RemoveResponsesForDroppedShards(changes);
         foreach (var shardId in RouteChanges.FindAffectedShardIds(state, changes))
         {
             if (state.FindShard(shardId) is { } shard)
@@ -144,7 +144,7 @@ internal sealed class CollectionStatusCache
 
     // A collection is not ready while workers run shards of a deleted collection with the same name. So its response
     // can change when such a shard is dropped.
-    private void RemoveCollectionsOfDroppedShards(StateChanges changes)
+    private void RemoveResponsesForDroppedShards(StateChanges changes)
     {
         foreach (var (before, after) in changes.Shards)
         {

@@ -4,6 +4,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>A decider that checks one condition of the worker, whatever the shard.</summary>
+/// <param name="name">The decider's name.</param>
+/// <param name="shortReason">Describes the rejected workers after their count, as in "3 joining".</param>
+/// <param name="accepts">The condition.</param>
+/// <param name="explain">Explains either verdict: why the worker is rejected, or why it is accepted.</param>
 internal sealed class WorkerDecider(
     string name,
     MessageCode shortReason,
@@ -48,7 +52,10 @@ internal sealed class WorkerDecider(
             ? MessageCode.DeciderSearchOnly.With(worker.Id)
             : MessageCode.DeciderHoldsReplicas.With(worker.Id));
 
-    /// <summary>Rejects workers whose disk holds data from another cluster, or data that is newer than this cluster's state.</summary>
+    /// <summary>
+    /// Rejects workers whose assignments are withheld. That has two causes: the worker runs a strange shard, or it has
+    /// data that is newer than this cluster's state.
+    /// </summary>
     public static WorkerDecider History { get; } = new("history", MessageCode.WorkersOfAnotherHistory,
         accepts: (worker, _) => !worker.AreAssignmentsWithheld,
         explain: (worker, _) => worker switch

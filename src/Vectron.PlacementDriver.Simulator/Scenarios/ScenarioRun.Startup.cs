@@ -1,0 +1,92 @@
+using System.Globalization;
+using Vectron.PlacementDriver.Simulator.Cluster;
+
+namespace Vectron.PlacementDriver.Simulator.Scenarios;
+
+/// <content>Prepares the cluster for the steps: starts the workers, then creates and fills the collections.</content>
+internal sealed partial class ScenarioRun
+{
+    private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StartupRetryDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan StartupTimeout = TimeSpan.FromMinutes(10);
+
+    // The workers that are started when the run begins.
+    private IEnumerable<WorkerProcess> InitialWorkers =>
+        Cluster.Processes.Where(process => process.Number <= scenario.Workers || process.Worker.Profile.IsSearchOnly);
+
+    private void Begin()
+    {
+        Cluster.Log(string.Create(CultureInfo.InvariantCulture, $"workers to start: {scenario.Workers}"));
+        var workerCount = scenario.Workers + scenario.SearchOnly;
+        foreach (var process in InitialWorkers)
+        {
+            // Stagger the starts over one heartbeat interval, so that the heartbeats are not in sync.
+            process.Start(HeartbeatInterval * process.Number / workerCount);
+        }
+
+        WaitForWorkers();
+    }
+
+    private void WaitForWorkers()
+    {
+        if (InitialWorkers.Any(process => process.HeartbeatCount == 0))
+        {
+            RetryStartup(WaitForWorkers);
+            return;
+        }
+
+        foreach (var collection in scenario.InitialCollections)
+        {
+            stepPlayer.CreateCollection(collection);
+        }
+
+        WaitForCollections();
+    }
+
+    private void WaitForCollections()
+    {
+        // The steps may begin before the replicas are balanced, so this check allows any spread.
+        var readyState = scenario.End with { Spread = int.MaxValue };
+        clusterCheck.Run(readyState, result =>
+        {
+            var areAllCreated = Cluster.Collections.Count >= scenario.Collections;
+            if (areAllCreated && result.Problems.IsEmpty)
+            {
+                Cluster.Groups.BatchSize = scenario.BatchSize;
+                FillCollectionsThenPlay(new Queue<string>(Cluster.Collections), result);
+            }
+            else
+            {
+                RetryStartup(WaitForCollections, result);
+            }
+        });
+    }
+
+    // Writes the initial vectors to one collection after the other.
+    private void FillCollectionsThenPlay(Queue<string> remaining, ClusterCheckResult readyResult)
+    {
+        if (remaining.Count == 0 || scenario.Vectors == 0)
+        {
+            // Only the initial vectors are batched. Each later write gets its own log entry.
+            Cluster.Groups.BatchSize = 1;
+            PlaySteps(readyResult);
+            return;
+        }
+
+        var collection = remaining.Dequeue();
+        Cluster.Gateway.Fill(collection, scenario.Vectors, () => FillCollectionsThenPlay(remaining, readyResult));
+    }
+
+    private void RetryStartup(Action retry, ClusterCheckResult? result = null)
+    {
+        if (timeline.Elapsed > StartupTimeout)
+        {
+            var problems = result?.Problems ?? [];
+            Finish([.. problems, "the initial workers and collections never became ready"], result);
+        }
+        else if (!IsFinished)
+        {
+            timeline.Schedule(StartupRetryDelay, retry);
+        }
+    }
+}
