@@ -14,12 +14,14 @@ internal sealed record BackupListReport(
     /// <summary>Creates the report.</summary>
     public static BackupListReport Of(IEnumerable<BackupSummary> backups, IEnumerable<UnusableFile> unusableFiles, TimeProvider time)
     {
+        // The time only breaks ties between backups with the same log index. A time in the future is wrong, so such a
+        // backup counts as the older one.
         var oldestFirst = backups
             .Select(backup => CreateRow(backup, time))
             .OrderBy(row => row.Backup.ClusterNumber)
             .ThenBy(row => row.Backup.ClusterUid, StringComparer.Ordinal)
             .ThenBy(row => row.Backup.Index)
-            .ThenByDescending(row => row.FromTheFuture) // A time in the future is wrong, so it sorts first.
+            .ThenByDescending(row => row.FromTheFuture)
             .ThenBy(row => row.TakenUnixMs);
 
         var rows = new List<BackupRow>();
@@ -82,7 +84,7 @@ internal sealed record BackupListReport(
         }
     }
 
-    /// <summary>One intact backup. <c>Newest</c> means that no backup of the same cluster has a higher log index.</summary>
+    /// <summary>One intact backup. <c>Newest</c> is true for the last row of each cluster.</summary>
     internal sealed record BackupRow(BackupSummary Backup, long TakenUnixMs, bool FromTheFuture, bool Newest);
 
     /// <summary>A file that cannot be restored. The problem names the file.</summary>

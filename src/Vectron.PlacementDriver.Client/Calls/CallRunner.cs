@@ -75,19 +75,14 @@ internal sealed class CallRunner : IDisposable
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw pending.ToTimeoutException(timeout);
-        }
-        catch (RpcException) when (cancellationToken.IsCancellationRequested)
-        {
-            throw new OperationCanceledException(cancellationToken);
-        }
-        catch (RpcException) when (timeoutSource.IsCancellationRequested)
-        {
+            // The caller did not cancel, so the timeout did.
             throw pending.ToTimeoutException(timeout);
         }
         catch (RpcException)
         {
-            throw pending.ToException();
+            // The request may have failed only because the caller or the timeout cancelled it.
+            cancellationToken.ThrowIfCancellationRequested();
+            throw timeoutSource.IsCancellationRequested ? pending.ToTimeoutException(timeout) : pending.ToException();
         }
         finally
         {
@@ -151,8 +146,8 @@ internal sealed class CallRunner : IDisposable
         }
     }
 
-    // A node holds back its answer while a collection starts. So this counts from the last request's deadline, which is
-    // the latest time at which that answer can have arrived.
+    // While a collection starts, a node holds back its answer, at most until the request's deadline. The pause before
+    // the next request must fit into the call even in that worst case.
     private bool HasTimeToAskAgain(DateTimeOffset lastRequestDeadline, DateTimeOffset callDeadline) =>
         lastRequestDeadline + options.InitialBackoff < callDeadline;
 

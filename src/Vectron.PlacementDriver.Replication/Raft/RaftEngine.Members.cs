@@ -87,8 +87,9 @@ internal sealed partial class RaftEngine
         return false;
     }
 
-    // Runs for an append that contains a member list. If list B follows list A, the arrival of B implies that A is
-    // committed. This node must use A for quorums before it acknowledges B, so it cannot wait for the state machine.
+    // Runs for an append that contains a new member list, whose arrival implies that the previous list is committed.
+    // This node must use that previous list for quorums before it acknowledges the append. So it adopts the list now,
+    // without waiting for the state machine to apply it.
     private async ValueTask<Result<ReplicationStatus>> AdoptListsAfterAppendAsync(ValueTask<Result<ReplicationStatus>> appendTask)
     {
         var result = await appendTask;
@@ -139,31 +140,7 @@ internal sealed partial class RaftEngine
         // This node remembers the new address of a member that has moved, until the list changes for that member.
         local.ForgetOutdatedAddresses(list);
         var wasMember = TryGetMember(local.Identity.MemberId) is not null;
-        await using (var scope = await ChangeConfigurationAsync(cancellationToken))
-        {
-            // Locate gives each member the address at which it runs now.
-            var listedMembers = list.SortedMembers.Select(local.Locate).ToDictionary(member => member.MemberId);
-            var keptIds = new HashSet<ClusterMemberId>();
-            foreach (var (id, member) in scope.Members)
-            {
-                if (CanKeep(member, listedMembers.GetValueOrDefault(id)))
-                {
-                    _ = keptIds.Add(id);
-                }
-                else
-                {
-                    // Tell both our own member object and DotNext.
-                    member.MarkAsRemoved();
-                    scope.MarkAsRemoved(member);
-                }
-            }
-
-            var membersToAdd = listedMembers.Values.Where(identity => !keptIds.Contains(identity.MemberId));
-            foreach (var identity in membersToAdd)
-            {
-                scope.MarkAsAdded(createMember(this, identity));
-            }
-        }
+        await UpdateRaftMembersAsync(list, cancellationToken);
 
         var hasEvenSize = list.Count > 0 && list.Count % 2 == 0;
         if (hasEvenSize)
@@ -176,6 +153,34 @@ internal sealed partial class RaftEngine
         if (wasMember && !isMember)
         {
             RecordRemoval(list.Version);
+        }
+    }
+
+    private async Task UpdateRaftMembersAsync(MemberConfiguration list, CancellationToken cancellationToken)
+    {
+        await using var scope = await ChangeConfigurationAsync(cancellationToken);
+
+        // Locate gives each member the address at which it runs now.
+        var listedMembers = list.SortedMembers.Select(local.Locate).ToDictionary(member => member.MemberId);
+        var keptIds = new HashSet<ClusterMemberId>();
+        foreach (var (id, member) in scope.Members)
+        {
+            if (CanKeep(member, listedMembers.GetValueOrDefault(id)))
+            {
+                _ = keptIds.Add(id);
+            }
+            else
+            {
+                // Tell both our own member object and DotNext.
+                member.MarkAsRemoved();
+                scope.MarkAsRemoved(member);
+            }
+        }
+
+        var membersToAdd = listedMembers.Values.Where(identity => !keptIds.Contains(identity.MemberId));
+        foreach (var identity in membersToAdd)
+        {
+            scope.MarkAsAdded(createMember(this, identity));
         }
     }
 

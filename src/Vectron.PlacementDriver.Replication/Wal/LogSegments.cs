@@ -24,10 +24,11 @@ internal sealed partial class LogSegments : IDisposable
 
     private readonly string folder;
 
-    // One thread at a time writes, while others read. This lock guards changes to segments and cachedReadHandle.
+    // One thread at a time writes, while others read. This lock guards segments and cachedReadHandle. Only the writing
+    // thread changes segments, so that thread may read the list without the lock.
     private readonly Lock sync = new();
     private readonly List<Segment> segments = [];
-    private (long Position, SafeFileHandle File)? cachedReadHandle;
+    private (long SegmentPosition, SafeFileHandle File)? cachedReadHandle;
 
     // Only the writing thread uses this handle. It is null until the log is open.
     private SafeFileHandle? lastSegmentFile;
@@ -184,9 +185,9 @@ internal sealed partial class LogSegments : IDisposable
         File.OpenHandle(path, mode, FileAccess.Write, FileShare.Read, FileOptions.WriteThrough);
 
     // Entries are read one by one and mostly in order, so the file stays open for the next entry.
-    private SafeFileHandle GetOrOpenReadHandle(long position)
+    private SafeFileHandle GetOrOpenReadHandle(long segmentPosition)
     {
-        if (cachedReadHandle is { } cached && cached.Position == position)
+        if (cachedReadHandle is { } cached && cached.SegmentPosition == segmentPosition)
         {
             return cached.File;
         }
@@ -194,8 +195,8 @@ internal sealed partial class LogSegments : IDisposable
         CloseCachedReadHandle();
 
         // The last segment is open for writing, so Windows refuses a reader that does not allow writes.
-        var file = File.OpenHandle(GetSegmentPath(position), share: FileShare.ReadWrite);
-        cachedReadHandle = (position, file);
+        var file = File.OpenHandle(GetSegmentPath(segmentPosition), share: FileShare.ReadWrite);
+        cachedReadHandle = (segmentPosition, file);
         return file;
     }
 

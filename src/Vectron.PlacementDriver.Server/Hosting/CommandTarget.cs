@@ -38,15 +38,14 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
             TokenFile = reader.ReadOptionalPath(NodeSettings.TokenFile),
         };
         target.ValidateCredentials(values, errors);
-        return target.DoesCertificateOverrideToken(values) ? target with { TokenFile = null } : target;
+        return target.WithOneCredential(values);
     }
 
     /// <summary>Opens a channel to a node: either <see cref="Address"/>, or the leader that it redirects to.</summary>
     /// <exception cref="CredentialException">The certificates cannot be used.</exception>
     public GrpcChannel Connect(string address)
     {
-        // A token takes the place of the client certificate.
-        var certificate = TokenFile is null ? ReadCertificate() : null;
+        var certificate = ReadCertificate();
         return GrpcChannel.ForAddress(
             ClientTls.BuildUrl(CaFile, address),
             new GrpcChannelOptions
@@ -56,10 +55,7 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
             });
     }
 
-    /// <summary>
-    /// Creates the headers for a call. If a token is configured, the headers contain it, and no client certificate is
-    /// sent.
-    /// </summary>
+    /// <summary>Creates the headers for a call. They contain the token, if there is one.</summary>
     /// <exception cref="CredentialException">The token cannot be read.</exception>
     public Metadata CreateHeaders() => ClientTls.ReadToken(TokenFile) is { } token
         ? new Metadata { { "authorization", $"Bearer {token}" } }
@@ -82,13 +78,19 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
         }
     }
 
-    // An operator's certificate that is given as a flag wins over a token from the environment. Otherwise the user
-    // would get only the token's rights, although they asked to act as an operator.
-    private bool DoesCertificateOverrideToken(SettingValues values)
+    // A call sends either a token or a client certificate, never both.
+    private CommandTarget WithOneCredential(SettingValues values)
     {
         var isCertificateFromFlag = values[NodeSettings.TlsCert].Source == SettingSource.CommandLine;
         var isTokenFromFlag = values[NodeSettings.TokenFile].Source == SettingSource.CommandLine;
-        return isCertificateFromFlag && !isTokenFromFlag && OperatorCertificate.IsInFile(CertificateFile);
+        if (isCertificateFromFlag && !isTokenFromFlag && OperatorCertificate.IsInFile(CertificateFile))
+        {
+            // The user asked to act as an operator, so a token from the environment must not limit their rights.
+            return this with { TokenFile = null };
+        }
+
+        // In every other case, a token wins.
+        return TokenFile is null ? this : this with { CertificateFile = null, KeyFile = null };
     }
 
     private SslStreamCertificateContext? ReadCertificate()

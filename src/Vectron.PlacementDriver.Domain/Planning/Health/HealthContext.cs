@@ -48,11 +48,6 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
     /// <inheritdoc cref="MatchingWorkers.HasSpareWorker"/>
     public bool HasSpareWorker(Shard shard) => GetMatchingWorkers(shard).HasSpareWorker(shard);
 
-    /// <summary>
-    /// Returns a context for the same state in which <see cref="GetSpread"/> includes no planned moves.
-    /// </summary>
-    public HealthContext WithoutPlannedMoves() => new(snapshot, placement);
-
     /// <summary>The shards that serve a collection.</summary>
     public IEnumerable<Shard> GetShards(Collection collection) =>
         collection.Routes.ShardIds.Select(id => snapshot.Shards[id]);
@@ -73,6 +68,11 @@ internal sealed class HealthContext(PlacementSnapshot snapshot, PlacementContext
 
         return spread;
     }
+
+    /// <summary>
+    /// Returns a context for the same state with empty caches, so that its spreads include no planned moves.
+    /// </summary>
+    public HealthContext WithoutPlannedMoves() => new(snapshot, placement);
 
     /// <summary>
     /// Finds a shard that has no proven replica, and that has or had the worker as a member; 0 for none. The worker's

@@ -65,7 +65,8 @@ internal static class RebalancePlanner
         }
     }
 
-    // This is only a quick check. FindMove chooses the actual target.
+    // Whether the donor would still be at least as loaded as the least loaded worker after giving it a replica. This is
+    // only a quick check: FindMove chooses the actual target.
     private static bool CanOffloadToLeastLoaded(
         MovePlanning planning, Candidate donor, SortedSet<Candidate> workersByLoad)
     {
@@ -77,6 +78,7 @@ internal static class RebalancePlanner
     // would needlessly try to move every shard of every other worker to it.
     private static Candidate? FindLeastLoadedReceiver(MovePlanning planning, SortedSet<Candidate> workersByLoad)
     {
+        // The pool is asked first, because it also has the workers that were taken out of the set.
         if (CanReceive(planning, planning.Pool.LeastLoaded))
         {
             return planning.Pool.LeastLoaded;

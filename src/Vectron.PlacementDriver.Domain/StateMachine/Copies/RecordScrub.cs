@@ -8,11 +8,11 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// Records which copies a scrub has checked, and what it found. If a checked replica is not listed as having a poor
-/// search index, its index counts as good again. Skips shards and workers that no longer exist. The history gets
-/// entries only for newly marked copies, and for search indexes that became poor or good.
+/// Records which copies a scrub has checked, and what it found. Skips shards and workers that no longer exist.
 /// </summary>
-/// <param name="Shards">The shards.</param>
+/// <param name="Shards">
+/// The shards. Older command lines and feature levels send them without a <see cref="ScrubbedShard.Result"/>.
+/// </param>
 public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
 {
     /// <inheritdoc/>
@@ -65,24 +65,6 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         return new RecordScrub([.. Shards.Select(shard => WithoutWorkersConfirmedSince(shard, confirmations))]);
     }
 
-    internal override CommandOutcome Apply(PlacementDraft draft)
-    {
-        var events = new List<CopyEvent>();
-        var dropsOutdatedReadings = draft.FeatureLevel >= FeatureLevels.OutdatedScrubs;
-        var scrubbedShards = dropsOutdatedReadings ? WithoutOutdatedReadings(draft.History).Shards : Shards;
-        foreach (var scrubbed in scrubbedShards)
-        {
-            if (draft.FindShard(scrubbed.ShardId) is { Retiring: false } shard)
-            {
-                UpdateShard(draft, shard, scrubbed, events);
-                UpdateSearchOnlyWorkers(draft, scrubbed);
-            }
-        }
-
-        AddHistoryEntries(draft, events);
-        return CommandOutcome.Accepted();
-    }
-
     private static ScrubbedShard WithoutWorkersConfirmedSince(ScrubbedShard scrubbed, HistoryEntry[] confirmations)
     {
         // Only a result says when the scrub began.
@@ -100,6 +82,24 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
         }
 
         return scrubbed;
+    }
+
+    internal override CommandOutcome Apply(PlacementDraft draft)
+    {
+        var events = new List<CopyEvent>();
+        var dropsOutdatedReadings = draft.FeatureLevel >= FeatureLevels.OutdatedScrubs;
+        var scrubbedShards = dropsOutdatedReadings ? WithoutOutdatedReadings(draft.History).Shards : Shards;
+        foreach (var scrubbed in scrubbedShards)
+        {
+            if (draft.FindShard(scrubbed.ShardId) is { Retiring: false } shard)
+            {
+                UpdateShard(draft, shard, scrubbed, events);
+                UpdateSearchOnlyWorkers(draft, scrubbed);
+            }
+        }
+
+        AddHistoryEntries(draft, events);
+        return CommandOutcome.Accepted();
     }
 
     private static void UpdateShard(PlacementDraft draft, Shard shard, ScrubbedShard scrubbed, List<CopyEvent> events)
@@ -141,6 +141,7 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
     {
         foreach (var id in shard.Replicas.Where(scrubbed.CheckedWorkerIds.Contains))
         {
+            // A checked index that is not listed as poor counts as good, even if it was poor before.
             var isPoor = scrubbed.PoorIndexWorkerIds.Contains(id);
             if (isPoor != draft.GetReplica(shard, id).HasPoorIndex)
             {

@@ -7,18 +7,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// Counts the moves in progress by worker, leader and zone, and checks the limits on concurrent moves. Each move takes
-/// one <em>slot</em> of each limit. Moves for balance or placement rules are <em>optional</em>. Not thread-safe.
+/// Counts the moves in progress by worker, leader and zone. <see cref="MoveSlots"/> compares these counts with the
+/// limits on concurrent moves. Not thread-safe.
 /// </summary>
-/// <remarks>
-/// Each limit is a setting, which three rules adjust. For a setting of 4:
-/// <list type="bullet">
-/// <item>If slots are reserved for repairs, an optional move may start only while fewer than 3 moves run.</item>
-/// <item>A repair may <em>bypass</em> stalled moves: if they hold all 4 slots, it gets a fifth. If that repair stalls
-/// too, the next gets a sixth, and so on up to 8.</item>
-/// <item>The limit per leader reserves no slots, but has extra ones; see <see cref="GetLeaderLimit"/>.</item>
-/// </list>
-/// </remarks>
 public sealed class MovesInFlight
 {
     private readonly IPlacementState state;
@@ -87,6 +78,10 @@ public sealed class MovesInFlight
     /// <summary>Whether a stalled move is waiting for this worker.</summary>
     internal bool IsSlowTarget(ulong workerId) => slowTargetIds.Contains(workerId);
 
+    /// <summary>Counts the moves for balance or placement rules among the shards that a worker leads.</summary>
+    internal OptionalMoveCounts CountOptionalForLeader(ulong leaderId) =>
+        optionalMovesByLeader.GetValueOrDefault(leaderId);
+
     /// <summary>Finds a limit that keeps a move from starting.</summary>
     /// <param name="kind">The kind of move; null for a new shard.</param>
     /// <param name="leaderId">The shard's leader; 0 for none.</param>
@@ -95,30 +90,9 @@ public sealed class MovesInFlight
     /// <returns>The limit that is reached; null if there is none.</returns>
     internal CodedMessage? FindReachedLimit(MoveKind? kind, ulong leaderId = 0, ulong sourceId = 0, Worker? target = null)
     {
-        // The counts of the stalled moves that this move may bypass; null if there are none.
         var bypassed = MayBypassStalledMoves(kind, target) ? stalled : null;
-        var totalLimit = GetLimit(kind, state.Settings.MaxMoves, bypassed?.Total);
-        if (Total >= totalLimit)
-        {
-            return MessageCode.TooManyMoves.With(totalLimit);
-        }
-
-        if (leaderId != 0 && CheckLeaderLimit(kind, leaderId, bypassed) is { } leaderLimit)
-        {
-            return leaderLimit;
-        }
-
-        if (sourceId != 0 && CheckWorkerLimit(kind, sourceId, bypassed) is { } sourceLimit)
-        {
-            return sourceLimit;
-        }
-
-        if (target is null)
-        {
-            return null;
-        }
-
-        return CheckWorkerLimit(kind, target.Id, bypassed) ?? CheckZoneLimit(kind, target.Location, bypassed);
+        var slots = new MoveSlots(state, running: this, bypassed, IsOptional(kind), reservesRepairSlots);
+        return slots.FindReachedLimit(leaderId, sourceId, target);
     }
 
     /// <summary>Counts a move that is about to begin.</summary>
@@ -127,6 +101,7 @@ public sealed class MovesInFlight
 
     private static bool IsOptional(MoveKind? kind) => kind is MoveKind.Rebalance or MoveKind.Rule;
 
+    // Stalled moves must not block repairs, so a repair may exceed a limit that they have used up.
     private bool MayBypassStalledMoves(MoveKind? kind, Worker? target)
     {
         var isRepair = kind is MoveKind.Repair or MoveKind.FillUp;
@@ -135,74 +110,13 @@ public sealed class MovesInFlight
             return false;
         }
 
-        // A target that already holds up a stalled move gets no extra slot.
+        // A target that already holds up a stalled move gets no such exception.
         return target is null || !IsSlowTarget(target.Id);
-    }
-
-    // bypassedCount is the number of stalled moves that the new move may bypass; null for none.
-    private int GetLimit(MoveKind? kind, int setting, int? bypassedCount)
-    {
-        if (IsOptional(kind) && reservesRepairSlots)
-        {
-            // Optional moves may use only three quarters of the slots.
-            return Math.Max(setting * 3 / 4, 1);
-        }
-
-        if (bypassedCount is not { } stalledCount)
-        {
-            return setting;
-        }
-
-        var slotsForStalledAndOneRepair = stalledCount + 1;
-        return Math.Clamp(slotsForStalledAndOneRepair, min: setting, max: 2 * setting);
-    }
-
-    private CodedMessage? CheckLeaderLimit(MoveKind? kind, ulong leaderId, MovesInFlight? bypassed)
-    {
-        var limit = GetLeaderLimit(kind, leaderId, bypassed);
-        return CountForLeader(leaderId) >= limit ? MessageCode.TooManyMovesOfLeader.With(leaderId, limit) : null;
-    }
-
-    // The limit per leader has extra slots, because one worker often leads all shards of a collection, and a move
-    // spends most of its time waiting for reports.
-    private int GetLeaderLimit(MoveKind? kind, ulong leaderId, MovesInFlight? bypassed)
-    {
-        var setting = state.Settings.MaxMovesPerLeader;
-        var usualLimit = GetLimit(kind, setting, bypassed?.CountForLeader(leaderId));
-        if (state.FeatureLevel < FeatureLevels.ExtraLeaderSlots)
-        {
-            return usualLimit;
-        }
-
-        var optionalMoves = optionalMovesByLeader.GetValueOrDefault(leaderId);
-        if (IsOptional(kind))
-        {
-            // Each optional move that has added its target and is not stalled makes room for another. With a
-            // setting of 4 and two such moves, the limit is 6. It never exceeds 8.
-            var extraSlots = Math.Min(optionalMoves.PastAdding, setting);
-            return setting + extraSlots;
-        }
-
-        // Optional moves must not crowd out repairs and drains. With a setting of 4 and six optional moves, the limit
-        // is at least 6 + 1.
-        var quarterRoundedUp = (setting + 3) / 4;
-        return Math.Max(usualLimit, optionalMoves.All + quarterRoundedUp);
-    }
-
-    private CodedMessage? CheckWorkerLimit(MoveKind? kind, ulong workerId, MovesInFlight? bypassed)
-    {
-        var limit = GetLimit(kind, state.Settings.MaxMovesPerWorker, bypassed?.CountForWorker(workerId));
-        return CountForWorker(workerId) >= limit ? MessageCode.TooManyMovesOfWorker.With(workerId, limit) : null;
-    }
-
-    private CodedMessage? CheckZoneLimit(MoveKind? kind, WorkerLocation location, MovesInFlight? bypassed)
-    {
-        var limit = GetLimit(kind, state.Settings.MaxMovesPerZone, bypassed?.CountIntoZone(location));
-        return CountIntoZone(location) >= limit ? MessageCode.TooManyMovesIntoZone.With(location.Zone, limit) : null;
     }
 
     private void AddRunning(Shard shard, ShardMove move)
     {
+        // A replica is leaving while the source's assignment list still has it, and arriving until the target's has it.
         var isLeaving = shard.IsHost(move.SourceId);
         var isArriving = move.HasTarget && !shard.IsHost(move.TargetId);
         AddToCounts(shard, move.Kind, move.SourceId, move.TargetId, isLeaving, isArriving);
@@ -239,7 +153,7 @@ public sealed class MovesInFlight
 
     private void AddOptionalMove(Shard shard)
     {
-        var counts = optionalMovesByLeader.GetValueOrDefault(shard.LeaderId);
+        var counts = CountOptionalForLeader(shard.LeaderId);
         counts.All++;
         if (IsProgressingPastAdding(shard.Move))
         {
@@ -295,5 +209,8 @@ public sealed class MovesInFlight
 
     private record struct WorkerCounts(int Moves, int Leaving, int Arriving, ReplicaSize IncomingSize);
 
-    private record struct OptionalMoveCounts(int All, int PastAdding);
+    /// <summary>The optional moves of one leader.</summary>
+    /// <param name="All">The number of these moves.</param>
+    /// <param name="PastAdding">How many of them have added their target and are not stalled.</param>
+    internal record struct OptionalMoveCounts(int All, int PastAdding);
 }

@@ -11,7 +11,7 @@ internal sealed class LastCopyChecker : ShardChecker
 
     public override bool DegradesCluster => true;
 
-    // MajorityChecker reports the shards that have no live replica at all.
+    // CompleteCount counts only live copies. MajorityChecker reports the shards that have no live replica at all.
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
         tally is { LiveCount: > 0, CompleteCount: <= 1, Shard.ReplicationFactor: > 1 };
 
