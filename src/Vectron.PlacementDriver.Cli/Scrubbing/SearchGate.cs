@@ -14,8 +14,7 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
     // After this time without an answer, the next search may start, so that a hung worker does not hold up the others.
     private static readonly TimeSpan MaxTurn = TimeSpan.FromSeconds(1);
 
-    // Only the holder of the turn may start a search or stop the gate. Stopping without the turn could cancel a running
-    // search, and a crash caused by that search would go unnoticed. A holder that stops the gate keeps the turn.
+    // Only the holder of the turn may start a search or stop the gate.
     private readonly SemaphoreSlim turn = new(1);
     private readonly CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
     private readonly ConcurrentQueue<CopySearch> breaks = [];
@@ -44,16 +43,17 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         var answer = SendAndRecordBreakAsync(search, send);
 
         // Hold the turn until the answer arrives, but at most for MaxTurn.
-        await WaitWithoutThrowing(answer, MaxTurn);
+        var answerOrTimeout = answer.WaitAsync(MaxTurn, time, Stopped);
+        await WaitWithoutThrowing(answerOrTimeout);
         turn.Release();
 
-        // Look for a break before the search's own error is thrown, because the caller would retry after that error.
+        // If this or any other search broke, stop instead of throwing the search's error, which the caller would retry.
         await WaitWithoutThrowing(answer);
         if (!breaks.IsEmpty)
         {
-            // Take the turn for good, so that a running search can finish first and no other search starts.
+            // Another search may have started since the turn was released. Let it finish first.
             await turn.WaitAsync(Stopped);
-            await stop.CancelAsync();
+            await StopAndKeepTurnAsync();
             throw new OperationCanceledException(Stopped);
         }
 
@@ -80,11 +80,15 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         // Look at the breaks again, because a slow search may have broken during the call above.
         if (!breaks.IsEmpty || HasWithheldSearch)
         {
-            await stop.CancelAsync();
+            await StopAndKeepTurnAsync();
         }
 
         Stopped.ThrowIfCancellationRequested();
     }
+
+    // The caller must hold the turn. Otherwise stopping could cancel a running search, and a crash caused by that
+    // search would go unnoticed. The turn is never released again, so no further search starts.
+    private Task StopAndKeepTurnAsync() => stop.CancelAsync();
 
     private async Task<T> SendAndRecordBreakAsync<T>(CopySearch search, Func<Task<T>> send)
     {
@@ -112,9 +116,6 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         IOException => true,
         _ => IsErrorOfOpenConnection(cause.InnerException),
     };
-
-    private ConfiguredTaskAwaitable WaitWithoutThrowing(Task task, TimeSpan timeout) =>
-        WaitWithoutThrowing(task.WaitAsync(timeout, time, Stopped));
 
     private static ConfiguredTaskAwaitable WaitWithoutThrowing(Task task) =>
         task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -26,10 +26,6 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     /// </summary>
     public bool IsEmpty => !Shard.NeverWritten && Copies.All(copy => copy is { Sampled: 0, Status: CopyStatus.Ok });
 
-    // Whether the scrub found no vector although a replica has reported a write. The search indexes may be lost.
-    private bool FoundNothingDespiteWrites =>
-        Shard.ScrubStart is { AppliedIndex: > 0 } && Copies.All(copy => copy.Sampled == 0);
-
     // Removing a surplus replica needs a recent scrub, and the driver dates a scrub by the time of recording. Done
     // counts too, because the earlier scrub may expire before the removal.
     private bool IsNeededToRemoveSurplus => Shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done;
@@ -64,23 +60,7 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     };
 
     /// <summary>Creates the record for the driver.</summary>
-    public ScrubbedShard ToRecord()
-    {
-        var checkedCopies = Copies.Where(WasChecked).ToArray();
-        var record = new ScrubbedShard
-        {
-            ShardId = Shard.ShardId,
-            Epoch = Shard.Epoch,
-            CheckedWorkerIds = { checkedCopies.Select(copy => copy.WorkerId) },
-            PoorIndexWorkerIds = { checkedCopies.Where(copy => copy.PoorIndex).Select(copy => copy.WorkerId) },
-        };
-        if (IsStoredInFull)
-        {
-            record.Result = CreateResult();
-        }
-
-        return record;
-    }
+    public ScrubbedShard ToRecord() => new ScrubRecordBuilder(this).Build();
 
     private bool HasIndexVerdictChanged()
     {
@@ -106,53 +86,4 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
         { Reason: "doubt" } => false,
         _ => !copy.Proven,
     };
-
-    private bool WasChecked(CopyResult copy)
-    {
-        if (copy.Failure is not null)
-        {
-            return false;
-        }
-
-        if (copy.Sampled > 0)
-        {
-            return true;
-        }
-
-        if (copy.SearchOnly)
-        {
-            // An empty sample says nothing about a search-only worker, which may be receiving no writes at all.
-            return false;
-        }
-
-        // For a replica, an empty sample counts as a check unless lost search indexes may be its cause.
-        return !FoundNothingDespiteWrites;
-    }
-
-    private ScrubResult CreateResult()
-    {
-        var measuredCopies = Copies.Where(copy => copy.HeldPercent is not null);
-        var markedCopies = measuredCopies.Where(copy => copy.Marked || ShouldMark(copy));
-        var replicas = Copies.Where(copy => !copy.SearchOnly);
-        var didAllReplicasAnswer = replicas.All(replica => replica.Failure is null);
-        return new ScrubResult
-        {
-            Start = Shard.ScrubStart,
-            Findings = { markedCopies.Select(CreateFinding) },
-            Differences = { Differences },
-            Empty = FoundNothingDespiteWrites && didAllReplicasAnswer,
-        };
-    }
-
-    private CopyFinding CreateFinding(CopyResult copy)
-    {
-        var finding = new CopyFinding { WorkerId = copy.WorkerId, HeldPercent = copy.HeldPercent!.Value };
-        if (ShouldMark(copy))
-        {
-            finding.Verdict = copy.Status == CopyStatus.Stale ? CopyVerdict.Stale : CopyVerdict.Lacking;
-            finding.VectorId = copy.GetShortestId();
-        }
-
-        return finding;
-    }
 }

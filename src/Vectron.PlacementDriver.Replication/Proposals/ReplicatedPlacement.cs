@@ -19,10 +19,12 @@ internal sealed class ReplicatedPlacement : IReplicatedState
     private readonly StateDigests? digests;
     private readonly int maxFeatureLevel;
 
-    // Guards the observers and the writes to the current state, so that a new observer misses no change.
+    // Guards the observers and the writes to the published state, so that a new observer misses no change.
     private readonly Lock sync = new();
     private readonly List<Action<PlacementSnapshot, StateChanges?>> observers = [];
-    private volatile PlacementSnapshot current = PlacementSnapshot.Empty;
+
+    // The state that reads see. While an entry is applied, stateMachine.Current is ahead of it until Publish.
+    private volatile PlacementSnapshot published = PlacementSnapshot.Empty;
 
     private Action<string>? clusterUidCallback;
     private bool isClusterUidReported;
@@ -48,7 +50,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
     }
 
     /// <summary>The state after the last applied entry.</summary>
-    public PlacementSnapshot Current => current;
+    public PlacementSnapshot Current => published;
 
     /// <inheritdoc/>
     public int FeatureLevel => stateMachine.Current.FeatureLevel;
@@ -58,7 +60,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
     {
         lock (sync)
         {
-            observer(current, null); // Null changes tell the observer to start over from this state.
+            observer(published, null); // Null changes tell the observer to start over from this state.
             observers.Add(observer);
         }
     }
@@ -80,6 +82,8 @@ internal sealed class ReplicatedPlacement : IReplicatedState
         digests?.OnApplied(before, stateMachine.Current);
         Publish();
         ReportClusterUidOnce();
+
+        // This node may have proposed a batch at this index, although a new leader may have replaced that batch.
         if (entry.Context is PendingBatch pending)
         {
             pending.RecordIfMatching(entry.Term, entry.Index, batch, outcomes);
@@ -89,7 +93,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
     }
 
     /// <inheritdoc />
-    public ICapturedState Capture() => new CapturedPlacement(current);
+    public ICapturedState Capture() => new CapturedPlacement(published);
 
     /// <inheritdoc />
     public void Restore(Stream snapshot, long index, long term, Action? verifySnapshot = null)
@@ -157,7 +161,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
                 observer(stateMachine.Current, stateMachine.LastChanges);
             }
 
-            current = stateMachine.Current;
+            published = stateMachine.Current;
         }
     }
 
@@ -188,7 +192,7 @@ internal sealed class ReplicatedPlacement : IReplicatedState
             return;
         }
 
-        if (current.Identity is { } identity)
+        if (published.Identity is { } identity)
         {
             clusterUidCallback(identity.Uid);
             isClusterUidReported = true;

@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Domain.Serialization;
 
@@ -13,20 +11,12 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// <remarks>
 /// The caller runs <see cref="Save"/>, and then <see cref="DeleteOldBackups"/>. If a scheduled backup fails because the
 /// volume is full, the caller runs <see cref="MakeRoom"/> and saves again.
-/// <para>
-/// After the cluster was reset to older data, a backup may be the only record of the lost changes. So a backup is never
-/// deleted while it is ahead of the state: it has a higher log index, or worker or shard ids that the state has not
-/// assigned yet.
-/// </para>
 /// </remarks>
 /// <param name="path">The folder.</param>
 /// <param name="nodeId">This node's id.</param>
 /// <param name="createFile">Creates a file for writing; null to use the file system directly.</param>
-internal sealed partial class BackupFolder(string path, ulong nodeId, Func<string, Stream>? createFile = null)
+internal sealed class BackupFolder(string path, ulong nodeId, Func<string, Stream>? createFile = null)
 {
-    private const string TimeFormat = "yyyyMMdd'T'HHmmss'Z'";
-    private const string UnfinishedSuffix = ".unfinished";
-    private const string ExtraSuffix = ".extra.jsonl";
     private const int BufferBytes = 1 << 20;
     private const int BlockBytes = 4096;
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
@@ -41,7 +31,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     /// </summary>
     public DateTimeOffset? FindNewestBackupTime(PlacementSnapshot state, DateTimeOffset now)
     {
-        var scheduled = ListNewestFirstUpTo(state, now).Where(backup => !IsExtra(backup.Path));
+        var scheduled = ListNewestFirstUpTo(state, now).Where(backup => !BackupFileNames.IsExtra(backup.Path));
         return scheduled.FirstOrDefault(backup => backup.Time <= now)?.Time;
     }
 
@@ -56,15 +46,12 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     /// </exception>
     public string Save(PlacementSnapshot state, DateTimeOffset now, bool isExtra)
     {
-        var cluster = state.Identity!;
+        var names = new BackupFileNames(state.Identity!, nodeId);
         CreateFolder();
-        var time = now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
-        var index = state.AppliedIndex.ToString(CultureInfo.InvariantCulture);
-        var suffix = isExtra ? ExtraSuffix : ".jsonl";
-        var file = Path.Combine(path, $"{time}-{GetOwnerName(cluster)}-index-{index}{suffix}");
+        var file = Path.Combine(path, names.GetName(now, state.AppliedIndex, isExtra));
 
         // The temporary file always has the same name, so a leftover from an earlier crash is deleted here.
-        var temporaryPath = Path.Combine(path, $".{GetOwnerName(cluster)}{UnfinishedSuffix}");
+        var temporaryPath = Path.Combine(path, names.TemporaryName);
         File.Delete(temporaryPath);
         try
         {
@@ -89,11 +76,11 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
     /// <param name="retainedCount">How many scheduled backups to keep, including the new backup.</param>
     public void DeleteOldBackups(PlacementSnapshot state, DateTimeOffset now, string savedPath, int retainedCount)
     {
-        var files = ListDeletableFiles(state, now).FindAll(file => file != savedPath);
-        files.FindAll(IsExtra).ForEach(File.Delete);
-        if (!IsExtra(savedPath))
+        var oldFiles = ListDeletableFiles(state, now).FindAll(file => file != savedPath);
+        oldFiles.FindAll(BackupFileNames.IsExtra).ForEach(File.Delete);
+        if (!BackupFileNames.IsExtra(savedPath))
         {
-            FindSurplus(files, retainedCount).ForEach(File.Delete);
+            FindSurplus(oldFiles, retainedCount).ForEach(File.Delete);
         }
     }
 
@@ -108,7 +95,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
         var filesToDelete = FindSurplus(files, retainedCount);
         if (filesToDelete.Count == 0 && MayDeleteExtras(files, state))
         {
-            filesToDelete = files.FindAll(IsExtra);
+            filesToDelete = files.FindAll(BackupFileNames.IsExtra);
         }
 
         filesToDelete.ForEach(File.Delete);
@@ -152,21 +139,23 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
         return options;
     }
 
-    // Returns the newest file first.
+    // Returns the newest file first. After the cluster was reset to older data, a backup may be the only record of the
+    // lost changes. So a backup with a higher log index than the state's is not deletable.
     private List<string> ListDeletableFiles(PlacementSnapshot state, DateTimeOffset now)
     {
         var filesOfCluster = ListNewestFirstUpTo(state, now)
             .Select(backup => backup.Path)
             .Where(file => BackupContent.BelongsTo(file, state.Identity!));
 
-        // A reset cluster may reach a backup's log index again, so the ids are compared too.
+        // A reset cluster may reach a backup's log index again, so a backup also stays if it has worker or shard ids
+        // that the state has not assigned yet.
         return [.. filesOfCluster.Where(file => !BackupContent.HasNewerIds(file, state))];
     }
 
-    // Returns the oldest scheduled backups that would exceed retainedCount once a new backup is added.
-    private static List<string> FindSurplus(List<string> filesNewestFirst, int retainedCount)
+    // Returns the scheduled backups beyond retainedCount. The new backup counts too, but is not among the old files.
+    private static List<string> FindSurplus(List<string> oldFilesNewestFirst, int retainedCount)
     {
-        var scheduled = filesNewestFirst.FindAll(file => !IsExtra(file));
+        var scheduled = oldFilesNewestFirst.FindAll(file => !BackupFileNames.IsExtra(file));
         var retainedOldCount = retainedCount - 1;
         var surplus = scheduled.Skip(retainedOldCount).ToList();
         if (surplus.Count == 0)
@@ -185,7 +174,7 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
 
     private bool MayDeleteExtras(List<string> files, PlacementSnapshot state)
     {
-        var extras = files.FindAll(IsExtra);
+        var extras = files.FindAll(BackupFileNames.IsExtra);
         if (extras.Count == 0)
         {
             return false;
@@ -208,11 +197,6 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
         return blocksRoundedUp * BlockBytes;
     }
 
-    private static bool IsExtra(string file) => file.EndsWith(ExtraSuffix, StringComparison.Ordinal);
-
-    private string GetOwnerName(ClusterIdentity cluster) =>
-        string.Create(CultureInfo.InvariantCulture, $"cluster-{cluster.Number}-{cluster.Uid}-node-{nodeId}");
-
     // Lists this node's backups up to the state's log index, newest first.
     private IEnumerable<ListedBackup> ListNewestFirstUpTo(PlacementSnapshot state, DateTimeOffset now)
     {
@@ -221,18 +205,13 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
             return [];
         }
 
+        var names = new BackupFileNames(state.Identity!, nodeId);
         var backups = new List<ListedBackup>();
         foreach (var file in Directory.EnumerateFiles(path))
         {
-            if (ParseOwnFileName(file, state.Identity!) is not { } backup)
+            if (names.Parse(file) is { } parsed && parsed.Index <= state.AppliedIndex)
             {
-                continue;
-            }
-
-            var isAheadOfState = backup.Index > state.AppliedIndex;
-            if (!isAheadOfState)
-            {
-                backups.Add(backup);
+                backups.Add(new ListedBackup(file, parsed.Time, parsed.Index));
             }
         }
 
@@ -241,25 +220,6 @@ internal sealed partial class BackupFolder(string path, ulong nodeId, Func<strin
             .ThenBy(backup => backup.Time > now) // Times in the future come last.
             .ThenByDescending(backup => backup.Time);
     }
-
-    // Returns null unless the file is named like a backup that this node took of the cluster.
-    private ListedBackup? ParseOwnFileName(string file, ClusterIdentity cluster)
-    {
-        var match = FileNameRegex().Match(Path.GetFileName(file));
-        if (match.Groups["owner"].Value != GetOwnerName(cluster))
-        {
-            return null;
-        }
-
-        var culture = CultureInfo.InvariantCulture;
-        var hasTime = DateTimeOffset.TryParseExact(
-            match.Groups["time"].Value, TimeFormat, culture, DateTimeStyles.AssumeUniversal, out var time);
-        var hasIndex = long.TryParse(match.Groups["index"].Value, culture, out var index);
-        return hasTime && hasIndex ? new ListedBackup(file, time, index) : null;
-    }
-
-    [GeneratedRegex(@"^(?<time>[0-9T]+Z)-(?<owner>.+)-index-(?<index>[0-9]+)(\.extra)?\.jsonl\z")]
-    private static partial Regex FileNameRegex();
 
     private sealed record ListedBackup(string Path, DateTimeOffset Time, long Index);
 }

@@ -28,16 +28,16 @@ internal static class GroupMajority
         PlacementSnapshot snapshot, Shard shard, Func<Replica, bool> isSelected)
     {
         var changingId = shard.Move is { Phase: MovePhase.Adding } move ? move.TargetId : shard.LeavingWorkerId;
-        var otherSelectedCount = snapshot.GetReplicas(shard).Count(isSelected, exceptId: changingId);
         var hasChangingMember = changingId != 0;
         if (!hasChangingMember)
         {
-            var hasMajority = otherSelectedCount > shard.MemberCount / 2;
+            var hasMajority = snapshot.GetReplicas(shard).Count(isSelected) > shard.MemberCount / 2;
             return (WithChangingMember: hasMajority, WithoutChangingMember: hasMajority);
         }
 
         // MemberCount includes the member that joins or leaves.
         var otherMemberCount = shard.MemberCount - 1;
+        var otherSelectedCount = snapshot.GetReplicas(shard).Count(isSelected, exceptId: changingId);
         var changingReplica = snapshot.GetReplica(shard, changingId);
         var selectedCount = isSelected(changingReplica) ? otherSelectedCount + 1 : otherSelectedCount;
         return (

@@ -11,18 +11,8 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// leader load. Only workers that announce <see cref="WorkerCapability.LeaderTransfer"/> can transfer leadership.
 /// A transfer is requested by naming a shard's preferred leader, in a <see cref="LeaderPreference"/>.
 /// </summary>
-/// <remarks>
-/// <para>A worker's leader load is the total weight of the shards that it leads. An idle shard weighs 1,000, a shard
-/// with the mean query rate 2,000, and a shard with five times that rate 6,000.</para>
-/// <para>A shard gets a new leader only if the two workers' loads differ by more than the shard's weight plus a margin.
-/// The margin keeps fluctuating query rates from moving leadership back and forth.</para>
-/// <para>A replica that may be empty is not chosen as leader. If it already leads, its leadership is transferred
-/// regardless of load (see <see cref="ReplicaPermissionTable"/>).</para>
-/// </remarks>
 public static class LeaderPlanner
 {
-    private const long BaseWeight = 1_000;
-
     // As a preferred leader, this id means that the shard has no preference.
     private const ulong NoWorker = 0;
 
@@ -43,12 +33,11 @@ public static class LeaderPlanner
         }
 
         var shardLoads = loads ?? LoadMap.Of(snapshot);
-        var leaderLoads = SumLeaderLoads(snapshot, shardLoads);
-        var margin = GetMargin(snapshot, shardLoads, leaderLoads);
+        var leaderLoads = new LeaderLoads(snapshot, shardLoads);
         var preferences = ImmutableArray.CreateBuilder<LeaderPreference>();
         foreach (var worker in snapshot.Workers.Values.Where(CanTransferLeadership))
         {
-            PlanForLeader(snapshot, worker, shardLoads, leaderLoads, margin, preferences);
+            PlanForLeader(snapshot, worker, shardLoads, leaderLoads, preferences);
         }
 
         return preferences.ToImmutable();
@@ -57,57 +46,14 @@ public static class LeaderPlanner
     private static bool CanTransferLeadership(Worker worker) =>
         worker.IsServing && worker.Capabilities.Contains(WorkerCapability.LeaderTransfer);
 
-    // Sums the loads as if every preferred leader had already taken over.
-    private static SortedDictionary<ulong, long> SumLeaderLoads(PlacementSnapshot snapshot, LoadMap shardLoads)
-    {
-        var leaderLoads = new SortedDictionary<ulong, long>();
-        foreach (var shard in snapshot.Shards.Values)
-        {
-            if (!shard.Retiring && shard.LeaderId != NoWorker)
-            {
-                var leaderId = HasPendingTransfer(shard) ? shard.PreferredLeaderId : shard.LeaderId;
-                leaderLoads[leaderId] = leaderLoads.GetValueOrDefault(leaderId) + GetWeight(shard, shardLoads);
-            }
-        }
-
-        return leaderLoads;
-    }
-
     private static bool HasPendingTransfer(Shard shard) => shard.PreferredLeaderId != NoWorker;
 
-    private static long GetWeight(Shard shard, LoadMap shardLoads)
-    {
-        var meanRate = shardLoads.MeanMilliQueriesPerSecond;
-        if (meanRate == 0)
-        {
-            return BaseWeight;
-        }
-
-        var queryWeight = BaseWeight * shardLoads.GetMilliQueryRate(shard.Id) / meanRate;
-        return BaseWeight + queryWeight;
-    }
-
-    // For example, a tolerance of 20 % gives a margin of 10 % of the mean leader load.
-    private static long GetMargin(
-        PlacementSnapshot snapshot, LoadMap shardLoads, SortedDictionary<ulong, long> leaderLoads)
-    {
-        if (!shardLoads.HasAnyReports || leaderLoads.Count == 0)
-        {
-            return 0;
-        }
-
-        var meanLoad = leaderLoads.Values.Sum() / leaderLoads.Count;
-        var tolerance = meanLoad * snapshot.Settings.LoadTolerancePercent / 100;
-        return tolerance / 2;
-    }
-
-    // Adds to the preferences, and shifts the weight of each planned transfer in leaderLoads.
+    // Adds to the preferences, and counts each planned transfer in leaderLoads.
     private static void PlanForLeader(
         PlacementSnapshot snapshot,
         Worker leader,
         LoadMap shardLoads,
-        SortedDictionary<ulong, long> leaderLoads,
-        long margin,
+        LeaderLoads leaderLoads,
         ImmutableArray<LeaderPreference>.Builder preferences)
     {
         var shards = leader.Shards
@@ -135,22 +81,20 @@ public static class LeaderPlanner
                 continue;
             }
 
-            var weight = GetWeight(shard, shardLoads);
-            var nextLeaderId = FindNextLeader(snapshot, shard, leaderLoads, minLoadGap: weight + margin);
+            var nextLeaderId = FindNextLeader(snapshot, shard, leaderLoads);
             if (nextLeaderId != NoWorker)
             {
                 preferences.Add(new LeaderPreference(shard.Id, shard.Epoch, nextLeaderId));
-                leaderLoads[leader.Id] -= weight;
-                leaderLoads[nextLeaderId] = leaderLoads.GetValueOrDefault(nextLeaderId) + weight;
+                leaderLoads.AddTransfer(shard, nextLeaderId);
                 pendingTransfers++;
             }
         }
     }
 
     // Returns the least loaded replica to which a transfer is worthwhile, or NoWorker.
-    private static ulong FindNextLeader(
-        PlacementSnapshot snapshot, Shard shard, SortedDictionary<ulong, long> leaderLoads, long minLoadGap)
+    private static ulong FindNextLeader(PlacementSnapshot snapshot, Shard shard, LeaderLoads leaderLoads)
     {
+        var minLoadGap = leaderLoads.GetMinLoadGap(shard);
         var nextLeaderId = NoWorker;
         var mustStepDown = !HasDataToLead(snapshot, shard, shard.LeaderId);
         foreach (var replicaId in shard.Replicas)
@@ -160,10 +104,10 @@ public static class LeaderPlanner
                 continue;
             }
 
-            var load = leaderLoads.GetValueOrDefault(replicaId);
-            var loadGap = leaderLoads.GetValueOrDefault(shard.LeaderId) - load;
+            var load = leaderLoads.GetLoad(replicaId);
+            var loadGap = leaderLoads.GetLoad(shard.LeaderId) - load;
             var isWorthTransfer = mustStepDown || loadGap > minLoadGap;
-            var isBestSoFar = nextLeaderId == NoWorker || load < leaderLoads.GetValueOrDefault(nextLeaderId);
+            var isBestSoFar = nextLeaderId == NoWorker || load < leaderLoads.GetLoad(nextLeaderId);
             if (isWorthTransfer && isBestSoFar)
             {
                 nextLeaderId = replicaId;
@@ -173,17 +117,16 @@ public static class LeaderPlanner
         return nextLeaderId;
     }
 
+    // Starting a transfer asks more of a worker than keeping a pending one, for which CanLead is enough.
     private static bool CanStartTransferTo(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
         CanLead(snapshot, shard, workerId)
         && snapshot.Workers[workerId] is { IsDraining: false, IsInMaintenance: false, HasJustRestarted: false };
 
-    // An outsider, whose last report named no leader, cannot lead, because it takes no part in the shard's group.
     private static bool CanLead(PlacementSnapshot snapshot, Shard shard, ulong workerId)
     {
         var replica = snapshot.GetReplica(shard, workerId);
-        return replica.OutsideSinceUnixMs is null
-            && replica.Health.Allows(Permission.Lead)
-            && HasDataToLead(snapshot, shard, workerId);
+        var isOutsider = replica.OutsideSinceUnixMs is not null;
+        return !isOutsider && replica.Health.Allows(Permission.Lead) && HasDataToLead(snapshot, shard, workerId);
     }
 
     // A leader sends its data to members that are far behind. So a replica that might be empty should not lead,

@@ -13,20 +13,6 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 /// <see cref="Worker.DiffersOnlyInHeartbeatData"/>) and needs no log entry. The leader answers steady heartbeats like reads, and
 /// records many heartbeats in one entry (<see cref="RecordSteadyBeats"/>).
 /// </summary>
-/// <remarks>
-/// <para>The heartbeat is applied to a draft, so the rules of <see cref="RecordHeartbeat"/> are not repeated
-/// here.</para>
-/// <para>Data that affects decisions about other workers must reach the log at once. So a heartbeat is never steady in
-/// these cases:</para>
-/// <list type="bullet">
-/// <item>The cluster is frozen.</item>
-/// <item>The worker is starting, silent or in maintenance.</item>
-/// <item>The worker reports state that the driver does not know about.</item>
-/// <item>One of the worker's shards is moving, splitting, retiring or leaderless.</item>
-/// <item>One of those shards has a replica that started late, and whose vector count may prove it complete.</item>
-/// <item>The heartbeat reveals that an inactive member, such as a stopped replica, has fallen far behind.</item>
-/// </list>
-/// </remarks>
 public static class SteadyHeartbeat
 {
     /// <summary>Checks whether a heartbeat is steady. Costs about as much as applying the heartbeat.</summary>
@@ -50,6 +36,7 @@ public static class SteadyHeartbeat
             return null;
         }
 
+        // Try the heartbeat on a draft that is then discarded, and see what it changes.
         var draft = new PlacementDraft(state, unixMs);
         draft.Put(worker.WithHeartbeatDataOf(bufferedWorker));
         var outcome = heartbeat.Apply(draft);
@@ -69,6 +56,8 @@ public static class SteadyHeartbeat
         return new CommandOutcome(CodedMessage.Empty, worker.Id) { HeartbeatUnixMs = heartbeatUnixMs };
     }
 
+    // A worker is settled if nothing unusual is going on with it, its shards or their other replicas. Otherwise even
+    // its routine data may affect decisions about other workers, and must reach the log at once.
     private static bool IsWorkerSettled(PlacementSnapshot state, Worker worker)
     {
         var isServingNormally = worker is
@@ -104,8 +93,8 @@ public static class SteadyHeartbeat
                 return false;
             }
 
-            var isOutsideGroup = state.GetReplica(shard, worker).OutsideSinceUnixMs is not null;
-            if (isOutsideGroup || !AreReplicasSettled(state, shard))
+            var isOutsider = state.GetReplica(shard, worker).OutsideSinceUnixMs is not null;
+            if (isOutsider || !AreReplicasSettled(state, shard))
             {
                 return false;
             }
@@ -123,7 +112,8 @@ public static class SteadyHeartbeat
                 return false;
             }
 
-            if (!state.Settings.TrustsReplicas && NeedsFreshReports(replica))
+            var needsProofs = !state.Settings.TrustsReplicas;
+            if (needsProofs && NeedsFreshReports(replica))
             {
                 return false;
             }

@@ -14,14 +14,8 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// that gets such a snapshot still reports the right index. Only an operator can clear a scrub's mark.
 /// </summary>
 /// <remarks>
-/// There are four ways to a proof:
-/// <list type="bullet">
-/// <item>A move sent the copy only snapshots with all vectors (<see cref="WasSentAllVectors"/>).</item>
-/// <item>A late copy reports as many vectors as a proven copy, or all copies are late and report equal counts
-/// (<see cref="HasEqualVectorCount"/>).</item>
-/// <item>The shard was never written to, so there is nothing to miss (<see cref="ApplyReport"/>).</item>
-/// <item>A scrub found no difference that counts against the copy (<see cref="ApplyScrub"/>).</item>
-/// </list>
+/// A proof comes from the snapshots that a move sent, from equal vector counts, from the fact that the shard was never
+/// written to, or from a scrub.
 /// </remarks>
 internal static class CopyProof
 {
@@ -45,13 +39,51 @@ internal static class CopyProof
             return replica.Shard;
         }
 
-        if (WasSentAllVectors(replica) || HasEqualVectorCount(replica))
+        if (IsProvenByMove(replica) || IsProvenByCount(replica))
         {
             // After this success, plans may again expect that the shard's new replicas can be proven.
             return replica.Shard.WithProof(replica.State, replica.WorkerId) with { CopyFailedUnixMs = null };
         }
 
         return replica.Shard;
+    }
+
+    // Whether the copy has a reason that a proof would clear: any reason but a scrub's mark.
+    private static bool IsProvable(in Replica replica) =>
+        IsRequired(replica.State) && replica.Reason != CopyReason.None && !replica.IsMarked;
+
+    // Full snapshots prove a move's target only while the shard still has a proven replica. The senders counted as
+    // proven when they sent, but may have turned out to be incomplete since.
+    private static bool IsProvenByMove(in Replica replica) =>
+        replica.WasSentFullSnapshots
+        && replica.State.GetReplicas(replica.Shard).Any(other => other.Reason == CopyReason.None);
+
+    // Equal vector counts prove only a copy that joined late. A copy that was away may have the right number of
+    // vectors, but with old values.
+    private static bool IsProvenByCount(Replica replica)
+    {
+        if (replica is not { Reason: CopyReason.Late, VectorCount: not null, Shard.Replicas.Length: > 1 })
+        {
+            return false;
+        }
+
+        var replicas = replica.State.GetReplicas(replica.Shard);
+        if (replicas.Any(other => other.IsProven && HaveEqualCounts(replica, other)))
+        {
+            return true;
+        }
+
+        // The copy is also proven if all copies are late and report equal counts, because then no better copy exists.
+        foreach (var other in replicas)
+        {
+            var isEqualLateCopy = other.Reason == CopyReason.Late && HaveEqualCounts(replica, other);
+            if (!isEqualLateCopy)
+            {
+                return false;
+            }
+        }
+
+        return true;
     }
 
     /// <summary>
@@ -62,7 +94,8 @@ internal static class CopyProof
     {
         var state = reporter.State;
         var shard = ProveIfPossible(reporter);
-        var isUnwritten = CanWitnessWrites(reporter) && GetHighestAppliedIndex(state, shard) == 0;
+        var wouldKnowOfAnyWrite = CanWitnessWrites(reporter);
+        var isUnwritten = wouldKnowOfAnyWrite && GetHighestAppliedIndex(state, shard) == 0;
         if (!isUnwritten)
         {
             return shard;
@@ -103,7 +136,7 @@ internal static class CopyProof
         var updated = shard;
         foreach (var replica in state.GetReplicas(shard))
         {
-            if (IsProvenByScrub(replica, revision))
+            if (ScrubProof.Proves(replica, revision))
             {
                 updated = updated.WithProof(state, replica.WorkerId);
             }
@@ -127,7 +160,8 @@ internal static class CopyProof
     }
 
     /// <summary>Whether a replica is known to hold all vectors, even if its move has not recorded that yet.</summary>
-    public static bool IsProvenSender(Replica replica) => replica.Reason == CopyReason.None || WasSentAllVectors(replica);
+    public static bool IsProvenSender(Replica replica) =>
+        replica.Reason == CopyReason.None || IsProvenByMove(replica);
 
     /// <summary>Whether the leader of a group sends all vectors to new members.</summary>
     public static bool CanSendAllVectors(IPlacementState state, Shard shard, ulong leaderId) =>
@@ -135,11 +169,11 @@ internal static class CopyProof
 
     /// <summary>
     /// Whether any snapshot that a replica may have received had all vectors. All workers of the shard must announce
-    /// full snapshots, and every possible sender must be unmarked and have all vectors. The sender is normally the
-    /// leader. If the replica is now the leader itself, any other replica may have been the sender.
+    /// full snapshots, and every possible sender must be unmarked and have all vectors.
     /// </summary>
     public static bool ReceivesFullSnapshots(in Replica receiver, Func<Replica, bool> hasAllVectors)
     {
+        // The sender is normally the leader. If the receiver now leads, any other replica may have been the sender.
         var leaderId = receiver.Shard.LeaderId;
         var isSenderUnknown = receiver.WorkerId == leaderId;
         foreach (var replica in receiver.State.GetReplicas(receiver.Shard))
@@ -196,11 +230,7 @@ internal static class CopyProof
     public static bool HasReferenceVectorCount(IPlacementState state, Shard shard) =>
         state.GetReplicas(shard).Any(replica => replica is { VectorCount: not null, IsProven: true });
 
-    /// <summary>
-    /// Whether a replica would know of any write to its shard. A worker reports only the writes since its start, so the
-    /// replica must be an initial member whose worker has run since before the shard existed. Basic workers never
-    /// report writes.
-    /// </summary>
+    /// <summary>Whether a replica would know of any write to its shard.</summary>
     public static bool CanWitnessWrites(in Replica replica)
     {
         if (replica is not { IsInitialMember: true, IsLive: true, Worker: { } worker })
@@ -208,6 +238,7 @@ internal static class CopyProof
             return false;
         }
 
+        // A worker reports only the writes since its start.
         var hasBeenPresentForAllWrites = replica.Shard.Replicas.Contains(worker.Id)
             && ReplicaIndexes.AreTracked(worker)
             && replica.HasRunSinceCreation;
@@ -216,7 +247,7 @@ internal static class CopyProof
             return false;
         }
 
-        // The worker must also be of a kind that reports writes.
+        // Extended workers report writes, but basic workers never do.
         if (worker.Protocol == WorkerProtocol.Extended)
         {
             return true;
@@ -241,87 +272,5 @@ internal static class CopyProof
 
         var isEitherIndexUnknown = other.AppliedIndex == 0 || replica.AppliedIndex == 0;
         return isEitherIndexUnknown || other.AppliedIndex == replica.AppliedIndex;
-    }
-
-    // Whether the copy has a reason that a proof would clear: any reason but a scrub's mark.
-    private static bool IsProvable(in Replica replica) =>
-        IsRequired(replica.State) && replica.Reason != CopyReason.None && !replica.IsMarked;
-
-    // Full snapshots prove a move's target only while the shard still has a proven replica. The senders counted as
-    // proven when they sent, but may have turned out to be incomplete since.
-    private static bool WasSentAllVectors(in Replica replica) =>
-        replica.WasSentFullSnapshots && replica.State.GetReplicas(replica.Shard).Any(other => other.Reason == CopyReason.None);
-
-    // Equal vector counts prove only a copy that joined late. A copy that was away may have the right number of
-    // vectors, but with old values.
-    private static bool HasEqualVectorCount(Replica replica)
-    {
-        if (replica is not { Reason: CopyReason.Late, VectorCount: not null, Shard.Replicas.Length: > 1 })
-        {
-            return false;
-        }
-
-        var replicas = replica.State.GetReplicas(replica.Shard);
-        if (replicas.Any(other => other.IsProven && HaveEqualCounts(replica, other)))
-        {
-            return true;
-        }
-
-        // The copy is also proven if all copies are late and report equal counts, because then no better copy exists.
-        foreach (var other in replicas)
-        {
-            var isEqualLateCopy = other.Reason == CopyReason.Late && HaveEqualCounts(replica, other);
-            if (!isEqualLateCopy)
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
-    private static bool IsProvenByScrub(in Replica replica, long scrubRevision)
-    {
-        var isCandidate = CanScrubProve(replica) && replica is { IsCatchingUp: false, IsDiskLost: false };
-        if (!isCandidate)
-        {
-            return false;
-        }
-
-        // The scrub cannot clear a reason that was recorded after it began.
-        var reasonRevision = replica.Shard.FindRecord(replica.WorkerId)!.Value.Revision;
-        if (reasonRevision > scrubRevision)
-        {
-            return false;
-        }
-
-        foreach (var difference in replica.Shard.Scrub!.Differences ?? [])
-        {
-            if (CountsAgainst(difference, replica))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
-    // A difference names two copies: one lacks a vector, and the other holds it.
-    private static bool CountsAgainst(CopyDifference difference, in Replica replica)
-    {
-        var lackingId = difference.WorkerId;
-        if (replica.WorkerId == lackingId)
-        {
-            return true;
-        }
-
-        if (replica.WorkerId != difference.HolderId)
-        {
-            return false;
-        }
-
-        // If the copy that lacks the vector is trusted, the holder may be the wrong one: it may have missed a delete.
-        var lackingCopy = replica.State.GetReplica(replica.Shard, lackingId);
-        return lackingCopy.Reason is CopyReason.None or CopyReason.Doubt;
     }
 }

@@ -8,10 +8,7 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// by one. An early repair would remove a replica that is about to return, and a removed replica can never rejoin its
 /// group.
 /// </summary>
-/// <remarks>
-/// The repair waits until a majority of the replicas have been back long enough. A worker that was silent for two
-/// minutes must be back for two minutes. No worker must be back for longer than the down timeout.
-/// </remarks>
+/// <remarks>The repair waits until a majority of the replicas have been back long enough.</remarks>
 internal static class GracePeriod
 {
     private const long NoDelay = 0;
@@ -36,16 +33,17 @@ internal static class GracePeriod
         }
 
         var diedUnixMs = deadReplica.DeathDeadlineUnixMs;
-        var replicaEndTimes = shard.Replicas.Select(id => GetReplicaEndUnixMs(state.GetReplica(shard, id), diedUnixMs));
+        var settledTimes = shard.Replicas.Select(id => GetSettledUnixMs(state.GetReplica(shard, id), diedUnixMs));
 
         // For example, of the times 10:01, 10:05 and Never, the first two make a majority, so the period ends at 10:05.
         var majority = (shard.Replicas.Length / 2) + 1;
-        var endUnixMs = replicaEndTimes.Order().ElementAt(majority - 1);
+        var endUnixMs = settledTimes.Order().ElementAt(majority - 1);
         return endUnixMs > state.ClockUnixMs ? endUnixMs : NoDelay;
     }
 
-    // Returns the time at which one replica will have been back long enough.
-    private static long GetReplicaEndUnixMs(in Replica replica, long diedUnixMs)
+    // Returns the time at which one replica will have been back long enough. That time was stored when its worker
+    // returned: two minutes of silence give two minutes of grace, and the down timeout is the upper limit.
+    private static long GetSettledUnixMs(in Replica replica, long diedUnixMs)
     {
         if (!replica.IsLive)
         {

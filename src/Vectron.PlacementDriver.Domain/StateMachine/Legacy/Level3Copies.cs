@@ -10,25 +10,25 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// Decides which copies stay proven after the upgrade to feature level 4.
 /// </summary>
 /// <remarks>
-/// Earlier levels could guess from applied indexes that a copy was complete, and stored that guess like a real proof.
-/// So level 4 trusts the old proofs only for initial members. The upgrade takes two steps. First, it renews the proofs
-/// of later members in shards whose Raft snapshots have always carried vectors. Then it checks that no move in progress
-/// relies on a proof that was dropped.
+/// Earlier levels recorded a copy as "complete" after a real proof, but also after a guess from applied indexes. So
+/// level 4 records separately which copies are "proven". By default, these are only the complete initial members.
 /// </remarks>
 internal static class Level3Copies
 {
-    /// <summary>Renews the proofs that cannot rest on a guess. The draft must already be at level 4.</summary>
+    /// <summary>Proves further copies where that is safe. The draft must already be at level 4.</summary>
     public static void HandleUpgrade(PlacementDraft draft)
     {
-        RenewProofsByFullSnapshots(draft);
+        ProveByFullSnapshots(draft);
+
+        // Moves are reviewed second, because the review asks which members are proven.
         foreach (var shard in draft.AllShards.Where(shard => shard.Move is { SentVectors: true }).ToArray())
         {
             draft.Put(ReviewMove(draft, shard));
         }
     }
 
-    // Renews the proofs of shards whose present and former members always had full_snapshots.
-    private static void RenewProofsByFullSnapshots(PlacementDraft draft)
+    // If all present and former members of a shard always had full snapshots, its complete copies are proven.
+    private static void ProveByFullSnapshots(PlacementDraft draft)
     {
         var firstRegistrations = FindFirstRegistrations(draft);
         foreach (var shard in draft.AllShards.Where(HasKnownMemberChanges).ToArray())
@@ -43,13 +43,14 @@ internal static class Level3Copies
 
     private static SortedSet<Registration> FindFirstRegistrations(PlacementDraft draft)
     {
+        // Only a worker's first registration has this code in the history.
         var entries = draft.History.Entries.Where(entry => entry.Text.HasCode(MessageCode.WorkerRegistered));
         return new SortedSet<Registration>(entries.Select(entry => (entry.WorkerId, entry.UnixMs)));
     }
 
     private static bool HasKnownMemberChanges(Shard shard)
     {
-        // A shard at its first epoch has only initial members, whose proofs need no renewal.
+        // A shard at its first epoch has only initial members, so there is nothing to prove.
         var haveMembersChanged = shard.Epoch > 1;
 
         // An imported shard's earlier members are unknown. A restore raises the epoch too, so it looks like an import.

@@ -96,10 +96,12 @@ public sealed record RegisterWorker(
 
         // Every registration counts as a restart, which may leave search-only copies incomplete.
         SearchCopies.HandleRestart(draft, before);
-        draft.AddHistoryEntry(HistorySubject.Worker, DescribeRegistration(draft, before, worker.Id), worker.Id);
+        draft.AddHistoryEntry(HistorySubject.Worker, DescribeRegistration(draft, before), worker.Id);
 
         // A new location or size is noted in the history and in the worker's LastChange.
         worker = WorkerChange.Record(draft, before, worker);
+
+        // The steps above need the old worker in the draft, so it is replaced only now.
         draft.PutAndIndex(worker);
 
         // Distrust the worker's copies that are far behind, and discard what its old process reported about moves.
@@ -116,9 +118,9 @@ public sealed record RegisterWorker(
     private Worker CreateUpdatedWorker(PlacementDraft draft, Worker before)
     {
         // A worker that is still Joining has sent no heartbeat since its last registration, so it may be crash-looping.
-        // If it has replicas, it counts as silent: registering again does not reset its timeout.
+        // If it has replicas, registering again does not reset its heartbeat timeout.
         var isJoiningWithReplicas = before.State == WorkerState.Joining && !before.Shards.IsEmpty;
-        var isSilent = isJoiningWithReplicas && draft.FeatureLevel >= FeatureLevels.FailingWorkers;
+        var keepsTimeoutRunning = isJoiningWithReplicas && draft.FeatureLevel >= FeatureLevels.FailingWorkers;
         var recordsJoinTime = IsNew(before) && draft.FeatureLevel >= FeatureLevels.PatientPlanning;
         var namesDisk = DataIncarnation.Length > 0;
 
@@ -141,8 +143,8 @@ public sealed record RegisterWorker(
             DataIncarnation = namesDisk ? DataIncarnation : before.DataIncarnation,
             State = WorkerState.Joining,
             RegisteredUnixMs = draft.ClockUnixMs,
-            LastHeartbeatUnixMs = isSilent ? before.LastHeartbeatUnixMs : draft.ClockUnixMs,
-            DownSinceUnixMs = isSilent ? before.DownSinceUnixMs : 0,
+            LastHeartbeatUnixMs = keepsTimeoutRunning ? before.LastHeartbeatUnixMs : draft.ClockUnixMs,
+            DownSinceUnixMs = keepsTimeoutRunning ? before.DownSinceUnixMs : 0,
             StoppedShards = RunningReplicas.GetStoppedAfterRestart(draft, before),
             HungShards = null,
             WasScrubbed = null,
@@ -155,8 +157,9 @@ public sealed record RegisterWorker(
         };
     }
 
-    private CodedMessage DescribeRegistration(PlacementDraft draft, Worker before, ulong id)
+    private CodedMessage DescribeRegistration(PlacementDraft draft, Worker before)
     {
+        var id = before.Id;
         if (IsNew(before))
         {
             return MessageCode.WorkerRegistered.With(id, GrpcAddress, RaftAddress);
@@ -173,5 +176,6 @@ public sealed record RegisterWorker(
             : MessageCode.WorkerRegisteredAgain.With(id, GrpcAddress, RaftAddress);
     }
 
+    // The blank record of a new worker has no registration time yet.
     private static bool IsNew(Worker worker) => worker.RegisteredUnixMs == 0;
 }
