@@ -18,8 +18,8 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// DotNext accepts only logs that derive from its own log class. The base class therefore gets its own empty log,
 /// in a separate folder. That log is never used: the members marked <c>new</c> take the place of the base class's.
 /// <para>
-/// This file has the fields, and the calls that append and commit. <c>SegmentLog.Writing.cs</c> takes their records to
-/// disk. The other parts are Opening, Reading, Votes, Snapshots and Restoring.
+/// This file has the fields, and the calls that append. <c>SegmentLog.Writing.cs</c> takes their records to
+/// disk. The other parts are Opening, Reading, Committing, Votes, Snapshots and Restoring.
 /// </para>
 /// </remarks>
 internal sealed partial class SegmentLog : WriteAheadLog, INodeLog

@@ -94,7 +94,7 @@ internal static class CopyProof
     {
         var state = reporter.State;
         var shard = ProveIfPossible(reporter);
-        var wouldKnowOfAnyWrite = CanWitnessWrites(reporter);
+        var wouldKnowOfAnyWrite = WouldKnowOfAnyWrite(reporter);
         var isUnwritten = wouldKnowOfAnyWrite && GetHighestAppliedIndex(state, shard) == 0;
         if (!isUnwritten)
         {
@@ -223,7 +223,7 @@ internal static class CopyProof
     {
         var replicas = state.GetReplicas(shard);
         var hasReportedWrite = replicas.Any(replica => replica.HighestAppliedIndex != 0);
-        return !hasReportedWrite && replicas.Any(replica => CanWitnessWrites(replica));
+        return !hasReportedWrite && replicas.Any(replica => WouldKnowOfAnyWrite(replica));
     }
 
     /// <summary>Whether a proven replica reports its number of vectors, which allows a comparison with a new replica.</summary>
@@ -231,7 +231,7 @@ internal static class CopyProof
         state.GetReplicas(shard).Any(replica => replica is { VectorCount: not null, IsProven: true });
 
     /// <summary>Whether a replica would know of any write to its shard.</summary>
-    public static bool CanWitnessWrites(in Replica replica)
+    public static bool WouldKnowOfAnyWrite(in Replica replica)
     {
         if (replica is not { IsInitialMember: true, IsLive: true, Worker: { } worker })
         {

@@ -65,7 +65,7 @@ internal static class Level4Proof
             return shard;
         }
 
-        var isUnwritten = CopyProof.CanWitnessWrites(witness) && CopyProof.GetHighestAppliedIndex(state, shard) == 0;
+        var isUnwritten = CopyProof.WouldKnowOfAnyWrite(witness) && CopyProof.GetHighestAppliedIndex(state, shard) == 0;
         if (!isUnwritten)
         {
             return shard;

@@ -32,7 +32,7 @@ internal sealed class DifferingCopyChecker : ShardChecker
             "refill nothing yet: a lost insert and a missed delete look the same. Run 'vectron-pd scrub --all', "
                 + "which says what to do in each case, for example in collection "
                 + $"{QuotedText.Of(shards[0].Collection)}. Repair as docs/scrub.md describes, then scrub again"
-                + ScrubDifferences.DescribeRefillLosses(context.Snapshot, workerIds));
+                + RefillLosses.Describe(context.Snapshot, workerIds));
     }
 
     // Returns both sides of each difference: the worker that lacks something, and the worker that holds it.

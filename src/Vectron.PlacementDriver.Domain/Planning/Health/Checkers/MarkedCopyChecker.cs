@@ -53,7 +53,7 @@ internal sealed class MarkedCopyChecker : ShardChecker
 
         // A refill destroys what only the marked worker holds. That includes the vectors in a stale copy that seem
         // deleted: the scrub records do not show whether the other copies deleted those vectors or lost them.
-        var lossWarning = ScrubDifferences.DescribeRefillLosses(snapshot, workerIds);
+        var lossWarning = RefillLosses.Describe(snapshot, workerIds);
         var isLossKnown = lossWarning.Length > 0;
         var mayRefillLoseVectors = hasStaleCopy || isLossKnown;
         var advice = mayRefillLoseVectors ? NoRefillYetAdvice : RefillAdvice;
