@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// </summary>
 /// <remarks>
 /// With a share of 100 and a tolerance of 20 %, a worker is overloaded above 120. It can accept load up to 110, and
-/// spare load down to 90.
+/// spare load down to 90. The gap between 110 and 120 keeps small fluctuations from causing moves.
 /// </remarks>
 internal sealed class LoadDistribution
 {
