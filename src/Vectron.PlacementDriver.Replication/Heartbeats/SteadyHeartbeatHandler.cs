@@ -165,7 +165,6 @@ internal sealed class SteadyHeartbeatHandler
     // Runs one leadership check. Returns null if this node is not the leader.
     private async Task<PlacementSnapshot?> GetConfirmedStateAsync()
     {
-        // A witness is a node that has just reported its term, and need not be asked again. There is none here.
         if (await node.ProveLeadershipAsync(witness: default, node.Lifetime) is not { } index)
         {
             return null;

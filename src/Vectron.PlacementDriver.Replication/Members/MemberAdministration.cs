@@ -250,8 +250,7 @@ public sealed class MemberAdministration
         return Refuse($"{subject} both reachable and up to date, so node {node.Local.Identity.NodeId} keeps leading");
     }
 
-    // Asks the other members for their terms, to prove that a majority still follows this node. There is no witness,
-    // which would be a member that has just reported its term and need not be asked.
+    // Asks the other members for their terms, to prove that a majority still follows this node.
     private async Task<bool> LeadsMajorityAsync(CancellationToken cancellationToken) =>
         await node.ProveLeadershipAsync(witness: default, cancellationToken) is not null;
 

@@ -94,8 +94,7 @@ internal sealed class ReadBarrier
     private static TimeSpan GetPauseAfterRound(int callerCount) =>
         callerCount > MaxCallersWithoutPause ? PauseAfterBusyRound : TimeSpan.Zero;
 
-    // Returns the read index, or null if this node is not the leader. A witness is a follower whose request
-    // already confirms the leader's term. This node's own reads have no witness.
+    // Returns the read index, or null if this node is not the leader.
     private ValueTask<long?> ProveLeadershipAsync() => node.ProveLeadershipAsync(witness: default, node.Lifetime);
 
     // Records the metrics of a read that joined no round. Only a sample of these reads is timed, because timing costs

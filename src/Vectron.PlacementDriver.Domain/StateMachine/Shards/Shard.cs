@@ -325,6 +325,9 @@ public sealed record Shard
     internal bool WasMember(ulong workerId) =>
         FormerHosts.Any(formerHost => formerHost.WasMember && formerHost.WorkerId == workerId);
 
+    /// <summary>Drops the older membership in <see cref="Published"/>, so that gateways get the current one.</summary>
+    internal Shard WithCurrentEpochPublished() => this with { Published = null };
+
     private bool IsLeaving(ulong workerId) => workerId != 0 && workerId == LeavingWorkerId;
 
     private bool IsJoining(ulong workerId) => workerId != 0 && workerId == JoiningWorkerId;

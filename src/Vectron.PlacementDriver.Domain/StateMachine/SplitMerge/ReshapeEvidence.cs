@@ -29,21 +29,21 @@ internal static class ReshapeEvidence
         }
     }
 
-    // Sealing gives an origin a new epoch. Gateways get that epoch only once the origin's leader has reported it. Until
-    // then, they get the older epoch in Published.
+    // Sealing gives an origin a new epoch. Gateways get that epoch only once the origin's leader has reported it.
     private static void PublishSealedEpoch(
         PlacementDraft draft, ShardReshape reshape, Worker worker, RecordHeartbeat heartbeat)
     {
         foreach (var id in reshape.Origins)
         {
-            if (draft.FindShard(id) is not { Published: not null } origin)
+            if (draft.FindShard(id) is not { } origin)
             {
                 continue;
             }
 
-            if (origin.LeaderId == worker.Id && ReportsCurrentEpoch(heartbeat, origin))
+            var gatewaysGetOlderEpoch = origin.Published is not null;
+            if (gatewaysGetOlderEpoch && origin.LeaderId == worker.Id && ReportsCurrentEpoch(heartbeat, origin))
             {
-                draft.Put(origin with { Published = null });
+                draft.Put(origin.WithCurrentEpochPublished());
             }
         }
     }

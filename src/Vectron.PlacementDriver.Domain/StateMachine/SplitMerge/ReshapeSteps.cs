@@ -86,7 +86,7 @@ internal static class ReshapeSteps
         draft.Put(collection with { Routes = routes });
         foreach (var id in reshape.Origins)
         {
-            var origin = WithCurrentEpochPublished(draft.FindShard(id)!);
+            var origin = draft.FindShard(id)!.WithCurrentEpochPublished();
             ShardRetirement.Start(draft, origin with { ReshapeId = 0 });
         }
 
@@ -100,7 +100,7 @@ internal static class ReshapeSteps
         RetireSuccessors(draft, reshape);
         foreach (var id in reshape.Origins)
         {
-            var origin = WithCurrentEpochPublished(draft.FindShard(id)!);
+            var origin = draft.FindShard(id)!.WithCurrentEpochPublished();
             PutAndNotify(draft, origin with
             {
                 // Unsealing raises the epoch, as sealing did.
@@ -188,9 +188,6 @@ internal static class ReshapeSteps
             ReshapeId = firstOrigin.Id,
         };
     }
-
-    // Published holds an older membership for gateways. Without it, they get the current one.
-    private static Shard WithCurrentEpochPublished(Shard shard) => shard with { Published = null };
 
     private static void PutAndNotify(PlacementDraft draft, Shard shard)
     {
