@@ -19,8 +19,7 @@ internal sealed class StateComparison(
 {
     private long writeIndexAtLastComparison;
 
-    // The last match and the last undecided index that were reported. Successive comparisons see the same hashes, and
-    // these fields keep them from repeating a report.
+    // Successive comparisons see the same hashes. These fields hold what was last reported, so it is not repeated.
     private (long Index, int NodeCount) lastMatch;
     private long lastNoMajorityIndex;
 

@@ -151,6 +151,7 @@ internal sealed class MembershipChanges(
         var current = members.Current;
         if (current.Find(member.NodeId) is { } existing)
         {
+            // The same incarnation is already added. Another incarnation needs ReadmitAsync to remove the old one.
             return existing.Incarnation == member.Incarnation ? MemberChangeOutcome.Done : MemberChangeOutcome.Refused;
         }
 

@@ -231,8 +231,8 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     /// </summary>
     /// <remarks>
     /// A newer leader may put another entry at that index. So put the proposal ids into the payload, and trust a
-    /// command's outcome only if the applied entry has the proposal id and term that you sent. Keep at most four
-    /// entries in flight.
+    /// command's outcome only if the applied entry has the proposal id and term that you sent. The caller must also
+    /// limit the entries in flight: <c>ProposalBatcher</c> allows four.
     /// </remarks>
     /// <param name="payload">The entry's content. An empty entry is not passed to the state.</param>
     /// <param name="term">The <see cref="LeadershipTerm"/> that the caller read, once, before this call.</param>

@@ -82,7 +82,10 @@ internal sealed partial class LogSegments
         EndPosition = position + validLength;
         ThrowIfDamaged(path, position, bytes, validLength, isLast, knownEndPosition);
 
-        // The file is not damaged, so any invalid bytes come from an interrupted last write, and can be removed.
+        // Three cases remain:
+        // - The whole file is valid, and is kept.
+        // - The last file ends with an interrupted write beyond the marker. ReplaceFileIfNeeded cuts that write off.
+        // - The file has no valid frame: it is empty, or that interrupted write was its first. It is deleted.
         if (validLength == 0)
         {
             File.Delete(path); // The power failed while this file was being created.

@@ -102,7 +102,8 @@ internal static class ScrubTiming
             return sinceVisitMs >= FewWritesPauseMs;
         }
 
-        // Changed shards must not keep the scrubber busy until this unchanged shard is overdue, after two days.
+        // An unchanged shard is overdue after two days. It is elevated half a day earlier, so that changed shards
+        // cannot keep it waiting until then.
         return sinceVisitMs >= NearlyOverduePauseMs;
     }
 

@@ -11,7 +11,8 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// <param name="LiveCount">Replicas that count towards the majority.</param>
 /// <param name="UsableCount">Replicas that count towards the replication factor.</param>
 /// <param name="CompleteCount">
-/// Live replicas that have caught up, and whose copy is <see cref="CopyHealth.Complete"/>.
+/// Live replicas that have caught up, and whose copy is <see cref="CopyHealth.Complete"/>. Unlike the usable replicas,
+/// they include hung ones.
 /// </param>
 /// <param name="UnverifiedCount">
 /// Replicas whose copy is late or has a gap: they may have caught up from a Raft snapshot without vectors.

@@ -112,7 +112,8 @@ internal static class RouteRanking
             return RouteTier.PoorIndex;
         }
 
-        // Below feature level 5, a trusted copy does not count as complete just after its worker has restarted.
+        // Restarted occurs only below feature level 5. There, routes avoid a restarted worker's copy until the driver
+        // knows which writes it missed.
         return replica.IsComplete ? RouteTier.Complete : RouteTier.Restarted;
     }
 

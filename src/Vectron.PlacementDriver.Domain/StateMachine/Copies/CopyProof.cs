@@ -41,7 +41,7 @@ internal static class CopyProof
 
         if (IsProvenByMove(replica) || IsProvenByCount(replica))
         {
-            // After this success, plans may again expect that the shard's new replicas can be proven.
+            // CopyFailedUnixMs tells plans that this shard's new replicas fail to get a proof. That is no longer true.
             return replica.Shard.WithProof(replica.State, replica.WorkerId) with { CopyFailedUnixMs = null };
         }
 
@@ -247,13 +247,14 @@ internal static class CopyProof
             return false;
         }
 
-        // Extended workers report writes, but basic workers never do.
+        // An extended worker always reports its writes.
         if (worker.Protocol == WorkerProtocol.Extended)
         {
             return true;
         }
 
-        // A worker whose protocol is not known yet is assumed to report writes, unless the shard has a basic host.
+        // A basic worker never reports writes. A worker whose protocol is not known yet is assumed to report them,
+        // unless one of the shard's hosts is basic.
         var hasBasicHost = BasicWorkers.FindBasicHost(replica.State, replica.Shard) != 0;
         return !hasBasicHost;
     }

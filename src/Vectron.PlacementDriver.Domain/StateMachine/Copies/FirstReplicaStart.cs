@@ -47,7 +47,8 @@ internal static class FirstReplicaStart
             return false;
         }
 
-        // Writes should begin only ElectionMs after that answer. If a replica was far ahead sooner, they did not wait.
+        // Gateways should begin to write only ElectionMs after that answer. If a replica was far ahead before then, the
+        // writes began early, and this replica has missed them.
         var firstWriteDueUnixMs = previousHeartbeatUnixMs + ElectionMs;
         return !WasAnyReplicaFarAhead(earlier.State, earlier.Shard, beforeUnixMs: firstWriteDueUnixMs);
     }

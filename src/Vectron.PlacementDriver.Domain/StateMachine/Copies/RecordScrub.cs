@@ -114,7 +114,7 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
 
         updated = UpdatePoorIndexes(draft, updated, scrubbed, events);
 
-        // A result counts only if this cluster has reached its revision. Any other result is from another cluster.
+        // A scrub that began at a revision which this cluster has not reached ran on another cluster.
         if (scrubbed.Result is { } result && result.Revision <= draft.CurrentRevision)
         {
             updated = ApplyFindings(draft, updated, result, events);

@@ -21,7 +21,7 @@ public sealed record FreezeReview
     private const long ReportPeriodMs = 15_000;
 
     /// <summary>
-    /// Shards whose reported members differ from the stored members, sorted by id. The reported members are adopted.
+    /// Shards whose reported members differ from the stored members, sorted by id.
     /// </summary>
     public required ImmutableArray<ulong> ShardsWithDifferentMembers { get; init; }
 

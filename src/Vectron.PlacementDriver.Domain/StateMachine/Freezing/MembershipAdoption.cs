@@ -109,8 +109,9 @@ internal static class MembershipAdoption
         var updated = shard;
         foreach (var member in members.Where(member => !shard.Replicas.Contains(member)))
         {
-            // Newcomers are easier to remove, because nothing has relied on their copies. But a move that this state
-            // does not know of may have relied on this copy. So it is a newcomer only if a snapshot can rebuild it.
+            // The removal rules give up a newcomer more readily, because they assume that nothing relies on its copy.
+            // This member was added by an unknown move, which may have relied on the copy. So it counts as a newcomer
+            // only if a snapshot can rebuild the copy.
             var canBeRebuilt = draft.FindWorker(member)!.HasFullSnapshots;
             updated = updated.WithUnprovenCopy(draft, member, isNewcomer: canBeRebuilt);
         }

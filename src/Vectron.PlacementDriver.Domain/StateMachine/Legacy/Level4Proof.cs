@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// The facts that prove, below feature level 5, that a replica holds all vectors of its shard. Never change them.
 /// </summary>
 /// <remarks>
-/// An initial member is proven from the start. Any other replica is proven by one of these facts:
+/// An initial member starts with a proof, but can lose it. A replica without a proof gets it from one of these facts:
 /// <list type="bullet">
 /// <item>Only proven leaders filled it, and both sides have <see cref="WorkerCapability.FullSnapshots"/>.</item>
 /// <item>It holds as many vectors as a proven replica at the same log index.</item>

@@ -132,7 +132,7 @@ internal static class MoveEvidence
     {
         var move = shard.Move!;
 
-        // A move removes its source first only if the source was not live when the move began.
+        // A move that removes first assumes that its source is dead. If the source reports and is live, the move ends.
         var wasPresumedDead = move.RemovesFirst && workerId == move.SourceId;
         if (wasPresumedDead && draft.IsLive(shard, workerId))
         {

@@ -166,7 +166,8 @@ internal static class ShardRetirement
 
     private static void ReleaseTimedOutShards(PlacementDraft draft, Worker worker, RecordHeartbeat heartbeat)
     {
-        // A running shard needs no timeout, because it will report the new epoch. But a basic worker reports no epochs.
+        // The timeout is for shards whose new epoch the worker will not report: those that it does not run, and all
+        // shards of a basic worker.
         SortedSet<ulong> shardsThatReportEpochs = worker.IsBasic ? [] : new(heartbeat.RunningShards);
         foreach (var id in worker.RetiringShards)
         {
@@ -181,7 +182,8 @@ internal static class ShardRetirement
                 continue;
             }
 
-            // A worker that does not run the shard leaves its folder on disk. A basic worker may still run the shard.
+            // A worker deletes only the folders of shards that it runs. A basic worker may still run this shard. Any
+            // other worker gets here only if it does not, so its folder stays on disk.
             if (!worker.IsBasic)
             {
                 LeftFolders.Record(draft, shard, [worker.Id]);

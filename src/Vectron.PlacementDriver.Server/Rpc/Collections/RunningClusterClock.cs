@@ -15,8 +15,8 @@ internal sealed class RunningClusterClock(TimeProvider time)
     private long ElapsedMs => (long)time.GetElapsedTime(originTimestamp).TotalMilliseconds;
 
     /// <summary>
-    /// Adopts the time of a new state, even if it is before <see cref="NowUnixMs"/>. After a wall clock was set back,
-    /// the cluster clock runs slower than the monotonic clock.
+    /// Adopts the time of a new state, even if it is before <see cref="NowUnixMs"/>. This clock can get ahead, because
+    /// the cluster clock runs 10% slower for a while after the leader's wall clock was set back.
     /// </summary>
     public void Set(long clusterUnixMs) => Volatile.Write(ref originUnixMs, clusterUnixMs - ElapsedMs);
 }

@@ -98,7 +98,7 @@ internal sealed class RedundancyChecker : ShardChecker
             .Where(worker => planning.Evaluate(worker, shard, MoveKind.FillUp, sourceId: 0) != Verdict.No);
         if (!targets.Any())
         {
-            // The shard gets no second replica either. Planning goes on, and reports that there is no target.
+            // Without any target, the shard stays at one voter. AddReplicaOrWait reports the missing target.
             return false;
         }
 

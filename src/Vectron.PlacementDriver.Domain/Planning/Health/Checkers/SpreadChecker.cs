@@ -101,7 +101,8 @@ internal abstract class SpreadChecker : ShardChecker
     // Tests the shard as a whole, by its fullest zone and rack.
     private bool HasCrowdedLocation(HealthContext context, Shard shard)
     {
-        // Crowding is judged by all known workers, even those that are down, draining or full and cannot be targets.
+        // Zones and racks count even if their workers are down, draining or full. So a violation can be reported
+        // although its move has to wait for an eligible target.
         var topology = context.GetMatchingWorkers(shard).Known;
         if (!HasEnoughLocations(topology))
         {
