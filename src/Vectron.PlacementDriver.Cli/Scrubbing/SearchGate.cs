@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>
 /// Sends a scrub's searches one at a time, and stops all searches after a "break": a connection that ends during a
-/// search. That search may have crashed the worker, and would crash the shard's other workers too. This class is
-/// thread-safe.
+/// search. That search may have crashed the worker, and would crash the shard's other workers too. Searches overlap
+/// only if one takes longer than a second. This class is thread-safe.
 /// </summary>
 internal sealed class SearchGate(TimeProvider time, CancellationToken cancellationToken) : IDisposable
 {
@@ -51,7 +51,7 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         await WaitWithoutThrowing(answer);
         if (!breaks.IsEmpty)
         {
-            // Another search may have started since the turn was released. Let it finish first.
+            // Another search may have started since the turn was released. Wait until its turn is over.
             await turn.WaitAsync(Stopped);
             await StopAndKeepTurnAsync();
             throw new OperationCanceledException(Stopped);

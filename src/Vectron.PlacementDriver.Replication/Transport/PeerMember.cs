@@ -144,7 +144,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
             return CreateResult(term, HeartbeatResult.ReplicatedWithLeaderTerm, prevLogIndex + entries.Count);
         }
 
-        // The index of a snapshot that the member has just installed was kept only to choose where this round starts.
+        // ContinueAfterInstalledSnapshot needed this index only to choose where this round starts.
         snapshotSender!.ForgetOlderInstalledIndex();
         try
         {

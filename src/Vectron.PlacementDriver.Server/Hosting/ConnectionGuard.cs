@@ -106,7 +106,8 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
             return next(context);
         }
 
-        // Unary admin calls also pass RpcInterceptor, so they count twice.
+        // This covers calls that bypass RpcInterceptor, such as health checks. A unary admin call is counted in both
+        // places. That only makes its connection's budget refill faster, and the budget's upper limit still applies.
         return InvokeAndAddBudgetAsync(context, next);
     }
 

@@ -10,6 +10,15 @@ internal static class CopyRemovalRank
     /// Returns a sort key that is highest for the worst copy. The elements are compared in order, and true is higher
     /// than false.
     /// </summary>
+    /// <remarks>
+    /// The first two elements form three groups, which are removed in this order:
+    /// <list type="number">
+    /// <item>Copies that are neither complete nor nearly complete.</item>
+    /// <item>Nearly complete copies. They are marked, but had at least 90 % of their last sample right.</item>
+    /// <item>Complete copies.</item>
+    /// </list>
+    /// The other elements break ties within a group. For example, a newcomer goes before the rest of its group.
+    /// </remarks>
     public static (
         bool IsNotComplete,
         bool IsNotNearlyComplete,
@@ -22,7 +31,6 @@ internal static class CopyRemovalRank
         var ranksByMarks = replica.State.FeatureLevel >= FeatureLevels.CopyReasons;
         return (
             IsNotComplete: !replica.IsComplete,
-            // A nearly complete copy is marked, but had at least 90 % of its last sample right.
             IsNotNearlyComplete: !replica.IsNearlyComplete,
             replica.IsNewcomer,
             IsMarked: ranksByMarks && replica.IsMarked,

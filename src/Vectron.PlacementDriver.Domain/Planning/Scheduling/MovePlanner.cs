@@ -7,7 +7,8 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
 /// Plans the next moves: moves that fix violations come first, in the order of <see cref="CheckerList"/>. Balancing
-/// waits until no other move is due. Planning has no side effects, and depends only on its arguments.
+/// waits until no other move is due, except in a forecast or at an operator's request. Planning has no side effects,
+/// and depends only on its arguments.
 /// </summary>
 public static class MovePlanner
 {

@@ -11,7 +11,8 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// <summary>
 /// Looks for replicas that have fallen far behind, whenever a worker registers or sends a heartbeat. Such a replica may
 /// get a Raft snapshot instead of log entries, and many workers' snapshots contain no vectors. Each method proposes a
-/// reason to distrust the copy, and <see cref="LaggingCopy"/> decides which reason is recorded, if any.
+/// reason to distrust the copy, and <see cref="LaggingCopy"/> decides which reason is recorded, if any. A weaker
+/// reason never replaces a stronger one, so proposing Doubt cannot undo Late.
 /// </summary>
 internal static class CopyEvidence
 {
@@ -34,7 +35,8 @@ internal static class CopyEvidence
 
         foreach (var replica in GetNonRetiringReplicas(draft, worker))
         {
-            // A replica that has reported neither a write nor a leader counts as starting for the first time.
+            // The new process has sent no heartbeat yet. If the old one reported neither a write nor a leader, the
+            // replica counts as starting for the first time.
             var isFirstStart = replica is { AppliedIndex: 0, LeaderView: 0 };
             var proposedReason = isFirstStart ? CopyReason.Late : CopyReason.Gap;
             var shard = LaggingCopy.DistrustIfFarBehind(draft, replica, replica.AppliedIndex, proposedReason);
@@ -86,6 +88,9 @@ internal static class CopyEvidence
         }
 
         var worker = draft.FindWorker(before.Id)!;
+
+        // After a start, a replica reports no index until the next write, so every heartbeat would find the same lag.
+        // The loop judges that lag and collects the shard. Then the stored index is raised to the shard's highest.
         List<ulong>? shardIdsWithOldIndex = null;
         foreach (var replica in GetNonRetiringReplicas(draft, worker))
         {
@@ -112,8 +117,6 @@ internal static class CopyEvidence
             }
         }
 
-        // After a start, a replica reports no index until the next write. Its lag has now been judged, so its stored
-        // index is raised to the shard's highest. Otherwise every heartbeat would find the same lag again.
         if (shardIdsWithOldIndex is not null)
         {
             draft.Put(ReplicaIndexes.RaiseUnreported(draft, worker, shardIdsWithOldIndex, heartbeat));
@@ -137,9 +140,10 @@ internal static class CopyEvidence
         var wasAway = WasAway(beforeHeartbeat);
         var index = wasAway ? beforeHeartbeat.AppliedIndex : replica.AppliedIndex;
 
-        // The lag of a replica that has run is only a doubt, because its report may just be old.
-        var hasNeverRun = replica is { IsStopped: true, AppliedIndex: 0 };
-        var proposedReason = hasNeverRun ? CopyReason.Late : CopyReason.Doubt;
+        // A replica is late if this heartbeat shows that it does not run, and it has reported no write so far. Any
+        // other lag is only a doubt, because the replica's report may just be old.
+        var isStoppedWithoutWrites = replica is { IsStopped: true, AppliedIndex: 0 };
+        var proposedReason = isStoppedWithoutWrites ? CopyReason.Late : CopyReason.Doubt;
         var shard = LaggingCopy.DistrustIfFarBehind(draft, replica, index, proposedReason);
 
         // The target of a move gets a doubt after any absence, because the source will be removed without a scrub.
@@ -168,7 +172,8 @@ internal static class CopyEvidence
     {
         var isIndexUnknown = replica.AppliedIndex == 0;
 
-        // NeedsScrub is the sign of a restore, an import or a freeze.
+        // The stored index may also date from before a restore, an import or the end of a freeze. NeedsScrub is true
+        // from such an event until the next scrub.
         var mayIndexBeOutdated = !beforeHeartbeat.TakesPart || isIndexUnknown || replica.Shard.NeedsScrub;
         return mayIndexBeOutdated && IsFarBehind(replica, replica.AppliedIndex);
     }

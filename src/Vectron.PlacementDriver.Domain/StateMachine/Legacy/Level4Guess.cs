@@ -73,7 +73,8 @@ internal static class Level4Guess
                 continue;
             }
 
-            // With a reference, only complete copies count. If the reference has lost its disk, there may be none.
+            // With a reference, only complete copies count. A reference that has lost its disk is skipped too. If no
+            // copy is left to compare with, the result is false.
             if (hasReference && !other.IsComplete)
             {
                 continue;
