@@ -22,7 +22,8 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     public bool IsUrgent => IsNeededToRemoveSurplus || MayChangeRoutes;
 
     /// <summary>
-    /// Whether the report lists the shard as empty: no replica returned a vector, and a write cannot be ruled out.
+    /// Whether the report lists the shard as empty: no replica returned a vector. A shard that is known to be unwritten
+    /// is expected to be empty, so it is not listed.
     /// </summary>
     public bool IsEmpty => !Shard.NeverWritten && Copies.All(copy => copy is { Sampled: 0, Status: CopyStatus.Ok });
 

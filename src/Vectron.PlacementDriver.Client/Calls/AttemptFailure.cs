@@ -12,6 +12,8 @@ internal static class AttemptFailure
         var isConnectError = httpFailure?.HttpRequestError is HttpRequestError.ConnectionError
             or HttpRequestError.NameResolutionError
             or HttpRequestError.SecureConnectionError;
+
+        // The permanent faults are TLS mismatches and rejected node certificates, so they prevent a connection too.
         return isConnectError || ConnectionFault.IsPermanent(failure);
     }
 

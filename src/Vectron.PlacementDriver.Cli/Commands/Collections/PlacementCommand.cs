@@ -138,7 +138,7 @@ internal static class PlacementCommand
         var removalScrub = new RemovalScrub(session.Client, request.Collection, scrubOptions, TimeProvider.System);
 
         // --accept-loss waives the scrubs before removals, until a request without that option ends the waiver.
-        // So the waiver must be read before this request is sent.
+        // The summary says if this request ends a waiver, which can only be seen before the request is sent.
         var endsWaiver = !request.AcceptLoss && await removalScrub.IsWaivedAsync(cancellationToken);
         var response = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
         var code = await ScrubIfNeededAsync(session, removalScrub, oldRules.ReplicationFactor, cancellationToken);

@@ -58,7 +58,8 @@ internal static class MoveTimeEstimator
         return Math.Max(atCurrentPaceMs, EstimateLastMoveMs(plannedCount, activeAgesMs, typicalMs));
     }
 
-    // Returns the completed moves in the history, oldest first. A move starts with the previous entry about its shard.
+    // Returns the completed moves in the history, oldest first. A move is timed from the last entry about its shard
+    // before the completion. That entry normally says that the move has begun.
     private static List<CompletedMove> FindCompletedMoves(PlacementSnapshot snapshot)
     {
         var startsByShard = new SortedDictionary<ulong, long>();

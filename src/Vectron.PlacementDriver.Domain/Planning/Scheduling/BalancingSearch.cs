@@ -62,7 +62,8 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
 
     private bool MaySkippedShardBeBetter(BalancingOption best)
     {
-        // A target is in need if it must get a replica whatever other moves are made.
+        // A target is in need if it has less than its share or, when totals are evened out, the lowest load in its
+        // zone. It must get a replica anyway, so there is no point in waiting for another target.
         var mayFindTargetInNeed = skippedBusyShard && !best.IsTargetInNeed;
         var mayKeepSpare = skippedShardThatKeepsSpare && best.UsesLastSpare;
         return mayFindTargetInNeed || mayKeepSpare;

@@ -58,7 +58,8 @@ internal static class LaggingCopy
             return false;
         }
 
-        // A restore or import adds a huge increment to every epoch. After that, an index of 0 does not show a lag.
+        // After a restore or import, an index of 0 may only mean that this driver has not been told the index.
+        // Such a shard is recognized by the huge increment that was added to its epoch.
         var wasRestoredOrImported = replica.Shard.Epoch >= EpochBump.Increment;
         var isIndexUnknown = wasRestoredOrImported && index == 0;
         if (isIndexUnknown)

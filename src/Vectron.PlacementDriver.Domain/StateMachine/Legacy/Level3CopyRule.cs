@@ -152,6 +152,7 @@ internal static class Level3CopyRule
         }
 
         // A live source leaves after its replacement is added. Any other source leaves first.
+        // A trim adds no replacement, but must pass the same test.
         var mayReplacementBeEmpty = state.IsLive(shard, sourceId)
             ? NewReplicaMayBeEmpty(state, shard, target)
             : IsRemovingFirstRisky(state, shard, target);

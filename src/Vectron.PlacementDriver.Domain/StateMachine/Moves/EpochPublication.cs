@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
 /// Chooses the epoch and members that gateways get for a moving shard. Gateways and workers must agree on the epoch, so
-/// gateways get the newest epoch that has reached the shard's leader.
+/// gateways get the newest epoch that the shard's leader is believed to know.
 /// </summary>
 internal static class EpochPublication
 {
@@ -38,7 +38,7 @@ internal static class EpochPublication
     }
 
     // The move's earlier memberships are sorted by epoch. Among the epochs 4 and 6, a search for 5 finds 4. A search
-    // for 3 falls back to the oldest, which is also 4.
+    // for 3 falls back to the oldest, which is also 4. Without earlier memberships, the result is Newest.
     private static Membership? FindMembership(ShardMove move, ulong epoch)
     {
         var found = move.Earlier.FirstOrDefault();

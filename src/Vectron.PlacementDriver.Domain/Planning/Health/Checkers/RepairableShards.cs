@@ -10,7 +10,8 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// <summary>Finds the shards that have a dead replica which may be replaced.</summary>
 internal static class RepairableShards
 {
-    // Two live replicas out of three is the most urgent case. With fewer, the shard has no majority for a repair.
+    // Two live replicas out of three is the most urgent case that can be repaired. Shards with fewer are yielded too,
+    // and the caller finds that they have no majority.
     private const int MostUrgentLiveCount = 2;
 
     /// <summary>Yields the repairable shards, starting with those that have the fewest live replicas.</summary>
