@@ -21,7 +21,7 @@ internal sealed class CollectionPauses(TimeProvider time)
 
     /// <summary>
     /// Whether all searches are paused, which happens once two collections are paused. Other collections then probably
-    /// have the same fault, and detecting it would cost two more crashes per collection.
+    /// have the same fault, and detecting it would cost at least two more crashes per collection.
     /// </summary>
     public bool PausesAll => Names.Count > 1;
 

@@ -12,6 +12,8 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// </remarks>
 internal static class PartialResponses
 {
+    // With up to three members, a majority is at most two. DotNext takes the lower of two indexes as their median, and
+    // both members have that entry.
     private const int MaxSafeMemberCount = 3;
 
     /// <summary>Whether a cluster is small enough for DotNext to count partial responses towards a commit.</summary>
@@ -23,7 +25,8 @@ internal static class PartialResponses
         var countsTowardsCommit = outcome is HeartbeatResult.ReplicatedWithLeaderTerm;
         if (countsTowardsCommit && !AreSafeToCount(memberCount))
         {
-            // DotNext takes Replicated as a success that commits nothing. Our ReplicationPipeline still counts it.
+            // DotNext takes Replicated as a success that commits nothing.
+            // This does not affect the commits that our ReplicationPipeline makes.
             return HeartbeatResult.Replicated;
         }
 

@@ -46,7 +46,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     private readonly ReplicatedStateMachine stateMachine;
     private readonly FreeSpaceGuard freeSpace;
 
-    // An optional hook, awaited before a follower's entries are written.
+    // Lets tests delay the write of a follower's entries; null outside tests.
     private readonly Func<CancellationToken, Task>? beforeFlush;
 
     // A frame holds the records of one write. New records collect in the pending frame while the active frame is

@@ -36,7 +36,8 @@ internal sealed class TlsConnectionLifetime(ListenerKind kind, TimeProvider time
         }
     }
 
-    // Returns null if no expiry ends the connection: the client is another node, or has no valid certificate.
+    // Returns null if the client has no valid certificate, or is another node. Connections between nodes outlive their
+    // certificates, so that the cluster keeps its majority.
     private DateTimeOffset? FindClientCertificateExpiry(CallerFeature? caller)
     {
         if (kind == ListenerKind.Peers || caller is null)

@@ -63,13 +63,16 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
         }
     }
 
-    /// <summary>Finds the other workers in maintenance that would cost a shard its majority by stopping too.</summary>
+    /// <summary>
+    /// Finds the other workers that are still in maintenance, and would cost a shard its majority by stopping too.
+    /// They are a lasting obstacle to the stop.
+    /// </summary>
     public ImmutableArray<ulong> FindConflictingWorkers()
     {
         Func<ulong, bool> isInMaintenance = IsOtherWorkerInMaintenance;
 
-        // A worker whose maintenance has ended causes no conflict, because its next heartbeat may be seconds away. So
-        // count the majorities again, this time with such workers as running.
+        // LosingQuorumWithMaintenance also has shards that only wait for a worker's first heartbeat after maintenance.
+        // That obstacle usually passes, so count the majorities again with such workers as running.
         Func<Replica, bool> remains = replica => takesPartAfterStop(replica) && !isInMaintenance(replica.WorkerId);
         var endangeredShards = LosingQuorumWithMaintenance
             .Select(id => snapshot.Shards[id])

@@ -54,7 +54,8 @@ internal sealed class ReplacementTally(
         for (var i = 0; needed > 0 && i < targets.Length; i++)
         {
             // To limit the cost, only a sample of the workers is tried once there have been many rejections. The sample
-            // leaves room for the shard's own replicas, which cannot be targets.
+            // leaves room for the shard's own replicas, which cannot be targets. If it has too few targets, the shard
+            // counts as unrepairable.
             var isBeyondSample = i >= shard.Replicas.Length + SampleSize;
             if (rejectionCount >= MaxRejections && isBeyondSample)
             {

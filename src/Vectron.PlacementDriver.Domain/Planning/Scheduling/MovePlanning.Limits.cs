@@ -6,8 +6,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
-// Decides when a plan is full. An ordinary plan enforces the limits on concurrent moves. A forecast ignores those
-// limits, and stops when its budget of work is used up.
+// Decides when a plan is full. An ordinary plan enforces the limits on concurrent moves, and a forecast ignores them.
+// When the budget of work is used up, a forecast stops, while an ordinary plan goes on with a sample (see ShouldTry).
 internal sealed partial class MovePlanning
 {
     // Once this many moves have found their targets busy, planning leaves the remaining shards to a later plan.
@@ -94,7 +94,7 @@ internal sealed partial class MovePlanning
             || moves.CountForLeader(firstShard.LeaderId) + MovesPerSwap <= settings.MaxMovesPerLeader;
     }
 
-    // The worker's zone needs room for both moves, even if it receives only one of them.
+    // The zone check is cautious: it assumes that both moves enter this zone, as they do if the workers share it.
     private bool CanTakePartInSwap(Worker worker) =>
         Context.InFlight.CountForWorker(worker.Id) + MovesPerSwap <= Snapshot.Settings.MaxMovesPerWorker
         && Context.InFlight.CountIntoZone(worker.Location) + MovesPerSwap <= Snapshot.Settings.MaxMovesPerZone;

@@ -128,7 +128,7 @@ public static class CopyRecords
 
     /// <summary>
     /// Returns the shard with a replica recorded as proven, and so no longer as a newcomer. For a marked replica, call
-    /// <see cref="WithoutReason"/> first.
+    /// <see cref="WithoutReason"/> first: this method clears neither a legacy mark nor the missing vector.
     /// </summary>
     internal static Shard WithProof(this Shard shard, IPlacementState state, ulong workerId)
     {

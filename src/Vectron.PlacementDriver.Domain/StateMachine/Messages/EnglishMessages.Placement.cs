@@ -26,7 +26,7 @@ internal static partial class EnglishMessages
         (MessageCode.OneShard, "shard {0}"),
         (MessageCode.TwoShards, "shards {0} and {1}"),
 
-        // Why workers are not eligible. A list item is a count and one of the Workers texts, as in "3 joining".
+        // Why workers cannot take a replica. A list item is a count and one of the Workers texts, as in "3 joining".
         (MessageCode.ListItemWithCount, "{0} {1}"),
         (MessageCode.WorkersAgainstRules, "excluded by the collection's rules"),
         (MessageCode.WorkersBusy, "busy with moves"),
@@ -57,7 +57,8 @@ internal static partial class EnglishMessages
         (MessageCode.DeciderOwnHistory, "worker {0} runs no unknown shards"),
         (MessageCode.DeciderStrangeShard, "worker {0} runs shard {1}, which was never assigned to it"),
         (MessageCode.DeciderStartsWell, "no shard failed to start on worker {0} recently"),
-        // {1} is the shard to be placed. {2} is the cooldown for the shard that failed, and {3} that for all balancing.
+        // Example, when placing shard 7: "... no balancing moves for 60 min. If the failed shard was shard 7, it is not
+        // retried on that worker for 10 min".
         (MessageCode.DeciderStartFailed,
             "a shard failed to start on worker {0} recently, so the worker gets no balancing moves for {3} min. If the failed shard was shard {1}, it is not retried on that worker for {2} min"),
 
@@ -99,8 +100,7 @@ internal static partial class EnglishMessages
         // How a new shard was placed.
         (MessageCode.NoWorkerRegistered, "no worker has registered"),
         (MessageCode.ShardImported, "imported from {0}"),
-        // {0} replicas were placed, {1} were wanted, {2} workers were eligible, and {3} zones were used.
-        // "{1:replica}" adds the noun, as in "3 of 3 replicas in 2 zones: least loaded of 5 eligible workers".
+        // Example: "3 of 3 replicas in 2 zones: least loaded of 5 eligible workers". "{1:replica}" gives "3 replicas".
         (MessageCode.ReplicasPlaced, "{0} of {1:replica}: least loaded of {2:eligible worker}"),
         (MessageCode.ReplicasPlacedInZones, "{0} of {1:replica} in {3:zone}: least loaded of {2:eligible worker}"),
         (MessageCode.FewerReplicasPlaced, "{0} of {1:replica}: too few workers are eligible ({2})"),
@@ -108,12 +108,12 @@ internal static partial class EnglishMessages
 
         // Why a drain is refused.
         (MessageCode.CannotDrainBecause, "worker '{0}' cannot be drained: {1}. " + DeadWorkerAdvice),
-        // {1} of the worker's {2} replicas are stuck. {3} is the first stuck shard, and {4} lists its replicas.
-        // {5} counts the other eligible workers, and {6} lists the ineligible ones, as in "3 joining".
-        // {7} is empty, or the ShardMayNotGo text that follows.
+        // Example: "... nowhere to go (4 of 16), starting with shard 7 ... Other eligible workers: 3 (besides these:
+        // 1 silent or down, ...); ruled out for shard 7: 1 former members, 2 already holding the shard. To drain ...".
+        // "Eligible" means fit for replicas in general, so an eligible worker can still be ruled out for one shard.
         (MessageCode.CannotDrain,
             "worker '{0}' cannot be drained: some of its replicas have nowhere to go ({1} of {2}), starting with shard {3} on workers {4}. Other eligible workers: {5} (besides these: {6}){7}. To drain it, add a worker. " + DeadWorkerAdvice),
-        // {1} lists the eligible workers that cannot take this shard, as in "2 former members".
+        // This is {7} of CannotDrain. It is left out if no eligible worker was ruled out.
         (MessageCode.ShardMayNotGo, "; ruled out for shard {0}: {1}"),
     ];
 }

@@ -38,7 +38,7 @@ public static class RestoreRule
     // The id counters start here, and stay raised after a removal.
     private const ulong FirstId = 1;
 
-    /// <summary>Explains why a backup cannot be restored into a cluster now; null if it can.</summary>
+    /// <summary>Explains, for a dry run, why a backup cannot be restored into a cluster; null if it can.</summary>
     public static CodedMessage? FindObstacle(PlacementSnapshot state) =>
         ExplainUnlessInitializedAndNew(state.Identity, state.FeatureLevel, NextIds.Of(state));
 
