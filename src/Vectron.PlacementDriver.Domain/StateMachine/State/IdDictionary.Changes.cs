@@ -61,6 +61,7 @@ public sealed partial class IdDictionary<T>
             return index == 0 ? node : null;
         }
 
-        return node?.Slots[index];
+        var childOrValue = node?.Slots[index];
+        return childOrValue;
     }
 }
