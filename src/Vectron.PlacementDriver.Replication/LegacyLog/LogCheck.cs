@@ -49,6 +49,7 @@ internal static class LogCheck
         }
     }
 
+    // Unlike the state file, the checkpoint always exists: LogFiles.Prepare creates it if it is missing.
     private static void RepairCheckpoint(string path, LogSealRecord seal, ILogger logger)
     {
         var bytes = File.ReadAllBytes(path);

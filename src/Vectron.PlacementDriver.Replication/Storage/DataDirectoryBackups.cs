@@ -66,7 +66,7 @@ internal static class DataDirectoryBackups
         return [.. expired, .. beyondLimit];
     }
 
-    // The most recent backups are spared, however old they are.
+    // Age alone must not leave fewer than MinBackups, so the last backups in the list do not expire.
     private static List<string> FindExpired(List<string> oldestFirst, int sparedCount, DateTimeOffset now) =>
         [.. oldestFirst.SkipLast(sparedCount).Where(path => IsPastRetention(path, now))];
 

@@ -29,7 +29,10 @@ internal sealed class FollowerProgress
     /// </summary>
     public long LastConfirmedSendTimestamp => Volatile.Read(ref lastConfirmedSendTimestamp);
 
-    /// <summary>The last entry of this leader's log that the member is known to have on disk.</summary>
+    /// <summary>
+    /// The last entry that the member has acknowledged as being on disk. In a new leader term, the old value remains
+    /// until the member acknowledges a request, so commits must not rely on it.
+    /// </summary>
     public long MatchIndex
     {
         get

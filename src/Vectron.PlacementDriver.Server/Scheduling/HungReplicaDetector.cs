@@ -101,6 +101,7 @@ internal sealed class HungReplicaDetector
         }
 
         // Some worker implementations never send membership reports, so a missing report alone proves nothing.
+        // Restart forgets which workers have reported, and that must not make a hung replica look healthy.
         var isReportExpected = isAlreadyHung || reportTimes.HasReported(worker.Id);
         return isReportExpected ? new Stall(StuckAt: lastReportUnixMs, SinceUnixMs: nowUnixMs) : null;
     }

@@ -79,7 +79,9 @@ internal sealed partial class ShardGroups
 
     /// <summary>Records that a collection's name is in use, so that new groups inherit no earlier deletion.</summary>
     /// <param name="collection">The collection's name.</param>
-    /// <param name="formerShardIds">The shards of a deleted collection that had the same name.</param>
+    /// <param name="formerShardIds">
+    /// If the collection was deleted and created again, its old shards. They are recorded as deleted.
+    /// </param>
     public void RecordCollectionExists(string collection, IEnumerable<ulong> formerShardIds)
     {
         lock (gate)

@@ -31,8 +31,8 @@ internal static class MoveCountdown
         var dueUnixMs = countsAsDeadUnixMs;
         if (!worker.IsServing && IsElectionTimeKnown(snapshot))
         {
-            // This repair is not even due until the worker is down, and a new leader counts the worker's silence only
-            // from the election.
+            // The worker must first be marked down, and a new leader counts its silence only from the election. Format
+            // allows only for the time until a silent worker is unhealthy.
             var earliestDownUnixMs = snapshot.LeaderSinceUnixMs + snapshot.Settings.EffectiveDownAfterMs;
             dueUnixMs = Math.Max(countsAsDeadUnixMs, earliestDownUnixMs);
         }

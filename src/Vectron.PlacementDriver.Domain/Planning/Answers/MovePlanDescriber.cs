@@ -15,8 +15,11 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 internal sealed class MovePlanDescriber(MovePlan plan, PlacementSnapshot plannedState, bool isHypothetical)
 {
     /// <summary>Describes the plan, and what else goes on in the cluster.</summary>
-    /// <param name="snapshot">The state whose moves in progress, reshapes and freeze are mentioned.</param>
-    /// <param name="isDryRun">Whether that state comes from a dry run, so that its moves may not be real.</param>
+    /// <param name="snapshot">
+    /// The state whose moves in progress, reshapes and freeze are mentioned. For "what if worker 3 were down", this is
+    /// the real state. For a dry run, it is the planned state.
+    /// </param>
+    /// <param name="isDryRun">Whether this is a dry run, so that even the moves in progress may not be real.</param>
     public ImmutableArray<string> Describe(PlacementSnapshot snapshot, bool isDryRun)
     {
         var (findings, needsMoves) = DescribeFindings();

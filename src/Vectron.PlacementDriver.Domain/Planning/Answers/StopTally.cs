@@ -46,6 +46,7 @@ internal sealed class StopTally(PlacementSnapshot snapshot, PlacementContext con
         replacements.Add(shard);
     }
 
+    // The count errs on the safe side: any live, complete copy can be lost, but only one that takes part is relied on.
     private void CheckCopies(Shard shard)
     {
         var losesCompleteCopy = false;

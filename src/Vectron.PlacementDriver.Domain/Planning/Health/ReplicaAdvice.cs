@@ -102,7 +102,7 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     };
 
     /// <summary>
-    /// Adapts advice that needs moves now. It gets the same remedy, but only if one of the shards already cannot move.
+    /// Adapts advice that needs moves now. Acts like <c>ForRepairs</c>, but only if a shard already cannot move.
     /// </summary>
     internal string ForMoves(IEnumerable<ulong> shardIds, string advice) =>
         FindUnmovable(shardIds).Any() ? ForRepairs(shardIds, advice) : advice;

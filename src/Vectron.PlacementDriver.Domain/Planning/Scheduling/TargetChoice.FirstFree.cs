@@ -7,6 +7,10 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// The choice below the feature level <c>RepairsFirst</c>: the best worker that is free to start a move. If that worker
 /// is not reliable, a reliable one is preferred, unless it has more of the shard's replicas in its zone or rack.
 /// </summary>
+/// <remarks>
+/// A worker is not reliable if it recently failed to start a shard, if a stalled move waits for it, or if its location
+/// or size has just changed.
+/// </remarks>
 internal sealed partial class TargetChoice
 {
     private Candidate? ChooseFirstFree()
@@ -25,7 +29,7 @@ internal sealed partial class TargetChoice
             return reliable;
         }
 
-        // If a reliable worker is only busy, the move waits for that worker.
+        // IsThrottled comes from the second search: a reliable worker is only busy, so the move waits for it.
         return IsThrottled ? null : target;
     }
 

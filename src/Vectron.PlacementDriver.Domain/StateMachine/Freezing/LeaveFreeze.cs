@@ -80,7 +80,7 @@ public sealed record LeaveFreeze(bool Force) : Command
         return MessageCode.FreezeObstacles.With(joined);
     }
 
-    // Names the first counter that has no room left for SafetyMargin; null if all have room.
+    // Checks that the next ids and the shard epochs have room for SafetyMargin. Names the first that has none, if any.
     private static CodedMessage? FindOverflow(PlacementDraft draft, ClusterFreeze freeze, ulong nextWorkerId, ulong nextShardId)
     {
         var highestEpoch = freeze.SeenShardEpoch;

@@ -75,7 +75,7 @@ internal sealed class SnapshotReader(
             throw error;
         }
 
-        // Hash the chunk for a footer in a later chunk. Once the footer has been checked, the hash is no longer used.
+        // If the footer is still to come, its checksum covers this whole chunk. Otherwise the hash is never read again.
         hash.AppendData(chunk.GetBytesOfFirstLines(chunk.Lines.Count));
     }
 

@@ -59,6 +59,7 @@ internal sealed class NewCollections
         return RouteHold.None;
     }
 
+    // Only a shortcut. The snapshot's clock stands still between log entries, so IsNew decides by the running clock.
     private bool MayHaveNewCollections(PlacementSnapshot snapshot) =>
         snapshot.ClockUnixMs < Volatile.Read(ref allHoldsEndUnixMs);
 

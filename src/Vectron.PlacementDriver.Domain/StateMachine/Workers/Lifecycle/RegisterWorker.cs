@@ -151,6 +151,8 @@ public sealed record RegisterWorker(
             ShardLoads = [],
             EarlierIndexes = earlierIndexes,
             Indexes = indexes,
+
+            // A retired worker that returns with its old disk gets its id back.
             RetiredSinceUnixMs = 0,
             LastReturn = WorkerRestartHistory.UpdateOnRegistration(draft, before),
             JoinedUnixMs = recordsJoinTime ? draft.ClockUnixMs : before.JoinedUnixMs,
