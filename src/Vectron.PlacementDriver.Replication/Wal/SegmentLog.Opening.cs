@@ -56,6 +56,7 @@ internal sealed partial class SegmentLog
         }
     }
 
+    // HasMarker refers to the data directory's marker.json, not to the end marker.
     private static bool WasUsedBefore(DataDirectory directory, ReplicatedStateMachine stateMachine) =>
         directory.HasMarker || stateMachine.Snapshot is not null;
 

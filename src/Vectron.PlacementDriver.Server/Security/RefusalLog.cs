@@ -12,6 +12,8 @@ internal sealed partial class RefusalLog : IDisposable
     private const int MaxMethodLength = 256;
 
     private readonly ILogger<RefusalLog> logger;
+
+    // Each source has a quota. Client addresses are unlimited, so TryReserveClientLine also caps the number of quotas.
     private readonly RefusalQuotas quotas;
 
     public RefusalLog(TimeProvider time, ILogger<RefusalLog> logger)
@@ -116,7 +118,7 @@ internal sealed partial class RefusalLog : IDisposable
     private static string FormatAddress(EndPoint? from) =>
         from is IPEndPoint endPoint ? endPoint.Address.ToString() : "an unknown address";
 
-    // A refusal that always has the same text counts as a source of its own, so it does not use up the client's quota.
+    // For lines with a fixed text. The source "10.0.0.1 floods" does not use up the quota of the source "10.0.0.1".
     private bool TryReserveFixedLine(string source) => quotas.TryReserveClientLine(source, lineKey: "");
 
     private static partial class Log

@@ -39,7 +39,7 @@ internal sealed class GatewayReadBack(
         {
             if (status is null)
             {
-                // A message was lost, or the collection has just been deleted.
+                // A message was lost, or the collection has just been deleted. A new pass lists the collections again.
                 timeline.Schedule(RetryDelay, Start);
                 return;
             }

@@ -20,7 +20,7 @@ public static class CollectionStatus
     public static ImmutableArray<ShardStatus> Of(PlacementSnapshot snapshot, Collection collection)
     {
         var routes = GetRoutes(snapshot, collection);
-        var mayFindDeletedVectors = FindWorkersWithSupersededShards(snapshot, collection, routes).Any();
+        var mayFindDeletedVectors = FindWorkersWithDeletedShardsIn(snapshot, collection, routes).Any();
         return mayFindDeletedVectors ? [.. routes.Select(route => route with { IsReady = false })] : routes;
     }
 
@@ -29,12 +29,12 @@ public static class CollectionStatus
     /// </summary>
     /// <inheritdoc cref="Of"/>
     public static IEnumerable<Worker> FindWorkersWithDeletedShards(PlacementSnapshot snapshot, Collection collection) =>
-        FindWorkersWithSupersededShards(snapshot, collection, GetRoutes(snapshot, collection));
+        FindWorkersWithDeletedShardsIn(snapshot, collection, GetRoutes(snapshot, collection));
 
     private static ImmutableArray<ShardStatus> GetRoutes(PlacementSnapshot snapshot, Collection collection) =>
         [.. collection.Routes.ShardIds.Select(id => ShardRouter.GetRoute(snapshot, snapshot.Shards[id]))];
 
-    private static IEnumerable<Worker> FindWorkersWithSupersededShards(
+    private static IEnumerable<Worker> FindWorkersWithDeletedShardsIn(
         PlacementSnapshot snapshot, Collection collection, ImmutableArray<ShardStatus> routes)
     {
         // A serving member that is not among a route's targets may enter the route at any time.

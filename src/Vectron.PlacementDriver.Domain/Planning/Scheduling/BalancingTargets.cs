@@ -72,7 +72,8 @@ internal sealed class BalancingTargets(MovePlanning planning, Candidate donor, b
         return planning.MayBalance(shard, donor.Id, target.Worker) && Evaluate(shard, target) != Verdict.No;
     }
 
-    // Whether a limit on concurrent moves delays the move to this target.
+    // Whether a limit on concurrent moves delays the move to this target. Verdict.Throttle is wider: it also covers a
+    // target whose disk space other moves use up.
     private bool IsBusy(Shard shard, Candidate target) =>
         planning.IsMoveThrottled(shard, MoveKind.Rebalance, donor.Id, target.Worker);
 
@@ -118,7 +119,6 @@ internal sealed class BalancingTargets(MovePlanning planning, Candidate donor, b
         ? target.RelativeLoad == target.Rack.Zone.LeastLoaded.RelativeLoad
         : spread.GetExcess(target.Id) < 0;
 
-    // The deciders throttle a busy target, and also a target whose disk space other moves use up.
     private Verdict Evaluate(Shard shard, Candidate target) =>
         planning.Evaluate(target.Worker, shard, MoveKind.Rebalance, donor.Id);
 }

@@ -87,7 +87,8 @@ internal sealed partial class TargetChoice
     // Whether the search can skip the zones that hold another replica of the shard.
     private bool NeedsOwnZone((int InZone, int InRack)? neighboursToMatch)
     {
-        // The target must stay below the limit, and the only count below (1, 0) is (0, 0).
+        // The target must stay below the limit, and the only count below (1, 0) is (0, 0). The limit uses the reported
+        // locations, as the pool does, so a recent change does not matter here.
         if (neighbourLimit is (InZone: 1, InRack: 0))
         {
             return true;

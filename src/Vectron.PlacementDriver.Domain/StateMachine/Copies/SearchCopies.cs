@@ -9,7 +9,8 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// <summary>
 /// Tracks which copies on search-only workers can be complete. Such a worker gets only the writes that are made while
 /// it is connected, and loses them when it or a replica restarts. So its copy can be complete only if it was there
-/// before the shard's first write or an operator has confirmed it, and nobody has restarted since.
+/// before the shard's first write or an operator has confirmed it, and nobody has restarted since. Workers with the
+/// Backfill capability are exempt.
 /// </summary>
 internal static class SearchCopies
 {
@@ -186,7 +187,7 @@ internal static class SearchCopies
             return;
         }
 
-        // After a replica's restart, no copy counts. Even a list of only removed workers is cleared, because such a
+        // After a replica's restart, no copy counts. That includes the listed copy of a removed worker, because that
         // worker can return with its old id.
         if (shard.Replicas.Contains(restarted.Id) && !GetCompleteWorkerIds(draft, shard).IsEmpty)
         {

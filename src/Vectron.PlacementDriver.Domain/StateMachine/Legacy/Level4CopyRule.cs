@@ -4,7 +4,7 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 
 /// <summary>The rules about a move's new replica that differ below feature level 5. Never change them.</summary>
 /// <remarks>
-/// At these levels, a shard keeps two lists. Its <em>complete</em> copies are believed to hold all vectors, and its
+/// At these levels, a shard's <em>complete</em> copies are believed to hold all vectors, and its
 /// <em>proven</em> copies are known to hold them.
 /// </remarks>
 internal static class Level4CopyRule

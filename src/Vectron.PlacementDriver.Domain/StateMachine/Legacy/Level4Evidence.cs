@@ -61,8 +61,8 @@ internal static class Level4Evidence
             return appliedIndex;
         }
 
-        // A worker reports an index only after a write, and a basic worker never does. So a missing index shows that
-        // there was no write only if the worker has run the shard ever since its creation.
+        // Find returns 0 if no index was reported. A worker reports one only after a write, and a basic worker never
+        // does. So 0 means "no write" only if the worker has run the shard ever since its creation.
         var wouldHaveReportedWrites = !worker.IsBasic
             && shard.BootstrapMembers.Contains(worker.Id)
             && WasRegisteredBeforeShardCreation(state.GetReplica(shard, worker));
@@ -177,6 +177,7 @@ internal static class Level4Evidence
             return;
         }
 
+        // "before" shows whether a replica was away. "after" includes this heartbeat, so it shows the progress since.
         var after = draft.FindWorker(before.Id);
         if (after is null || IsSettled(draft, before, after, runningShardIds))
         {
@@ -232,6 +233,7 @@ internal static class Level4Evidence
         return true;
     }
 
+    // One write missed while away can cost a replica its proof. Unlike a distrusted replica, it stays complete.
     private static void RevokeOutdatedProofs(PlacementDraft draft, Worker before, Worker after)
     {
         foreach (var id in after.Shards)
@@ -245,7 +247,8 @@ internal static class Level4Evidence
     }
 
     // A worker with many shards takes a while to start them all. Meanwhile the other replicas keep writing, so a
-    // replica that was not running at the previous heartbeat may have missed log entries.
+    // replica that was not running at the previous heartbeat may have missed log entries. Its old index shows how
+    // many. An initial member that has never run has no index, and is left to DistrustIfStartingLate.
     private static void CheckPreviouslyStoppedReplicas(PlacementDraft draft, Worker before)
     {
         foreach (var stopped in before.StoppedShards)
@@ -307,7 +310,7 @@ internal static class Level4Evidence
 
             if (wasSilent && FindAppliedIndex(draft, after, shard) is { } appliedIndex)
             {
-                // If the worker merely could not reach the driver, its new index shows no lag.
+                // The replica may have kept up during the silence, so it is judged by its new index.
                 DistrustIfFarBehind(draft, after.Id, id, appliedIndex);
             }
             else if (MayBeCutOff(draft.GetReplica(shard, after)) && IsIndexUnchanged(before, after, id))
@@ -367,7 +370,7 @@ internal static class Level4Evidence
             }
         }
 
-        // A load report may have a vector count that proves the copy.
+        // A vector count in a load report may prove any copy, not only that of an initial member.
         foreach (var load in worker.ShardLoads)
         {
             if (draft.FindShard(load.ShardId) is { } shard)
