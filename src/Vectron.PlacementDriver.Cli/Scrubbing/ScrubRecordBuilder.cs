@@ -19,6 +19,8 @@ internal sealed class ScrubRecordBuilder(ShardOutcome outcome)
             CheckedWorkerIds = { checkedCopies.Select(copy => copy.WorkerId) },
             PoorIndexWorkerIds = { checkedCopies.Where(copy => copy.PoorIndex).Select(copy => copy.WorkerId) },
         };
+
+        // The driver stores the whole result only from feature level 5 on.
         if (outcome.IsStoredInFull)
         {
             record.Result = CreateResult();

@@ -75,7 +75,7 @@ internal sealed class SnapshotSchedule(SnapshotStore snapshots, long entriesPerS
         }
 
         // Under load one entry holds thousands of commands, so the log is also limited in bytes. This keeps the data
-        // directory below four times the snapshot size plus 64 MiB.
+        // directory below four times the snapshot size plus 64 MiB, so it applies even while a follower catches up.
         var maxLogBytes = snapshots.CurrentSizeBytes + (16 * Mebibyte);
         if (bytesSinceCapture >= maxLogBytes)
         {

@@ -72,6 +72,7 @@ internal sealed class HungReplicaMonitor : IScheduledTask
         return changes.IsEmpty ? null : new MarkHungReplicas(changes);
     }
 
+    // A shard's leader reports its members regularly. An overdue report tells the detector that the leader may be hung.
     private void RecordReports(RecordHeartbeat heartbeat)
     {
         if (heartbeat.Memberships.IsDefault)

@@ -115,7 +115,8 @@ internal sealed class TargetSearch(MovePlanning planning)
             var pool = planning.GetPool(shard);
             var others = GetOtherReplicaLocations(shard, donor.Id);
 
-            // The donor has no location if its zone has no candidates. The target must then have a zone to itself.
+            // If the donor's zone has no candidates, the pool cannot tell how well the donor is separated. A target
+            // with a zone to itself is then required, because it cannot make the spread worse.
             var donorLocation = pool.FindCandidateAtLocationOf(donor.Worker);
             var minSeparation = donorLocation is null ? Separation.Zone : GetSeparation(donorLocation, others);
             var donorToCompareWith = mustBeLighter ? donor : null;

@@ -95,8 +95,9 @@ internal readonly struct MoveSlots(
         var optionalMoves = running.CountOptionalForLeader(leaderId);
         if (isOptional)
         {
-            // Here optional moves may use all slots. Each that has added its target and is not stalled even makes room
-            // for another: with a setting of 4 and two such moves, the limit is 6. It never exceeds 8.
+            // The usual cut to three quarters is not needed, because repairs and drains get their own slots below.
+            // Each optional move that has added its target and is not stalled makes room for another. With a setting
+            // of 4 and two such moves, the limit is 6. It never exceeds 8.
             var extraSlots = Math.Min(optionalMoves.PastAdding, setting);
             return setting + extraSlots;
         }

@@ -128,8 +128,8 @@ public sealed class ReplicaPlacer
 
     private static bool WinsTie(Candidate candidate, Candidate against)
     {
-        // Prefer large zones. A zone gets at most one replica of each shard, so a large zone that is skipped now cannot
-        // make up for it with later shards.
+        // Prefer large zones. With enough zones, each gets at most one replica of a shard, so a large zone that is
+        // skipped now cannot make up for it with later shards.
         if (candidate.Rack.Zone.CandidateCount != against.Rack.Zone.CandidateCount)
         {
             return candidate.Rack.Zone.CandidateCount > against.Rack.Zone.CandidateCount;

@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>
-/// Keeps assignment lists from becoming empty. A worker ignores an empty list, so it would go on running all its
+/// Keeps deletions from emptying an assignment list. A worker ignores an empty list, so it would go on running all its
 /// deleted shards. The last of them therefore stays in the list as <see cref="Worker.LastShard"/>, at an epoch that no
 /// gateway uses, until the worker gets another shard.
 /// </summary>
@@ -18,6 +18,7 @@ internal static class LastShardKeeper
             return;
         }
 
+        // Shards is not expected to be empty: it includes the leaving shard until that shard leaves the state.
         var worker = draft.FindWorker(workerId);
         if (worker is null || worker.Shards.IsEmpty)
         {
@@ -54,6 +55,8 @@ internal static class LastShardKeeper
             return;
         }
 
+        // In these two cases the driver sends an empty list on purpose, so that the worker deletes nothing. The worker
+        // therefore still runs the kept shard.
         var getsEmptyList = draft.Freeze is not null || worker.AreAssignmentsWithheld;
         if (getsEmptyList)
         {

@@ -62,6 +62,7 @@ internal sealed class DiskSpaceDecider : IDecider
             return true;
         }
 
+        // A disk that was recently full gets one replica at a time, and only if an average replica still fits.
         return worker.DiskWasFull == true && MayFillUpWithOneMoreReplica(context, worker);
     }
 
