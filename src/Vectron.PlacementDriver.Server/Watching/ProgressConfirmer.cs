@@ -2,7 +2,7 @@ using Vectron.PlacementDriver.Replication;
 
 namespace Vectron.PlacementDriver.Server.Watching;
 
-/// <summary>Confirms periodically that this node's state contains every write that any node has acknowledged.</summary>
+/// <summary>Confirms that this node's state contains every write that any node has acknowledged.</summary>
 internal sealed class ProgressConfirmer(IReplicationHost replication, TimeProvider time, TimeSpan interval)
 {
     /// <summary>Waits for the interval, then performs a linearizable read. Concurrent callers share one read.</summary>

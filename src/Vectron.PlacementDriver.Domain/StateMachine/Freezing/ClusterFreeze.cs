@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 
 /// <summary>
 /// A freeze, which protects the cluster while its state may be outdated. Every worker gets an empty assignment list,
-/// which workers treat as "no change". Nothing is placed, moved or removed until an operator ends the freeze. Without a
+/// which workers treat as "no change". Nothing is placed, moved or removed until the freeze has ended. Without a
 /// freeze, workers would follow outdated assignments and delete data.
 /// </summary>
 public sealed record ClusterFreeze

@@ -81,6 +81,8 @@ public sealed record RegisterWorker(
         return AddOrUpdate(draft, known);
     }
 
+    // "before" is the worker's old record: a listed worker, an absent one that has come back, or a blank new one.
+    // First come the steps that need the old state, then the worker is stored, and last its replicas are checked.
     private CommandOutcome AddOrUpdate(PlacementDraft draft, Worker before)
     {
         // Another worker id may still own this Raft address, for example after a disk was replaced.
@@ -100,8 +102,6 @@ public sealed record RegisterWorker(
 
         // A new location or size is noted in the history and in the worker's LastChange.
         worker = WorkerChange.Record(draft, before, worker);
-
-        // The steps above need the old worker in the draft, so it is replaced only now.
         draft.PutAndIndex(worker);
 
         // Distrust the worker's copies that are far behind, and discard what its old process reported about moves.
@@ -167,6 +167,7 @@ public sealed record RegisterWorker(
             return MessageCode.WorkerRegistered.With(id, GrpcAddress, RaftAddress);
         }
 
+        // The updated worker is not stored yet, so the draft lacks a worker that was absent.
         var wasAbsent = draft.FindWorker(id) is null;
         if (wasAbsent || before.IsRetired)
         {
