@@ -178,8 +178,8 @@ internal static class SearchCopies
 
     private static void DistrustCopiesAfterRestart(PlacementDraft draft, Shard shard, Worker restarted)
     {
-        // A search-only worker loses its own copy. If the shard stores no list, there is nothing to remove: only
-        // workers that have run since the shard's creation count then.
+        // A search-only worker loses its own copy. A shard without a list needs no change, because the default rule
+        // already excludes a worker that has restarted since the shard's creation.
         var listedIds = shard.SearchCopies ?? [];
         if (restarted.IsSearchOnly && listedIds.Contains(restarted.Id))
         {
@@ -187,15 +187,15 @@ internal static class SearchCopies
             return;
         }
 
-        // After a replica's restart, no copy counts. That includes the listed copy of a removed worker, because that
-        // worker can return with its old id.
+        // After a replica's restart, no copy counts, which is stored as an empty list.
         if (shard.Replicas.Contains(restarted.Id) && !GetCompleteWorkerIds(draft, shard).IsEmpty)
         {
             draft.Put(shard with { SearchCopies = [] });
         }
     }
 
-    // Returns the search-only workers whose copies count as complete.
+    // Returns the search-only workers whose copies count as complete. A removed worker stays in a stored list, because
+    // it can return with its old id.
     private static ImmutableArray<ulong> GetCompleteWorkerIds(PlacementDraft draft, Shard shard)
     {
         if (shard.SearchCopies is { } listedIds)

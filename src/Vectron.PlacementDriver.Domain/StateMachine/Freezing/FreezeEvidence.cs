@@ -13,9 +13,10 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// </remarks>
 internal static class FreezeEvidence
 {
-    /// <summary>Freezes the cluster if a heartbeat shows a state that is newer than the driver's.</summary>
+    /// <summary>Freezes the cluster once two workers, or its only worker, show a newer state.</summary>
     /// <returns>
-    /// Whether the sender must get an empty assignment list because it shows a newer state; always false below
+    /// Whether this heartbeat shows a newer state, even if no freeze begins. The caller stores the result as the
+    /// worker's <c>ShowsLaterState</c>, and such a worker gets an empty assignment list. Always false below
     /// <see cref="FeatureLevels.ConfirmedFreezes"/>.
     /// </returns>
     public static bool FreezeIfOutdated(PlacementDraft draft, RecordHeartbeat heartbeat)
@@ -91,7 +92,6 @@ internal static class FreezeEvidence
                 continue;
             }
 
-            // This flag is the result of FreezeIfOutdated for that worker's last heartbeat.
             if (worker.ShowsLaterState == true)
             {
                 return true;

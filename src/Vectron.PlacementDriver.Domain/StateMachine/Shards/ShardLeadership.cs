@@ -131,7 +131,8 @@ internal static class ShardLeadership
         draft.MarkListsChanged(shard, requiresAction: endsBootstrap || endsLeadershipTransfer);
     }
 
-    // A move's SentVectors stays true only while every leader of the shard can send all vectors to the move's target.
+    // SentVectors says that every snapshot for a move's target has included the vectors. A new leader may send another
+    // snapshot, so the flag stays true only if that leader can send all vectors too.
     private static ShardMove? RecheckSentVectors(PlacementDraft draft, Shard shard, ulong newLeaderId)
     {
         if (shard.Move is not { SentVectors: true } move)
@@ -139,7 +140,7 @@ internal static class ShardLeadership
             return shard.Move;
         }
 
-        // A target that becomes the leader has all entries from the earlier leaders.
+        // A target that becomes the leader has caught up, and needs no further snapshot.
         if (move.TargetId == newLeaderId)
         {
             return move;
