@@ -107,11 +107,13 @@ internal sealed partial class SegmentLog
         }
 
         // Start a new segment, because the last segment is never deleted, even when snapshots replace its entries.
+        // The last write has already brought nextSegmentStart up to date.
         if (hasRemovedEntries && segments.LastSegmentBytes > MinRolloverBytes)
         {
             segments.StartSegment(nextSegmentStart);
         }
 
+        // The cleaner also deletes older snapshots, so a new snapshot needs it even if no segment is released.
         var releasedSegments = segments.ReleaseUpTo(compactionIndex);
         var isNewSnapshot = snapshotIndex > cleaner.SnapshotIndex;
         if (isNewSnapshot || releasedSegments is not null)

@@ -81,7 +81,7 @@ public static class CollectionStart
 
         if (replica.IsStopped)
         {
-            // A heartbeat has lacked the new shard, and the answer to that heartbeat delivered it.
+            // A new replica counts as stopped once a heartbeat does not list it. That heartbeat's answer delivered it.
             return true;
         }
 

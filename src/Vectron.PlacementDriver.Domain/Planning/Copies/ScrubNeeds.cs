@@ -45,7 +45,7 @@ public static class ScrubNeeds
 
     private static long GetRevisionForRemoval(IPlacementState state, Shard shard)
     {
-        // Ask for a newer scrub than the last only if the last has led to a removal. If its expiry were enough, a
+        // After each removal, ask for a newer scrub. Do not ask just because the last scrub has expired, or a
         // shard whose removal is paused would jump the scrub queue again and again.
         if (WasReplicaRemovedSinceComparison(state, shard))
         {

@@ -156,7 +156,7 @@ internal static class MoveSteps
 
     /// <summary>
     /// Ends a move whose target has not joined the group and is not at fault. It calls <see cref="End"/>, and then
-    /// takes back the failed start.
+    /// takes back any failed start that this has recorded against the target.
     /// </summary>
     /// <param name="draft">The state.</param>
     /// <param name="shard">The shard.</param>

@@ -218,7 +218,7 @@ public static class MoveTimeouts
     // A final removal has no limit on attempts. It is aborted only if the source's copy cannot be spared.
     private static MoveVerdict EvaluateOverdueFinalRemoval(IPlacementState state, Shard shard, ShardMove move)
     {
-        // This is false for a move without a target.
+        // If the move has a target whose copy is or may become proven, keep waiting: a rollback would lose it for good.
         var mayTargetReplaceSource = CopyRule.IsOrMayBecomeProven(state.GetReplica(shard, move.TargetId));
         if (mayTargetReplaceSource)
         {

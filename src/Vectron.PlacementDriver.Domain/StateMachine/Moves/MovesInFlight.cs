@@ -72,7 +72,7 @@ public sealed class MovesInFlight
         return worker.Shards.Count - worker.RetiringShards.Count - counts.Leaving + counts.Arriving;
     }
 
-    /// <summary>The size of all replicas that are being moved to a worker.</summary>
+    /// <summary>The size of all replicas that are being moved to a worker; zero if its disk size is unknown.</summary>
     internal ReplicaSize GetIncomingSize(ulong workerId) => countsByWorker.GetValueOrDefault(workerId).IncomingSize;
 
     /// <summary>Whether a stalled move is waiting for this worker.</summary>
@@ -95,7 +95,7 @@ public sealed class MovesInFlight
         return slots.FindReachedLimit(leaderId, sourceId, target);
     }
 
-    /// <summary>Counts a move that is about to begin.</summary>
+    /// <summary>Counts a move as if it were about to begin: its replicas have yet to leave and arrive.</summary>
     internal void Add(Shard shard, MoveKind kind, ulong sourceId, ulong targetId) =>
         AddToCounts(shard, kind, sourceId, targetId, isLeaving: sourceId != 0, isArriving: targetId != 0);
 
@@ -122,6 +122,7 @@ public sealed class MovesInFlight
         AddToCounts(shard, move.Kind, move.SourceId, move.TargetId, isLeaving, isArriving);
         if (state.FeatureLevel >= FeatureLevels.RepairsFirst && StalledMoves.IsStalled(state, move))
         {
+            // MoveSlots reads only the numbers of stalled moves, so their leaving and arriving replicas do not matter.
             stalled ??= new MovesInFlight(state, reservesRepairSlots: false);
             stalled.Add(shard, move.Kind, move.SourceId, move.TargetId);
             if (StalledMoves.WaitsForTarget(state, shard))

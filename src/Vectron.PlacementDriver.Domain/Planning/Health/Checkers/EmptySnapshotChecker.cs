@@ -45,7 +45,7 @@ internal sealed class EmptySnapshotChecker : ShardChecker
     private static bool IsDeadButKept(Replica replica) =>
         replica.IsDead && CopyRule.IsKeptWhileSilent(replica.State, replica.Shard, replica.WorkerId);
 
-    // The leader sends the snapshot, so a missing leader alone can make a new replica look unsafe. That passes if
+    // The leader sends the snapshot, so a missing leader alone can make a new replica look unsafe. That is temporary if
     // every other replica could send all vectors once it is elected. Other checks report the missing leader.
     private static bool NeedsOnlyAnElection(PlacementSnapshot snapshot, Shard shard)
     {
