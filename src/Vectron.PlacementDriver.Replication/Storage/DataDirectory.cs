@@ -156,8 +156,10 @@ internal sealed partial class DataDirectory : IDisposable
     {
         if (File.Exists(QuarantinePath))
         {
-            var mismatch = ChecksummedFile.Read(QuarantinePath, QuarantineKind, FileVersion, StorageJson.Default.StateMismatch);
-            throw new DataDirectoryException($"data directory {Path} is quarantined: {mismatch.Describe()} ({QuarantinePath})");
+            var mismatch = ChecksummedFile.Read(
+                QuarantinePath, QuarantineKind, FileVersion, StorageJson.Default.StateMismatch);
+            throw new DataDirectoryException(
+                $"data directory {Path} is quarantined: {mismatch.Describe()} ({QuarantinePath})");
         }
     }
 

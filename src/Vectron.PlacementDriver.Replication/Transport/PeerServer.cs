@@ -74,7 +74,8 @@ internal sealed class PeerServer(
         if (carriesMemberList && request.ConfigurationVersion > local.Members.Version)
         {
             guard.RequireExpectedRecipient(context);
-            var candidateMembers = MemberConfiguration.Decode(request.Configuration.Span, "the candidate's member list");
+            var candidateMembers = MemberConfiguration.Decode(
+                request.Configuration.Span, "the candidate's member list");
             await engine.AdoptNewerMemberListAsync(candidateMembers, request.ConfigurationVersion);
         }
 

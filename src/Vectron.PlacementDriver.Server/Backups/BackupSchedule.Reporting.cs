@@ -19,7 +19,8 @@ internal sealed partial class BackupSchedule
     private async Task RunAndReportHangAsync(Action useFolder, TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(timeout, time);
-        var work = Task.Factory.StartNew(useFolder, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        var work = Task.Factory.StartNew(
+            useFolder, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         var hasLoggedHang = false;
         while (true)
         {
@@ -37,7 +38,8 @@ internal sealed partial class BackupSchedule
                 hasLoggedHang = true;
             }
 
-            _ = notices.Add($"a scheduled backup to {options.BackupDirectory} hung within the last hour; check the volume");
+            _ = notices.Add(
+                $"a scheduled backup to {options.BackupDirectory} hung within the last hour; check the volume");
         }
 
         await work;

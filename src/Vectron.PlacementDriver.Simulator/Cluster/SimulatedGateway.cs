@@ -44,7 +44,9 @@ internal sealed class SimulatedGateway(
         routes.Forget(collection);
     }
 
-    /// <summary>Writes a vector into every shard of a collection that has just been created, as Vectron's quick start does.</summary>
+    /// <summary>
+    /// Writes a vector into every shard of a collection that has just been created, as Vectron's quick start does.
+    /// </summary>
     /// <param name="collection">The collection.</param>
     /// <param name="onCompleted">Receives whether every shard accepted its vector.</param>
     public void WriteFirst(string collection, Action<bool> onCompleted) =>
@@ -210,7 +212,9 @@ internal sealed class SimulatedGateway(
         onCompleted: outcome => Searches.Record(outcome, timeline.Elapsed));
 
     /// <summary>Reads back every tracked vector, using the driver's current routes.</summary>
-    /// <param name="onCompleted">Receives the number of unreadable vectors and the total number of tracked vectors.</param>
+    /// <param name="onCompleted">
+    /// Receives the number of unreadable vectors and the total number of tracked vectors.
+    /// </param>
     public void ReadAll(Action<int, int> onCompleted) =>
         new GatewayReadBack(timeline, routes, collections, writtenVectors, ReadVector, onCompleted).Start();
 

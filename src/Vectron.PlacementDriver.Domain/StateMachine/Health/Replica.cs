@@ -323,7 +323,9 @@ public readonly struct Replica
         }
     }
 
-    /// <summary>Whether the replica is the target of the current move, and every snapshot sent to it had all vectors.</summary>
+    /// <summary>
+    /// Whether the replica is the target of the current move, and every snapshot sent to it had all vectors.
+    /// </summary>
     internal bool WasSentFullSnapshots =>
         IsMoveTarget && Worker is { HasFullSnapshots: true } && Shard.Move is { SentVectors: true };
 
