@@ -25,8 +25,8 @@ public sealed class HeartbeatBuffer
 
     /// <summary>
     /// Raised for every heartbeat that this node receives as the leader, even if the heartbeat is not buffered or is
-    /// never committed. It may be raised twice for one heartbeat. Handlers run on several threads: they must be quick
-    /// and must not throw.
+    /// never committed. A heartbeat that is buffered and then goes through the log after all raises it twice. Handlers
+    /// run on several threads: they must be quick and must not throw.
     /// </summary>
     public event Action<RecordHeartbeat>? Received;
 

@@ -246,7 +246,7 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     // at the uncommitted entries instead, because a follower that lacks them would reject the round.
     private void PlanFirstRound()
     {
-        // If more entries than this are uncommitted, the round starts with the newest of them.
+        // The round goes back at most this far from the empty entry, even if older entries are uncommitted too.
         const int MaxResentEntries = 16;
 
         var lastIndex = AuditTrail.LastEntryIndex;

@@ -146,7 +146,7 @@ internal static class MoveSteps
             placedByHand = ListReplicasPlacedByHand(shard, newlyPlacedId: move.TargetId);
         }
 
-        // Published is an older membership that gateways get during a move. Without it, they get the current one.
+        // During the move, gateways may have got an older membership (Published). Now they get the current one.
         draft.Put(updated with { Move = null, Published = null, PlacedByHand = placedByHand });
         RecordStartResult(draft, move, isCompleted);
         var seconds = (draft.ClockUnixMs - move.StartedUnixMs) / 1000;
@@ -176,7 +176,7 @@ internal static class MoveSteps
 
         if (!barsTarget)
         {
-            // Callers ask for this only while the target is starting, so End has just made it a former host.
+            // barsTarget is false only for a target that was still starting, which End has just barred.
             FormerHostLedger.UnbarNewest(draft, shard.Id);
         }
     }

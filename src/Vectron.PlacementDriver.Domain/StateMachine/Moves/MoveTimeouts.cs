@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <remarks>
 /// <list type="bullet">
 /// <item>Retry extends the deadline. It costs nothing, because every heartbeat's answer repeats the assignments.</item>
-/// <item>GiveUp ends a move that has not changed the group, and may bar its target from the shard for a while.</item>
+/// <item>GiveUp ends a move that has added no replica, and may bar its target from the shard for a while.</item>
 /// <item>Cancel ends such a move without barring its target.</item>
 /// <item>RollBack removes the target. It is the last resort, because the target can never rejoin the group.</item>
 /// </list>
@@ -218,7 +218,8 @@ public static class MoveTimeouts
     // A final removal has no limit on attempts. It is aborted only if the source's copy cannot be spared.
     private static MoveVerdict EvaluateOverdueFinalRemoval(IPlacementState state, Shard shard, ShardMove move)
     {
-        // If the move has a target whose copy is or may become proven, keep waiting: a rollback would lose it for good.
+        // Keep waiting if the target's copy is or may become proven, because a rollback would lose it for good. For a
+        // move without a target, this check is false.
         var mayTargetReplaceSource = CopyRule.IsOrMayBecomeProven(state.GetReplica(shard, move.TargetId));
         if (mayTargetReplaceSource)
         {

@@ -95,7 +95,7 @@ public sealed class MovesInFlight
         return slots.FindReachedLimit(leaderId, sourceId, target);
     }
 
-    /// <summary>Counts a move as if it were about to begin: its replicas have yet to leave and arrive.</summary>
+    /// <summary>Counts the slots that a move holds, and assumes that its replicas have yet to move.</summary>
     internal void Add(Shard shard, MoveKind kind, ulong sourceId, ulong targetId) =>
         AddToCounts(shard, kind, sourceId, targetId, isLeaving: sourceId != 0, isArriving: targetId != 0);
 
@@ -122,7 +122,8 @@ public sealed class MovesInFlight
         AddToCounts(shard, move.Kind, move.SourceId, move.TargetId, isLeaving, isArriving);
         if (state.FeatureLevel >= FeatureLevels.RepairsFirst && StalledMoves.IsStalled(state, move))
         {
-            // MoveSlots reads only the numbers of stalled moves, so their leaving and arriving replicas do not matter.
+            // A stalled move is also counted in a second set, which tells MoveSlots how many slots such moves hold. Add
+            // counts the same slots for a running move as for a planned one.
             stalled ??= new MovesInFlight(state, reservesRepairSlots: false);
             stalled.Add(shard, move.Kind, move.SourceId, move.TargetId);
             if (StalledMoves.WaitsForTarget(state, shard))

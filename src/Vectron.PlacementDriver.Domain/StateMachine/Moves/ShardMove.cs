@@ -57,8 +57,8 @@ public sealed record ShardMove
 
     /// <summary>
     /// The log index that the target must reach; 0 while no member has reported an index. Each heartbeat of the target
-    /// sets the goal for the next one to the other members' highest index. If that was 100, a target that now reports
-    /// 100 has caught up, even if the others have moved on to 120.
+    /// is checked against the goal, and then sets it to the other members' highest index. So if the others were at 100
+    /// at the target's previous heartbeat, a report of 100 is enough, even if they have moved on to 120.
     /// </summary>
     public ulong CatchUpGoal { get; init; }
 

@@ -83,7 +83,7 @@ internal static class EpochBump
         {
             Epoch = shard.Epoch + Increment,
 
-            // Published holds an older membership for gateways. Without it, they get the raised epoch.
+            // Drop the older membership that gateways get during a move, so that they get the raised epoch.
             Published = null,
 
             // Forget the members and epochs that workers reported during an earlier freeze.

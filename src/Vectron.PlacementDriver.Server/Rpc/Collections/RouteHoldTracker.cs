@@ -79,7 +79,8 @@ internal sealed class RouteHoldTracker(RunningClusterClock clock, long createdUn
 
     private RouteHold DecideHold(long nowUnixMs)
     {
-        // Until the deleted shards have stopped, searches would find their vectors.
+        // Until the deleted shards have stopped, searches would find their vectors. The time limit for this hold is in
+        // NewCollections, which stops asking once the collection is no longer new.
         var mayStillBeStopping = nowUnixMs < lastDropUnixMs + StopMs;
         if (workersHaveDeletedShards || mayStillBeStopping)
         {
