@@ -56,7 +56,7 @@ internal sealed class FirstElection(RaftNode node, ElectionControl elections, Ti
     {
         try
         {
-            // The voter does not look at isEmpty, which describes this node.
+            // The voter ignores isEmpty, so false will do even though this node is new.
             var response = await node.HelloClient.SendHelloAsync(
                 voter.Identity.NodeId, voter.Identity.Address, isEmpty: false, cancellationToken);
 

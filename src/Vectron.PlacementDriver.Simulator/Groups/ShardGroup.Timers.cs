@@ -118,7 +118,8 @@ internal sealed partial class ShardGroup
         Leader = workerId;
         if (!replicas[workerId].IsInSync)
         {
-            // The winner has had no leader to follow since it started. Any writes that it missed become a gap.
+            // The winner has had no leader to follow since it started. No live member has a longer log, so nobody can
+            // supply the writes that it missed. They stay missing from its copy.
             CatchUp(replicas[workerId]);
         }
 

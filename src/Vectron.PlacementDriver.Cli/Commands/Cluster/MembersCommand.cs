@@ -121,6 +121,7 @@ internal static class MembersCommand
                 var removed = await session.Admin.RemoveMemberAsync(change.RemoveMember, callOptions, cancellationToken);
                 return new ChangeCommand.Result(removed.Value.Message);
             case DryRunRequest.ChangeOneofCase.TransferLeadership:
+                // This is a step of 'members replace' if the old node is the leader.
                 return await LeaderCommand.TransferAsync(session, change, cancellationToken);
             default:
                 // The only other change that these commands build is a readmission.

@@ -10,6 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// A worker that reports a shard's members claims to lead that shard. If the driver does not know the worker as a
 /// member, it is a <em>stranger</em>. The state may come from a backup that was taken before the shard moved there. But
 /// the stranger may also belong to another cluster with the same shard ids, so its claim needs confirmation.
+/// Below the feature level <c>ConfirmedFreezes</c>, a stranger is believed without it.
 /// </remarks>
 internal static class ReportedMembers
 {

@@ -43,6 +43,7 @@ internal static class Level3CopyRule
             return false;
         }
 
+        // Without a given target, only the leader's side of the snapshot is checked.
         var targetLacksFullSnapshots = target is { HasFullSnapshots: false };
         return !CopyProof.CanSendAllVectors(state, shard, shard.LeaderId) || targetLacksFullSnapshots;
     }
@@ -175,6 +176,7 @@ internal static class Level3CopyRule
     /// <summary>During a move: why its source must not leave the shard yet; null if it may.</summary>
     public static CodedMessage? FindObstacleToLeaving(IPlacementState state, Shard shard, ShardMove move)
     {
+        // In a rollback, the source is the move's former target. It must stay only if it is the only complete copy.
         if (!move.IsRollBack && !DoMarksAllowRemoval(state, shard, move.SourceId))
         {
             return MessageCode.ShardHasMarkedReplica.With(shard.FindMarkedReplica(), shard.Id);

@@ -49,6 +49,7 @@ internal static class ReshapeSteps
             Phase = ReshapePhase.Sealing,
             PhaseSinceUnixMs = draft.ClockUnixMs,
             DeadlineUnixMs = draft.ClockUnixMs + MoveLimits.GetPhaseTimeoutMs(draft, attempts: 0),
+            // Ready lists the successors that have finished the current phase, so it starts empty again.
             Ready = [],
         });
         foreach (var id in reshape.Origins)
@@ -103,7 +104,7 @@ internal static class ReshapeSteps
             var origin = draft.FindShard(id)!.WithCurrentEpochPublished();
             PutAndNotify(draft, origin with
             {
-                // Unsealing raises the epoch, as sealing did.
+                // Unsealing raises the epoch too. Unlike in Seal, gateways get the new epoch at once.
                 Epoch = origin.Sealed ? origin.Epoch + 1 : origin.Epoch,
                 Sealed = false,
                 ReshapeId = 0,

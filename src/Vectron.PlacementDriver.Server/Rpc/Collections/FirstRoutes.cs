@@ -18,7 +18,8 @@ namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 /// </summary>
 /// <remarks>
 /// A <see cref="RouteHold"/> says why the routes are held back: workers are starting the shards, or still run the
-/// shards of a deleted collection with the same name.
+/// shards of a deleted collection with the same name. If the hold lasts until a call's deadline is near, the call gets
+/// the routes with a warning in the first case, and UNAVAILABLE in the second.
 /// </remarks>
 internal sealed class FirstRoutes
 {

@@ -11,7 +11,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Lifecycle;
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker, with
-/// <see cref="RejectionReason.InvalidArgument"/> if the time is too far ahead or is not in the future, and with
+/// <see cref="RejectionReason.InvalidArgument"/> if a time other than 0 is too far ahead or not in the future, and with
 /// <see cref="RejectionReason.FailedPrecondition"/> if the worker's disk is lost.
 /// </remarks>
 /// <param name="WorkerId">The worker.</param>
@@ -65,7 +65,8 @@ public sealed record SetWorkerMaintenance(ulong WorkerId, long UntilUnixMs) : Co
 
     private void EndMaintenance(PlacementDraft draft, Worker worker)
     {
-        // The worker may still be offline, so it is flagged until its next heartbeat. The flag stores false as null.
+        // The worker may still be offline, so it counts as possibly stopped until its next heartbeat.
+        // Earlier feature levels do not have this flag, so there it stays null.
         var awaitsHeartbeat = draft.FeatureLevel >= FeatureLevels.ReturnFromMaintenance;
         draft.Put(worker with
         {

@@ -87,7 +87,7 @@ public static class LivenessCheck
         ImmutableArray<SilentWorker>.Builder? silent = null;
         foreach (var (id, worker) in snapshot.Workers)
         {
-            // A retired worker counts as silent at once, because its heartbeats are rejected.
+            // A retired worker's heartbeats are rejected, so it counts as silent however recent its last one is.
             var isSilent = worker.LastHeartbeatUnixMs <= cutoffUnixMs || worker.IsRetired;
             if (isSilent && isCandidate(worker))
             {
