@@ -119,7 +119,8 @@ internal sealed record WorkersReport(long Revision, ImmutableArray<WorkersReport
             [.. GetModes(worker)],
             incompleteCopies)
         {
-            // The raw figures above go into the JSON. For the table, missing figures and placeholders become null.
+            // The raw figures above go into the JSON. For the table, missing figures become null. So does the fixed
+            // 50 % that Vectron's workers send for both CPU and disk.
             ShownLoad = MeasuredLoad.Of(
                 load.CpuMilliPercent, load.MemoryMilliPercent, load.DiskMilliPercent, load.VectorCount),
         };

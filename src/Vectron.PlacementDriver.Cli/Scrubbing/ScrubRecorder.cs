@@ -28,10 +28,10 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
     // An operator confirmed these workers' copies during the scrub, so the driver dropped the results for them.
     private readonly HashSet<ulong> confirmedWorkerIds = [];
 
-    /// <summary>Why the driver failed to mark some copies; null if it did not.</summary>
+    /// <summary>Why the driver failed to mark some copies; null if no marking failed.</summary>
     public string? MarkFailure { get; private set; }
 
-    /// <summary>Why the driver failed to record some shards; null if it did not.</summary>
+    /// <summary>Why the driver failed to record some shards; null if no needed record failed.</summary>
     public string? RecordFailure { get; private set; }
 
     /// <summary>Queues an outcome. Safe for concurrent callers.</summary>

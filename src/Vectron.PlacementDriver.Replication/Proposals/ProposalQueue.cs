@@ -12,7 +12,8 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     private readonly Channel<PendingProposal> channel = Channel.CreateBounded<PendingProposal>(
         new BoundedChannelOptions(capacity) { SingleReader = true, AllowSynchronousContinuations = true });
 
-    // Low-priority commands are refused once the queue is half full, which leaves room for heartbeats under overload.
+    // Low-priority commands, such as creating a collection, are refused once the queue is half full. That leaves room
+    // for heartbeats under overload. Priority decides what is accepted; urgency decides what is sent without delay.
     private readonly int lowPriorityCapacity = Math.Max(1, capacity / 2);
 
     // The totals of the queued proposals. Enqueue counts a proposal before it writes the proposal to the channel.

@@ -35,7 +35,8 @@ internal sealed class LeaderMonitor : IDisposable
         new(ReplicationFailure.Unavailable, "this node is stopping and does not hear from a leader; try another node");
 
     /// <summary>
-    /// After a delay, cancels <see cref="StoppedToken"/> and the <see cref="LeaderChangedToken"/> of that moment.
+    /// After a delay, cancels <see cref="StoppedToken"/>. It then also cancels <see cref="LeaderChangedToken"/>, to
+    /// wake the callers that are waiting for a leader.
     /// </summary>
     public void StopAfter(TimeSpan delay)
     {

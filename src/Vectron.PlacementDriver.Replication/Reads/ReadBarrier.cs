@@ -166,5 +166,6 @@ internal sealed class ReadBarrier
         return placement.Current;
     }
 
+    // The task is null if the round got no read index.
     private readonly record struct RoundResult(Task<PlacementSnapshot>? StateAtReadIndex);
 }

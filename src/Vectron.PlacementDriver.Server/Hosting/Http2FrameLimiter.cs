@@ -151,7 +151,7 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
                 newestStreamId = Math.Max(newestStreamId, frame.StreamId);
                 break;
             case DataFrameType when frame.PayloadLength > 0:
-                // The body of a call is free.
+                // The body of a call is free. An empty data frame counts as a control frame, in the default case.
                 break;
             case ResetStreamFrameType when frame.StreamId <= maxFreeResetStreamId:
                 // The call has run long enough for a free reset.

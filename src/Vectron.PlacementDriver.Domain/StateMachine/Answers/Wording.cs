@@ -16,7 +16,7 @@ internal static class Wording
     private const long MinuteMs = 60 * SecondMs;
     private const long HourMs = 60 * MinuteMs;
 
-    /// <summary>Formats worker ids as "worker 3" or "workers 3, 5 and 7".</summary>
+    /// <summary>Formats worker ids as "worker 3", "workers 3, 5 and 7" or, above ten, "12 workers".</summary>
     public static string FormatWorkers(IReadOnlyCollection<ulong> ids) => FormatIdList("worker", ids);
 
     /// <summary>Formats shard ids as "shard 3" or "12 shards (3, 5, 7, 9, 11 and 7 more)".</summary>

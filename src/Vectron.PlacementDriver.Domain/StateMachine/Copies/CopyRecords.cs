@@ -107,6 +107,7 @@ public static class CopyRecords
                 : shard;
         }
 
+        // Unlike in WithReason, the latest verdict replaces even a stronger reason: a lacking copy can become stale.
         var reason = finding.Verdict == CopyVerdict.Stale ? CopyReason.Stale : CopyReason.Lacking;
         var marked = draft.FeatureLevel < FeatureLevels.CopyReasons
             ? shard.WithLegacyMark(workerId, isMarked: true)
@@ -143,6 +144,7 @@ public static class CopyRecords
 
     /// <summary>
     /// Returns the shard with <see cref="CopyReason.Late"/> recorded against a replica that is about to be added.
+    /// Below feature level 5, no reason is recorded: the replica is unproven because no list names it as proven.
     /// </summary>
     /// <param name="shard">The shard.</param>
     /// <param name="draft">The state.</param>

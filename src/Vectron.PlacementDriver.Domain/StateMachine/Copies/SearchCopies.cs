@@ -39,7 +39,8 @@ internal static class SearchCopies
             return completeWorkerIds.Contains(worker.Id);
         }
 
-        // A shard stores no list until it needs an exception to this default rule.
+        // The default rule: the copy counts if its worker has run since the shard's creation. A shard stores a list
+        // only once it needs an exception, for example after a replica's restart.
         return state.GetReplica(shard, worker).HasRunSinceCreation;
     }
 

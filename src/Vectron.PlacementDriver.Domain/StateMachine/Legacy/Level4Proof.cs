@@ -24,7 +24,8 @@ internal static class Level4Proof
 {
     /// <summary>
     /// Records a proof for a replica that has caught up. If no fact proves the replica but it is probably complete,
-    /// records that guess instead. Returns the updated shard.
+    /// records that guess instead. Either also clears <c>CopyFailedUnixMs</c>, so plans no longer expect the next
+    /// proof to fail. Returns the updated shard.
     /// </summary>
     public static Shard ProveIfPossible(in Replica replica)
     {

@@ -111,7 +111,8 @@ internal static class Level4Records
 
     private static ImmutableArray<ulong> KeepKnownInitialMembers(Shard shard, ImmutableArray<ulong> completeIds)
     {
-        // An import raises the epoch by this large amount. So do a restore and the end of a freeze.
+        // An import raises the epoch by this large amount. A restore and the end of a freeze do the same, so their
+        // shards are treated as imported too.
         var mayBeImported = shard.Epoch >= EpochBump.Increment;
         if (mayBeImported)
         {

@@ -18,8 +18,8 @@ public static class ImportRule
     public const int MaxParts = 1_000;
 
     /// <summary>
-    /// The highest id that can be imported. Ids are sent as 32 bits, and some ids must remain free for new workers and
-    /// shards.
+    /// The highest id that can be imported. Ids are sent as 32 bits. The import raises the id counters by one margin,
+    /// and a second margin remains free for new workers and shards.
     /// </summary>
     public const ulong MaxId = uint.MaxValue - (2 * ImportCluster.IdAndEpochMargin);
 

@@ -6,7 +6,7 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 
 /// <summary>
-/// Reports copies that lack vectors, according to a scrub. Copies on search-only workers are reported too. The usual
+/// Reports copies that a scrub has marked as lacking or stale, including those on search-only workers. The usual
 /// repair is a <em>refill</em>, which overwrites a worker's data with that of another worker, the <em>donor</em>.
 /// </summary>
 internal sealed class MarkedCopyChecker : ShardChecker

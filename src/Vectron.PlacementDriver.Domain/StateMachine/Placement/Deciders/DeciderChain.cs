@@ -40,7 +40,10 @@ public static class DeciderChain
     /// <summary>The verdict of the shard deciders: the first objection, or Yes.</summary>
     public static Verdict EvaluateShard(in PlacementRequest request) => Evaluate(ShardDeciders, request);
 
-    /// <summary>The verdict of the whole chain: the first objection, or Yes.</summary>
+    /// <summary>
+    /// The verdict of the whole chain: the first No or Throttle, or else Yes. A request without a shard goes only to
+    /// the worker deciders.
+    /// </summary>
     public static Verdict Evaluate(in PlacementRequest request)
     {
         var verdict = EvaluateWorker(request);
