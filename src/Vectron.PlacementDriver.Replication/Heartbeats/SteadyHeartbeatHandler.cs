@@ -101,7 +101,7 @@ internal sealed class SteadyHeartbeatHandler
     /// <summary>Answers the steady heartbeats in a follower's batch.</summary>
     /// <returns>
     /// The outcomes, with null for each proposal that has to go through the log, and the log index that they are based
-    /// on. Null if this node could not confirm its leadership.
+    /// on. The whole result is null if a leadership check was made and failed.
     /// </returns>
     public async ValueTask<(CommandOutcome?[] Outcomes, long Index)?> AnswerBatchAsync(
         ImmutableArray<Proposal> proposals, CancellationToken cancellationToken)
@@ -112,6 +112,7 @@ internal sealed class SteadyHeartbeatHandler
         var outcomes = new CommandOutcome?[proposals.Length];
         if (!node.IsLeader)
         {
+            // The caller passes the proposals to BatchCommitter, which refuses them unless this node leads by then.
             return (outcomes, localState.AppliedIndex);
         }
 

@@ -25,8 +25,8 @@ internal sealed class BatchCommitter(IConsensus node, ClusterClock clock, Func<P
             return (SendResult.NotAppended, null);
         }
 
-        // If a worker registers again in this batch, the state machine needs that worker's last heartbeats. Any that
-        // are only buffered so far are put in front, as one extra proposal.
+        // The state machine cannot see buffered heartbeats. If a command needs some, as when a worker registers again,
+        // they are put in front of the batch, as one extra proposal.
         var prepared = heartbeats.PrepareForLog(getState(), proposals, clock.NowUnixMs);
         var entry = Encode(new CommandBatch(clock.NowUnixMs, prepared));
         using var span = ReplicationTracing.Source.StartActivity("commit entry");

@@ -55,7 +55,7 @@ internal sealed partial class RaftEngine
         return requestTerm == leaderTerm || requestTerm == leaderTerm + 1;
     }
 
-    /// <summary>Records that this node is a candidate in a term and has voted for itself.</summary>
+    /// <summary>Lets the legacy log keep a second copy of this node's stored vote for itself.</summary>
     public void RecordSelfVote(long term) => log.OnVoted(term, local.Identity.MemberId);
 
     /// <summary>

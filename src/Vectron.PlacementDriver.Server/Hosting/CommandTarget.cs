@@ -78,7 +78,7 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
         }
     }
 
-    // A call sends either a token or a client certificate, never both.
+    // A call sends either a token or a client certificate, never both: a node would grant only the token's rights.
     private CommandTarget WithOneCredential(SettingValues values)
     {
         var isCertificateFromFlag = values[NodeSettings.TlsCert].Source == SettingSource.CommandLine;

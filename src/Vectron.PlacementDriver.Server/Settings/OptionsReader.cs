@@ -89,6 +89,7 @@ internal static class OptionsReader
     private static ClusterSettings ReadInitialClusterSettings(SettingReader reader) => new()
     {
         // The original Go driver's environment variables can replace the defaults of the first two settings.
+        // An invalid value there, such as an even replication factor, is ignored with a warning.
         ShardsPerCollection = reader.ReadIntOrGoVariable(NodeSettings.ShardsPerCollection, 1, MaxShardsPerCollection),
         ReplicationFactor = reader.ReadIntOrGoVariable(
             NodeSettings.ReplicationFactor, 1, MaxReplicationFactor, mustGoValueBeOdd: true),

@@ -5,11 +5,12 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
 /// What a shard remembers of its scrubs. Every scrub is a <em>visit</em>. It is also a <em>comparison</em> if it read every
-/// replica that has its disk, and the members did not change meanwhile. A comparison without differences is <em>clean</em>.
+/// replica that has its disk, and the members did not change meanwhile. A comparison is <em>clean</em> if it leaves
+/// no difference and marks no replica.
 /// </summary>
 /// <remarks>
 /// An <em>empty visit</em> found no vectors in any replica. It is not a comparison, because replicas that have lost
-/// their search indexes also look empty.
+/// their search indexes also look empty. It cancels the previous comparison: only that comparison's time is kept.
 /// <para>Scrubs can overlap. The <em>newest</em> scrub began last, but another may be recorded after it.</para>
 /// </remarks>
 public sealed record ScrubRecord
@@ -23,7 +24,7 @@ public sealed record ScrubRecord
     /// <summary>The shard's highest applied index when the newest comparison or empty visit began.</summary>
     public ulong AppliedIndex { get; init; }
 
-    /// <summary>When the newest comparison was recorded, by the cluster clock.</summary>
+    /// <summary>When the newest comparison was recorded, by the cluster clock; 0 for never.</summary>
     public long ComparedUnixMs { get; init; }
 
     /// <summary>The revision at which the newest visit began.</summary>

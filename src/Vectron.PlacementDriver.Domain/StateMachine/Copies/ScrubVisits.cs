@@ -27,6 +27,7 @@ internal static class ScrubVisits
             WasEmpty = null,
         };
 
+        // An empty result counts as a plain visit if the members have changed, or a newer comparison is recorded.
         var hasSameMembers = scrubbed.Epoch == shard.Epoch;
         if (result.IsEmpty == true && hasSameMembers && !IsSuperseded(result, record))
         {

@@ -38,7 +38,7 @@ public static class RestoreRule
     // The id counters start here, and stay raised after a removal.
     private const ulong FirstId = 1;
 
-    /// <summary>Explains, for a dry run, why a backup cannot be restored into a cluster; null if it can.</summary>
+    /// <summary>Explains, for a dry run, that a cluster is not initialized or not new; otherwise null.</summary>
     public static CodedMessage? FindObstacle(PlacementSnapshot state) =>
         ExplainUnlessInitializedAndNew(state.Identity, state.FeatureLevel, NextIds.Of(state));
 
@@ -52,7 +52,8 @@ public static class RestoreRule
         && HasBlockingRerankers(state.FeatureLevel, state.NextRerankerId);
 
     /// <summary>
-    /// Like <see cref="FindObstacle(PlacementSnapshot)"/>, but an import in progress is an obstacle too.
+    /// Explains why a real restore cannot begin or finish; null if it can. The obstacles are an import in progress,
+    /// and those of <see cref="FindObstacle(PlacementSnapshot)"/>.
     /// </summary>
     internal static CodedMessage? FindObstacle(PlacementDraft draft) => draft.Freeze?.Import is not null
         ? draft.Freeze.Reason

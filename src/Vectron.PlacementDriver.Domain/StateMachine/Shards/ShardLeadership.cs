@@ -125,6 +125,8 @@ internal static class ShardLeadership
     private static void AcceptLeader(PlacementDraft draft, Shard shard, ulong leaderId)
     {
         var move = RecheckSentVectors(draft, shard, leaderId);
+
+        // Any new leader ends a requested transfer, even if it is not the preferred one.
         var endsBootstrap = !shard.Bootstrapped;
         var endsLeadershipTransfer = shard.PreferredLeaderId != NoLeader;
         draft.Put(shard with { LeaderId = leaderId, Bootstrapped = true, PreferredLeaderId = NoLeader, Move = move });

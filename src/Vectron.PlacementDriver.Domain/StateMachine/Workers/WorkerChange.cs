@@ -16,7 +16,7 @@ public sealed record WorkerChange(long UnixMs)
 {
     private const long RecentAfterHoldMs = 86_400_000;
 
-    /// <summary>Where the worker used to be; null if only its size changed, or if it has returned there.</summary>
+    /// <summary>Where the worker was before this and its other recent changes; null if it is there now.</summary>
     public WorkerLocation? FormerLocation { get; init; }
 
     /// <summary>When the moves that the change causes may start, by the cluster clock.</summary>
