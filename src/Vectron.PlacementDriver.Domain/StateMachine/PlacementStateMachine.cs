@@ -74,8 +74,9 @@ public sealed class PlacementStateMachine
             return storedOutcome;
         }
 
-        // An invalid command is invalid on every retry, so its outcome need not be stored under the key. Older feature
-        // levels still store that outcome.
+        // Execute validates every command. This extra check only keeps the rejection from being stored under the key,
+        // which is needless because every retry is invalid too. Older feature levels store it, and must keep doing so:
+        // stored outcomes are part of the state, which has to be the same on old and new nodes.
         if (draft.FeatureLevel >= FeatureLevels.CodedMessages && proposal.Command.Validate() is { } commandError)
         {
             return CommandOutcome.Rejected(RejectionReason.InvalidArgument, commandError);

@@ -97,8 +97,9 @@ public static class AssignmentList
             return true;
         }
 
-        // A search-only worker reports no epochs, so it never releases a deleted shard. The shard stays listed, unless
-        // a new collection has taken its collection's name: searches in the new collection must not reach it.
+        // A search-only worker reports no epochs, so it never releases a deleted shard. The shard stays listed until it
+        // leaves the state. It goes earlier only if a new collection has taken its collection's name, because searches
+        // in the new collection must not reach it.
         return !ShardRetirement.IsSuperseded(snapshot, shard);
     }
 

@@ -89,8 +89,9 @@ internal static class CopyEvidence
 
         var worker = draft.FindWorker(before.Id)!;
 
-        // After a start, a replica reports no index until the next write, so every heartbeat would find the same lag.
-        // The loop judges that lag and collects the shard. Then the stored index is raised to the shard's highest.
+        // A restarted replica reports no index until the next write. If its stored index is 10 and the others are at
+        // 200, every heartbeat would find that lag again. So once the loop has judged the lag, RaiseUnreported stores
+        // 200 for the replica, provided that it names a leader and still reports no index.
         List<ulong>? shardIdsWithOldIndex = null;
         foreach (var replica in GetNonRetiringReplicas(draft, worker))
         {

@@ -70,7 +70,8 @@ internal static class FreezeEvidence
         }
     }
 
-    // An absent worker that was only forgotten is still registered: its next heartbeat lists it again.
+    // An absent worker that was only forgotten is still registered: its next heartbeat lists it again. Removed is true
+    // for all other absent workers, including the retired ones.
     private static bool IsRegistered(PlacementDraft draft, ulong workerId) =>
         draft.FindWorker(workerId) is { IsRetired: false } || draft.FindAbsentWorker(workerId) is { Removed: false };
 

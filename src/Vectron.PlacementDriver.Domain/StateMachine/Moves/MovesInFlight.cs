@@ -123,7 +123,7 @@ public sealed class MovesInFlight
         if (state.FeatureLevel >= FeatureLevels.RepairsFirst && StalledMoves.IsStalled(state, move))
         {
             // A stalled move is also counted in a second set, which tells MoveSlots how many slots such moves hold. Add
-            // counts the same slots for a running move as for a planned one.
+            // may overstate the leaving and arriving replicas here, but MoveSlots does not read those counts.
             stalled ??= new MovesInFlight(state, reservesRepairSlots: false);
             stalled.Add(shard, move.Kind, move.SourceId, move.TargetId);
             if (StalledMoves.WaitsForTarget(state, shard))

@@ -25,6 +25,8 @@ internal static class RemovalTable
         // From here on, a removal relies on other replicas that are proven and live.
         { IsNewcomer: true } when HasProvenOthers(replica, atLeast: 1) => RemovalVerdict.NeverProven,
         _ when HasProvenOthers(replica, atLeast: replica.Shard.ReplicationFactor) => RemovalVerdict.EnoughProven,
+
+        // Here the replacement itself is that other replica: it is proven and live by the time of the removal.
         _ when replacement == Replacement.Proven => RemovalVerdict.Replaced,
 
         // An assured replacement is added only after the removal, but is certain to get all vectors.
@@ -69,7 +71,8 @@ internal static class RemovalTable
             return HasCompleteOther(replica);
         }
 
-        // A copy with a stronger reason against it may go. A copy without any reason is left to the later rows.
+        // A copy with a stronger reason against it may go, because the members from before the move remain. A copy
+        // without any reason is left to the later rows.
         var hasEvidenceAgainstCopy = replica.Reason > CopyReason.Doubt;
         return hasEvidenceAgainstCopy;
     }

@@ -75,6 +75,7 @@ internal sealed partial class PlacementDraft : IPlacementState
     /// <inheritdoc/>
     public int FeatureLevel { get; private set; }
 
+    /// <summary>The identity of the cluster; null until its first command has been applied.</summary>
     public ClusterIdentity? Identity { get; private set; }
 
     public ClusterSettings Settings { get; private set; }
@@ -115,6 +116,7 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     public ImmutableSortedSet<ulong> MovingShards => hostIndex.MovingShards;
 
+    /// <summary>The ids of the active shards that have never had a leader.</summary>
     public ImmutableSortedSet<ulong> NeverLedShards => hostIndex.NeverLedShards;
 
     /// <summary>The revision that the current command gets if it changes something.</summary>
@@ -144,6 +146,7 @@ internal sealed partial class PlacementDraft : IPlacementState
     /// <summary>Finds the retired worker that had this Raft address and data disk. Scans all workers.</summary>
     public Worker? FindRetiredWorker(string raftAddress, string dataIncarnation)
     {
+        // A retired worker may still be listed: it becomes absent only after its last replica is gone.
         var unlistedWorkers = absentWorkers.Values.Select(absent => absent.Worker);
         var knownWorkers = workers.Values.Concat(unlistedWorkers);
         return knownWorkers.FirstOrDefault(worker =>

@@ -52,6 +52,7 @@ internal static class ImportCheck
             draft.WorkerCount, draft.CollectionCount, draft.NextWorkerId - 1, draft.NextShardId - 1);
     }
 
+    // This compares the part with earlier parts. ImportRule has already checked the part on its own.
     private static CodedMessage? FindDuplicateWorkerOrReranker(PlacementDraft draft, ImportCluster part)
     {
         if (!HasEarlierParts(part))

@@ -173,7 +173,7 @@ public static class FeatureLevels
 
     /// <summary>
     /// Under the limit on moves per shard leader, a balancing move can start once an earlier move has added its
-    /// replica. Repairs and drains get extra slots.
+    /// replica. Balancing no longer leaves room under this limit, because repairs and drains get extra slots.
     /// </summary>
     public const int ExtraLeaderSlots = 5;
 

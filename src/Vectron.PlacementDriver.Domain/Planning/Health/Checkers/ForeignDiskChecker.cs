@@ -41,8 +41,8 @@ internal sealed class ForeignDiskChecker : WorkerChecker
             return $"if it got the shard after the backup, end the freeze; if not, {WrongDisk}";
         }
 
-        // Point to the migration guide only if this driver knows the shard. The guide has the operator restart the
-        // worker, which would not start an unknown shard again.
+        // The migration guide covers an extra replica of an imported shard, and has the operator restart the worker.
+        // That advice does not fit a shard that this driver does not know: the worker would not start it again.
         if (WorkerChange.IsAsImported(worker) && snapshot.FindShard(worker.StrangeShardId) is not null)
         {
             return $"if the old driver added that replica after the import, see docs/migration.md; if not, {WrongDisk}";

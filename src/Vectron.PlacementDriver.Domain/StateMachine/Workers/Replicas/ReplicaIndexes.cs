@@ -53,7 +53,8 @@ internal static class ReplicaIndexes
     /// <summary>
     /// Returns the worker with each stored index set to the highest index that any replica of the shard has applied.
     /// Call this when an operator has confirmed that the worker's copies are complete. After a future outage, the
-    /// driver can then tell which writes the worker missed. The indexes from before a restart are forgotten.
+    /// driver can then tell which writes the worker missed. Also clears <c>EarlierIndexes</c>, where older feature
+    /// levels keep the indexes from before a restart.
     /// </summary>
     public static Worker ResetToCurrent(IPlacementState state, Worker worker)
     {
