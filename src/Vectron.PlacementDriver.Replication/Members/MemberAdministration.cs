@@ -199,6 +199,7 @@ public sealed class MemberAdministration
     /// <param name="cancellationToken">Cancels the operation.</param>
     public async Task<MemberChangeResult> TransferLeadershipAsync(ulong nodeId, bool dryRun, CancellationToken cancellationToken)
     {
+        // MemberChangeRouter has just checked that this node leads.
         if (nodeId == node.Local.Identity.NodeId)
         {
             return Done($"node {nodeId} already leads");

@@ -15,7 +15,9 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Ep">The shard's epoch.</param>
 /// <param name="L">The worker believed to be the shard's leader; 0 if there has been no leader yet.</param>
 /// <param name="R">The ids of the workers that hold the shard's replicas, in order of placement.</param>
-/// <param name="Gone">Whether the shard's collection was deleted.</param>
+/// <param name="Gone">
+/// Whether the shard is retiring, for example because its collection was deleted or a split or merge replaced it.
+/// </param>
 /// <param name="H">The name of the shard's health status.</param>
 /// <param name="Led">Whether the shard has a leader that is serving.</param>
 /// <param name="D">The workers whose replicas are stopped, silent or dead; null if there are none.</param>

@@ -7,6 +7,10 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Scenarios;
 
 /// <summary>A scenario for a cluster: its setup, what happens to it, and how it must end.</summary>
+/// <remarks>
+/// The JSON writer omits zero and false. <c>JsonIgnoreCondition.Never</c> keeps them for a property that would
+/// otherwise be read back with a different initial value.
+/// </remarks>
 internal sealed record Scenario
 {
     private const int FirstGrpcPort = 6201;

@@ -8,8 +8,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>
-/// Marks a worker's copies as incomplete after a scrub found missing vectors. Skips shards that the worker no longer holds.
-/// Returns the number of new marks. Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker.
+/// Marks a worker's copies as incomplete after a scrub found missing vectors. Skips retiring shards, and copies that
+/// are already marked or that the worker no longer holds. Returns the number of new marks.
+/// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown worker.
 /// </summary>
 /// <param name="WorkerId">The worker; may be search-only.</param>
 /// <param name="ShardIds">The shards.</param>

@@ -184,8 +184,8 @@ public readonly struct Replica
     public ulong HighestAppliedIndex => Math.Max(AppliedIndex, ReplicaIndexes.Find(Worker?.EarlierIndexes, Shard.Id));
 
     /// <summary>
-    /// The number of vectors that the replica reported; null if it reports none. Protocol buffers send a missing count
-    /// as 0, so 0 proves nothing. From feature level 4 on, a count of 0 is therefore returned as null.
+    /// The number of vectors that the replica reported; null if it reports none. From feature level 4 on, a count of 0
+    /// is returned as null too, because protocol buffers send a missing count as 0.
     /// </summary>
     public long? VectorCount
     {
@@ -244,7 +244,7 @@ public readonly struct Replica
 
     /// <summary>
     /// Whether there is evidence that the copy is incomplete: a <see cref="Reason"/> stronger than a doubt, or a lost
-    /// disk.
+    /// disk. If no proof is required, as with <c>trust_replicas</c>, only a scrub's mark or a lost disk counts.
     /// </summary>
     public bool HasEvidence => Copy != CopyHealth.Complete;
 
@@ -254,7 +254,10 @@ public readonly struct Replica
     // Only below feature level 5: after a restart, routes avoid the copy until the driver knows which writes it missed.
     private bool AwaitsLegacyRestartCheck => this.HasJustRestarted && IsProofRequired;
 
-    /// <summary>Whether there is not even a doubt about the copy. Removals rely only on such replicas.</summary>
+    /// <summary>
+    /// Whether there is not even a doubt about the copy. Removals rely only on such replicas. If no proof is required,
+    /// as with <c>trust_replicas</c>, every complete copy counts as proven.
+    /// </summary>
     public bool IsProven => IsComplete && !AwaitsProof;
 
     private bool AwaitsProof => Reason != CopyReason.None && IsProofRequired;

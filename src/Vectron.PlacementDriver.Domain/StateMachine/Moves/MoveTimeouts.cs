@@ -16,6 +16,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <item>GiveUp ends a move that has added no replica, and may bar its target from the shard for a while.</item>
 /// <item>Cancel ends such a move without barring its target.</item>
 /// <item>RollBack removes the target. It is the last resort, because the target can never rejoin the group.</item>
+/// <item>RemoveInstead keeps the source, and removes another replica that has died.</item>
 /// </list>
 /// </remarks>
 public static class MoveTimeouts
@@ -215,7 +216,7 @@ public static class MoveTimeouts
         return null;
     }
 
-    // A final removal has no limit on attempts. It is aborted only if the source's copy cannot be spared.
+    // A final removal has no limit on attempts. A timeout aborts it only if the source's copy cannot be spared.
     private static MoveVerdict EvaluateOverdueFinalRemoval(IPlacementState state, Shard shard, ShardMove move)
     {
         // Keep waiting if the target's copy is or may become proven, because a rollback would lose it for good. For a

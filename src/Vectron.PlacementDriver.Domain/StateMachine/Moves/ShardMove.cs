@@ -63,14 +63,15 @@ public sealed record ShardMove
     public ulong CatchUpGoal { get; init; }
 
     /// <summary>
-    /// The time since which the shard has been idle, by the cluster clock. It is updated whenever the members' highest
-    /// log index increases. It is 0 before the target joins.
+    /// When a check of the target's progress last found that the other members' highest log index had grown, by the
+    /// cluster clock; 0 if no check has found that yet.
     /// </summary>
     public long QuietSinceUnixMs { get; init; }
 
     /// <summary>
     /// Whether every snapshot sent to the target included the shard's vectors. True if the target supported full
-    /// snapshots when it was added, and every leader since then has sent full snapshots; null before the target is added.
+    /// snapshots when it was added, and every leader since then could send all vectors. Null before the target is
+    /// added, or if it was added at a feature level that did not record this.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public bool? SentVectors { get; init; }

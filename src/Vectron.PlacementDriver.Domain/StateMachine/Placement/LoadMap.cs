@@ -53,7 +53,7 @@ public sealed class LoadMap
     /// <summary>The mean query rate of all shards, in thousandths of a query per second.</summary>
     public long MeanMilliQueriesPerSecond => shards.Length == 0 ? 0 : (long)(totalMilliQueryRate / (uint)shards.Length);
 
-    /// <summary>The active shards, in order of their ids.</summary>
+    /// <summary>The shards that are neither retiring nor forming, in order of their ids.</summary>
     internal ReadOnlySpan<Shard> Shards => shards;
 
     /// <summary>Adds up the workers' reports. Scans every replica, unless there are no reports.</summary>

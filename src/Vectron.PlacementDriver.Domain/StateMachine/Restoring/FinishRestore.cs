@@ -119,6 +119,7 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
             Reason = draft.ToStoredForm(DeclareRestore.CreateFreezeReason(operatorReason)),
             SeenWorkerId = KeepIfStillUnknown(seenWorkerId, backup.NextWorkerId),
             SeenShardId = KeepIfStillUnknown(seenShardId, backup.NextShardId),
+            // Unlike an id, the epoch cannot be checked against the backup: the freeze does not record its shard.
             SeenShardEpoch = seenShardEpoch,
             EpochsRaisedBy = GetTotalEpochIncrease(draft, backup),
         };

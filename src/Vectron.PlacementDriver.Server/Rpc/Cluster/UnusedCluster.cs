@@ -17,11 +17,14 @@ namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 /// <remarks>This class checks only the level. The restore or import itself refuses a used cluster.</remarks>
 internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost replication)
 {
-    /// <summary>Raises the feature level to the highest that all members support.</summary>
+    /// <summary>
+    /// Raises the feature level to the highest that all members support, if the cluster is unused or the backup needs a
+    /// higher level.
+    /// </summary>
     /// <param name="backupLevel">The level that a backup needs; 0 for an import.</param>
     /// <param name="isDryRun">Whether to leave the cluster as it is.</param>
     /// <param name="context">The call.</param>
-    /// <returns>A state at that level, against which a dry run can be checked.</returns>
+    /// <returns>A state at the resulting level, against which a dry run can be checked.</returns>
     /// <exception cref="RpcException">The level is too low for the backup, or for the cluster's rerankers.</exception>
     public async Task<PlacementSnapshot> PrepareAsync(uint backupLevel, bool isDryRun, ServerCallContext context)
     {
