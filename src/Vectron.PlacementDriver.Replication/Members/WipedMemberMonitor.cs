@@ -108,6 +108,7 @@ internal sealed class WipedMemberMonitor(
 
     private async Task<PeerIdentity?> FindNewIdentityAsync(PeerIdentity member, CancellationToken cancellationToken)
     {
+        // "isEmpty" describes the sender, which is this leader.
         var hello = node.HelloClient;
         var response = await hello.SendHelloAsync(member.NodeId, member.Address, isEmpty: false, cancellationToken);
         var responder = response.Receiver;

@@ -28,8 +28,8 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
     public event Action<HistoryConflict>? ConflictFound;
 
     /// <summary>
-    /// Raised before installing a snapshot that might lack this node's committed entries. If a handler throws, the
-    /// snapshot is not installed.
+    /// Raised before installing a snapshot that might lack this node's committed entries, so that a handler can back
+    /// them up. If a handler throws, the snapshot is not installed.
     /// </summary>
     public event Action<SnapshotHeader>? ReplacingHistory;
 

@@ -253,6 +253,7 @@ internal sealed class PeerServer(
     /// <inheritdoc />
     public override Task<DescribeResponse> Describe(DescribeRequest request, ServerCallContext context)
     {
+        // Like Hello, this call only describes the node, so it is answered even after a history conflict.
         guard.RequireExpectedRecipient(context);
         var handler = handlers.Describe ?? throw CreateNotServingError();
         return Task.FromResult(handler());

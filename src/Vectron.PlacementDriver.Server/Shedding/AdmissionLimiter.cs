@@ -11,6 +11,7 @@ namespace Vectron.PlacementDriver.Server.Shedding;
 /// <remarks>
 /// The rate is measured in windows of at least 50 ms. Only a finishing call ends a window, so the limiter costs nothing
 /// while idle. If no call finishes, as during an election, it neither starts shedding nor updates its measurements.
+/// When a window ends after more than 200 ms, its rate is ignored and any shedding stops.
 /// </remarks>
 /// <param name="callKind">The kind of calls that are limited, such as "writes". Used in messages.</param>
 /// <param name="time">The clock.</param>

@@ -31,13 +31,14 @@ internal sealed class WatchSession(
         readRevision = afterRevision ?? NoRevision;
         sentRevision = readRevision;
 
-        // Each confirmation waits for an interval, and then checks that this node's state is up to date. It returns
-        // how long the check took, or null if the check failed.
+        // Each confirmation waits for an interval, and then checks that this node has every acknowledged write.
+        // It returns how long the check took, or null if the check failed.
         var confirmation = confirmer.ConfirmAsync(cancellationToken);
         while (true)
         {
-            // Look at the confirmation before the feed. Otherwise a confirmed step could arrive between the two looks,
-            // and Progress would be sent ahead of that step.
+            // Look at the confirmation before the feed. In the other order, this could happen: the feed has no new
+            // step, then this node applies an acknowledged write, and then the confirmation ends. Progress would tell
+            // the watcher that it is up to date, although it lacks that write.
             var hasConfirmationEnded = confirmation.IsCompleted;
             var lookup = feed.FindStepsAfter(readRevision);
             if (lookup.NeedsSnapshot)

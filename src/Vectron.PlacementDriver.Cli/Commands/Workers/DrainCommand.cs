@@ -127,7 +127,7 @@ internal static class DrainCommand
     internal static int CountHeldReplicas(ClusterPicture picture, ulong worker) =>
         picture.Workers.TryGetValue(worker, out var view) ? view.Replicas : 0;
 
-    /// <summary>Counts a worker's replicas, excluding the replicas of deleted collections.</summary>
+    /// <summary>Counts a worker's replicas, excluding the replicas of retiring shards.</summary>
     /// <param name="picture">The cluster state.</param>
     /// <param name="worker">The id of a current or former worker.</param>
     public static int CountReplicasToMove(ClusterPicture picture, string worker)

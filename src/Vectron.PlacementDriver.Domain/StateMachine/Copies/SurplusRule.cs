@@ -55,7 +55,7 @@ internal static class SurplusRule
         return scrub.Covers(sinceRevision, workerIdsWithDisk);
     }
 
-    /// <summary>Whether a scrub has compared the replicas, and few writes or little time have followed it.</summary>
+    /// <summary>Whether a scrub has compared the replicas, and is recent or was followed by few writes.</summary>
     public static bool HasFreshScrub(IPlacementState state, Shard shard)
     {
         if (!WasCompared(state, shard))
@@ -81,7 +81,7 @@ internal static class SurplusRule
 
     /// <summary>
     /// Explains why a surplus replica may not leave: there is no fresh scrub, or a scrub found that vectors would be
-    /// lost. Returns null if neither applies.
+    /// lost. Returns null if neither applies, or if the shard needs no scrub.
     /// </summary>
     public static CodedMessage? FindObstacle(in Replica leaving)
     {

@@ -91,6 +91,7 @@ public sealed record StartReshapes(ImmutableArray<ReshapeStart> Reshapes) : Comm
 
     private static CodedMessage? FindExceededLimit(PlacementDraft draft, ReshapeStart start)
     {
+        // The origins still exist while their successors form, so even a merge needs room for one more shard.
         var successorCount = start.Kind == ReshapeKind.Split ? 2 : 1;
         if (draft.ShardCount + successorCount > draft.Settings.MaxShards)
         {

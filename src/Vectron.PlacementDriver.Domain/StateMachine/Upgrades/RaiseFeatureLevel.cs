@@ -16,6 +16,7 @@ namespace Vectron.PlacementDriver.Domain.Upgrades;
 public sealed record RaiseFeatureLevel(int Level) : Command
 {
     /// <inheritdoc/>
+    /// <remarks>Unlike other commands, this one is accepted before the cluster has reached that level.</remarks>
     public override int GetRequiredFeatureLevel() => Level;
 
     /// <inheritdoc/>

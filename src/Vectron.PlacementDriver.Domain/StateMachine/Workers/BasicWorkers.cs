@@ -17,6 +17,7 @@ internal static class BasicWorkers
 {
     /// <summary>
     /// The protocol of a worker after a heartbeat; null until the worker has reported enough to identify its protocol.
+    /// Always null at the feature levels that do not record the protocol.
     /// </summary>
     public static WorkerProtocol? DetectProtocol(IPlacementState state, Worker worker, RecordHeartbeat heartbeat)
     {

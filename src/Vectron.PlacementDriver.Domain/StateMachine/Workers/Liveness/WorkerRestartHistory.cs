@@ -12,7 +12,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Liveness;
 /// not count.
 /// </param>
 /// <param name="UnsteadyUntilUnixMs">
-/// The time until which a worker that keeps restarting counts as unstable and gets no new replicas; 0 if it is stable.
+/// The time until which a worker that keeps restarting counts as unsteady and gets no new replicas; 0 if it is steady.
 /// </param>
 /// <param name="GraceUntilUnixMs">
 /// The end of the grace period that starts when a silent worker sends heartbeats again. Until then, repairs do not
@@ -21,7 +21,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Liveness;
 /// <param name="SilentFromUnixMs">When the worker's last period of silence began.</param>
 public sealed record WorkerRestartHistory(int Restarts, long UnsteadyUntilUnixMs, long GraceUntilUnixMs, long SilentFromUnixMs)
 {
-    private const int UnstableRestartThreshold = 3;
+    private const int UnsteadyRestartThreshold = 3;
     private const long RestartWindowMs = 600_000;
 
     private static readonly WorkerRestartHistory None = new(0, 0, 0, 0);
@@ -90,13 +90,14 @@ public sealed record WorkerRestartHistory(int Restarts, long UnsteadyUntilUnixMs
         var earlierRestarts = Math.Min(Restarts, int.MaxValue - 1);
         var isConsecutive = uptimeMs < RestartWindowMs;
         var restarts = isConsecutive ? earlierRestarts + 1 : 1;
-        if (restarts < UnstableRestartThreshold)
+        if (restarts < UnsteadyRestartThreshold)
         {
             return this with { Restarts = restarts, UnsteadyUntilUnixMs = 0 };
         }
 
-        // The worker must stay up twice as long as it did last time before it counts as stable. Otherwise a
-        // crash-looping worker would count as stable just before each crash.
+        // The worker must stay up twice as long as it did last time before it counts as steady. Otherwise a
+        // crash-looping worker would count as steady just before each crash. Even after a very short run, it must stay
+        // up for the down timeout or the restart window, whichever is shorter.
         var minUptimeMs = Math.Min(state.Settings.EffectiveDownAfterMs, RestartWindowMs);
         var requiredUptimeMs = Math.Max(2 * uptimeMs, minUptimeMs);
         return this with { Restarts = restarts, UnsteadyUntilUnixMs = state.ClockUnixMs + requiredUptimeMs };
