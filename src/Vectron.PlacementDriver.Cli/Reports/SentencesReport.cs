@@ -31,8 +31,8 @@ internal sealed record SentencesReport(ImmutableArray<string> Sentences, object 
     /// </summary>
     public static SentencesReport Of(CanStopResponse response)
     {
-        // The list LosingQuorum has a second use: if no quorum is lost, it names the shards that lose their last copy.
-        // The JSON leaves those shards out.
+        // If no quorum is lost, the response's LosingQuorum names the shards that lose their last complete copy.
+        // Those shards lose no quorum, so they do not belong in the JSON's list.
         var isAnyQuorumLost = response.ShardsLosingQuorum > 0;
         ImmutableArray<ulong> idsLosingQuorum = isAnyQuorumLost ? [.. response.LosingQuorum] : [];
         var answer = new CanStopResult(

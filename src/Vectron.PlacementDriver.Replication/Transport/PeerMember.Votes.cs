@@ -75,6 +75,7 @@ internal sealed partial class PeerMember
             return Task.FromResult(new VoteResponse { Term = term, Granted = true });
         }
 
+        // Like a pre-vote, the call keeps running even if the candidate stops waiting for its answer.
         return CallMemberAsync(token => Channel.VoteAsync(request, deadline, token), CancellationToken.None);
     }
 

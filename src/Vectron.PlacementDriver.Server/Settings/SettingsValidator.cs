@@ -228,7 +228,8 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
 
     private void CheckTimeoutOrder(Setting earlier, long earlierMs, Setting later, long laterMs)
     {
-        // Report only explicit values: a default that is shorter than the preceding timeout is harmless.
+        // Report only explicit values. If a default is shorter than the preceding timeout, the cluster still waits for
+        // that timeout: for example, a worker is never down before it is unhealthy.
         if (laterMs < earlierMs && values[later].IsExplicit)
         {
             AddError(later, $"must be at least -{earlier.Flag} = {SettingErrors.Quote(values[earlier].Text)}");

@@ -38,7 +38,7 @@ internal sealed partial class SimulatedWorker
         ApplyAssignments(ReceivedAssignmentsReader.Read(response.Message).Items);
     }
 
-    /// <summary>Stops and starts replicas, as an assignment list says.</summary>
+    /// <summary>Stops and starts replicas, as a list says. Like the real worker, it ignores an empty list.</summary>
     public void ApplyAssignments(ImmutableArray<Assignment> assignments)
     {
         if (assignments.IsEmpty || !CanStartReplicas)

@@ -12,8 +12,9 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.NotFound"/> for an unknown shard. Rejected with
-/// <see cref="RejectionReason.FailedPrecondition"/> if there is no move, or the shard's leader was already told to
-/// remove the source.
+/// <see cref="RejectionReason.FailedPrecondition"/> if there is no move, the move is already being rolled back, the
+/// shard's leader was already told to remove the source, or removing the target would lose the better copy.
+/// A frozen cluster also rejects the command.
 /// </remarks>
 public sealed record CancelMove(ulong ShardId) : Command
 {

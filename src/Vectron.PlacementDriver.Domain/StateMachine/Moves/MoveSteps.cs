@@ -12,7 +12,8 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <summary>
 /// The state changes of a move. Callers must check that a step is allowed. A move that replaces a live replica runs
 /// <see cref="Begin"/>, <see cref="AddTarget"/>, <see cref="CompleteCatchUp"/>, <see cref="RemoveSource"/>,
-/// <see cref="ReleaseSource"/> and <see cref="End"/>. If the source is not live, its two steps precede the target's.
+/// <see cref="ReleaseSource"/> and <see cref="End"/>. If the source is not live, it is removed and released before the
+/// target is added.
 /// </summary>
 internal static class MoveSteps
 {

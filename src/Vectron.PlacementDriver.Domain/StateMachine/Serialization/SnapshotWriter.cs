@@ -10,9 +10,10 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>Writes the cluster state as a snapshot in JSON Lines format.</summary>
 /// <param name="output">Receives the lines.</param>
-/// <param name="level">The feature level whose format is used.</param>
+/// <param name="level">The feature level whose format is used; below the state's level for an older reader.</param>
 /// <param name="includeMessages">
-/// If false, all human-readable text is omitted, and the result cannot be read back. Used by <see cref="StateHash"/>.
+/// If false, all messages, the history and the settings history are omitted, and the result cannot be read back.
+/// Used by <see cref="StateHash"/>.
 /// </param>
 internal sealed class SnapshotWriter(Stream output, int level, bool includeMessages) : IDisposable
 {

@@ -11,7 +11,8 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 /// <list type="number">
 /// <item>The shard's epoch is raised, which invalidates the cached routes. The shard stays in the lists.</item>
 /// <item>Each worker "releases" the shard by reporting the new epoch, and the shard leaves that worker's list. If a
-/// worker does not run the shard, its release is assumed after a timeout.</item>
+/// worker does not run the shard, or is a basic worker, its release is assumed after a timeout. A sealed shard stays
+/// listed until step 3, as does every shard below the feature level PromptDeletion.</item>
 /// <item>Once all healthy hosts have released the shard, it leaves the state. No tombstone is needed: an allocated id
 /// without a shard means that the shard was deleted.</item>
 /// </list>
@@ -182,8 +183,8 @@ internal static class ShardRetirement
                 continue;
             }
 
-            // A worker deletes only the folders of shards that it runs. A basic worker may still run this shard. Any
-            // other worker gets here only if it does not, so its folder stays on disk.
+            // A worker deletes only the folders of shards that it runs. Unless the worker is basic, its running shards
+            // were skipped above, so this shard's folder stays on disk.
             if (!worker.IsBasic)
             {
                 LeftFolders.Record(draft, shard, [worker.Id]);

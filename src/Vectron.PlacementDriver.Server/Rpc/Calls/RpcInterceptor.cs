@@ -9,8 +9,8 @@ using Vectron.PlacementDriver.Server.Shedding;
 namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 
 /// <summary>
-/// Wraps every call of the placement and admin services: refuses calls while the node is stopping, turns errors into statuses,
-/// sets trailers, and records metrics and logs.
+/// Wraps every call of the placement and admin services: refuses calls while the node is stopping, turns errors into
+/// statuses and logs them. For unary calls, it also records metrics and adds the role and applied index as trailers.
 /// </summary>
 internal sealed partial class RpcInterceptor(
     CallGate gate, AdmissionLimiters limiters, IReplicationHost replication, ServerMetrics metrics, TimeProvider time, ILoggerFactory loggerFactory)
