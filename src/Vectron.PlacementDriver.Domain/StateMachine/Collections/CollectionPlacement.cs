@@ -7,7 +7,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Collections;
 
 /// <summary>
-/// The rules for where a collection's replicas may be placed. Every list is sorted ordinally and has no duplicates.
+/// The rules for where a collection's replicas may be placed. Commands normalize the rules before storing them, so in
+/// the state every list is sorted ordinally and has no duplicates.
 /// </summary>
 /// <param name="RequiredCapabilities">Capabilities that a worker must announce, such as "gpu"; may be empty.</param>
 /// <param name="UseZones">Allowed zones. An empty list allows all zones.</param>

@@ -24,8 +24,8 @@ internal static class CopyProof
         state.FeatureLevel >= FeatureLevels.CompleteCopies && !state.Settings.TrustsReplicas;
 
     /// <summary>
-    /// Proves a replica that has caught up, if it was sent all vectors or reports as many vectors as a proven replica.
-    /// Returns the updated shard.
+    /// Proves a replica that has caught up, if its move sent it all vectors, or if it joined late and vector counts
+    /// show that it lacks none. Returns the updated shard.
     /// </summary>
     public static Shard ProveIfPossible(in Replica replica)
     {
@@ -88,7 +88,8 @@ internal static class CopyProof
 
     /// <summary>
     /// Tries to prove a running replica that has just reported. If the report shows that the shard was never written
-    /// to, no member can have missed a vector, so the other members are proven too. Returns the updated shard.
+    /// to, no member can have missed a vector, so every unmarked member that is in contact with the group is proven.
+    /// Returns the updated shard.
     /// </summary>
     public static Shard ApplyReport(in Replica reporter)
     {

@@ -233,7 +233,7 @@ internal static class Level4Evidence
         return true;
     }
 
-    // One write missed while away can cost a replica its proof. Unlike a distrusted replica, it stays complete.
+    // Missing one write while away can cost a replica its proof. It still counts as complete unless it is distrusted.
     private static void RevokeOutdatedProofs(PlacementDraft draft, Worker before, Worker after)
     {
         foreach (var id in after.Shards)
@@ -287,8 +287,8 @@ internal static class Level4Evidence
         }
     }
 
-    // A shard's only complete replica keeps that status even if it stalls, because it has the most data. Requests to
-    // that replica may fail, but that is better than empty results from an incomplete replica.
+    // Used for hung and cut-off replicas. A shard's only complete replica keeps that status even if it stalls, because
+    // it has the most data. Requests to it may fail, but that is better than empty results from an incomplete replica.
     private static void DistrustIfFarBehindUnlessLastCopy(PlacementDraft draft, Worker worker, Shard shard)
     {
         if (FindAppliedIndex(draft, worker, shard) is { } appliedIndex

@@ -73,8 +73,8 @@ internal static class Level4Guess
                 continue;
             }
 
-            // With a reference, only complete copies count. A reference that has lost its disk is skipped too. If no
-            // copy is left to compare with, the result is false.
+            // With a reference, compare only with copies that are complete now. A recorded copy may not be, for example
+            // if it has lost its disk. If no copy is left to compare with, the result is false.
             if (hasReference && !other.IsComplete)
             {
                 continue;

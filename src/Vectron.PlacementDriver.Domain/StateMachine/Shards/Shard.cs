@@ -28,7 +28,10 @@ public sealed record Shard
     /// <summary>The key hashes that belong to this shard.</summary>
     public required KeyRange Range { get; init; }
 
-    /// <summary>Starts at 1, and grows with every membership change.</summary>
+    /// <summary>
+    /// Starts at 1, and grows with every membership change and when the collection is deleted. A restore, an import or
+    /// the end of a freeze raises it by a large increment.
+    /// </summary>
     public required ulong Epoch { get; init; }
 
     /// <summary>The number of replicas that the shard should have, at least 1.</summary>
@@ -36,8 +39,8 @@ public sealed record Shard
 
     /// <summary>
     /// The workers that should be members of the shard's group, in the order of placement. Every change to this list
-    /// also raises the epoch. Changes are made only while applying a heartbeat from the shard's leader, so that the
-    /// heartbeat's response can deliver them.
+    /// also raises the epoch. A move changes the list only while a heartbeat from the shard's leader is applied, so
+    /// that the heartbeat's response can deliver the change.
     /// </summary>
     public required ImmutableArray<ulong> Replicas { get; init; }
 
@@ -135,8 +138,8 @@ public sealed record Shard
     public ImmutableArray<Copies.CopyRecord>? CopyRecords { get; init; }
 
     /// <summary>
-    /// The terms for removing a surplus replica: how recent a scrub must be to allow the removal, and whether an
-    /// operator has waived that scrub. If null, scrubs from any revision count.
+    /// The conditions for removing a surplus replica: how recent a scrub must be to allow the removal, and whether an
+    /// operator has waived that scrub. If null, nothing is waived, and scrubs from any revision count.
     /// </summary>
     [SinceLevel(FeatureLevels.CopyReasons)]
     public Copies.Surplus? Surplus { get; init; }
@@ -173,7 +176,10 @@ public sealed record Shard
     [SinceLevel(FeatureLevels.ScrubRecords)]
     public ImmutableArray<ulong>? PoorIndexes { get; init; }
 
-    /// <summary>The shard's epoch at the first scrub after its last restore or import; null if there was no such scrub.</summary>
+    /// <summary>
+    /// The shard's epoch when it last got the scrub that a restore, an import or the end of a freeze calls for; null if
+    /// it never got one. Routine scrubs leave it unchanged.
+    /// </summary>
     [SinceLevel(FeatureLevels.ScrubRecords)]
     public ulong? ScrubbedEpoch { get; init; }
 
@@ -182,16 +188,16 @@ public sealed record Shard
     public Copies.ScrubRecord? Scrub { get; init; }
 
     /// <summary>
-    /// The search-only workers whose copies count as complete, ascending. Such a worker gets only the writes made while
-    /// it is connected. Null stands for every search-only worker that has run since the shard's creation.
+    /// The search-only workers whose copies count as complete, ascending; empty for none. Null means that the default
+    /// rule applies: a copy counts if its worker has run since the shard's creation, and so has received every write.
     /// </summary>
     [SinceLevel(FeatureLevels.SearchCopies)]
     public ImmutableArray<ulong>? SearchCopies { get; init; }
 
     /// <summary>
-    /// When a move was last rolled back for lack of proof, by the cluster clock; null for none. Its new replica had
-    /// caught up, but was not proven to hold all vectors. While this is set, plans assume that comparing vector counts
-    /// would fail to prove the next new replica too.
+    /// When a move was last rolled back because its new replica had caught up, but was not proven to hold all vectors.
+    /// The time is by the cluster clock. While it is set, plans assume that vector counts cannot prove the next new
+    /// replica either. Null if that never happened, or if a move or a vector count has proven a replica since.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public long? CopyFailedUnixMs { get; init; }
@@ -240,8 +246,8 @@ public sealed record Shard
     public bool IsForming => !Origins.IsEmpty;
 
     /// <summary>
-    /// Whether no scrub has run since a restore, an import or the end of a freeze. The epoch shows this, because each
-    /// of these events raises it by a large increment.
+    /// Whether a scrub has yet to compare the replicas after a restore, an import or the end of a freeze. The epoch
+    /// shows this, because each of these events raises it by a large increment.
     /// </summary>
     [JsonIgnore]
     public bool NeedsScrub

@@ -84,7 +84,7 @@ public sealed record ImportCluster(
 
         if (Part == 0)
         {
-            // Remove whatever an interrupted import has left.
+            // Remove whatever an interrupted import has left, and any rerankers that registered before the import.
             draft.Clear();
         }
 
@@ -95,8 +95,8 @@ public sealed record ImportCluster(
 
         foreach (var reranker in Rerankers)
         {
-            // Rerankers may have registered here before the import. An imported reranker with the id of one of them
-            // is dropped, and registers again.
+            // A reranker that registered here before the import may still send heartbeats with this id. They would make
+            // the imported reranker look healthy. So the id stays unused, and both rerankers register again.
             if (!RestoreRule.IsRerankerIdTaken(draft, reranker.Id))
             {
                 draft.Put(ToReranker(reranker, draft.ClockUnixMs));

@@ -19,8 +19,8 @@ internal sealed class ChangedWorkerChecker : WorkerChecker
         var snapshot = context.Snapshot;
         var holdsMoves = WorkerChange.HoldsMoves(snapshot, worker);
 
-        // Every change is reported during the hold. A worker that is still away from its former location is reported
-        // for one more day. The former location is null after that day, or if the worker is at that location now.
+        // Every change is reported during the hold. A change of location is reported for one more day. The former
+        // location is null after that day, if only the size changed, or if the worker has moved back.
         var formerLocation = worker.LastChange?.FindRecentFormerLocation(snapshot);
         if (formerLocation is null && !holdsMoves)
         {

@@ -157,7 +157,8 @@ internal sealed class DiskSpaceDecider : IDecider
         return MessageCode.DeciderNoSpace.With(request.Worker.Id, usedPercent, request.Shard!.Id, limitPercent);
     }
 
-    // The size of the reported vectors alone. On a disk of unknown size, only the present usage counts.
+    // The size of the reported vectors alone. It is 0 if the disk's size is unknown, because bytes then cannot be
+    // converted to a percentage.
     private static long GetLowerBoundBytes(PlacementContext context, Worker worker, Shard shard) =>
         IsDiskSizeKnown(worker) ? ReplicaSize.GetReportedBytes(context.State, shard) : 0;
 

@@ -4,7 +4,8 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
 /// <summary>
-/// Rejects former members of the shard's Raft group, and workers that have the same address as a current member.
+/// Rejects former members of the shard's Raft group. Also rejects a worker with the Raft address of another of the
+/// shard's hosts, unless that host is retired and this move replaces it. Early feature levels make no such exception.
 /// </summary>
 internal sealed class FormerMemberDecider : IDecider
 {

@@ -39,6 +39,8 @@ internal static class WorkerIdentity
         else
         {
             draft.Put(retired);
+
+            // Deleted shards must no longer wait for this worker to release them.
             ShardRetirement.HandleSilentWorker(draft, retired);
         }
 
@@ -50,7 +52,8 @@ internal static class WorkerIdentity
 
     /// <summary>
     /// Finds the known worker that a registration belongs to. Normally this is the owner of the Raft address. If the
-    /// registration names a different disk, the result is the retired worker that had that disk, if there is one.
+    /// address has no owner, or its owner has another disk, the result is the retired worker that had this address and
+    /// the registration's disk, if there is one.
     /// </summary>
     /// <returns>Null if the worker needs a new id.</returns>
     public static Worker? FindKnownWorker(PlacementDraft draft, RegisterWorker registration)
