@@ -164,10 +164,8 @@ internal static class Level4Evidence
         }
     }
 
-    /// <summary>
-    /// Re-evaluates which of a worker's replicas are complete. The draft must already contain the heartbeat's data.
-    /// </summary>
-    /// <param name="draft">The state.</param>
+    /// <summary>Re-evaluates which of a worker's replicas are complete.</summary>
+    /// <param name="draft">The state, which must already contain the heartbeat's data.</param>
     /// <param name="before">The worker before the heartbeat.</param>
     /// <param name="runningShardIds">The shards that the worker reports as running.</param>
     public static void ApplyHeartbeat(PlacementDraft draft, Worker before, ImmutableArray<ulong> runningShardIds)
