@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Output;
 
-/// <summary>Creates tables in a uniform style, and formats the text in their cells.</summary>
+/// <summary>Writes tables, and formats the text in their cells.</summary>
 internal static class Display
 {
     /// <summary>Writes a table at its full width. On a narrower terminal, rows wrap instead of losing columns.</summary>

@@ -72,8 +72,8 @@ internal static class LogCheck
     private static long ChooseLastIndex(string path, long commit, long last, LogSealRecord seal, ILogger logger)
     {
         // IsReplacing means that the node stopped while it was overwriting the entries after the seal's last index.
-        // Ignore the flag if such an entry is committed. That happens after a downgrade to the driver's first release,
-        // which goes on writing the log but never clears the flag.
+        // The flag counts only while nothing beyond that index is committed. It is outdated otherwise: after a
+        // downgrade, the driver's first release goes on writing the log, but never clears the flag.
         if (seal.IsReplacing && commit <= seal.LastIndex)
         {
             // Those entries may be a mix of old and new ones, so they are dropped.

@@ -122,7 +122,7 @@ internal static class PlacementForecast
 
         var formerHosts = shard.FormerHosts;
 
-        // A worker that is still joining when its move is cancelled hosts the shard, but never became a member.
+        // The source can be the target of a cancelled move. If it is still joining, it is a host but not a member.
         var wasSourceMember = shard.IsHost(move.SourceId) && move.SourceId != shard.JoiningWorkerId;
         if (wasSourceMember)
         {

@@ -40,7 +40,7 @@ internal static class LaggingCopy
             return CopyReason.Gap;
         }
 
-        // A reason that is stronger than a doubt takes the copy out of the routes, so a possible loss is not enough.
+        // So far, a loss is only possible. Late and Gap take the copy out of the routes, so they need a likely loss.
         if (proposedReason > CopyReason.Doubt && IsLossLikely(replica, index))
         {
             return proposedReason;
@@ -67,7 +67,7 @@ internal static class LaggingCopy
             return false;
         }
 
-        // The sender need not be proven here: a full snapshot from a copy in doubt passes on only that doubt.
+        // One harmless case remains: the snapshot is full, and its sender is unproven only because of a doubt.
         var inheritsOnlyDoubt = CopyProof.ReceivesFullSnapshots(replica, sender => sender.Reason <= CopyReason.Doubt);
         return !inheritsOnlyDoubt;
     }

@@ -53,7 +53,8 @@ internal static class Level3Copies
         // A shard at its first epoch has only initial members, so there is nothing to prove.
         var haveMembersChanged = shard.Epoch > 1;
 
-        // An imported shard's earlier members are unknown. A restore raises the epoch too, so it looks like an import.
+        // An imported shard's earlier members are unknown. An import shows in the huge increment that it adds to the
+        // epoch. A restore adds the same increment, so it is treated alike.
         var wasRestoredOrImported = shard.Epoch >= EpochBump.Increment;
         return haveMembersChanged && !wasRestoredOrImported;
     }
@@ -77,7 +78,7 @@ internal static class Level3Copies
         }
 
         // A worker announces its capabilities when it registers, and only its latest registration is stored. So that
-        // registration must be the worker's first, or be older than the shard.
+        // registration must be the worker's first, or be older than the shard's collection.
         if (firstRegistrations.Contains((workerId, worker.RegisteredUnixMs)))
         {
             return true;

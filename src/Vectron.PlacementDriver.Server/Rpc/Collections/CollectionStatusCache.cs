@@ -53,8 +53,8 @@ internal sealed class CollectionStatusCache
 
         var response = CollectionDescription.Of(snapshot, collection);
 
-        // When a worker changes, only the responses for the shards that it hosts are invalidated. The cache would
-        // therefore miss the changes of a leader that has left its shard, so such a response is not cached.
+        // Do not cache a response if a shard's LeaderId names a worker that is no longer its replica. The response
+        // depends on that worker, but a change of a worker invalidates only the responses for the shards that it hosts.
         if (collection.Routes.ShardIds.Any(id => HasLeaderLeft(snapshot.Shards[id])))
         {
             return response;

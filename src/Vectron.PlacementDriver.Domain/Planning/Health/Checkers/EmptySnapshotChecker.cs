@@ -25,6 +25,7 @@ internal sealed class EmptySnapshotChecker : ShardChecker
             return false;
         }
 
+        // Warn about a shard whose replicas cannot move, unless the next election will solve that.
         var cannotMove = CopyRule.NewReplicaMayBeEmpty(snapshot, shard) || KeepsDeadReplica(snapshot, tally);
         return cannotMove && !NeedsOnlyAnElection(snapshot, shard);
     }
@@ -56,6 +57,7 @@ internal sealed class EmptySnapshotChecker : ShardChecker
 
         foreach (var workerId in shard.Replicas)
         {
+            // LeaderId may still name the old leader, which is no longer live.
             var isCandidate = workerId != shard.LeaderId;
             if (isCandidate && !CopyProof.CanSendAllVectors(snapshot, shard, workerId))
             {
