@@ -14,6 +14,10 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 /// <summary>Explains why no balancing move is planned, using the rules of <see cref="RebalancePlanner"/>.</summary>
 public static class BalanceExplainer
 {
+    // The planner also has these rules, but FindObstacle does not check them.
+    private const string UncheckedObstacles =
+        "the best target is busy with other moves, or a move would put a shard's replicas in fewer zones or racks";
+
     /// <summary>Returns the explanation for the given state.</summary>
     public static string Explain(PlacementSnapshot snapshot)
     {
@@ -22,7 +26,7 @@ public static class BalanceExplainer
         if (pool.Count < 2)
         {
             var count = pool.Count == 1 ? "is only one" : "are none";
-            return $"balancing needs at least two eligible workers, but there {count}{DescribeIneligible(planning)}";
+            return AppendIneligible($"balancing needs at least two eligible workers, but there {count}", planning);
         }
 
         var changed = snapshot.Workers.Values.FirstOrDefault(worker => WorkerChange.HoldsMoves(snapshot, worker));
@@ -39,18 +43,19 @@ public static class BalanceExplainer
         if (source is null)
         {
             // No move would make the counts more even.
-            return DescribeBalance(pool) + DescribeIneligible(planning) + DescribeLopsidedCollection(planning);
+            var balance = AppendIneligible(DescribeBalance(pool), planning);
+            return DescribeLopsidedCollection(planning) is { } lopsided ? $"{balance}; {lopsided}" : balance;
         }
 
         var imbalance = InvariantText.Of(
             $"worker {source.Id} holds {source.Load} replicas and worker {target.Id} holds {target.Load}");
         var obstacle = planning.IsBalancingLimitReached
             ? DescribeBalancingLimit(planning)
-            : ExplainWhyNoShardMoves(planning, source, target);
+            : DescribeFirstObstacle(planning, source, target);
         return $"{imbalance}, but no replica can move: {obstacle}";
     }
 
-    private static string DescribeIneligible(MovePlanning planning)
+    private static string AppendIneligible(string text, MovePlanning planning)
     {
         var objectingDeciders = new List<IDecider>();
         foreach (var worker in planning.Snapshot.Workers.Values)
@@ -64,13 +69,13 @@ public static class BalanceExplainer
 
         if (objectingDeciders.Count == 0)
         {
-            return "";
+            return text;
         }
 
         var countsByReason = objectingDeciders
             .GroupBy(decider => decider.Name, StringComparer.Ordinal)
             .Select(refusals => InvariantText.Of($"{refusals.Count()} {refusals.First().ShortReason}"));
-        return $" (not eligible: {string.Join(", ", countsByReason)})";
+        return $"{text} (not eligible: {string.Join(", ", countsByReason)})";
     }
 
     private static string DescribeBalance(CandidatePool pool)
@@ -83,15 +88,16 @@ public static class BalanceExplainer
     }
 
     // Even if the totals are balanced, one worker may hold much more than its share of one collection.
-    private static string DescribeLopsidedCollection(MovePlanning planning)
+    private static string? DescribeLopsidedCollection(MovePlanning planning)
     {
         var (collection, fullest, emptier) = CollectionSpreadChecker.FindLopsided(planning.Health).FirstOrDefault();
         if (collection is null)
         {
-            return "";
+            // No collection is lopsided.
+            return null;
         }
 
-        var problem = $"; collection {QuotedText.Of(collection.Name)} is lopsided, but no replica can move";
+        var problem = $"collection {QuotedText.Of(collection.Name)} is lopsided, but no replica can move";
         if (planning.Snapshot.FeatureLevel < FeatureLevels.CollectionSpread)
         {
             return $"{problem}: collections are balanced only after all driver nodes are upgraded";
@@ -99,14 +105,14 @@ public static class BalanceExplainer
 
         var source = planning.Pool.Find(fullest.Id)!;
         var target = planning.Pool.Find(emptier.Id)!;
-        return $"{problem}: {ExplainWhyNoShardMoves(planning, source, target, collection.Name)}";
+        return $"{problem}: {DescribeFirstObstacle(planning, source, target, collection.Name)}";
     }
 
     private static string DescribeBalancingLimit(MovePlanning planning) =>
         "half of max_moves is reserved for repairs and drains, and the rest is in use "
         + InvariantText.Of($"(moves in progress: {planning.Context.InFlight.Total})");
 
-    private static string ExplainWhyNoShardMoves(
+    private static string DescribeFirstObstacle(
         MovePlanning planning, Candidate source, Candidate target, string? onlyCollection = null)
     {
         var shards = WorkerCopies.GetShards(planning.Snapshot, source.Worker)
@@ -121,8 +127,7 @@ public static class BalanceExplainer
             }
         }
 
-        return "the best target is busy with other moves, "
-            + "or a move would put a shard's replicas in fewer zones or racks";
+        return UncheckedObstacles;
     }
 
     private static string? FindObstacle(MovePlanning planning, Shard shard, Candidate source, Candidate target)

@@ -9,17 +9,11 @@ internal static class MoveCountdown
 {
     private const long MinShownMs = 1_000;
 
-    /// <summary>Formats the time that remains until a move of any kind can start.</summary>
-    public static string Format(PlacementSnapshot snapshot, long dueUnixMs)
+    /// <summary>Formats the time until a move can start. A recent election may delay it beyond its due time.</summary>
+    public static string FormatTimeUntilStart(PlacementSnapshot snapshot, long dueUnixMs)
     {
-        var startUnixMs = dueUnixMs;
-        if (IsElectionTimeKnown(snapshot))
-        {
-            // A new leader of the driver starts no move until it has had time to notice silent workers.
-            var firstMoveUnixMs = snapshot.LeaderSinceUnixMs + snapshot.Settings.UnhealthyAfterMs;
-            startUnixMs = Math.Max(dueUnixMs, firstMoveUnixMs);
-        }
-
+        // A new leader of the driver starts no move until it has had time to notice silent workers.
+        var startUnixMs = DelayAfterElection(snapshot, dueUnixMs, waitMs: snapshot.Settings.UnhealthyAfterMs);
         var remainingMs = startUnixMs - snapshot.ClockUnixMs;
         return Wording.FormatDuration(Math.Max(remainingMs, MinShownMs));
     }
@@ -28,14 +22,11 @@ internal static class MoveCountdown
     public static string DescribeRepairStart(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {
         var countsAsDeadUnixMs = snapshot.GetReplica(shard, worker).DeathDeadlineUnixMs;
-        var dueUnixMs = countsAsDeadUnixMs;
-        if (!worker.IsServing && IsElectionTimeKnown(snapshot))
-        {
-            // The worker must first be marked down, and a new leader counts its silence only from the election. Format
-            // allows only for the time until a silent worker is unhealthy.
-            var earliestDownUnixMs = snapshot.LeaderSinceUnixMs + snapshot.Settings.EffectiveDownAfterMs;
-            dueUnixMs = Math.Max(countsAsDeadUnixMs, earliestDownUnixMs);
-        }
+
+        // A silent worker must first be marked down, and a new leader counts the silence only from its election.
+        var dueUnixMs = worker.IsServing
+            ? countsAsDeadUnixMs
+            : DelayAfterElection(snapshot, countsAsDeadUnixMs, waitMs: snapshot.Settings.EffectiveDownAfterMs);
 
         var isOverdue = dueUnixMs <= snapshot.ClockUnixMs;
         if (isOverdue)
@@ -45,7 +36,7 @@ internal static class MoveCountdown
             return $"Repair starts once the driver's current leader has not heard from it for {silence}.";
         }
 
-        var countdown = $"Unless it returns, repair starts in {Format(snapshot, dueUnixMs)}";
+        var countdown = $"Unless it returns, repair starts in {FormatTimeUntilStart(snapshot, dueUnixMs)}";
         var isDelayedByElection = dueUnixMs > countsAsDeadUnixMs;
         if (isDelayedByElection)
         {
@@ -57,5 +48,10 @@ internal static class MoveCountdown
         return waitsForMaintenance ? $"{countdown}, when its maintenance ends." : $"{countdown}.";
     }
 
-    private static bool IsElectionTimeKnown(PlacementSnapshot snapshot) => snapshot.LeaderSinceUnixMs != 0;
+    // Returns the given time, or the end of a wait that began with the last election, whichever is later.
+    private static long DelayAfterElection(PlacementSnapshot snapshot, long unixMs, long waitMs)
+    {
+        var isElectionTimeKnown = snapshot.LeaderSinceUnixMs != 0;
+        return isElectionTimeKnown ? Math.Max(unixMs, snapshot.LeaderSinceUnixMs + waitMs) : unixMs;
+    }
 }

@@ -18,8 +18,11 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     /// <summary>Whether planning stopped early to limit its cost, so that more moves may be needed.</summary>
     public bool IsPartial { get; init; }
 
-    /// <summary>Whether planning finished, but cost so much that the description skips the health findings.</summary>
-    internal bool OmitsFindings { get; init; }
+    /// <summary>
+    /// Whether planning used up its budget. A plan of all moves then stops, and is partial. A plan of the next moves
+    /// still finishes.
+    /// </summary>
+    internal bool IsBudgetExhausted { get; init; }
 
     /// <summary>Plans the moves that could start now, ignoring any pauses that operators have set.</summary>
     public static MovePlan CreateForNextMoves(
@@ -37,26 +40,26 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     {
         var plan = CreateForAllMoves(after, cancellationToken);
         var mayDiffer = plan.IsPartial || plan.Hash != CreateForAllMoves(before, cancellationToken).Hash;
-        if (!mayDiffer)
-        {
-            return [];
-        }
-
-        return new MovePlanDescriber(plan, plannedState: after, isHypothetical: true).Describe(after, isDryRun: true);
+        return mayDiffer ? MovePlanDescriber.DescribeDryRun(plan, after) : [];
     }
 
     /// <summary>Describes the plan in sentences.</summary>
     /// <param name="snapshot">The current state.</param>
     /// <param name="hypothetical">
-    /// The state that the plan was made for, such as "worker 3 is down"; null if that is the real state.
+    /// The state that the plan was made for, such as "worker 3 is down"; null if that is the real state. For a dry run,
+    /// pass the state after the change as both arguments.
     /// </param>
     public ImmutableArray<string> Describe(PlacementSnapshot snapshot, PlacementSnapshot? hypothetical = null)
     {
-        var plannedState = hypothetical ?? snapshot;
-        var describer = new MovePlanDescriber(this, plannedState, isHypothetical: hypothetical is not null);
+        if (hypothetical is null)
+        {
+            return MovePlanDescriber.DescribeReal(this, snapshot);
+        }
 
-        // If both arguments are the same state, even the moves in progress are hypothetical, as in a dry run.
-        return describer.Describe(snapshot, isDryRun: ReferenceEquals(snapshot, hypothetical));
+        var isDryRun = ReferenceEquals(snapshot, hypothetical);
+        return isDryRun
+            ? MovePlanDescriber.DescribeDryRun(this, hypothetical)
+            : MovePlanDescriber.DescribeWhatIf(this, snapshot, hypothetical);
     }
 
     /// <summary>Returns a state in which the given workers are draining or down. Unknown ids are ignored.</summary>
@@ -72,12 +75,10 @@ public sealed record MovePlan(long Revision, string Hash, ImmutableArray<MoveSta
     {
         var planning = new MovePlanning(snapshot with { Pauses = [] }, enforcesMoveLimits, cancellationToken);
         var moves = snapshot.Freeze is null ? MovePlanner.Plan(planning) : [];
-
-        // When the budget runs out, a plan of all moves stops and is partial. A plan of the next moves still finishes.
         return new MovePlan(snapshot.Revision, ComputeHash(moves), moves)
         {
             IsPartial = planning.IsPartial,
-            OmitsFindings = planning.Budget.IsExhausted && !planning.IsPartial,
+            IsBudgetExhausted = planning.Budget.IsExhausted,
         };
     }
 

@@ -8,38 +8,51 @@ using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Domain.Answers;
 
-/// <summary>Describes a <see cref="MovePlan"/> in sentences.</summary>
-/// <param name="plan">The plan.</param>
-/// <param name="plannedState">The state that the plan was made for.</param>
-/// <param name="isHypothetical">Whether that state is only assumed, as in "what if worker 3 were down".</param>
-internal sealed class MovePlanDescriber(MovePlan plan, PlacementSnapshot plannedState, bool isHypothetical)
+/// <summary>Describes a <see cref="MovePlan"/> in sentences, along with what else goes on in the cluster.</summary>
+internal static class MovePlanDescriber
 {
-    /// <summary>Describes the plan, and what else goes on in the cluster.</summary>
-    /// <param name="snapshot">
-    /// The state whose moves in progress, reshapes and freeze are mentioned. For "what if worker 3 were down", this is
-    /// the real state. For a dry run, it is the planned state.
-    /// </param>
-    /// <param name="isDryRun">Whether this is a dry run, so that even the moves in progress may not be real.</param>
-    public ImmutableArray<string> Describe(PlacementSnapshot snapshot, bool isDryRun)
+    private enum Mode
     {
-        var (findings, needsMoves) = DescribeFindings();
+        Real,
+        WhatIf,
+        DryRun,
+    }
+
+    /// <summary>Describes a plan that was made for the real state.</summary>
+    public static ImmutableArray<string> DescribeReal(MovePlan plan, PlacementSnapshot real) =>
+        Describe(plan, Mode.Real, planInput: real, stateOfOngoingWork: real);
+
+    /// <summary>Describes a plan that was made for an assumed state, as in "what if worker 3 were down".</summary>
+    public static ImmutableArray<string> DescribeWhatIf(
+        MovePlan plan, PlacementSnapshot real, PlacementSnapshot assumed) =>
+        Describe(plan, Mode.WhatIf, planInput: assumed, stateOfOngoingWork: real);
+
+    /// <summary>Describes a plan for the state after a dry run. Even its moves in progress may not be real.</summary>
+    public static ImmutableArray<string> DescribeDryRun(MovePlan plan, PlacementSnapshot after) =>
+        Describe(plan, Mode.DryRun, planInput: after, stateOfOngoingWork: after);
+
+    private static ImmutableArray<string> Describe(
+        MovePlan plan, Mode mode, PlacementSnapshot planInput, PlacementSnapshot stateOfOngoingWork)
+    {
+        var (findings, needsMoves) = DescribeFindings(plan, mode, planInput);
+        var ongoingMoveCount = stateOfOngoingWork.MovingShards.Count;
 
         var sentences = ImmutableArray.CreateBuilder<string>();
-        sentences.Add(Summarize(snapshot, needsMoves));
-        if (!snapshot.MovingShards.IsEmpty)
+        sentences.Add(Summarize(plan, ongoingMoveCount, needsMoves));
+        if (ongoingMoveCount > 0)
         {
-            var status = isDryRun ? "that would be in progress" : "already in progress";
-            sentences.Add($"Not counted: {Plural.Of(snapshot.MovingShards.Count, "move")} {status}.");
+            var status = mode == Mode.DryRun ? "that would be in progress" : "already in progress";
+            sentences.Add($"Not counted: {Plural.Of(ongoingMoveCount, "move")} {status}.");
         }
 
-        sentences.AddRange(DescribeReshapes(snapshot));
-        if (SpareWorkerWarnings.DescribeAfterMoves(plannedState, plan.Moves) is { } spareWarning)
+        sentences.AddRange(DescribeReshapes(stateOfOngoingWork));
+        if (SpareWorkerWarnings.DescribeAfterMoves(planInput, plan.Moves) is { } spareWarning)
         {
             sentences.Add(Wording.ToSentence(spareWarning));
         }
 
         sentences.AddRange(findings);
-        if (snapshot.Freeze is { } freeze)
+        if (stateOfOngoingWork.Freeze is { } freeze)
         {
             sentences.Add($"Nothing is planned while the cluster is frozen: {freeze.Reason}.");
         }
@@ -47,18 +60,23 @@ internal sealed class MovePlanDescriber(MovePlan plan, PlacementSnapshot planned
         return sentences.ToImmutable();
     }
 
-    private (string[] Lines, bool NeedsMoves) DescribeFindings()
+    private static (string[] Lines, bool NeedsMoves) DescribeFindings(
+        MovePlan plan, Mode mode, PlacementSnapshot planInput)
     {
-        if (plan.OmitsFindings)
+        if (plan.IsPartial)
         {
-            // Without the findings, assume that moves are needed.
-            return (Lines: [MoveFindings.OmittedFindingsNote], NeedsMoves: true);
+            return MoveFindings.ReplaceWith(MoveFindings.PartialForecastNote);
         }
 
-        return MoveFindings.Describe(plannedState, plan.IsPartial, isHypothetical);
+        if (plan.IsBudgetExhausted)
+        {
+            return MoveFindings.ReplaceWith(MoveFindings.OmittedFindingsNote);
+        }
+
+        return mode == Mode.Real ? MoveFindings.DescribeReal(planInput) : MoveFindings.DescribeHypothetical(planInput);
     }
 
-    private string Summarize(PlacementSnapshot snapshot, bool needsMoves)
+    private static string Summarize(MovePlan plan, int ongoingMoveCount, bool needsMoves)
     {
         if (!plan.Moves.IsEmpty)
         {
@@ -67,7 +85,7 @@ internal sealed class MovePlanDescriber(MovePlan plan, PlacementSnapshot planned
             return $"{Plural.Of(plan.Moves.Length, "move")}: {string.Join(", ", countsByKind)}.";
         }
 
-        if (!snapshot.MovingShards.IsEmpty)
+        if (ongoingMoveCount > 0)
         {
             return "No further move can start now.";
         }

@@ -39,10 +39,9 @@ public sealed record MoveProgress(
     /// <summary>Computes the progress from a snapshot.</summary>
     public static MoveProgress Of(PlacementSnapshot snapshot, CancellationToken cancellationToken = default)
     {
-        var moving = snapshot.MovingShards
-            .Select(id => snapshot.Shards[id])
-            .Where(shard => shard.IsMoving) // Leaves out retiring shards.
-            .ToImmutableArray();
+        // The snapshot also lists retiring shards, whose moves do not count.
+        var shardsWithMove = snapshot.MovingShards.Select(id => snapshot.Shards[id]);
+        var moving = shardsWithMove.Where(shard => shard.IsMoving).ToImmutableArray();
         var plan = MovePlan.CreateForAllMoves(snapshot, cancellationToken);
         return new MoveProgress(
             snapshot.Revision,
@@ -111,8 +110,10 @@ public sealed record MoveProgress(
     public ImmutableArray<string> Describe(PlacementSnapshot snapshot)
     {
         var sentences = ImmutableArray.CreateBuilder<string>();
-        var (findings, needsMoves) = MoveFindings.Describe(snapshot, IsPartial);
-        sentences.Add(Summarize(snapshot, needsMoves));
+        var (findings, hasFindingThatNeedsMove) = IsPartial
+            ? MoveFindings.ReplaceWith(MoveFindings.PartialForecastNote)
+            : MoveFindings.DescribeReal(snapshot);
+        sentences.Add(Summarize(snapshot, hasFindingThatNeedsMove));
         if (RemainingBytes > 0)
         {
             var qualifier = IsPartial ? "At least" : "About";
@@ -144,13 +145,13 @@ public sealed record MoveProgress(
     public static string DescribeWait(PlacementSnapshot snapshot, Shard shard) =>
         MoveObstacle.Find(snapshot, shard) ?? "the next heartbeat of the shard's leader";
 
-    private string Summarize(PlacementSnapshot snapshot, bool needsMoves)
+    private string Summarize(PlacementSnapshot snapshot, bool hasFindingThatNeedsMove)
     {
         var isIdle = MovingShards.IsEmpty && PlannedCount == 0 && snapshot.Reshapes.IsEmpty;
         if (isIdle)
         {
             // A health finding can call for a move that cannot be planned, for example for lack of a target.
-            return needsMoves ? "No move can start now." : "No moves are in progress or needed.";
+            return hasFindingThatNeedsMove ? "No move can start now." : "No moves are in progress or needed.";
         }
 
         var period = Wording.FormatDuration(RecentPeriodMs);

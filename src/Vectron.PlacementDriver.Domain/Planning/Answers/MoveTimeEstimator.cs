@@ -3,6 +3,11 @@ using Vectron.PlacementDriver.Domain.History;
 namespace Vectron.PlacementDriver.Domain.Answers;
 
 /// <summary>Estimates how long the remaining moves take, from the pace of the recent moves.</summary>
+/// <remarks>
+/// Two things are measured. The <em>typical duration</em> of one move comes from the last few completed moves. The
+/// <em>pace</em> of all parallel moves together comes from the current <em>series</em>: the moves since the scheduler
+/// was last idle.
+/// </remarks>
 internal static class MoveTimeEstimator
 {
     /// <summary>The estimate while the pace is not known.</summary>
@@ -10,12 +15,18 @@ internal static class MoveTimeEstimator
 
     private const long MinDurationMs = 1_000;
 
-    // A series is a run of moves without a longer gap than this. While there is work, the scheduler starts the next
-    // move after a few seconds at most.
-    private const long MaxGapInSeriesMs = 15_000;
-
     // The typical duration is the median of this many moves.
     private const int SampleSize = 5;
+
+    // Moves run in parallel, in waves, and the first wave may be unusually slow. Once this many moves have followed
+    // that wave, it can no longer decide the median.
+    private const int MinMovesAfterFirstWave = (SampleSize / 2) + 1;
+
+    // A longer gap between moves ends a series. While there is work, the next move starts within a few seconds.
+    private const long MaxGapInSeriesMs = 15_000;
+
+    // A move may take twice the typical duration plus this time before it counts as held up.
+    private const long HeldUpSlackMs = 15_000;
 
     /// <summary>Returns the estimate in milliseconds, or <see cref="Unknown"/>.</summary>
     /// <param name="snapshot">The state.</param>
@@ -38,7 +49,7 @@ internal static class MoveTimeEstimator
         }
 
         var series = FindCurrentSeries(completed, activeAgesMs, typicalMs, snapshot.ClockUnixMs);
-        if (!ShowsPace(series))
+        if (CountMovesAfterFirstWave(series) < MinMovesAfterFirstWave)
         {
             return Unknown;
         }
@@ -94,47 +105,45 @@ internal static class MoveTimeEstimator
     }
 
     // If a typical move takes 10 s, a move is held up after 35 s.
-    private static bool IsHeldUp(long durationMs, long typicalMs) => durationMs > (2 * typicalMs) + MaxGapInSeriesMs;
+    private static bool IsHeldUp(long durationMs, long typicalMs) => durationMs > (2 * typicalMs) + HeldUpSlackMs;
 
-    // Walks back in time from the start of the oldest active move, or from now if there is none, and collects the
-    // completed moves. Those that were held up are left out of the pace.
+    // Extends the series back in time, one completed move after the other, until it meets a gap. For example, take
+    // moves that ran at 0-10 s, 40-50 s and 52-60 s, and an active move that began at 61 s. The series starts at 40 s.
     private static Series FindCurrentSeries(
         List<CompletedMove> completed, long[] activeAgesMs, long typicalMs, long nowUnixMs)
     {
         var lookBackMs = Math.Max(MoveProgress.RecentPeriodMs, 3 * typicalMs);
-        var startUnixMs = nowUnixMs - activeAgesMs.DefaultIfEmpty(0).Max();
         var timelyMoves = completed.Where(move => !IsHeldUp(move.DurationMs, typicalMs));
+        var oldestActiveAgeMs = activeAgesMs.DefaultIfEmpty(0).Max();
+
+        var earliestStartSoFarUnixMs = nowUnixMs - oldestActiveAgeMs;
         var movesNewestFirst = new List<CompletedMove>();
         foreach (var move in timelyMoves.Reverse())
         {
-            var isBeforeGap = startUnixMs - move.EndUnixMs > MaxGapInSeriesMs;
+            var gapAfterMoveMs = earliestStartSoFarUnixMs - move.EndUnixMs;
             var isTooOld = nowUnixMs - move.EndUnixMs > lookBackMs;
-            if (isBeforeGap || isTooOld)
+            if (gapAfterMoveMs > MaxGapInSeriesMs || isTooOld)
             {
                 break;
             }
 
             movesNewestFirst.Add(move);
-            startUnixMs = Math.Min(startUnixMs, move.StartUnixMs);
+            earliestStartSoFarUnixMs = Math.Min(earliestStartSoFarUnixMs, move.StartUnixMs);
         }
 
-        return new Series(startUnixMs, movesNewestFirst);
+        return new Series(earliestStartSoFarUnixMs, movesNewestFirst);
     }
 
-    // Moves run in parallel, in waves. The first wave may have been unusually slow, so the pace is known only once
-    // enough moves have run after that wave. These are the moves that started after the series' oldest move ended.
-    private static bool ShowsPace(Series series)
+    // The first wave consists of the moves that started before any move of the series had ended.
+    private static int CountMovesAfterFirstWave(Series series)
     {
         if (series.MovesNewestFirst.Count == 0)
         {
-            return false;
+            return 0;
         }
 
-        // A majority of the sample, so that a slow first wave cannot decide the typical duration.
-        const int MinMovesAfterFirstWave = (SampleSize / 2) + 1;
-        var oldestMove = series.MovesNewestFirst[^1];
-        var countAfterFirstWave = series.MovesNewestFirst.Count(move => move.StartUnixMs >= oldestMove.EndUnixMs);
-        return countAfterFirstWave >= MinMovesAfterFirstWave;
+        var firstEndUnixMs = series.MovesNewestFirst[^1].EndUnixMs;
+        return series.MovesNewestFirst.Count(move => move.StartUnixMs >= firstEndUnixMs);
     }
 
     // The time that the last move still needs. That move is a planned move, or else the youngest active move.

@@ -19,7 +19,11 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
     private readonly Func<Replica, bool> takesPartAfterStop = replica =>
         replica.TakesPart && !stopping.ContainsKey(replica.WorkerId);
 
-    private readonly Func<Replica, bool> takesPartIfMaintenanceStopsToo = replica =>
+    private readonly Func<Replica, bool> takesPartIfCurrentMaintenanceStops = replica =>
+        replica.TakesPart && !stopping.ContainsKey(replica.WorkerId) && !replica.Worker!.IsInMaintenance;
+
+    // A worker whose maintenance has ended may still be stopped, until its next heartbeat shows that it runs.
+    private readonly Func<Replica, bool> takesPartIfCurrentOrEndedMaintenanceStops = replica =>
         replica.TakesPart && !stopping.ContainsKey(replica.WorkerId) && !replica.Worker!.MayBeStoppedForMaintenance;
 
     /// <summary>The shards that have no majority even before the stop.</summary>
@@ -32,8 +36,8 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
     public List<ulong> LosingRedundancy { get; } = [];
 
     /// <summary>
-    /// The shards that would lose their majority if the workers in maintenance stopped too. A worker whose maintenance
-    /// has ended still counts as stopped until its next heartbeat.
+    /// The shards that would have no majority if the workers in current or just ended maintenance stopped too. The
+    /// three lists above exclude each other, but this one overlaps the last two.
     /// </summary>
     public List<ulong> LosingQuorumWithMaintenance { get; } = [];
 
@@ -57,7 +61,7 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
             LosingRedundancy.Add(shard.Id);
         }
 
-        if (!GroupMajority.IsCertain(snapshot, shard, takesPartIfMaintenanceStopsToo))
+        if (!GroupMajority.IsCertain(snapshot, shard, takesPartIfCurrentOrEndedMaintenanceStops))
         {
             LosingQuorumWithMaintenance.Add(shard.Id);
         }
@@ -69,19 +73,15 @@ internal sealed class QuorumTally(PlacementSnapshot snapshot, IdDictionary<Worke
     /// </summary>
     public ImmutableArray<ulong> FindConflictingWorkers()
     {
-        Func<ulong, bool> isInMaintenance = IsOtherWorkerInMaintenance;
+        Func<ulong, bool> isOtherWorkerInMaintenance = id =>
+            !stopping.ContainsKey(id) && snapshot.FindWorker(id) is { IsInMaintenance: true };
 
-        // LosingQuorumWithMaintenance also has shards that only wait for a worker's first heartbeat after maintenance.
-        // That obstacle usually passes, so count the majorities again with such workers as running.
-        Func<Replica, bool> remains = replica => takesPartAfterStop(replica) && !isInMaintenance(replica.WorkerId);
+        // A maintenance that has just ended is usually a passing obstacle, so count the majorities again without it.
         var endangeredShards = LosingQuorumWithMaintenance
             .Select(id => snapshot.Shards[id])
-            .Where(shard => shard.Hosts.Any(isInMaintenance))
-            .Where(shard => !GroupMajority.IsCertain(snapshot, shard, remains));
-        var workerIds = endangeredShards.SelectMany(shard => shard.Hosts).Where(isInMaintenance);
+            .Where(shard => shard.Hosts.Any(isOtherWorkerInMaintenance))
+            .Where(shard => !GroupMajority.IsCertain(snapshot, shard, takesPartIfCurrentMaintenanceStops));
+        var workerIds = endangeredShards.SelectMany(shard => shard.Hosts).Where(isOtherWorkerInMaintenance);
         return [.. workerIds.Distinct().Order()];
     }
-
-    private bool IsOtherWorkerInMaintenance(ulong workerId) =>
-        !stopping.ContainsKey(workerId) && snapshot.FindWorker(workerId) is { IsInMaintenance: true };
 }

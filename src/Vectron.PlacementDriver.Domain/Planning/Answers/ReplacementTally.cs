@@ -12,7 +12,8 @@ namespace Vectron.PlacementDriver.Domain.Answers;
 internal sealed class ReplacementTally(
     PlacementSnapshot snapshot, PlacementContext context, IdDictionary<Worker> stopping)
 {
-    private const int MaxRejections = 100_000;
+    // To limit the cost, only a sample of the workers is tried for each shard after this many rejections in total.
+    private const int RejectionsBeforeSampling = 100_000;
     private const int SampleSize = 4;
 
     // The predicate is a field, so that it is not allocated again for each shard.
@@ -21,7 +22,7 @@ internal sealed class ReplacementTally(
     // How many targets the deciders have rejected, over all shards.
     private int rejectionCount;
 
-    /// <summary>The shards that would keep a silent replica, because its replacement might be empty.</summary>
+    /// <summary>The shards that would keep the replica of a stopped worker, because a new one might be empty.</summary>
     public List<ulong> KeepingSilentReplicas { get; } = [];
 
     /// <summary>The shards for whose replacements too few workers were found.</summary>
@@ -32,8 +33,8 @@ internal sealed class ReplacementTally(
 
     public void Add(Shard shard)
     {
-        // Each replica on a stopping worker would be the source of a move.
-        var sourceIds = shard.Replicas.RemoveAll(keepsRunning);
+        // Each replica on a stopping worker would fall silent, and then be the source of a move.
+        var sourceIds = GetStoppingReplicas(shard);
         if (sourceIds.Any(id => CopyRule.IsKeptWhileSilent(snapshot, shard, id)))
         {
             KeepingSilentReplicas.Add(shard.Id);
@@ -47,17 +48,18 @@ internal sealed class ReplacementTally(
             && sourceIds.All(id => CopyRule.MayReplace(snapshot, shard, MoveKind.Drain, id, target: null));
     }
 
+    private ImmutableArray<ulong> GetStoppingReplicas(Shard shard) => shard.Replicas.RemoveAll(keepsRunning);
+
     private bool HasEnoughTargets(Shard shard, ImmutableArray<ulong> sourceIds)
     {
         var targets = context.GetMatchingWorkers(shard).EligibleWorkers;
         var needed = sourceIds.Length;
         for (var i = 0; needed > 0 && i < targets.Length; i++)
         {
-            // To limit the cost, only a sample of the workers is tried once there have been many rejections. The sample
-            // leaves room for the shard's own replicas, which cannot be targets. If it has too few targets, the shard
-            // counts as unrepairable.
+            // The sample leaves room for the shard's own replicas, which cannot be targets. If it has too few targets,
+            // the shard counts as unrepairable.
             var isBeyondSample = i >= shard.Replicas.Length + SampleSize;
-            if (rejectionCount >= MaxRejections && isBeyondSample)
+            if (rejectionCount >= RejectionsBeforeSampling && isBeyondSample)
             {
                 return false;
             }

@@ -23,8 +23,8 @@ internal static class ShardHostDescriber
             { IsInMaintenance: true } => ", in maintenance",
             _ => "",
         };
-        var hasCopy = shard.Bootstrapped && shard.Replicas.Contains(id) && !worker.IsRetired;
-        var copyNote = hasCopy ? DescribeCopy(snapshot.GetReplica(shard, worker)) : "";
+        var hasCopyOnDisk = shard.Bootstrapped && shard.Replicas.Contains(id) && !worker.IsRetired;
+        var copyNote = hasCopyOnDisk ? DescribeCopyOnDisk(snapshot, snapshot.GetReplica(shard, worker)) : "";
         var health = DescribeReplicaHealth(snapshot, shard, worker);
 
         // A freeze withholds the lists of all workers, so ShardOutlook reports it once for the whole shard.
@@ -61,7 +61,7 @@ internal static class ShardHostDescriber
         return id == shard.LeaderId ? "leader" : "follower";
     }
 
-    private static string DescribeCopy(in Replica replica)
+    private static string DescribeCopyOnDisk(PlacementSnapshot snapshot, in Replica replica)
     {
         if (replica.Reason == CopyReason.Lacking)
         {
@@ -77,7 +77,7 @@ internal static class ShardHostDescriber
         var isUnverified = replica.HasEvidence;
 
         // Earlier feature levels do not record why a copy is unverified.
-        if (replica.State.FeatureLevel < FeatureLevels.CopyReasons)
+        if (snapshot.FeatureLevel < FeatureLevels.CopyReasons)
         {
             return isUnverified ? " Its copy is unverified and might lack vectors." : "";
         }

@@ -12,12 +12,14 @@ internal static class ShardOutlook
     public static IEnumerable<string> Describe(
         PlacementSnapshot snapshot, Shard shard, CancellationToken cancellationToken)
     {
-        var planning = new MovePlanning(snapshot, enforcesMoveLimits: false);
-        var violatedCheckers = FindViolatedCheckers(planning.Health, shard);
-        var problems = violatedCheckers.Select(checker => checker.Summarize(planning.Health, [shard.Id]).Problem);
+        // The checkers need a planning to work on. Any moves that they add to it are discarded.
+        var scratchPlanning = new MovePlanning(snapshot, enforcesMoveLimits: false);
+        var health = scratchPlanning.Health;
+        var violatedCheckers = FindViolatedCheckers(health, shard);
+        var problems = violatedCheckers.Select(checker => checker.Summarize(health, [shard.Id]).Problem);
         var outlook = DescribeFreezeOrOngoingChange(snapshot, shard)
             ?? DescribePlannedMove(snapshot, shard, cancellationToken)
-            ?? DescribeWhyNoMoveIsPlanned(planning, shard, violatedCheckers);
+            ?? DescribeWhyNoMoveIsPlanned(scratchPlanning, shard, violatedCheckers);
         return problems.Select(Wording.ToSentence).Concat(outlook);
     }
 
@@ -60,7 +62,8 @@ internal static class ShardOutlook
 
     private static string DescribeRetirement(PlacementSnapshot snapshot, Shard shard)
     {
-        var cause = shard.Sealed ? "Other shards took over its keys" : "Its collection was deleted";
+        var wasReplacedByReshape = shard.Sealed;
+        var cause = wasReplacedByReshape ? "Other shards took over its keys" : "Its collection was deleted";
         var timeAgo = FormatTimeAgo(snapshot, shard.RetiringSinceUnixMs);
         var pendingWorkerIds = shard.Hosts.Where(id => !shard.ReleasedBy.Contains(id)).ToArray();
         return $"{cause} {timeAgo}. It is waiting for {Wording.FormatWorkers(pendingWorkerIds)} to acknowledge that.";
@@ -103,29 +106,32 @@ internal static class ShardOutlook
     private static string[]? DescribePlannedMove(
         PlacementSnapshot snapshot, Shard shard, CancellationToken cancellationToken)
     {
-        // This plan ignores pauses and limits, so it also has the moves that are due but cannot start yet.
-        var plan = MovePlan.CreateForAllMoves(snapshot, cancellationToken);
-        var planned = plan.Moves.FirstOrDefault(start => start.ShardId == shard.Id);
-        if (planned is null && plan.IsPartial)
-        {
-            // Planning stopped early to limit its cost, so it may not have reached this shard.
-            planned = MovePlanner.PlanFixes(snapshot, [shard.Id], cancellationToken).FirstOrDefault();
-        }
-
-        if (planned is null)
+        if (FindDueMove(snapshot, shard, cancellationToken) is not { } move)
         {
             return null;
         }
 
-        var name = MoveName.Of(planned.ShardId, planned.Kind, planned.SourceId, planned.TargetId);
-        return [$"A {name} is due: {planned.Reason}.", DescribeStart(snapshot, planned, cancellationToken)];
+        var name = MoveName.Of(move.ShardId, move.Kind, move.SourceId, move.TargetId);
+        return [$"A {name} is due: {move.Reason}.", DescribeStart(snapshot, move, cancellationToken)];
+    }
+
+    // Ignores pauses and limits, so it also finds a move that cannot start yet.
+    private static MoveStart? FindDueMove(PlacementSnapshot snapshot, Shard shard, CancellationToken cancellationToken)
+    {
+        var plan = MovePlan.CreateForAllMoves(snapshot, cancellationToken);
+        var move = plan.Moves.FirstOrDefault(start => start.ShardId == shard.Id);
+        if (move is null && plan.IsPartial)
+        {
+            // Planning stopped early to limit its cost, and may not have reached this shard. Plan for it alone.
+            return MovePlanner.PlanFixes(snapshot, [shard.Id], cancellationToken).FirstOrDefault();
+        }
+
+        return move;
     }
 
     private static string DescribeStart(PlacementSnapshot snapshot, MoveStart move, CancellationToken cancellationToken)
     {
-        // Plan again, now with pauses and limits, to see which moves really start next.
-        var nextMoves = MovePlanner.Plan(new MovePlanning(snapshot, enforcesMoveLimits: true, cancellationToken));
-        if (nextMoves.Any(next => next.ShardId == move.ShardId && next.Kind == move.Kind))
+        if (StartsNext(snapshot, move, cancellationToken))
         {
             return "It starts next.";
         }
@@ -137,6 +143,13 @@ internal static class ShardOutlook
 
         var pausedKinds = snapshot.Pauses.Select(pause => SchedulingKindName.Of(pause.Kind));
         return $"It is waiting because an operator has paused {string.Join(", ", pausedKinds)}.";
+    }
+
+    // Plans as the scheduler does, with pauses and limits.
+    private static bool StartsNext(PlacementSnapshot snapshot, MoveStart move, CancellationToken cancellationToken)
+    {
+        var nextMoves = MovePlanner.Plan(new MovePlanning(snapshot, enforcesMoveLimits: true, cancellationToken));
+        return nextMoves.Any(next => next.ShardId == move.ShardId && next.Kind == move.Kind);
     }
 
     private static SchedulingKind GetSchedulingKind(MoveKind kind) => kind switch

@@ -89,9 +89,10 @@ internal static class StopForecastDescriber
             yield return Wording.ToSentence($"{shards} would keep only one complete copy on a live worker");
         }
 
-        if (!forecast.ShardsWithoutQuorum.IsEmpty)
+        var alreadyWithoutQuorum = forecast.ShardsWithoutQuorum;
+        if (!alreadyWithoutQuorum.IsEmpty)
         {
-            var shardsHave = Wording.FormatShards(forecast.ShardsWithoutQuorum, "has", "have");
+            var shardsHave = Wording.FormatShards(alreadyWithoutQuorum, "has", "have");
             yield return Wording.ToSentence($"{shardsHave} no live majority even now");
         }
 
@@ -117,10 +118,10 @@ internal static class StopForecastDescriber
             yield break;
         }
 
-        // These shards keep their replicas on the stopped workers, because a replacement might be empty.
-        if (!forecast.ShardsKeepingReplicas.IsEmpty)
+        var unsafeToRepair = GetShardsUnsafeToRepair(forecast);
+        if (!unsafeToRepair.IsEmpty)
         {
-            var shards = Wording.FormatShards(forecast.ShardsKeepingReplicas);
+            var shards = Wording.FormatShards(unsafeToRepair);
             yield return Wording.ToSentence(
                 $"{shards} would never be repaired, because new replicas might be empty; "
                 + "run 'vectron-pd doctor' for details");
@@ -140,19 +141,24 @@ internal static class StopForecastDescriber
         }
     }
 
+    // These shards keep their replicas on the stopped workers, because a replacement might be empty.
+    private static ImmutableArray<ulong> GetShardsUnsafeToRepair(StopForecast forecast) =>
+        forecast.ShardsKeepingReplicas;
+
     private static bool WouldReplaceAnyReplica(StopForecast forecast) =>
-        forecast.ShardsKeepingReplicas.Length != forecast.ShardCount;
+        GetShardsUnsafeToRepair(forecast).Length != forecast.ShardCount;
 
     private static string DescribeReplacements(StopForecast forecast, int eligibleCount)
     {
         var others = InvariantText.Of($"the other eligible workers ({eligibleCount})");
-        if (!forecast.UnrepairableShards.IsEmpty)
+        var shardsWithTooFewTargets = forecast.UnrepairableShards;
+        if (!shardsWithTooFewTargets.IsEmpty)
         {
-            return $"{Wording.FormatShards(forecast.UnrepairableShards)} could not be repaired: "
+            return $"{Wording.FormatShards(shardsWithTooFewTargets)} could not be repaired: "
                 + $"too few of {others} are allowed to hold these shards";
         }
 
-        var scope = forecast.ShardsKeepingReplicas.IsEmpty ? "" : " of the remaining shards";
+        var scope = GetShardsUnsafeToRepair(forecast).IsEmpty ? "" : " of the remaining shards";
         return $"{others} could take over every lost replica{scope}";
     }
 

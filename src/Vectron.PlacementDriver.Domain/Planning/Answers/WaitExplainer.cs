@@ -135,7 +135,7 @@ internal static class WaitExplainer
         }
 
         var endUnixMs = GracePeriod.FindEndUnixMs(snapshot, shard, workerId);
-        return $"{cause} Repair starts in {MoveCountdown.Format(snapshot, endUnixMs)}.";
+        return $"{cause} Repair starts in {MoveCountdown.FormatTimeUntilStart(snapshot, endUnixMs)}.";
     }
 
     // The move needs an intact shard: no dead replica, and as many replicas as the replication factor.
@@ -166,7 +166,7 @@ internal static class WaitExplainer
     {
         var holdEndUnixMs = snapshot.Workers[workerId].LastChange!.GetHoldEndUnixMs(snapshot);
         return InvariantText.Of($"Worker {workerId} has just changed its location or size, which may be a mistake. ")
-            + $"The move starts in {MoveCountdown.Format(snapshot, holdEndUnixMs)}.";
+            + $"The move starts in {MoveCountdown.FormatTimeUntilStart(snapshot, holdEndUnixMs)}.";
     }
 
     private static string ExplainSecondVoterAlone(PlacementSnapshot snapshot, Shard shard)
