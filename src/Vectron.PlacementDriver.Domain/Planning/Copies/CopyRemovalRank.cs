@@ -13,9 +13,9 @@ internal static class CopyRemovalRank
     /// <remarks>
     /// The first two elements form three groups, which are removed in this order:
     /// <list type="number">
-    /// <item>Copies that are neither complete nor nearly complete.</item>
-    /// <item>Nearly complete copies. They are marked, but had at least 90 % of their last sample right.</item>
-    /// <item>Complete copies.</item>
+    /// <item>(true, true): copies that are neither complete nor nearly complete.</item>
+    /// <item>(true, false): nearly complete copies. They are marked, but had 90 % or more of a sample right.</item>
+    /// <item>(false, true): complete copies. They are not marked, so they never count as nearly complete.</item>
     /// </list>
     /// The other elements break ties within a group. For example, a newcomer goes before the rest of its group.
     /// </remarks>

@@ -24,7 +24,7 @@ public static class NeededWorkers
         var ids = new SortedSet<ulong>();
         foreach (var shard in WorkerCopies.GetShardsToScan(snapshot, [.. unsettledWorkers]))
         {
-            if (!AwaitsReplica(snapshot, shard))
+            if (!AwaitsAnyReplica(snapshot, shard))
             {
                 continue;
             }
@@ -41,13 +41,26 @@ public static class NeededWorkers
         return ids;
     }
 
-    private static bool IsAway(Worker worker) => !worker.IsServing || worker.IsSuspect;
-
-    private static bool HasStartedRecently(IPlacementState state, Worker worker) =>
-        state.ClockUnixMs - worker.RegisteredUnixMs < state.Settings.EffectiveDownAfterMs;
-
-    private static bool AwaitsReplica(PlacementSnapshot snapshot, Shard shard) =>
+    private static bool AwaitsAnyReplica(PlacementSnapshot snapshot, Shard shard) =>
         HealthContext.ShouldCheck(shard) && shard.Bootstrapped && snapshot.GetReplicas(shard).Any(IsExpectedBack);
+
+    private static bool IsNeeded(Replica replica)
+    {
+        // A live replica can be needed even if it does not take part, as while its group elects a new leader.
+        var couldCrash = replica is { IsLive: true, Worker.HasFullSnapshots: false };
+        return couldCrash && !AreOthersMajority(replica) && IsAnotherExpectedBack(replica);
+    }
+
+    private static bool AreOthersMajority(Replica replica)
+    {
+        var replicas = replica.State.GetReplicas(replica.Shard);
+        var othersTakingPart = replicas.Count(static other => other.TakesPart, exceptId: replica.WorkerId);
+        return 2 * othersTakingPart > replica.Shard.Replicas.Length;
+    }
+
+    // The shard may await only this replica itself, for example if its worker is suspect. That does not count.
+    private static bool IsAnotherExpectedBack(Replica replica) =>
+        replica.State.GetReplicas(replica.Shard).Any(IsExpectedBack, exceptId: replica.WorkerId);
 
     // A replica is expected back only if its worker is away or has just restarted. Waiting for a replica that is
     // dead or cut off from its group could pause the scrub for good.
@@ -63,6 +76,8 @@ public static class NeededWorkers
         return IsAway(worker) || MayBeOpening(replica, worker);
     }
 
+    private static bool IsAway(Worker worker) => !worker.IsServing || worker.IsSuspect;
+
     // Whether a replica may still be opening its data after a restart.
     private static bool MayBeOpening(Replica replica, Worker worker)
     {
@@ -71,16 +86,18 @@ public static class NeededWorkers
             return false;
         }
 
-        if (replica.HasRunSinceCreation)
-        {
-            // The shard was created after the worker started, so there is no old data to open.
-            return false;
-        }
-
-        return !WasCutOffAfterOpening(replica, worker);
+        // A shard that was created after the worker started has no old data to open.
+        var wasCreatedAfterWorkerStart = replica.HasRunSinceCreation;
+        return !wasCreatedAfterWorkerStart && !WasCutOffAfterOpening(replica, worker);
     }
 
-    // A replica that has applied a write, and lost its leader only well after the restart, was already open.
+    private static bool HasStartedRecently(IPlacementState state, Worker worker)
+    {
+        var recentPeriodMs = state.Settings.EffectiveDownAfterMs;
+        return GetUptimeMs(worker, atUnixMs: state.ClockUnixMs) < recentPeriodMs;
+    }
+
+    // A replica that has applied a write, and lost its leader only after the worker's startup, was already open.
     private static bool WasCutOffAfterOpening(Replica replica, Worker worker)
     {
         if (replica.OutsideSinceUnixMs is not { } leaderLostUnixMs)
@@ -90,29 +107,10 @@ public static class NeededWorkers
         }
 
         var hasAppliedWrite = replica.AppliedIndex > 0;
-        var uptimeAtLeaderLossMs = leaderLostUnixMs - worker.RegisteredUnixMs;
-        return hasAppliedWrite && uptimeAtLeaderLossMs > replica.State.Settings.UnhealthyAfterMs;
+        var assumedStartupMs = replica.State.Settings.UnhealthyAfterMs;
+        return hasAppliedWrite && GetUptimeMs(worker, atUnixMs: leaderLostUnixMs) > assumedStartupMs;
     }
 
-    private static bool IsNeeded(Replica replica)
-    {
-        // A live replica can be needed even if it does not take part, as while its group elects a new leader.
-        var couldCrash = replica is { IsLive: true, Worker.HasFullSnapshots: false };
-        if (!couldCrash)
-        {
-            return false;
-        }
-
-        var replicas = replica.State.GetReplicas(replica.Shard);
-        var othersTakingPart = replicas.Count(static other => other.TakesPart, exceptId: replica.WorkerId);
-        var othersAreMajority = 2 * othersTakingPart > replica.Shard.Replicas.Length;
-        if (othersAreMajority)
-        {
-            return false;
-        }
-
-        // This replica may itself be the only one that its shard awaits, for example if its worker is suspect. A worker
-        // is needed only while another replica is expected back.
-        return replicas.Any(IsExpectedBack, exceptId: replica.WorkerId);
-    }
+    // A worker registers whenever it starts.
+    private static long GetUptimeMs(Worker worker, long atUnixMs) => atUnixMs - worker.RegisteredUnixMs;
 }

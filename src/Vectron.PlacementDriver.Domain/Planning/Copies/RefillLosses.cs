@@ -31,7 +31,7 @@ internal static class RefillLosses
     {
         foreach (var shard in WorkerCopies.GetShards(snapshot, snapshot.Workers[targetId]))
         {
-            foreach (var difference in ScrubDifferences.FindBetweenPresentCopies(snapshot, shard))
+            foreach (var difference in ScrubDifferences.FindAll(snapshot, shard))
             {
                 if (difference.HolderId == targetId)
                 {

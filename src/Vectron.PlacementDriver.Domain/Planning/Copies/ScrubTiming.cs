@@ -6,6 +6,10 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 namespace Vectron.PlacementDriver.Domain.Copies;
 
 /// <summary>Decides whether one shard is due for a visit, which is a scrub of any kind, and how urgently.</summary>
+/// <remarks>
+/// A scrub is <em>wanted</em> while a distrusted copy or a removal waits for one. Only a scrub that begins at the
+/// <em>wanted revision</em> or later can end that wait.
+/// </remarks>
 internal static class ScrubTiming
 {
     public const long DayMs = 86_400_000;
@@ -48,14 +52,14 @@ internal static class ScrubTiming
     private static Urgency? FindUrgencyOfNextVisit(
         PlacementSnapshot snapshot, Shard shard, ScrubRecord scrub, long sinceVisitMs)
     {
-        // If a scrub is wanted from revision 40 on, it is newly wanted until a visit begins at revision 40 or later.
         var wantedRevision = ScrubNeeds.FindWantedRevision(snapshot, shard);
-        var isNewlyWanted = wantedRevision.HasValue && wantedRevision.Value > scrub.VisitRevision;
+        var isWanted = wantedRevision.HasValue;
+        var isWantedSinceLastVisit = wantedRevision > scrub.VisitRevision;
 
         // A shard does not go first if its last visit missed a replica. Otherwise a hung worker, whose every heartbeat
         // raises the wanted revision, would keep all other shards waiting.
         var missedReplica = LastVisitMissedReplica(scrub);
-        if (isNewlyWanted && !missedReplica)
+        if (isWantedSinceLastVisit && !missedReplica)
         {
             return Urgency.NewlyWanted;
         }
@@ -73,7 +77,7 @@ internal static class ScrubTiming
             return null;
         }
 
-        if (IsElevated(snapshot, shard, scrub, sinceVisitMs, isWanted: wantedRevision.HasValue))
+        if (sinceVisitMs >= GetPauseBeforeElevatedVisitMs(snapshot, shard, scrub, isWanted))
         {
             return Urgency.Elevated;
         }
@@ -82,33 +86,9 @@ internal static class ScrubTiming
         return isRoutineVisitDue ? Urgency.Routine : null;
     }
 
-    private static bool IsElevated(
-        PlacementSnapshot snapshot, Shard shard, ScrubRecord scrub, long sinceVisitMs, bool isWanted)
-    {
-        var appliedIndex = CopyProof.GetHighestAppliedIndex(snapshot, shard);
-        var wasWritten = appliedIndex != scrub.AppliedIndex;
-
-        // A scrub that is still wanted is repeated, unless the shard is empty and has nothing to compare.
-        var mayHoldVectors = wasWritten || scrub.WasEmpty != true;
-        var needsRepeat = isWanted && mayHoldVectors;
-        if (needsRepeat || HasChangedMuch(snapshot, shard, scrub, appliedIndex))
-        {
-            return true;
-        }
-
-        // A few writes can wait, because a replica that misses a few entries catches up from the log and loses nothing.
-        if (wasWritten || MayHaveChangedUnseen(snapshot, shard, scrub))
-        {
-            return sinceVisitMs >= FewWritesPauseMs;
-        }
-
-        // An unchanged shard is overdue after two days. It is elevated half a day earlier, so that changed shards
-        // cannot keep it waiting until then.
-        return sinceVisitMs >= NearlyOverduePauseMs;
-    }
-
     private static bool LastVisitMissedReplica(ScrubRecord scrub)
     {
+        // A visit that reads all replicas is a comparison, and advances both revisions.
         var hasReadAllReplicas = scrub.ComparedRevision >= scrub.VisitRevision;
         var foundAllEmpty = scrub.WasEmpty == true;
         return !hasReadAllReplicas && !foundAllEmpty;
@@ -117,10 +97,36 @@ internal static class ScrubTiming
     private static bool IsStillAway(Replica replica) =>
         FindWorkerWithDisk(replica) is { Healthy: false } worker && !HasStartedSinceVisit(worker, replica.Shard.Scrub!);
 
-    private static bool HasChangedMuch(PlacementSnapshot snapshot, Shard shard, ScrubRecord scrub, ulong appliedIndex)
+    private static long GetPauseBeforeElevatedVisitMs(
+        PlacementSnapshot snapshot, Shard shard, ScrubRecord scrub, bool isWanted)
     {
-        // NeedsScrub means that no scrub has run since a restore, an import or the end of a freeze.
-        if (shard.NeedsScrub)
+        var appliedIndex = CopyProof.GetHighestAppliedIndex(snapshot, shard);
+        var wasWritten = appliedIndex != scrub.AppliedIndex;
+
+        // A wanted scrub is repeated soon, unless the shard is empty and has nothing to compare.
+        var mayHoldVectors = wasWritten || scrub.WasEmpty != true;
+        var needsRepeat = isWanted && mayHoldVectors;
+        if (needsRepeat || MayHaveChangedMuch(snapshot, shard, scrub, appliedIndex))
+        {
+            return MinPauseMs;
+        }
+
+        // A few writes can wait, because a replica that misses a few entries catches up from the log and loses nothing.
+        if (wasWritten || MayHaveChangedUnseen(snapshot, shard, scrub))
+        {
+            return FewWritesPauseMs;
+        }
+
+        // An unchanged shard is overdue after two days. It is elevated half a day earlier, so that changed shards
+        // cannot keep it waiting until then.
+        return NearlyOverduePauseMs;
+    }
+
+    private static bool MayHaveChangedMuch(
+        PlacementSnapshot snapshot, Shard shard, ScrubRecord scrub, ulong appliedIndex)
+    {
+        var isUnscrubbedSinceRestoreImportOrFreeze = shard.NeedsScrub;
+        if (isUnscrubbedSinceRestoreImportOrFreeze)
         {
             return true;
         }

@@ -9,10 +9,8 @@ public static class ShardContents
     /// <summary>Whether the shard is known never to have held a vector.</summary>
     public static bool WasNeverWritten(IPlacementState state, Shard shard) => CopyProof.WasNeverWrittenTo(state, shard);
 
-    /// <summary>
-    /// Whether a replica may lack the writes from before it joined, because it is a newcomer or late. This can be true
-    /// of an initial member, because an import records all replicas as initial members, including the late ones.
-    /// </summary>
+    /// <summary>Whether a replica is a newcomer or late, and so may lack the writes from before it joined.</summary>
+    /// <remarks>Even an initial member can be late, because an import counts every replica as initial.</remarks>
     public static bool HasJoinedUnproven(in Replica replica) => replica.IsNewcomer || replica.Reason == CopyReason.Late;
 
     /// <summary>
@@ -33,11 +31,12 @@ public static class ShardContents
             return false;
         }
 
-        return shard.Replicas.All(id => IsLostOrKnownComplete(state.GetReplica(shard, id)));
+        return shard.Replicas.All(id => IsLostOrKnownToHoldEveryVector(state.GetReplica(shard, id)));
     }
 
     /// <summary>
-    /// The workers whose copy is marked or unverified. Lost disks and replicas that are still joining do not count.
+    /// The workers whose copy is marked or unverified. This differs from <see cref="CopyHealth.Incomplete"/>. Lost
+    /// disks and replicas that are still joining do not count.
     /// </summary>
     public static IEnumerable<ulong> FindIncompleteWorkerIds(PlacementSnapshot snapshot, Shard shard)
     {
@@ -54,7 +53,7 @@ public static class ShardContents
         return memberIds.Concat(searchOnlyIds);
     }
 
-    private static bool IsLostOrKnownComplete(in Replica replica) =>
+    private static bool IsLostOrKnownToHoldEveryVector(in Replica replica) =>
         replica.IsDiskLost
         || replica is { Worker: { HasFullSnapshots: true, HasJustRestarted: false }, Reason: CopyReason.None };
 }
