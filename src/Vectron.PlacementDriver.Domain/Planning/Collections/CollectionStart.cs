@@ -9,8 +9,9 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 /// two things have happened:
 /// <list type="number">
 /// <item>The new shards were delivered to their workers, and have since had time to elect leaders. A shard is delivered
-/// in the answer to a worker's heartbeat.</item>
-/// <item>The workers have dropped the shards of any deleted collection of the same name.</item>
+/// in the answer to a worker's heartbeat. See <see cref="FindLastAnswerUnixMs"/>.</item>
+/// <item>The workers have dropped the shards of any deleted collection of the same name, and have since had time to
+/// stop them. See <see cref="AwaitsDeletion"/> and <see cref="FindNamesWithDroppedShards"/>.</item>
 /// </list>
 /// </summary>
 public static class CollectionStart
@@ -18,19 +19,25 @@ public static class CollectionStart
     // How long the creation of a collection is assumed to take from its timestamp to its commit.
     private const long MaxCommitTimeMs = 1_000;
 
+    // A wait that began at this time has ended.
+    private const long LongAgoUnixMs = 0;
+
     /// <summary>
-    /// Finds the time of the last heartbeat answer that delivered a shard of the collection. The server's wait for
-    /// elections starts then.
+    /// Finds the start of the server's wait for elections: the last heartbeat answer that delivered a replica which is
+    /// still starting.
     /// </summary>
     /// <param name="snapshot">The state.</param>
     /// <param name="collection">A collection of that state.</param>
     /// <returns>
-    /// Null while a worker has not got its shards yet. Otherwise the time by the cluster clock, or an upper bound.
-    /// Once all replicas run and each shard has had a leader, the time is 0, so the wait is long over.
+    /// <list type="bullet">
+    /// <item>Null if a replica has not been delivered, so the wait has not begun.</item>
+    /// <item>The latest time at which that answer can have been sent, by the cluster clock.</item>
+    /// <item>0 if no replica is still starting, so the wait is long over.</item>
+    /// </list>
     /// </returns>
     public static long? FindLastAnswerUnixMs(PlacementSnapshot snapshot, Collection collection)
     {
-        var lastDeliveryUnixMs = 0L;
+        var waitStartUnixMs = LongAgoUnixMs;
         foreach (var id in collection.Routes.ShardIds)
         {
             // Imported and restored shards start at a higher epoch. Their workers already run them.
@@ -53,15 +60,14 @@ public static class CollectionStart
                     return null;
                 }
 
-                var isStillStarting = replica.IsStopped || !shard.Bootstrapped;
-                if (isStillStarting)
+                if (IsStillStarting(replica))
                 {
-                    lastDeliveryUnixMs = Math.Max(lastDeliveryUnixMs, EstimateDeliveryUnixMs(replica));
+                    waitStartUnixMs = Math.Max(waitStartUnixMs, EstimateDeliveryUnixMs(replica));
                 }
             }
         }
 
-        return lastDeliveryUnixMs;
+        return waitStartUnixMs;
     }
 
     // A silent or suspect worker may never send another heartbeat. Only an extended (not basic) worker reports which
@@ -79,9 +85,9 @@ public static class CollectionStart
             return false;
         }
 
-        if (replica.IsStopped)
+        if (WasMissingFromLastHeartbeat(replica))
         {
-            // A new replica counts as stopped once a heartbeat does not list it. That heartbeat's answer delivered it.
+            // The answer to that heartbeat delivered the shard.
             return true;
         }
 
@@ -96,10 +102,19 @@ public static class CollectionStart
         return worker.LastHeartbeatUnixMs >= committedByUnixMs;
     }
 
+    // A new replica counts as stopped while its worker's heartbeats do not list it yet.
+    private static bool WasMissingFromLastHeartbeat(in Replica replica) => replica.IsStopped;
+
+    private static bool IsStillStarting(in Replica replica)
+    {
+        var awaitsFirstLeader = !replica.Shard.Bootstrapped;
+        return WasMissingFromLastHeartbeat(replica) || awaitsFirstLeader;
+    }
+
     private static long EstimateDeliveryUnixMs(in Replica replica)
     {
         var worker = replica.Worker!;
-        if (replica.IsStopped)
+        if (WasMissingFromLastHeartbeat(replica))
         {
             // Use the first heartbeat that lacked the shard. If the worker has restarted since, the wait starts over.
             return Math.Max(replica.StoppedSinceUnixMs, worker.RegisteredUnixMs);
@@ -118,8 +133,8 @@ public static class CollectionStart
         CollectionStatus.FindWorkersWithDeletedShards(snapshot, collection).Any(BasicWorkers.IsExtended);
 
     /// <summary>
-    /// Finds the names of the deleted collections of which a worker has dropped a shard in one log entry. A name counts
-    /// only if a new collection has taken it.
+    /// Finds the collections for which one log entry shows that a worker has dropped a shard of a deleted collection of
+    /// the same name. The server notes the time, and holds back their routes while that shard may still be stopping.
     /// </summary>
     /// <param name="snapshot">The state after the entry.</param>
     /// <param name="changes">The changes that the entry made.</param>

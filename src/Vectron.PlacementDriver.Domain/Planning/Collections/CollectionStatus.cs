@@ -8,6 +8,8 @@ namespace Vectron.PlacementDriver.Domain.Collections;
 /// <remarks>
 /// If "books" is deleted and created again, workers may still run shards of the old "books". Such a shard is called
 /// <em>superseded</em>. A fan-out search names only the collection, so it covers the superseded shards too.
+/// A worker can have such a shard in two places: among its <see cref="Worker.RetiringShards"/>, or as its
+/// <see cref="Worker.LastShard"/>. It keeps running its last shard because it ignores an empty assignment list.
 /// </remarks>
 public static class CollectionStatus
 {
@@ -19,9 +21,9 @@ public static class CollectionStatus
     /// <param name="collection">A collection of that state.</param>
     public static ImmutableArray<ShardStatus> Of(PlacementSnapshot snapshot, Collection collection)
     {
-        var routes = GetRoutes(snapshot, collection);
-        var mayFindDeletedVectors = FindWorkersWithDeletedShardsIn(snapshot, collection, routes).Any();
-        return mayFindDeletedVectors ? [.. routes.Select(route => route with { IsReady = false })] : routes;
+        var statuses = GetShardStatuses(snapshot, collection);
+        var mayFindDeletedVectors = FindWorkersWithSupersededShards(snapshot, collection, statuses).Any();
+        return mayFindDeletedVectors ? [.. statuses.Select(status => status with { IsReady = false })] : statuses;
     }
 
     /// <summary>
@@ -29,18 +31,18 @@ public static class CollectionStatus
     /// </summary>
     /// <inheritdoc cref="Of"/>
     public static IEnumerable<Worker> FindWorkersWithDeletedShards(PlacementSnapshot snapshot, Collection collection) =>
-        FindWorkersWithDeletedShardsIn(snapshot, collection, GetRoutes(snapshot, collection));
+        FindWorkersWithSupersededShards(snapshot, collection, GetShardStatuses(snapshot, collection));
 
-    private static ImmutableArray<ShardStatus> GetRoutes(PlacementSnapshot snapshot, Collection collection) =>
+    private static ImmutableArray<ShardStatus> GetShardStatuses(PlacementSnapshot snapshot, Collection collection) =>
         [.. collection.Routes.ShardIds.Select(id => ShardRouter.GetRoute(snapshot, snapshot.Shards[id]))];
 
-    private static IEnumerable<Worker> FindWorkersWithDeletedShardsIn(
-        PlacementSnapshot snapshot, Collection collection, ImmutableArray<ShardStatus> routes)
+    private static IEnumerable<Worker> FindWorkersWithSupersededShards(
+        PlacementSnapshot snapshot, Collection collection, ImmutableArray<ShardStatus> statuses)
     {
         // A serving member that is not among a route's targets may enter the route at any time.
-        var workers = routes.SelectMany(route => route.Targets.Concat(FindServingMembers(snapshot, route.Shard)));
+        var workers = statuses.SelectMany(status => status.Targets.Concat(FindServingMembers(snapshot, status.Shard)));
         var candidates = workers
-            .Where(worker => !worker.IsSearchOnly && HasAnyLeftoverShard(worker))
+            .Where(worker => !worker.IsSearchOnly && MayRunSupersededShard(worker))
             .DistinctBy(worker => worker.Id);
         return candidates.Where(worker => RunsSupersededShard(snapshot, worker, collection));
     }
@@ -57,8 +59,7 @@ public static class CollectionStatus
     }
 
     // A cheap first filter, which does not ask which collection the shards belong to.
-    // LastShard is a deleted shard that the worker still runs, because workers ignore an empty assignment list.
-    private static bool HasAnyLeftoverShard(Worker worker) =>
+    private static bool MayRunSupersededShard(Worker worker) =>
         worker.LastShard is not null || !worker.RetiringShards.IsEmpty;
 
     private static bool RunsSupersededShard(PlacementSnapshot snapshot, Worker worker, Collection collection)

@@ -42,7 +42,7 @@ public static class SteadyHeartbeat
         var outcome = heartbeat.Apply(draft);
         var isSteady = outcome.IsAccepted
             && draft.HasChangedOnlyHeartbeatData()
-            && !LeavesInactiveMemberBehind(state, draft, worker);
+            && !ShowsThatMemberFellBehind(state, draft, worker);
         return isSteady ? draft.FindWorker(worker.Id) : null;
     }
 
@@ -93,8 +93,8 @@ public static class SteadyHeartbeat
                 return false;
             }
 
-            var isOutsider = state.GetReplica(shard, worker).OutsideSinceUnixMs is not null;
-            if (isOutsider || !AreReplicasSettled(state, shard))
+            var namedNoLeader = state.GetReplica(shard, worker).OutsideSinceUnixMs is not null;
+            if (namedNoLeader || !AreReplicasSettled(state, shard))
             {
                 return false;
             }
@@ -112,6 +112,7 @@ public static class SteadyHeartbeat
                 return false;
             }
 
+            // With the setting trust_replicas, no copy has to be proven.
             var needsProofs = !state.Settings.TrustsReplicas;
             if (needsProofs && NeedsFreshReports(replica))
             {
@@ -128,10 +129,10 @@ public static class SteadyHeartbeat
         ? Level4CopyRule.NeedsFreshReports(replica)
         : replica is { Reason: CopyReason.Late, VectorCount: not null };
 
-    // While a member takes no part in its group, the others keep writing. At some point, their heartbeats show that it
-    // can no longer catch up from the log. The first such heartbeat must reach the state before the member returns, so
-    // that the driver distrusts the member's copy.
-    private static bool LeavesInactiveMemberBehind(PlacementSnapshot before, PlacementDraft after, Worker sender)
+    // Suppose that worker 3 is away while workers 1 and 2 keep writing. One of their heartbeats is the first to show
+    // that 3 can no longer catch up from the shard's log. That heartbeat needs a log entry at once, so that the driver
+    // knows to distrust the copy when 3 returns.
+    private static bool ShowsThatMemberFellBehind(PlacementSnapshot before, PlacementDraft after, Worker sender)
     {
         if (before.FeatureLevel < FeatureLevels.CopyReasons)
         {
@@ -147,8 +148,8 @@ public static class SteadyHeartbeat
                     continue;
                 }
 
-                var wasAlreadyBehind = MayNeedSnapshot(member);
-                if (!wasAlreadyBehind && MayNeedSnapshot(after.GetReplica(member.Shard, member.WorkerId)))
+                var wasAlreadyBehind = MayBeTooFarBehindForLog(member);
+                if (!wasAlreadyBehind && MayBeTooFarBehindForLog(after.GetReplica(member.Shard, member.WorkerId)))
                 {
                     return true;
                 }
@@ -158,7 +159,7 @@ public static class SteadyHeartbeat
         return false;
     }
 
-    private static bool MayNeedSnapshot(in Replica replica) =>
+    private static bool MayBeTooFarBehindForLog(in Replica replica) =>
         CopyEvidence.IsFarBehind(replica, replica.AppliedIndex) && MayLogBeCompacted(replica.State, replica.Shard);
 
     private static bool MayLogBeCompacted(IPlacementState state, Shard shard) =>
