@@ -25,17 +25,16 @@ internal sealed class FormerMemberDecider : IDecider
 
     private static MessageCode? FindObjection(in PlacementRequest request)
     {
-        if (HasIdOfFormerMember(request))
+        // At early levels a group never reuses an address: a worker at a known address counts as a former member.
+        var identifiesMembersByAddress = request.Context.State.FeatureLevel < FeatureLevels.FormerMembersById;
+        if (IsFormerMember(request, alsoByAddress: identifiesMembersByAddress))
         {
             return MessageCode.DeciderFormerMember;
         }
 
-        if (request.Context.State.FeatureLevel < FeatureLevels.FormerMembersById)
+        if (identifiesMembersByAddress)
         {
-            // At this level a group never reuses an address: a worker at a known address counts as a former member.
-            var isAddressKnown =
-                HasAddressOfFormerMember(request) || HasAddressOfOtherHost(request, ignoresRetiredSource: false);
-            return isAddressKnown ? MessageCode.DeciderFormerMember : null;
+            return HasAddressOfOtherHost(request, ignoresRetiredSource: false) ? MessageCode.DeciderFormerMember : null;
         }
 
         // Suppose that worker 3 loses its disk, is retired, and comes back at its old address as worker 7. While the
@@ -43,24 +42,13 @@ internal sealed class FormerMemberDecider : IDecider
         return HasAddressOfOtherHost(request, ignoresRetiredSource: true) ? MessageCode.DeciderAddressInUse : null;
     }
 
-    private static bool HasIdOfFormerMember(in PlacementRequest request)
+    private static bool IsFormerMember(in PlacementRequest request, bool alsoByAddress)
     {
         foreach (var formerHost in request.Shard!.FormerHosts)
         {
-            if (formerHost.WasMember && formerHost.WorkerId == request.Worker.Id)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    private static bool HasAddressOfFormerMember(in PlacementRequest request)
-    {
-        foreach (var formerHost in request.Shard!.FormerHosts)
-        {
-            if (formerHost.WasMember && formerHost.RaftAddress == request.Worker.RaftAddress)
+            var isSameWorker = formerHost.WorkerId == request.Worker.Id
+                || (alsoByAddress && formerHost.RaftAddress == request.Worker.RaftAddress);
+            if (formerHost.WasMember && isSameWorker)
             {
                 return true;
             }
