@@ -20,23 +20,6 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
 
     public Rack Rack => rack;
 
-    /// <summary>Whether the replica sets of the shards that the worker already holds have been added.</summary>
-    public bool KnowsExistingReplicaSets { get; set; }
-
-    /// <summary>The latest replica sets that contain the candidate, at most <see cref="MaxReplicaSets"/>.</summary>
-    public IEnumerable<ImmutableArray<ulong>> ReplicaSets => replicaSets;
-
-    /// <summary>
-    /// While a shard is placed: how often the candidate appears in the replica sets of the workers chosen so far.
-    /// <see cref="ReplicaPlacer"/> prefers a low count, and resets it after each shard.
-    /// </summary>
-    public int SharedReplicaSetCount { get; set; }
-
-    /// <summary>
-    /// The number of <see cref="ReplicaSets"/> that start with the candidate. A shard's first replica tends to lead it.
-    /// </summary>
-    public int FirstReplicaCount { get; private set; }
-
     /// <summary>The candidate's capacity relative to the other candidates, at least 1.</summary>
     public ulong Capacity => capacity;
 
@@ -55,10 +38,27 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     public int? Excess { get; set; }
 
     /// <summary>
-    /// The load divided by the capacity, as a sort key. The load is first multiplied by 2^96, so that the integer
-    /// division keeps the fraction.
+    /// The load divided by the capacity, for planners that build their own sort keys. The load is first multiplied by
+    /// 2^96, so that the integer division keeps the fraction.
     /// </summary>
     public UInt128 RelativeLoad => ((UInt128)(uint)Math.Max(Load, 0) << 96) / capacity;
+
+    /// <summary>Whether the replica sets of the shards that the worker already holds have been added.</summary>
+    public bool KnowsExistingReplicaSets { get; set; }
+
+    /// <summary>The latest replica sets that contain the candidate, at most <see cref="MaxReplicaSets"/>.</summary>
+    public IEnumerable<ImmutableArray<ulong>> ReplicaSets => replicaSets;
+
+    /// <summary>
+    /// While a shard is placed: how many shards the candidate shares with each worker chosen so far, added up.
+    /// <see cref="ReplicaPlacer"/> prefers a low count, and resets it after each shard.
+    /// </summary>
+    public int SharedShardCount { get; set; }
+
+    /// <summary>
+    /// The number of <see cref="ReplicaSets"/> that start with the candidate. A shard's first replica tends to lead it.
+    /// </summary>
+    public int FirstReplicaCount { get; private set; }
 
     /// <summary>
     /// Adds one replica to the load. The caller must first take the candidate out of every <see cref="SortedSet{T}"/>,
@@ -78,7 +78,7 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     /// Lowers the load of a planned move's source, and leaves the other counters as they are. The caller must first
     /// take the candidate out of every <see cref="SortedSet{T}"/>.
     /// </summary>
-    public void RemoveReplica() => Load--;
+    public void LowerLoad() => Load--;
 
     /// <summary>
     /// Whether this candidate can give one replica to <paramref name="other"/> and still be at least as loaded as
@@ -93,8 +93,9 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     }
 
     /// <summary>
-    /// Compares two candidates for a new replica; the lower is the better choice. Their load in this collection
-    /// (<see cref="Excess"/>) counts before their total load.
+    /// Compares two candidates for a new replica; the lower is the better choice. It compares their load in this
+    /// collection (<see cref="Excess"/>), then their total load for their capacity, and last
+    /// <see cref="AddedReplicaCount"/>, so that equally loaded candidates take turns.
     /// </summary>
     public int CompareLoad(Candidate other)
     {
@@ -115,6 +116,14 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
         return comparison != 0 ? comparison : AddedReplicaCount.CompareTo(other.AddedReplicaCount);
     }
 
+    // Compares load / capacity with otherLoad / otherCapacity. Unlike RelativeLoad, this does not round.
+    private static int CompareRelativeLoads(int load, ulong capacity, int otherLoad, ulong otherCapacity)
+    {
+        var scaledLoad = (UInt128)(uint)load * otherCapacity;
+        var otherScaledLoad = (UInt128)(uint)otherLoad * capacity;
+        return scaledLoad.CompareTo(otherScaledLoad);
+    }
+
     /// <summary>Adds a replica set that contains the candidate.</summary>
     public void AddReplicaSet(ImmutableArray<ulong> replicaSet)
     {
@@ -132,13 +141,5 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
                 FirstReplicaCount--;
             }
         }
-    }
-
-    // Compares load / capacity with otherLoad / otherCapacity. Unlike RelativeLoad, this does not round.
-    private static int CompareRelativeLoads(int load, ulong capacity, int otherLoad, ulong otherCapacity)
-    {
-        var scaledLoad = (UInt128)(uint)load * otherCapacity;
-        var otherScaledLoad = (UInt128)(uint)otherLoad * capacity;
-        return scaledLoad.CompareTo(otherScaledLoad);
     }
 }

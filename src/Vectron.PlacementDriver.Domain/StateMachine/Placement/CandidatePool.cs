@@ -20,6 +20,9 @@ internal sealed class CandidatePool
     private const int MaxSampleSize = 256;
     private const int MaxSampleSizePerZone = 32;
 
+    private static readonly ImmutableArray<Separation> SeparationsFromWidest =
+        [Separation.Zone, Separation.Rack, Separation.Worker];
+
     private readonly SortedSet<Zone> zones = new(LoadComparer.Instance);
     private readonly Candidate[] candidates;
     private readonly WorkerIndex index;
@@ -113,7 +116,7 @@ internal sealed class CandidatePool
 
         if (Find(sourceId) is { } source)
         {
-            UpdateAndReorder(source, static one => one.RemoveReplica());
+            UpdateAndReorder(source, static one => one.LowerLoad());
         }
     }
 
@@ -122,9 +125,9 @@ internal sealed class CandidatePool
     /// loaded candidates in another zone, or else in another rack, or else anywhere.
     /// </summary>
     /// <param name="others">The candidates that were already chosen for the shard.</param>
-    public IEnumerable<Candidate> FindBestCandidates(IReadOnlyList<Candidate> others)
+    public IEnumerable<Candidate> FindTiesForNewShard(IReadOnlyList<Candidate> others)
     {
-        foreach (var separation in (ReadOnlySpan<Separation>)[Separation.Zone, Separation.Rack, Separation.Worker])
+        foreach (var separation in SeparationsFromWidest)
         {
             var search = new CandidateSearch(zones, others, separation);
             if (search.FindLeastLoaded(donor: null, isAcceptable: static _ => true) is { } best)
@@ -142,8 +145,8 @@ internal sealed class CandidatePool
     /// <param name="others">Candidates that represent the locations of the shard's other replicas.</param>
     /// <param name="minSeparation">The minimum separation between the new replica and the others.</param>
     /// <param name="donor">
-    /// The candidate that the replica moves away from. The move must improve the balance between donor and target. Pass
-    /// null to skip the balance check.
+    /// The source of a balancing move. The move must improve the balance between it and the target. Pass null to skip
+    /// the balance check.
     /// </param>
     /// <param name="isAcceptable">
     /// Whether a candidate is acceptable. Called in order of load until a candidate is accepted.
@@ -152,12 +155,17 @@ internal sealed class CandidatePool
     public Candidate? FindBest(
         IReadOnlyList<Candidate> others, Separation minSeparation, Candidate? donor, Func<Candidate, bool> isAcceptable)
     {
-        for (var separation = Separation.Zone; IsAtLeastAsWide(separation, minSeparation); separation++)
+        foreach (var separation in SeparationsFromWidest)
         {
             var search = new CandidateSearch(zones, others, separation);
             if (search.FindLeastLoaded(donor, isAcceptable) is { } best)
             {
                 return best;
+            }
+
+            if (separation == minSeparation)
+            {
+                break;
             }
         }
 
@@ -230,9 +238,6 @@ internal sealed class CandidatePool
         zone.Racks.Add(rack);
         zones.Add(zone);
     }
-
-    // The enum's values go from the widest separation to the narrowest.
-    private static bool IsAtLeastAsWide(Separation separation, Separation other) => separation <= other;
 
     private static IEnumerable<Candidate> SampleZone(Zone zone) =>
         zone.Racks.SelectMany(rack => rack.Candidates).Take(MaxSampleSizePerZone);

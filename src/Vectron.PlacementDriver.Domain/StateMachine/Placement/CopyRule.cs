@@ -12,7 +12,8 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// <summary>
 /// Keeps a move from removing a replica whose vectors may still be needed. The rule is checked when the move is
 /// planned, and again just before the move removes its source. Each time, <see cref="ReplacementRating"/> says how far
-/// the new replica can be trusted, and <see cref="RemovalTable"/> decides.
+/// the new replica can be trusted, and <see cref="RemovalTable"/> decides. The class also explains why a replica is
+/// kept, and tells an overdue move whether its new replica may still be proven.
 /// </summary>
 /// <remarks>Clusters at older feature levels use <c>Level3CopyRule</c> or <c>Level4CopyRule</c> in places.</remarks>
 internal static class CopyRule
@@ -21,7 +22,7 @@ internal static class CopyRule
     // vector counts can be compared only in a pause between writes, which a busy shard may never have.
     private const int MaxProofTimeouts = 2;
 
-    /// <summary>Whether a new replica might lack vectors, or might never be proven.</summary>
+    /// <summary>Whether a new replica might never be proven, so that it must be treated as possibly empty.</summary>
     /// <param name="state">The state.</param>
     /// <param name="shard">A shard of that state.</param>
     /// <param name="target">The worker that gets the replica; null if none is chosen yet.</param>
@@ -86,7 +87,7 @@ internal static class CopyRule
             return null;
         }
 
-        return state.FeatureLevel >= FeatureLevels.CopyReasons && AreAllMarked(state, shard)
+        return !UsesLevel4Rules(state) && AreAllMarked(state, shard)
             ? MessageCode.AllReplicasMarked.With(shard.Id)
             : MessageCode.ShardHasMarkedReplica.With(shard.FindMarkedReplica(), shard.Id);
     }
@@ -110,7 +111,7 @@ internal static class CopyRule
         }
 
         var replica = state.GetReplica(shard, workerId);
-        var replacement = ReplacementRating.RateIfSourceLeavesFirst(state, shard, target: null);
+        var replacement = ReplacementRating.RateIfSourceLeavesFirst(state, shard, targetIfChosen: null);
         return !RemovalTable.Decide(replica, replacement).AllowsRemoval();
     }
 
@@ -145,7 +146,7 @@ internal static class CopyRule
     /// </summary>
     public static bool IsOrMayBecomeProven(in Replica target)
     {
-        if (target.State.FeatureLevel < FeatureLevels.CopyReasons)
+        if (UsesLevel4Rules(target.State))
         {
             return Level4CopyRule.IsOrMayBecomeProven(target, MaxProofTimeouts);
         }
@@ -183,12 +184,14 @@ internal static class CopyRule
         }
 
         var target = state.GetReplica(shard, move.TargetId);
-        return state.FeatureLevel < FeatureLevels.CopyReasons
-            ? Level4CopyRule.IsUnproven(target)
-            : target.Reason != CopyReason.None;
+        return UsesLevel4Rules(state) ? Level4CopyRule.IsUnproven(target) : target.Reason != CopyReason.None;
     }
 
+    // True at feature level 3 and below.
     private static bool UsesLevel3Rules(IPlacementState state) => state.FeatureLevel < FeatureLevels.ProvenRemovals;
+
+    // True at feature level 4 and below.
+    private static bool UsesLevel4Rules(IPlacementState state) => state.FeatureLevel < FeatureLevels.CopyReasons;
 
     private static bool HasSurplus(Shard shard)
     {

@@ -31,59 +31,34 @@ internal static class DrainCheck
         return firstStuckShard is null ? null : ExplainStuckDrain(draft, context, worker, firstStuckShard, stuckCount);
     }
 
-    // Chooses the most specific explanation that fits the first stuck shard.
-    private static CodedMessage ExplainStuckDrain(
-        PlacementDraft draft, PlacementContext context, Worker worker, Shard firstStuckShard, int stuckCount)
-    {
-        var obstacle = BasicWorkers.FindObstacle(draft, firstStuckShard)
-            ?? CopyRule.FindMarkObstacle(draft, firstStuckShard, worker.Id);
-        if (obstacle is not null)
-        {
-            return MessageCode.CannotDrainBecause.With(worker.Id, obstacle);
-        }
-
-        var otherWorkers = EligibleWorkers.Of(draft, excludedWorkerId: worker.Id);
-        if (IsAnyTargetRefusedForEmptyCopy(context, firstStuckShard, worker, otherWorkers))
-        {
-            return MessageCode.CannotDrainCopies.With(worker.Id, stuckCount, worker.Shards.Count, firstStuckShard.Id);
-        }
-
-        return MessageCode.CannotDrain.With(
-            worker.Id,
-            stuckCount,
-            worker.Shards.Count,
-            firstStuckShard.Id,
-            firstStuckShard.Replicas,
-            otherWorkers.Workers.Length,
-            otherWorkers.ExplainIneligible(),
-            ExplainRejections(context, firstStuckShard, worker, otherWorkers));
-    }
-
     // Requires a target for every replica that is leaving the shard, not only for the drained worker's replica, because
     // two concurrent drains must not rely on the same target.
     private static bool HasEnoughTargets(PlacementContext context, Shard shard, Worker drainedWorker)
     {
         var neededTargets = shard.ReplicationFactor - CountRemainingReplicas(context, shard, drainedWorker);
+        var foundTargets = 0;
         foreach (var otherWorker in context.GetMatchingWorkers(shard).EligibleWorkers)
         {
-            if (neededTargets <= 0)
+            if (foundTargets >= neededTargets)
             {
-                return true;
+                break;
             }
 
-            if (otherWorker.Id == drainedWorker.Id)
+            if (otherWorker.Id != drainedWorker.Id && CanTakeReplica(context, shard, otherWorker, drainedWorker))
             {
-                continue;
-            }
-
-            var request = CreateRequest(context, shard, otherWorker, drainedWorker);
-            if (DeciderChain.EvaluateShard(request) != Verdict.No)
-            {
-                neededTargets--;
+                foundTargets++;
             }
         }
 
-        return neededTargets <= 0;
+        return foundTargets >= neededTargets;
+    }
+
+    // The shard deciders refuse, among others, a worker that holds the shard or was once a member. They may also
+    // throttle a move, but that only delays it.
+    private static bool CanTakeReplica(PlacementContext context, Shard shard, Worker otherWorker, Worker drainedWorker)
+    {
+        var request = CreateRequest(context, shard, otherWorker, drainedWorker);
+        return DeciderChain.EvaluateShard(request) != Verdict.No;
     }
 
     // For a move in progress, counts the new replica instead of the replica that it replaces.
@@ -115,7 +90,36 @@ internal static class DrainCheck
             id != drainedWorker.Id && context.State.FindWorker(id) is { IsDraining: false, IsDown: false };
     }
 
-    // CopyDecider refuses a target whose new copy might be empty.
+    // Chooses the most specific explanation that fits the first stuck shard.
+    private static CodedMessage ExplainStuckDrain(
+        PlacementDraft draft, PlacementContext context, Worker worker, Shard firstStuckShard, int stuckCount)
+    {
+        var obstacle = BasicWorkers.FindObstacle(draft, firstStuckShard)
+            ?? CopyRule.FindMarkObstacle(draft, firstStuckShard, worker.Id);
+        if (obstacle is not null)
+        {
+            return MessageCode.CannotDrainBecause.With(worker.Id, obstacle);
+        }
+
+        // Unlike HasEnoughTargets, the explanation also counts the workers that the collection's rules exclude.
+        var otherWorkers = EligibleWorkers.Of(draft, excludedWorkerId: worker.Id);
+        if (IsAnyTargetRefusedForEmptyCopy(context, firstStuckShard, worker, otherWorkers))
+        {
+            return MessageCode.CannotDrainCopies.With(worker.Id, stuckCount, worker.Shards.Count, firstStuckShard.Id);
+        }
+
+        return MessageCode.CannotDrain.With(
+            worker.Id,
+            stuckCount,
+            worker.Shards.Count,
+            firstStuckShard.Id,
+            firstStuckShard.Replicas,
+            otherWorkers.Workers.Length,
+            otherWorkers.ExplainIneligible(),
+            ExplainRejections(context, firstStuckShard, worker, otherWorkers));
+    }
+
+    // CopyDecider never throttles. It refuses a target whose new copy might be empty.
     private static bool IsAnyTargetRefusedForEmptyCopy(
         PlacementContext context, Shard shard, Worker drainedWorker, EligibleWorkers otherWorkers)
     {
@@ -161,6 +165,7 @@ internal static class DrainCheck
     private static MessageArgument DescribeRejection(MessageCode reason, int workerCount) =>
         MessageCode.ListItemWithCount.With(workerCount, reason.With());
 
-    private static PlacementRequest CreateRequest(PlacementContext context, Shard shard, Worker otherWorker, Worker drainedWorker) =>
+    private static PlacementRequest CreateRequest(
+        PlacementContext context, Shard shard, Worker otherWorker, Worker drainedWorker) =>
         new(context, otherWorker, shard, MoveKind.Drain, drainedWorker.Id);
 }

@@ -28,8 +28,9 @@ internal sealed class FairShares
     {
         index = new WorkerIndex([.. workers]);
         replicasPerShard = new long[workers.Length];
-        var members = workers.Select((worker, position) => new Member(position, worker.Location, getCapacity(worker)));
-        var domains = GroupByDomain([.. members], featureLevel);
+        var weightedWorkers = workers.Select(
+            (worker, position) => new WeightedWorker(position, worker.Location, getCapacity(worker)));
+        var domains = GroupByDomain([.. weightedWorkers], featureLevel);
         DivideAmongDomains(domains, replicationFactor);
         LargestFirst =
         [
@@ -56,29 +57,29 @@ internal sealed class FairShares
         return (int)(fixedPointShare >> FractionBits);
     }
 
-    private static FailureDomain[] GroupByDomain(Member[] members, int featureLevel)
+    private static FailureDomain[] GroupByDomain(WeightedWorker[] workers, int featureLevel)
     {
-        var zones = members.ToLookup(member => LocationComparer.GetZoneKey(member.Location, featureLevel));
+        var zones = workers.ToLookup(worker => LocationComparer.GetZoneKey(worker.Location, featureLevel));
         if (zones.Count > 1)
         {
             return [.. zones.Select(zone => CreateDomain([.. zone], getName: location => location.Zone))];
         }
 
-        var racks = members.ToLookup(member => LocationComparer.GetRackKey(member.Location, featureLevel));
+        var racks = workers.ToLookup(worker => LocationComparer.GetRackKey(worker.Location, featureLevel));
         return [.. racks.Select(rack => CreateDomain([.. rack], getName: location => location.Rack))];
     }
 
-    private static FailureDomain CreateDomain(Member[] members, Func<WorkerLocation, string> getName)
+    private static FailureDomain CreateDomain(WeightedWorker[] workers, Func<WorkerLocation, string> getName)
     {
         var isNamed = false;
         var capacity = UInt128.Zero;
-        foreach (var member in members)
+        foreach (var worker in workers)
         {
-            isNamed |= getName(member.Location).Length > 0;
-            capacity += member.Capacity;
+            isNamed |= getName(worker.Location).Length > 0;
+            capacity += worker.Capacity;
         }
 
-        return new FailureDomain(members, isNamed, capacity);
+        return new FailureDomain(workers, isNamed, capacity);
     }
 
     private void DivideAmongDomains(FailureDomain[] domains, int replicationFactor)
@@ -89,47 +90,47 @@ internal sealed class FairShares
         // An even spread of 3 replicas puts at most 2 into each of two domains, or 1 into each of three or more.
         var maxPerDomain = (uint)DivideRoundingUp((uint)replicationFactor, (uint)namedDomainCount);
 
-        // All domains start in one pool, and share its replicas by capacity. A domain that would get more than the
-        // maximum leaves the pool with exactly the maximum. For example, take 3 replicas and zones of capacity 6, 2, 1
-        // and 1. The first zone would get 1.8, so it leaves with 1. The rest stay, and share 2 as 1, 0.5 and 0.5.
+        // The domains take their shares from a pool, by capacity, and the largest goes first. A named domain that would
+        // get more than the maximum leaves the pool with exactly the maximum, which raises the shares of later domains.
+        // For example, take 3 replicas and zones of capacity 6, 2, 1 and 1. The first zone would get 1.8, so it leaves
+        // with 1. The rest stay, and share 2 as 1, 0.5 and 0.5.
         var poolReplicas = (uint)replicationFactor;
         var poolCapacity = domains.Aggregate(UInt128.Zero, (sum, domain) => sum + domain.Capacity);
-
-        // The largest domains come first, because a domain that leaves the pool raises the shares of the rest.
         foreach (var domain in domains.OrderByDescending(domain => domain.Capacity))
         {
             // The domain would get poolReplicas * domain.Capacity / poolCapacity. Cross-multiplying avoids rounding.
             var exceedsMaximum = poolReplicas * domain.Capacity > maxPerDomain * poolCapacity;
             if (domain.IsNamed && exceedsMaximum)
             {
-                SetProportionalShares(domain.Members, maxPerDomain, domain.Capacity);
+                SetProportionalShares(domain.Workers, maxPerDomain, domain.Capacity);
                 poolReplicas -= maxPerDomain;
                 poolCapacity -= domain.Capacity;
             }
             else
             {
-                // The domain stays in the pool, so each member gets its fraction of the whole pool.
-                SetProportionalShares(domain.Members, poolReplicas, poolCapacity);
+                // Once a named domain stays, all smaller ones stay too, so the pool no longer changes. An unnamed
+                // domain stays whatever its size. Its share is not raised if a smaller domain leaves after it.
+                SetProportionalShares(domain.Workers, poolReplicas, poolCapacity);
             }
         }
     }
 
-    private void SetProportionalShares(Member[] members, uint totalReplicas, UInt128 totalCapacity)
+    private void SetProportionalShares(WeightedWorker[] workers, uint totalReplicas, UInt128 totalCapacity)
     {
         var fixedPointReplicas = (UInt128)totalReplicas << FractionBits;
-        foreach (var member in members)
+        foreach (var worker in workers)
         {
             // Round up. Otherwise a share of 1/3 in each of 3 shards would add up to less than one replica.
-            var share = DivideRoundingUp(fixedPointReplicas * member.Capacity, totalCapacity);
+            var share = DivideRoundingUp(fixedPointReplicas * worker.Capacity, totalCapacity);
 
             // However large a worker is, it holds at most one replica of a shard.
-            replicasPerShard[member.Position] = Math.Min((long)share, OneReplica);
+            replicasPerShard[worker.Position] = Math.Min((long)share, OneReplica);
         }
     }
 
     private static UInt128 DivideRoundingUp(UInt128 dividend, UInt128 divisor) => (dividend + divisor - 1) / divisor;
 
-    private readonly record struct Member(int Position, WorkerLocation Location, ulong Capacity);
+    private readonly record struct WeightedWorker(int Position, WorkerLocation Location, ulong Capacity);
 
-    private readonly record struct FailureDomain(Member[] Members, bool IsNamed, UInt128 Capacity);
+    private readonly record struct FailureDomain(WeightedWorker[] Workers, bool IsNamed, UInt128 Capacity);
 }

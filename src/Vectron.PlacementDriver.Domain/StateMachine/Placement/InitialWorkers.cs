@@ -17,7 +17,8 @@ internal static class InitialWorkers
     /// <param name="eligible">The eligible workers that satisfy the rules: maybe suspect, never in maintenance.</param>
     /// <param name="rules">The collection's rules.</param>
     /// <param name="replicationFactor">The number of replicas that each shard should have.</param>
-    public static ImmutableArray<Worker> Choose(IPlacementState state, ImmutableArray<Worker> eligible, CollectionPlacement rules, int replicationFactor)
+    public static ImmutableArray<Worker> Choose(
+        IPlacementState state, ImmutableArray<Worker> eligible, CollectionPlacement rules, int replicationFactor)
     {
         if (state.FeatureLevel < FeatureLevels.FirstPlacement)
         {
@@ -30,27 +31,28 @@ internal static class InitialWorkers
             return FrequentRestartDecider.PreferStableWorkers(state, unsuspected, replicationFactor);
         }
 
-        var suspects = eligible.Where(worker => worker.IsSuspect);
-        var inMaintenance = rules.Filter(FindInMaintenance(state));
-        var fallbacks = suspects.Concat(inMaintenance).ToList();
-
-        // The workers that can start the shards now are at the front of this list.
+        var fallbacks = FindFallbacks(state, eligible, rules);
         var chosen = FillWithFallbacks(state, unsuspected, fallbacks, replicationFactor);
-        var startingCount = chosen.Count(CanStart);
-        if (startingCount == 0)
+        if (chosen.Exists(CanStart))
         {
-            // All eligible workers are suspect. Use them anyway: they have probably not all crashed, and no other
-            // choice would start the shards sooner.
-            return eligible;
+            return KeepStartableMajority(chosen);
         }
 
-        // A group starts only with a majority. So if only two of five workers can start, keep those two and one more.
-        var maxOtherCount = startingCount - 1;
-        var maxCount = startingCount + maxOtherCount;
-        return [.. chosen.Take(maxCount).OrderBy(worker => worker.Id)];
+        // An unsuspected worker could start, so all eligible workers must be suspect. Use them anyway: they have
+        // probably not all crashed, and no other choice would start the shards sooner.
+        return eligible;
     }
 
+    // Whether the worker can start a new shard right now.
     private static bool CanStart(Worker worker) => worker is { IsServing: true, IsSuspect: false };
+
+    private static List<Worker> FindFallbacks(
+        IPlacementState state, ImmutableArray<Worker> eligible, CollectionPlacement rules)
+    {
+        var suspects = eligible.Where(worker => worker.IsSuspect);
+        var inMaintenance = rules.Filter(FindInMaintenance(state));
+        return [.. suspects, .. inMaintenance];
+    }
 
     // The workers that would be eligible if their maintenance were over.
     private static ImmutableArray<Worker> FindInMaintenance(IPlacementState state)
@@ -66,7 +68,8 @@ internal static class InitialWorkers
         }
     }
 
-    // Appends the best fallbacks to the unsuspected workers, up to the replication factor.
+    // Appends the best fallbacks to the unsuspected workers, up to the replication factor. So the workers that can
+    // start come first in the result.
     private static List<Worker> FillWithFallbacks(
         IPlacementState state, ImmutableArray<Worker> unsuspected, List<Worker> fallbacks, int replicationFactor)
     {
@@ -96,5 +99,13 @@ internal static class InitialWorkers
 
         int CountChosenInSameZone(Worker worker) =>
             chosen.Count(other => byZone.Compare(other.Location, worker.Location) == 0);
+    }
+
+    // A group starts only with a majority. So if only two of five workers can start, keep those two and one more.
+    private static ImmutableArray<Worker> KeepStartableMajority(List<Worker> startableFirst)
+    {
+        var startableCount = startableFirst.Count(CanStart);
+        var maxOtherCount = startableCount - 1;
+        return [.. startableFirst.Take(startableCount + maxOtherCount).OrderBy(worker => worker.Id)];
     }
 }

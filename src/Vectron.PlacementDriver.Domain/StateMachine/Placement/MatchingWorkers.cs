@@ -8,29 +8,33 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>The workers that satisfy the placement rules of a collection. Not thread-safe.</summary>
+/// <remarks>
+/// They come in three sets, each a part of the one before: <see cref="Known"/>, <see cref="Eligible"/> and
+/// <see cref="GetMoveTargets"/>. A shard's spare workers are counted among the eligible ones.
+/// </remarks>
 internal sealed class MatchingWorkers(PlacementContext context, CollectionPlacement rules)
 {
     // All fields are caches, which are filled on first use.
     private readonly SortedDictionary<int, FairShares> sharesByReplicationFactor = [];
     private ImmutableArray<Worker>? eligibleWorkers;
     private WorkerIndex? eligibleIndex;
-    private Topology? known;
-    private Topology? eligible;
+    private Topology? knownTopology;
+    private Topology? eligibleTopology;
     private Topology? stable;
     private Topology? stableWithDiskSpace;
 
     public CollectionPlacement Rules => rules;
 
     /// <summary>
-    /// The matching workers that could hold replicas, including those that are down, draining or full.
+    /// All matching workers that are neither retired nor search-only, even if they are down, draining or full.
     /// </summary>
-    public Topology Known => known ??= CreateKnownTopology();
+    public Topology Known => knownTopology ??= CreateKnownTopology();
 
     /// <summary>The matching workers that may get replicas now, in order of their ids.</summary>
     public ImmutableArray<Worker> EligibleWorkers => eligibleWorkers ??= rules.Filter(context.Eligible);
 
     /// <summary>The <see cref="EligibleWorkers"/> by zone and rack.</summary>
-    public Topology Eligible => eligible ??= Narrow(Known, subset: EligibleWorkers);
+    public Topology Eligible => eligibleTopology ??= Narrow(Known, subset: EligibleWorkers);
 
     /// <summary>The eligible workers that could be the target of this kind of move, regardless of the shard.</summary>
     /// <remarks>No move goes to a worker that keeps restarting. Balancing also avoids nearly full disks.</remarks>

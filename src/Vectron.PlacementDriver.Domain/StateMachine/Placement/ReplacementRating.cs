@@ -7,27 +7,29 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>
-/// Rates the new replica that replaces a move's source, for <see cref="RemovalTable"/>. A replacement that might lack
-/// vectors is rated <c>None</c>, as if there were no replacement.
+/// Rates the new replica that replaces a move's source, for <see cref="RemovalTable"/>. The rating <c>None</c> means
+/// that the removal cannot rely on a replacement: there is none, or it might lack vectors.
 /// </summary>
 internal static class ReplacementRating
 {
-    /// <summary>Predicts the rating for a move that has not started.</summary>
-    public static Replacement Predict(in Replica source, MoveKind kind, Worker? target)
+    /// <summary>For a move that has not started, predicts the rating at the time when its source leaves.</summary>
+    public static Replacement Predict(in Replica source, MoveKind kind, Worker? targetIfChosen)
     {
         var sourceLeavesFirst = !source.IsLive;
         if (sourceLeavesFirst)
         {
-            return RateIfSourceLeavesFirst(source.State, source.Shard, target);
+            return RateIfSourceLeavesFirst(source.State, source.Shard, targetIfChosen);
         }
 
         if (kind == MoveKind.Trim)
         {
+            // A trim adds no replica.
             return Replacement.None;
         }
 
         // A live source stays until its replacement is proven, so it is enough that a proof is possible.
-        return MayStayUnproven(source.State, source.Shard, target) ? Replacement.None : Replacement.Proven;
+        var mayStayUnproven = MayStayUnproven(source.State, source.Shard, targetIfChosen);
+        return mayStayUnproven ? Replacement.None : Replacement.Proven;
     }
 
     /// <summary>Rates the target of a move that is about to remove its source.</summary>
@@ -44,6 +46,7 @@ internal static class ReplacementRating
             return RateIfSourceLeavesFirst(source.State, source.Shard, target.Worker);
         }
 
+        // A live source cannot rely on a target that has yet to join.
         return Replacement.None;
     }
 
@@ -51,21 +54,22 @@ internal static class ReplacementRating
     /// Rates a replica that is added only after the source has left. The move cannot wait for a proof, so the best
     /// rating is <c>Assured</c>: certain to get all vectors.
     /// </summary>
-    public static Replacement RateIfSourceLeavesFirst(IPlacementState state, Shard shard, Worker? target)
+    public static Replacement RateIfSourceLeavesFirst(IPlacementState state, Shard shard, Worker? targetIfChosen)
     {
         if (!CopyProof.IsRequired(state))
         {
-            // With trust_replicas=1, RemovalTable ignores the replacement, so the costly check below is skipped.
+            // No proof is required when trust_replicas is 1. RemovalTable then ignores the rating, so any value will
+            // do, and the costly check below is skipped.
             return Replacement.None;
         }
 
-        return IsCertainToGetAllVectors(state, shard, target) ? Replacement.Assured : Replacement.None;
+        return IsCertainToGetAllVectors(state, shard, targetIfChosen) ? Replacement.Assured : Replacement.None;
     }
 
     /// <summary>Whether a new replica needs a proof that it holds all vectors, and might never get one.</summary>
-    public static bool MayStayUnproven(IPlacementState state, Shard shard, Worker? target)
+    public static bool MayStayUnproven(IPlacementState state, Shard shard, Worker? targetIfChosen)
     {
-        if (!CopyProof.IsRequired(state) || IsCertainToGetAllVectors(state, shard, target))
+        if (!CopyProof.IsRequired(state) || IsCertainToGetAllVectors(state, shard, targetIfChosen))
         {
             return false;
         }
@@ -77,12 +81,14 @@ internal static class ReplacementRating
     }
 
     // Vector counts give no certainty in advance, because they can be compared only after the new replica exists.
-    private static bool IsCertainToGetAllVectors(IPlacementState state, Shard shard, Worker? target)
+    private static bool IsCertainToGetAllVectors(IPlacementState state, Shard shard, Worker? targetIfChosen)
     {
-        var getsFullSnapshot = CopyProof.CanSendAllVectors(state, shard, shard.LeaderId) && AcceptsFullSnapshot(target);
+        var getsFullSnapshot = CopyProof.CanSendAllVectors(state, shard, shard.LeaderId)
+            && AcceptsFullSnapshot(targetIfChosen);
         return getsFullSnapshot || CopyProof.WasNeverWrittenTo(state, shard);
     }
 
     // A target that is not chosen yet is assumed to support full snapshots.
-    private static bool AcceptsFullSnapshot(Worker? target) => target is null || target.HasFullSnapshots;
+    private static bool AcceptsFullSnapshot(Worker? targetIfChosen) =>
+        targetIfChosen is null || targetIfChosen.HasFullSnapshots;
 }

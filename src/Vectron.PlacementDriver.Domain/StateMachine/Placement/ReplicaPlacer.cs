@@ -91,21 +91,18 @@ public sealed class ReplicaPlacer
     private List<Candidate> ChooseWorkers(int replicationFactor)
     {
         var chosen = new List<Candidate>(replicationFactor);
-
-        // A partner is a candidate that already has shards in common with the chosen workers. Its
-        // SharedReplicaSetCount says how many, and ChooseNext uses that count to break ties.
-        var partners = new List<Candidate>();
+        var candidatesToReset = new List<Candidate>();
         while (chosen.Count < replicationFactor && ChooseNext(chosen) is { } next)
         {
             LoadExistingReplicaSets(next);
             chosen.Add(next);
-            CountSharedShardsAndAddPartners(next, partners);
+            RaiseSharedShardCounts(next, candidatesToReset);
         }
 
-        // The counts apply only to this shard's workers, so reset them for the next shard.
-        foreach (var partner in partners)
+        // The counts only break ties among this shard's workers. The next shard starts from 0.
+        foreach (var candidate in candidatesToReset)
         {
-            partner.SharedReplicaSetCount = 0;
+            candidate.SharedShardCount = 0;
         }
 
         return chosen;
@@ -115,7 +112,7 @@ public sealed class ReplicaPlacer
     private Candidate? ChooseNext(List<Candidate> chosen)
     {
         Candidate? best = null;
-        foreach (var candidate in pool.FindBestCandidates(chosen))
+        foreach (var candidate in pool.FindTiesForNewShard(chosen))
         {
             if (best is null || WinsTie(candidate, against: best))
             {
@@ -137,9 +134,9 @@ public sealed class ReplicaPlacer
 
         // Each pair of workers should have few shards in common. Then, if two workers fail at once, few shards lose two
         // replicas, and no collection depends on a single set of workers.
-        if (candidate.SharedReplicaSetCount != against.SharedReplicaSetCount)
+        if (candidate.SharedShardCount != against.SharedShardCount)
         {
-            return candidate.SharedReplicaSetCount < against.SharedReplicaSetCount;
+            return candidate.SharedShardCount < against.SharedShardCount;
         }
 
         return candidate.Id < against.Id;
@@ -165,18 +162,19 @@ public sealed class ReplicaPlacer
         }
     }
 
-    // For example, if worker 1 is chosen and holds shards on {1, 2, 3} and {1, 2, 4}, the count of worker 2 grows by
-    // two, and those of workers 3 and 4 by one. So only the chosen workers need to know their replica sets.
-    private void CountSharedShardsAndAddPartners(Candidate chosen, List<Candidate> partners)
+    // Raises the count of every candidate that shares shards with the worker that was just chosen. For example, if that
+    // is worker 1 with shards on {1, 2, 3} and {1, 2, 4}, the count of worker 2 grows by two, and those of workers 3
+    // and 4 by one. So only the chosen workers need to know their replica sets.
+    private void RaiseSharedShardCounts(Candidate justChosen, List<Candidate> candidatesToReset)
     {
-        foreach (var set in chosen.ReplicaSets)
+        foreach (var replicaSet in justChosen.ReplicaSets)
         {
-            foreach (var member in set)
+            foreach (var workerId in replicaSet)
             {
-                if (member != chosen.Id && pool.Find(member) is { } partner)
+                if (workerId != justChosen.Id && pool.Find(workerId) is { } candidate)
                 {
-                    partner.SharedReplicaSetCount++;
-                    partners.Add(partner);
+                    candidate.SharedShardCount++;
+                    candidatesToReset.Add(candidate);
                 }
             }
         }

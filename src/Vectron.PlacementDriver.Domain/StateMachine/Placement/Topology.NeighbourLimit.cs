@@ -4,13 +4,17 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <content>Finds the locations to which a replica could move from its source, to spread its shard further.</content>
-/// <remarks>A replica's <em>neighbours</em> are the shard's other replicas in the same zone or rack.</remarks>
+/// <remarks>
+/// A replica's <em>neighbours</em> are the shard's other replicas in the same zone or rack. A move that spreads a shard
+/// must leave the replica with fewer neighbours than it has on the move's source. So the caller derives a
+/// <em>limit</em> from the source's neighbours. Other moves have a null limit, which allows every location.
+/// </remarks>
 internal sealed partial class Topology
 {
     /// <summary>Whether a replica that moves to this location would have fewer neighbours than the limit.</summary>
     /// <remarks>
     /// The zone count decides, and the rack count breaks a tie. For example, (InZone: 1, InRack: 1) and (2, 0) are
-    /// below the limit (2, 1), but (2, 1) and (3, 0) are not. A null limit allows every location.
+    /// below the limit (2, 1), but (2, 1) and (3, 0) are not.
     /// </remarks>
     public static bool IsBelowNeighbourLimit(
         IPlacementState state, Shard shard, WorkerLocation location, ulong sourceId, (int InZone, int InRack)? limit)
@@ -42,7 +46,7 @@ internal sealed partial class Topology
         state.FindWorker(workerId) is { Location.Zone.Length: > 0 };
 
     /// <summary>
-    /// Whether any of these workers has no replica of the shard, and is at a location below the neighbour limit.
+    /// Whether this topology has a worker without a replica of the shard, at a location below the neighbour limit.
     /// </summary>
     public bool HasLocationBelowNeighbourLimit(
         IPlacementState state, Shard shard, ulong sourceId, (int InZone, int InRack)? limit)
@@ -53,8 +57,8 @@ internal sealed partial class Topology
             if (limit is { } exclusiveLimit)
             {
                 var inZone = CountNeighbours(state, shard, racks[0].Location, excludedId: sourceId).InZone;
-                var bestCase = (InZone: inZone, InRack: 0);
-                if (bestCase.CompareTo(exclusiveLimit) >= 0)
+                var isZoneTooCrowded = (InZone: inZone, InRack: 0).CompareTo(exclusiveLimit) >= 0;
+                if (isZoneTooCrowded)
                 {
                     continue;
                 }
@@ -83,7 +87,7 @@ internal sealed partial class Topology
         var count = 0;
         foreach (var id in shard.Replicas)
         {
-            if (index.Find(id) is { } worker && byRack.Compare(worker.Location, rack) == 0)
+            if (workersById.Find(id) is { } worker && rackComparer.Compare(worker.Location, rack) == 0)
             {
                 count++;
             }

@@ -8,8 +8,8 @@ namespace Vectron.PlacementDriver.Domain.Placement;
 /// <remarks>A replica's <em>neighbours</em> are the shard's other replicas in the same zone or rack.</remarks>
 internal sealed partial class Topology
 {
-    private readonly WorkerIndex index;
-    private readonly LocationComparer byRack;
+    private readonly WorkerIndex workersById;
+    private readonly LocationComparer rackComparer;
 
     // The racks of each zone, with their numbers of workers.
     private readonly (WorkerLocation Location, int WorkerCount)[][] racksByZone;
@@ -17,8 +17,8 @@ internal sealed partial class Topology
     /// <summary>Groups the workers, which must be sorted by id.</summary>
     public Topology(ImmutableArray<Worker> workers, int featureLevel)
     {
-        byRack = LocationComparer.ByRack(featureLevel);
-        var workerCountsByRack = new SortedDictionary<WorkerLocation, int>(byRack);
+        rackComparer = LocationComparer.ByRack(featureLevel);
+        var workerCountsByRack = new SortedDictionary<WorkerLocation, int>(rackComparer);
         foreach (var worker in workers)
         {
             workerCountsByRack[worker.Location] = workerCountsByRack.GetValueOrDefault(worker.Location) + 1;
@@ -26,7 +26,7 @@ internal sealed partial class Topology
 
         Workers = workers;
         RackCount = workerCountsByRack.Count;
-        index = new WorkerIndex([.. workers]);
+        workersById = new WorkerIndex([.. workers]);
         var racks = workerCountsByRack.Select(entry => (Location: entry.Key, WorkerCount: entry.Value));
         var zones = racks.GroupBy(rack => LocationComparer.GetZoneKey(rack.Location, featureLevel));
         racksByZone = [.. zones.Select(zone => zone.ToArray())];
@@ -40,7 +40,7 @@ internal sealed partial class Topology
 
     public int RackCount { get; }
 
-    public bool Contains(ulong workerId) => index.Contains(workerId);
+    public bool Contains(ulong workerId) => workersById.Contains(workerId);
 
     /// <summary>
     /// Counts a shard's replicas in the location's zone, and in its rack. Replicas on the excluded workers are ignored.

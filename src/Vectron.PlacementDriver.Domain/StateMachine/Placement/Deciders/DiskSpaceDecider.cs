@@ -6,7 +6,12 @@ using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
-/// <summary>Rejects a move that would fill the target's disk, counting the replicas that are already being moved there.</summary>
+/// <summary>Rejects a move that would fill the target's disk, and throttles one that might.</summary>
+/// <remarks>
+/// A replica's size on disk is not known exactly, so <see cref="ReplicaSize"/> offers two values. The <em>reported</em>
+/// size counts only the vectors. It is a lower bound, so it can reject a move. The <em>estimated</em> size comes from
+/// the disk usage of the shard's workers. It may be too high, so it can only make a move wait.
+/// </remarks>
 internal sealed class DiskSpaceDecider : IDecider
 {
     private const int BalancingMarginMilliPercent = 5_000;
@@ -18,34 +23,48 @@ internal sealed class DiskSpaceDecider : IDecider
     /// <inheritdoc/>
     public CodedMessage ShortReason { get; } = MessageCode.WorkersWithoutSpace.With();
 
-    /// <summary>
-    /// Computes the new value of <see cref="Worker.DiskWasFull"/> from the reported disk usage. The flag is set at the
-    /// high-water mark, and stays set until the usage falls below half of that mark.
-    /// </summary>
-    public static bool ComputeDiskWasFull(IPlacementState state, Worker worker, int usedMilliPercent)
+    /// <inheritdoc/>
+    public Verdict Evaluate(in PlacementRequest request)
     {
-        if (state.FeatureLevel < FeatureLevels.PlacementFixes)
+        var context = request.Context;
+        if (context.State.FeatureLevel < FeatureLevels.PlacementFixes)
         {
-            return false;
+            return Verdict.Yes;
         }
 
-        var highWaterMark = state.Settings.DiskHighWaterMilliPercent;
-        var threshold = worker.DiskWasFull == true ? highWaterMark / 2 : highWaterMark;
-        return usedMilliPercent >= threshold;
+        if (request.Kind is not { } kind)
+        {
+            // The request is for a new shard, not for a move.
+            return Verdict.Yes;
+        }
+
+        if (kind == MoveKind.Rebalance && IsTooFullToBalance(context, request.Worker))
+        {
+            return Verdict.No;
+        }
+
+        var limit = GetLimitMilliPercent(context.State, kind);
+
+        // Move limits are off in a forecast, which places all moves at once, so that none can wait for another.
+        return context.EnforcesMoveLimits
+            ? EvaluateMoveThatCanWait(context, request.Worker, request.Shard!, limit)
+            : EvaluateAllMovesAtOnce(context, request.Worker, request.Shard!, limit);
     }
 
-    // The disk usage that a move must stay below.
-    private static int GetLimitMilliPercent(IPlacementState state, MoveKind kind)
+    /// <inheritdoc/>
+    public CodedMessage Explain(in PlacementRequest request) => Evaluate(request) switch
     {
-        var highWaterMark = state.Settings.DiskHighWaterMilliPercent;
-        if (kind != MoveKind.Rebalance)
-        {
-            return highWaterMark;
-        }
+        Verdict.Yes => MessageCode.DeciderHasSpace.With(request.Worker.Id, request.Shard!.Id),
+        // Moves in progress may use up the space.
+        Verdict.Throttle => MessageCode.DeciderSpacePromised.With(request.Worker.Id),
+        _ => ExplainRejection(request),
+    };
 
-        // Balancing stops earlier, so that it does not refill a worker whose replicas were moved away to free space.
-        // The margin takes at most half of a very low high-water mark.
-        return Math.Max(highWaterMark - BalancingMarginMilliPercent, highWaterMark / 2);
+    private static CodedMessage ExplainRejection(in PlacementRequest request)
+    {
+        var usedPercent = request.Worker.Load.DiskMilliPercent / 1000;
+        var limitPercent = GetLimitMilliPercent(request.Context.State, request.Kind!.Value) / 1000;
+        return MessageCode.DeciderNoSpace.With(request.Worker.Id, usedPercent, request.Shard!.Id, limitPercent);
     }
 
     /// <summary>Whether a worker's disk is too full for any further balancing move.</summary>
@@ -84,42 +103,29 @@ internal sealed class DiskSpaceDecider : IDecider
         return usedMilliPercent + averageReplicaMilliPercent >= context.State.Settings.DiskHighWaterMilliPercent;
     }
 
-    /// <inheritdoc/>
-    public Verdict Evaluate(in PlacementRequest request)
+    // The disk usage that a move must stay below.
+    private static int GetLimitMilliPercent(IPlacementState state, MoveKind kind)
     {
-        var context = request.Context;
-        if (context.State.FeatureLevel < FeatureLevels.PlacementFixes)
+        var highWaterMark = state.Settings.DiskHighWaterMilliPercent;
+        if (kind != MoveKind.Rebalance)
         {
-            return Verdict.Yes;
+            return highWaterMark;
         }
 
-        if (request.Kind is not { } kind)
-        {
-            // The request is for a new shard, not for a move.
-            return Verdict.Yes;
-        }
-
-        if (kind == MoveKind.Rebalance && IsTooFullToBalance(context, request.Worker))
-        {
-            return Verdict.No;
-        }
-
-        var limit = GetLimitMilliPercent(context.State, kind);
-        return context.EnforcesMoveLimits
-            ? EvaluateMoveThatCanWait(context, request.Worker, request.Shard!, limit)
-            : EvaluateAllMovesAtOnce(context, request.Worker, request.Shard!, limit);
+        // Balancing stops earlier, so that it does not refill a worker whose replicas were moved away to free space.
+        // The margin takes at most half of a very low high-water mark.
+        return Math.Max(highWaterMark - BalancingMarginMilliPercent, highWaterMark / 2);
     }
 
     private static Verdict EvaluateMoveThatCanWait(PlacementContext context, Worker worker, Shard shard, int limit)
     {
-        // A replica's size on disk is not known exactly, so a move is rejected only if even a lower bound does not fit.
-        var lowerBoundBytes = GetLowerBoundBytes(context, worker, shard);
-        var incoming = context.InFlight.GetIncomingSize(worker.Id);
-        if (GetMilliPercentAfterAdding(worker, lowerBoundBytes) >= limit)
+        var reportedBytes = GetReportedBytes(context, worker, shard);
+        if (GetMilliPercentAfterAdding(worker, reportedBytes) >= limit)
         {
             return Verdict.No;
         }
 
+        var incoming = context.InFlight.GetIncomingSize(worker.Id);
         var hasEarlierMovesToWaitFor = incoming.EstimatedBytes > 0;
         if (!hasEarlierMovesToWaitFor)
         {
@@ -132,34 +138,16 @@ internal sealed class DiskSpaceDecider : IDecider
         return estimateFits ? Verdict.Yes : Verdict.Throttle;
     }
 
-    // Without move limits, as in a forecast, no move waits for another. So the incoming replicas must fit as well.
     private static Verdict EvaluateAllMovesAtOnce(PlacementContext context, Worker worker, Shard shard, int limit)
     {
-        var lowerBoundBytes = GetLowerBoundBytes(context, worker, shard);
-        var incomingLowerBoundBytes = context.InFlight.GetIncomingSize(worker.Id).ReportedBytes;
-        var allFit = GetMilliPercentAfterAdding(worker, lowerBoundBytes + incomingLowerBoundBytes) < limit;
+        var reportedBytes = GetReportedBytes(context, worker, shard);
+        var incoming = context.InFlight.GetIncomingSize(worker.Id);
+        var allFit = GetMilliPercentAfterAdding(worker, reportedBytes + incoming.ReportedBytes) < limit;
         return allFit ? Verdict.Yes : Verdict.No;
     }
 
-    /// <inheritdoc/>
-    public CodedMessage Explain(in PlacementRequest request) => Evaluate(request) switch
-    {
-        Verdict.Yes => MessageCode.DeciderHasSpace.With(request.Worker.Id, request.Shard!.Id),
-        // Moves in progress may use up the space.
-        Verdict.Throttle => MessageCode.DeciderSpacePromised.With(request.Worker.Id),
-        _ => ExplainRejection(request),
-    };
-
-    private static CodedMessage ExplainRejection(in PlacementRequest request)
-    {
-        var usedPercent = request.Worker.Load.DiskMilliPercent / 1000;
-        var limitPercent = GetLimitMilliPercent(request.Context.State, request.Kind!.Value) / 1000;
-        return MessageCode.DeciderNoSpace.With(request.Worker.Id, usedPercent, request.Shard!.Id, limitPercent);
-    }
-
-    // The size of the reported vectors alone. It is 0 if the disk's size is unknown, because bytes then cannot be
-    // converted to a percentage.
-    private static long GetLowerBoundBytes(PlacementContext context, Worker worker, Shard shard) =>
+    // Returns 0 if the disk's size is unknown, because bytes then cannot be converted to a percentage.
+    private static long GetReportedBytes(PlacementContext context, Worker worker, Shard shard) =>
         IsDiskSizeKnown(worker) ? ReplicaSize.GetReportedBytes(context.State, shard) : 0;
 
     private static Int128 GetMilliPercentAfterAdding(Worker worker, long bytes)
@@ -174,4 +162,20 @@ internal sealed class DiskSpaceDecider : IDecider
     }
 
     private static bool IsDiskSizeKnown(Worker worker) => worker.Resources.DiskBytes > 0;
+
+    /// <summary>
+    /// Computes the value of <see cref="Worker.DiskWasFull"/> after a heartbeat, for <see cref="IsTooFullToBalance"/>.
+    /// The flag is set at the high-water mark, and stays set until the disk usage falls below half of that mark.
+    /// </summary>
+    public static bool ComputeDiskWasFull(IPlacementState state, Worker worker, int usedMilliPercent)
+    {
+        if (state.FeatureLevel < FeatureLevels.PlacementFixes)
+        {
+            return false;
+        }
+
+        var highWaterMark = state.Settings.DiskHighWaterMilliPercent;
+        var threshold = worker.DiskWasFull == true ? highWaterMark / 2 : highWaterMark;
+        return usedMilliPercent >= threshold;
+    }
 }

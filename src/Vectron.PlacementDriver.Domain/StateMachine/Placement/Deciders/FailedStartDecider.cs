@@ -1,80 +1,95 @@
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Moves;
+using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Placement.Deciders;
 
-/// <summary>Rejects the targets of recently aborted moves, so that those moves are not planned again at once.</summary>
+/// <summary>
+/// Keeps moves away from a worker to which a recent move was <em>aborted</em>, that is, ended before the worker joined
+/// the shard's group. Some aborted moves are also a <em>failed start</em>: the worker never got the shard running.
+/// </summary>
+/// <remarks>
+/// There are three rules:
+/// <list type="number">
+/// <item>For an hour after a failed start, balancing gives the worker no shard at all.</item>
+/// <item>For ten minutes after an aborted move, no kind of move gives the worker the same shard.</item>
+/// <item>
+/// For an hour after a failed start, all moves prefer other workers. This rule rejects nobody: the planners apply it
+/// through <see cref="ShouldAvoid"/>.
+/// </item>
+/// </list>
+/// </remarks>
 internal sealed class FailedStartDecider : IDecider
 {
+    private const long FailedStartCooldownMs = MoveLimits.BalancingCooldownMs;
+    private const long AbortedMoveCooldownMs = MoveLimits.FailureCooldownMs;
+
     /// <inheritdoc/>
     public string Name => "failed-start";
 
     /// <inheritdoc/>
     public CodedMessage ShortReason { get; } = MessageCode.WorkersThatFailed.With();
 
-    /// <summary>
-    /// Whether other workers should be preferred, because a shard recently failed to start on this one. Repairs and
-    /// other necessary moves can still fall back on this worker. Balancing moves never use it.
-    /// </summary>
-    public static bool ShouldAvoid(IPlacementState state, Worker worker) =>
-        state.FeatureLevel >= FeatureLevels.ReturningWorkers && HasRecentFailedStart(worker, state.ClockUnixMs);
-
     /// <inheritdoc/>
     public Verdict Evaluate(in PlacementRequest request)
     {
         var nowUnixMs = request.Context.State.ClockUnixMs;
-
-        // After a failed start, balancing gives the worker no shard at all for an hour.
         if (request.Kind == MoveKind.Rebalance && HasRecentFailedStart(request.Worker, nowUnixMs))
         {
             return Verdict.No;
         }
 
-        // After a failed or cancelled move, no kind of move gives the worker the same shard for ten minutes.
-        foreach (var formerHost in request.Shard!.FormerHosts)
-        {
-            // A former host that never became a member was the target of a move that failed or was cancelled.
-            var wasTargetOfAbortedMove = formerHost.WorkerId == request.Worker.Id && !formerHost.WasMember;
-            if (wasTargetOfAbortedMove && nowUnixMs - formerHost.UnixMs < MoveLimits.FailureCooldownMs)
-            {
-                return Verdict.No;
-            }
-        }
-
-        return Verdict.Yes;
+        return WasTargetOfRecentAbortedMove(request.Worker, request.Shard!, nowUnixMs) ? Verdict.No : Verdict.Yes;
     }
 
     /// <inheritdoc/>
     public CodedMessage Explain(in PlacementRequest request)
     {
-        var workerId = request.Worker.Id;
+        var state = request.Context.State;
+        var worker = request.Worker;
         if (Evaluate(request) == Verdict.Yes)
         {
-            return ShouldAvoid(request.Context.State, request.Worker)
-                ? MessageCode.DeciderAvoidedAfterFailedStart.With(workerId)
-                : MessageCode.DeciderStartsWell.With(workerId);
+            return ShouldAvoid(state, worker)
+                ? MessageCode.DeciderAvoidedAfterFailedStart.With(worker.Id)
+                : MessageCode.DeciderStartsWell.With(worker.Id);
         }
 
-        var cooldownMinutes = MoveLimits.FailureCooldownMs / 60_000;
-        if (WasOnlyCancelled(request))
+        var shardId = request.Shard!.Id;
+        var sameShardMinutes = AbortedMoveCooldownMs / 60_000;
+        var explainsEveryRejectionAsFailedStart = state.FeatureLevel < FeatureLevels.ManualMoves;
+        if (explainsEveryRejectionAsFailedStart || HasRecentFailedStart(worker, state.ClockUnixMs))
         {
-            return MessageCode.DeciderMoveEndedLately.With(workerId, request.Shard!.Id, cooldownMinutes);
+            // This message states both rule 1 and rule 2.
+            var balancingMinutes = FailedStartCooldownMs / 60_000;
+            return MessageCode.DeciderStartFailed.With(worker.Id, shardId, sameShardMinutes, balancingMinutes);
         }
 
-        var balancingCooldownMinutes = MoveLimits.BalancingCooldownMs / 60_000;
-        return MessageCode.DeciderStartFailed.With(
-            workerId, request.Shard!.Id, cooldownMinutes, balancingCooldownMinutes);
+        // Without a failed start, only rule 2 can have rejected the worker.
+        return MessageCode.DeciderMoveEndedLately.With(worker.Id, shardId, sameShardMinutes);
     }
+
+    /// <summary>Whether other workers should be preferred, because this one recently failed to start a shard.</summary>
+    public static bool ShouldAvoid(IPlacementState state, Worker worker) =>
+        state.FeatureLevel >= FeatureLevels.ReturningWorkers && HasRecentFailedStart(worker, state.ClockUnixMs);
 
     // StartFailedUnixMs is reset to 0 when a move to the worker completes.
     private static bool HasRecentFailedStart(Worker worker, long nowUnixMs) =>
-        worker.StartFailedUnixMs != 0 && nowUnixMs - worker.StartFailedUnixMs < MoveLimits.BalancingCooldownMs;
+        worker.StartFailedUnixMs != 0 && nowUnixMs - worker.StartFailedUnixMs < FailedStartCooldownMs;
 
-    // If a rejected worker has no recent failed start, its aborted move counts as cancelled. Before ManualMoves,
-    // every rejection is explained as a failed start.
-    private static bool WasOnlyCancelled(in PlacementRequest request) =>
-        request.Context.State.FeatureLevel >= FeatureLevels.ManualMoves
-        && !HasRecentFailedStart(request.Worker, request.Context.State.ClockUnixMs);
+    private static bool WasTargetOfRecentAbortedMove(Worker worker, Shard shard, long nowUnixMs)
+    {
+        foreach (var formerHost in shard.FormerHosts)
+        {
+            // An aborted move leaves its target behind as a former host that never became a member.
+            var wasTargetOfAbortedMove = formerHost.WorkerId == worker.Id && !formerHost.WasMember;
+            if (wasTargetOfAbortedMove && nowUnixMs - formerHost.UnixMs < AbortedMoveCooldownMs)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 }
