@@ -14,6 +14,10 @@ namespace Vectron.PlacementDriver.Domain.Messages;
 [JsonConverter(typeof(CodedMessageConverter))]
 public sealed class CodedMessage : IEquatable<CodedMessage>
 {
+    private const MessageCode FirstCodeOfLevel3 = MessageCode.CopiesMarked;
+    private const MessageCode FirstCodeOfLevel4 = MessageCode.MembersNotHeardSinceMove;
+    private const MessageCode FirstCodeOfLevel5 = MessageCode.SecondVoterAlone;
+
     internal CodedMessage(MessageCode code, ImmutableArray<MessageArgument> arguments)
     {
         Code = code;
@@ -41,33 +45,12 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     /// </summary>
     public static CodedMessage FromText(string text) => text.Length == 0 ? Empty : new(text);
 
-    /// <summary>Whether the message says that a move, a split or a merge was completed.</summary>
-    internal bool IndicatesCompletion => Code is null
-        ? Level1Messages.SaysCompleted(Text)
-        : Code is MessageCode.MoveCompleted or MessageCode.ReshapeCompleted;
-
-    /// <summary>
-    /// Whether the message may say that a worker or collection came or went, or that a worker's health changed.
-    /// Always true for plain text, which could say anything.
-    /// </summary>
-    public bool MayIndicateStatus => Code is null or MessageCode.CollectionCreated or MessageCode.CollectionDeleted
-        or MessageCode.WorkerRegistered or MessageCode.WorkerRegisteredAndBack or MessageCode.WorkerRegisteredElsewhere
-        or MessageCode.WorkerRemoved or MessageCode.WorkerForgotten or MessageCode.RetiredWorkerForgotten
-        or MessageCode.WorkerUnhealthy or MessageCode.WorkerDown or MessageCode.WorkerRetired or MessageCode.WorkerBack
-        or MessageCode.WorkerBackFromDown or MessageCode.ReplicasHung or MessageCode.ReplicasServeAgain;
-
     /// <summary>Converts the message to text, which loses its code and arguments.</summary>
     [return: NotNullIfNotNull(nameof(message))]
     public static implicit operator string?(CodedMessage? message) => message?.ToString();
 
-    /// <summary>
-    /// Converts the message to English text, and rewords one unclear sentence of feature level 1. Even a new
-    /// cluster can store that sentence as the reason for a freeze, because every cluster starts at level 1.
-    /// </summary>
-    public override string ToString() => EnglishMessages.Table.Render(this).Replace(
-        "which this state has not come to yet: it is older than the world",
-        "which is unknown here: the workers belong to a state that these nodes lack",
-        StringComparison.Ordinal);
+    /// <summary>Converts the message to English text.</summary>
+    public override string ToString() => RewordLevel1FreezeReason(EnglishMessages.Table.Render(this));
 
     /// <summary>Converts the message to text that says what would happen. Plain text stays as it is.</summary>
     public string ToForecast() => ForecastMessages.Table.Render(this);
@@ -86,6 +69,21 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
     /// Validates plain text. Coded messages are not checked, because their wording may differ between nodes.
     /// </summary>
     internal string? Validate(string field, int maxBytes) => Code is null ? TextRule.Validate(field, Text, maxBytes) : null;
+
+    /// <summary>Whether the message says that a move, a split or a merge was completed.</summary>
+    internal bool IndicatesCompletion => Code is null
+        ? Level1Messages.SaysCompleted(Text)
+        : Code is MessageCode.MoveCompleted or MessageCode.ReshapeCompleted;
+
+    /// <summary>
+    /// Whether the message may say that a worker or collection came or went, or that a worker's health changed.
+    /// Always true for plain text, which could say anything.
+    /// </summary>
+    public bool MayIndicateStatus => Code is null or MessageCode.CollectionCreated or MessageCode.CollectionDeleted
+        or MessageCode.WorkerRegistered or MessageCode.WorkerRegisteredAndBack or MessageCode.WorkerRegisteredElsewhere
+        or MessageCode.WorkerRemoved or MessageCode.WorkerForgotten or MessageCode.RetiredWorkerForgotten
+        or MessageCode.WorkerUnhealthy or MessageCode.WorkerDown or MessageCode.WorkerRetired or MessageCode.WorkerBack
+        or MessageCode.WorkerBackFromDown or MessageCode.ReplicasHung or MessageCode.ReplicasServeAgain;
 
     /// <summary>Whether the message has this code, or is the text that a cluster at feature level 1 stored instead.</summary>
     /// <remarks>Stored text is recognized only for a code without arguments.</remarks>
@@ -123,13 +121,20 @@ public sealed class CodedMessage : IEquatable<CodedMessage>
         return this;
     }
 
+    // Every cluster starts at feature level 1. If it freezes there, it stores the reason as plain text, in words that
+    // must not change but are unclear. So they are replaced when the text is read.
+    private static string RewordLevel1FreezeReason(string text) => text.Replace(
+        "which this state has not come to yet: it is older than the world",
+        "which is unknown here: the workers belong to a state that these nodes lack",
+        StringComparison.Ordinal);
+
     // Codes are declared in the order of the feature levels that added them, so all codes after the result are
     // unsupported too. Returns null if the level supports every code.
     private static MessageCode? FindFirstUnsupportedCode(int featureLevel) => featureLevel switch
     {
-        < FeatureLevels.MarkedCopies => MessageCode.CopiesMarked, // The first code of level 3.
-        < FeatureLevels.ProvenRemovals => MessageCode.MembersNotHeardSinceMove, // The first code of level 4.
-        < FeatureLevels.FirstPlacement => MessageCode.SecondVoterAlone, // The first code of level 5.
+        < FeatureLevels.MarkedCopies => FirstCodeOfLevel3,
+        < FeatureLevels.ProvenRemovals => FirstCodeOfLevel4,
+        < FeatureLevels.FirstPlacement => FirstCodeOfLevel5,
         _ => null,
     };
 

@@ -57,15 +57,17 @@ internal static partial class EnglishMessages
         (MessageCode.DeciderOwnHistory, "worker {0} runs no unknown shards"),
         (MessageCode.DeciderStrangeShard, "worker {0} runs shard {1}, which was never assigned to it"),
         (MessageCode.DeciderStartsWell, "no shard failed to start on worker {0} recently"),
-        // Example, when placing shard 7: "... no balancing moves for 60 min. If the failed shard was shard 7, it is not
-        // retried on that worker for 10 min".
+        // {0} is the worker, and {1} the shard that is being placed. The worker is barred from that shard for {2}
+        // minutes, and from balancing for {3} minutes.
         (MessageCode.DeciderStartFailed,
-            "a shard failed to start on worker {0} recently, so the worker gets no balancing moves for {3} min. If the failed shard was shard {1}, it is not retried on that worker for {2} min"),
+            "a shard failed to start on worker {0} recently, so the worker gets no balancing moves for {3} min. "
+            + "If the failed shard was shard {1}, it is not retried on that worker for {2} min"),
 
         // Verdicts on whether there is room for another replica or move.
         (MessageCode.DeciderDisk, "the disk of worker {0} is {1} % full and must be below {2} %"),
         (MessageCode.DeciderListHasRoom, "the assignment list of worker {0} has room for more shards (it has {1})"),
-        (MessageCode.DeciderListFull, "worker {0} has {1} shards, and more shards would make its assignment list exceed the 4 MiB that workers accept"),
+        (MessageCode.DeciderListFull, "worker {0} has {1} shards, "
+            + "and more shards would make its assignment list exceed the 4 MiB that workers accept"),
         (MessageCode.DeciderMovesInFlight, "moves in progress: {0} in total, {1} to or from worker {2}"),
         (MessageCode.TooManyMovesIntoZone, "zone '{0}' has reached its limit on concurrent moves ({1})"),
 
@@ -80,16 +82,20 @@ internal static partial class EnglishMessages
         (MessageCode.DeciderAddressInUse,
             "worker {0} has the address {1} of another member of shard {2}, which must be removed first"),
         (MessageCode.DeciderReportsMembers, "the workers can report membership changes of shard {0}"),
-        (MessageCode.BasicWorkerInShard, "worker {0} reports only shard leaders, so a membership change of shard {1} could not be verified. It must also send running_shards, shard_membership and shard_progress"),
+        (MessageCode.BasicWorkerInShard, "worker {0} reports only shard leaders, "
+            + "so a membership change of shard {1} could not be verified. "
+            + "It must also send running_shards, shard_membership and shard_progress"),
 
         // Verdicts on using a shard's last spare worker.
         (MessageCode.DeciderMayUseLast, "a necessary move may use the last spare worker"),
-        (MessageCode.DeciderUnused, "balancing must keep one spare worker free for a repair of shard {1} (spare workers: {0})"),
+        (MessageCode.DeciderUnused, "balancing must keep one spare worker free for a repair of shard {1} "
+            + "(spare workers: {0})"),
         (MessageCode.DeciderMayUseSpare, "balancing may use the last spare worker of shard {1} (spare workers: {0})"),
 
         // Verdicts on the worker's location and the collection's rules.
         (MessageCode.DeciderSpread, "other replicas of the shard near worker {0}: {1} in its zone, {2} in its rack"),
-        (MessageCode.DeciderTooClose, "worker {0} is too close to the shard's other replicas: {1} in its zone, {2} in its rack"),
+        (MessageCode.DeciderTooClose, "worker {0} is too close to the shard's other replicas: "
+            + "{1} in its zone, {2} in its rack"),
         (MessageCode.DeciderHasAll, "worker {0} meets the rules of collection '{1}'"),
         // {1} is one of the three Lacks texts that follow.
         (MessageCode.DeciderLacks, "worker {0} lacks {1}, which collection '{2}' requires"),
@@ -108,11 +114,17 @@ internal static partial class EnglishMessages
 
         // Why a drain is refused.
         (MessageCode.CannotDrainBecause, "worker '{0}' cannot be drained: {1}. " + DeadWorkerAdvice),
-        // Example: "... nowhere to go (4 of 16), starting with shard 7 ... Other eligible workers: 3 (besides these:
-        // 1 silent or down, ...); ruled out for shard 7: 1 former members, 2 already holding the shard. To drain ...".
-        // "Eligible" means fit for replicas in general, so an eligible worker can still be ruled out for one shard.
+        // {0}: the worker to drain.
+        // {1}, {2}: how many of its replicas are stuck, and how many it has.
+        // {3}, {4}: the first stuck shard, and the workers that hold it.
+        // {5}: how many other workers are eligible, that is, fit for replicas in general.
+        // {6}: why the rest are not eligible, as in "0 joining, 1 silent or down".
+        // {7}: why eligible workers cannot take this shard, as in "; ruled out for shard 7: 1 former members".
         (MessageCode.CannotDrain,
-            "worker '{0}' cannot be drained: some of its replicas have nowhere to go ({1} of {2}), starting with shard {3} on workers {4}. Other eligible workers: {5} (besides these: {6}){7}. To drain it, add a worker. " + DeadWorkerAdvice),
+            "worker '{0}' cannot be drained: some of its replicas have nowhere to go ({1} of {2}), "
+            + "starting with shard {3} on workers {4}. "
+            + "Other eligible workers: {5} (besides these: {6}){7}. "
+            + "To drain it, add a worker. " + DeadWorkerAdvice),
         // This is {7} of CannotDrain. It is left out if no eligible worker was ruled out.
         (MessageCode.ShardMayNotGo, "; ruled out for shard {0}: {1}"),
     ];
