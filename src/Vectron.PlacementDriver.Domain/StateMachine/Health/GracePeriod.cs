@@ -8,10 +8,15 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// by one. An early repair would remove a replica that is about to return, and a removed replica can never rejoin its
 /// group.
 /// </summary>
-/// <remarks>The repair waits until a majority of the replicas have been back long enough.</remarks>
+/// <remarks>
+/// The repair waits until a majority of the replicas have been back long enough. A worker that was silent for two
+/// minutes must be back for two minutes, and the down timeout is the upper limit. That time is stored in
+/// <c>Worker.LastReturn</c> when the worker returns.
+/// </remarks>
 internal static class GracePeriod
 {
-    private const long NoDelay = 0;
+    // Two special times on the cluster clock, which sort before and after all real times.
+    private const long LongAgo = 0;
     private const long Never = long.MaxValue;
 
     /// <summary>Returns the time, on the cluster clock, at which the grace period for a dead replica ends.</summary>
@@ -23,27 +28,26 @@ internal static class GracePeriod
     {
         if (state.FeatureLevel < FeatureLevels.ReturningWorkers)
         {
-            return NoDelay;
+            return LongAgo;
         }
 
         var deadReplica = state.GetReplica(shard, deadWorkerId);
         if (deadReplica.IsDiskLost)
         {
-            return NoDelay;
+            return LongAgo;
         }
 
         var diedUnixMs = deadReplica.DeathDeadlineUnixMs;
-        var settledTimes = shard.Replicas.Select(id => GetSettledUnixMs(state.GetReplica(shard, id), diedUnixMs));
+        var backLongEnoughTimes =
+            shard.Replicas.Select(id => GetBackLongEnoughAtUnixMs(state.GetReplica(shard, id), diedUnixMs));
 
         // For example, of the times 10:01, 10:05 and Never, the first two make a majority, so the period ends at 10:05.
         var majority = (shard.Replicas.Length / 2) + 1;
-        var endUnixMs = settledTimes.Order().ElementAt(majority - 1);
-        return endUnixMs > state.ClockUnixMs ? endUnixMs : NoDelay;
+        var endUnixMs = backLongEnoughTimes.Order().ElementAt(majority - 1);
+        return endUnixMs > state.ClockUnixMs ? endUnixMs : LongAgo;
     }
 
-    // Returns the time at which one replica will have been back long enough. That time was stored when its worker
-    // returned: two minutes of silence give two minutes of grace, and the down timeout is the upper limit.
-    private static long GetSettledUnixMs(in Replica replica, long diedUnixMs)
+    private static long GetBackLongEnoughAtUnixMs(in Replica replica, long diedUnixMs)
     {
         if (!replica.IsLive)
         {
@@ -52,12 +56,12 @@ internal static class GracePeriod
 
         if (replica.Worker!.LastReturn is not { } lastReturn)
         {
-            return NoDelay;
+            return LongAgo;
         }
 
         // This worker's outage delays the repair only if it began before the dead replica died. Otherwise a flapping
         // member could delay the repair forever.
         var beganBeforeDeath = lastReturn.SilentFromUnixMs < diedUnixMs;
-        return beganBeforeDeath ? lastReturn.GraceUntilUnixMs : NoDelay;
+        return beganBeforeDeath ? lastReturn.GraceUntilUnixMs : LongAgo;
     }
 }

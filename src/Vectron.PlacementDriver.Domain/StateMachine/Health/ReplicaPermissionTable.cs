@@ -3,10 +3,13 @@ using static Vectron.PlacementDriver.Domain.Health.Permission;
 namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>
-/// Maps health to permissions. A replica may be used for something only if both its <see cref="ReplicaHealth"/> and its
-/// <see cref="CopyHealth"/> allow that. <see cref="Remove"/> does not need both: a dead replica is a candidate for
-/// removal even if its copy is complete.
+/// Maps health to permissions. There is one table for <see cref="ReplicaHealth"/> and one for <see cref="CopyHealth"/>.
+/// A replica may be used for something only if both tables allow it, so a caller may have to ask both.
 /// </summary>
+/// <remarks>
+/// <see cref="Remove"/> is not a use. It names the replicas that should preferably be removed, and one table is enough
+/// for that. A move can also remove a replica without it.
+/// </remarks>
 public static class ReplicaPermissionTable
 {
     /// <summary>Whether a replica with this health has the given permission.</summary>

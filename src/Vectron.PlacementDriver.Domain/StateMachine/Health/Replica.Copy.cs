@@ -1,0 +1,73 @@
+using Vectron.PlacementDriver.Domain.Copies;
+using Vectron.PlacementDriver.Domain.Legacy;
+using Vectron.PlacementDriver.Domain.Upgrades;
+
+namespace Vectron.PlacementDriver.Domain.Health;
+
+// How far the replica's copy can be trusted. From best to worst:
+// - IsProven: the copy has its disk and no reason against it. Removals rely on it.
+// - IsComplete: the copy is proven or only in doubt. Routes use it.
+// - HasEvidence: the copy has a stronger reason against it, or its disk is lost.
+public readonly partial struct Replica
+{
+    /// <summary>Why the copy may not hold all vectors. A lost disk is not among the reasons.</summary>
+    public CopyReason Reason
+    {
+        get
+        {
+            if (State.FeatureLevel < FeatureLevels.CopyReasons)
+            {
+                // This extension property of Level4Records derives the reason from the lists of the earlier levels.
+                return this.DerivedReason;
+            }
+
+            if (Shard.FindRecord(WorkerId) is { } record)
+            {
+                return record.Reason;
+            }
+
+            // A worker that is not a member yet would join late.
+            var isMember = Shard.IndexOfMember(WorkerId) >= 0;
+            return isMember ? CopyReason.None : CopyReason.Late;
+        }
+    }
+
+    // False if the operator has set trust_replicas, or the feature level predates proofs. Only a lost disk or a scrub's
+    // mark then counts against a copy.
+    private bool IsProofRequired => CopyProof.IsRequired(State);
+
+    /// <summary>Whether the replica holds all vectors of its shard, as far as the driver can tell.</summary>
+    public CopyHealth Copy
+    {
+        get
+        {
+            if (IsDiskLost || IsMarked)
+            {
+                return CopyHealth.Incomplete;
+            }
+
+            var mayLackVectors = IsProofRequired && Reason > CopyReason.Doubt;
+            return mayLackVectors ? CopyHealth.Unverified : CopyHealth.Complete;
+        }
+    }
+
+    /// <summary>
+    /// Whether there is evidence against the copy, so that <see cref="Copy"/> is Unverified or Incomplete.
+    /// </summary>
+    public bool HasEvidence => Copy != CopyHealth.Complete;
+
+    /// <summary>Whether routes may use the copy. A doubt does not prevent that.</summary>
+    public bool IsComplete => Copy == CopyHealth.Complete && !AwaitsLegacyRestartCheck;
+
+    // Only below feature level 5: after a restart, routes avoid the copy until the driver knows which writes it missed.
+    // HasJustRestarted is an extension property of Level4Records.
+    private bool AwaitsLegacyRestartCheck => this.HasJustRestarted && IsProofRequired;
+
+    /// <summary>
+    /// Whether there is not even a doubt about the copy. Removals rely only on such replicas. If no proof is required,
+    /// as with <c>trust_replicas</c>, every complete copy counts as proven.
+    /// </summary>
+    public bool IsProven => IsComplete && !AwaitsProof;
+
+    private bool AwaitsProof => Reason != CopyReason.None && IsProofRequired;
+}
