@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// </summary>
 /// <remarks>
 /// A proof comes from the snapshots that a move sent, from equal vector counts, from the fact that the shard was never
-/// written to, or from a scrub.
+/// written to, or from a scrub (<see cref="ScrubProof"/>).
 /// </remarks>
 internal static class CopyProof
 {
@@ -52,8 +52,8 @@ internal static class CopyProof
     private static bool IsProvable(in Replica replica) =>
         IsRequired(replica.State) && replica.Reason != CopyReason.None && !replica.IsMarked;
 
-    // Full snapshots prove a move's target only while the shard still has a proven replica. The senders counted as
-    // proven when they sent, but may have turned out to be incomplete since.
+    // The senders had no reason against them when they sent, but may have turned out to be incomplete since. So full
+    // snapshots prove a move's target only while some copy still has no reason, even if that copy's disk is now lost.
     private static bool IsProvenByMove(in Replica replica) =>
         replica.WasSentFullSnapshots
         && replica.State.GetReplicas(replica.Shard).Any(other => other.Reason == CopyReason.None);
@@ -87,6 +87,26 @@ internal static class CopyProof
     }
 
     /// <summary>
+    /// Whether two replicas report the same number of vectors at the same log index, as far as their indexes are known.
+    /// The other replica's count must be current, because new writes could bring an empty copy up to an old count.
+    /// </summary>
+    public static bool HaveEqualCounts(in Replica replica, in Replica other)
+    {
+        var isCountCurrent = other is { IsLive: true, IsHung: false };
+        if (!isCountCurrent || other.VectorCount != replica.VectorCount)
+        {
+            return false;
+        }
+
+        var isEitherIndexUnknown = other.AppliedIndex == 0 || replica.AppliedIndex == 0;
+        return isEitherIndexUnknown || other.AppliedIndex == replica.AppliedIndex;
+    }
+
+    /// <summary>Whether a proven replica reports a vector count with which a new replica can be compared.</summary>
+    public static bool HasReferenceVectorCount(IPlacementState state, Shard shard) =>
+        state.GetReplicas(shard).Any(replica => replica is { VectorCount: not null, IsProven: true });
+
+    /// <summary>
     /// Tries to prove a running replica that has just reported. If the report shows that the shard was never written
     /// to, no member can have missed a vector, so every unmarked member that is in contact with the group is proven.
     /// Returns the updated shard.
@@ -95,9 +115,8 @@ internal static class CopyProof
     {
         var state = reporter.State;
         var shard = ProveIfPossible(reporter);
-        var wouldKnowOfAnyWrite = WouldKnowOfAnyWrite(reporter);
-        var isUnwritten = wouldKnowOfAnyWrite && GetHighestAppliedIndex(state, shard) == 0;
-        if (!isUnwritten)
+        var reportShowsNoWrite = WouldKnowOfAnyWrite(reporter) && GetHighestAppliedIndex(state, shard) == 0;
+        if (!reportShowsNoWrite)
         {
             return shard;
         }
@@ -118,104 +137,6 @@ internal static class CopyProof
         return shard;
     }
 
-    /// <summary>Whether a scrub that finds nothing wrong with a copy clears its reason.</summary>
-    public static bool CanScrubProve(in Replica replica) => replica.Reason switch
-    {
-        CopyReason.Doubt => true,
-        CopyReason.Late or CopyReason.Gap =>
-            replica.Shard.Replicas.Length > 1 && HaveAllFullSnapshots(replica.State, replica.Shard),
-        _ => false,
-    };
-
-    /// <summary>
-    /// Proves the copies in which a scrub of all replicas found no difference. The scrub began at the given revision,
-    /// so it cannot clear a reason that was recorded later. <see cref="Shard.Scrub"/> must already hold the result of
-    /// this scrub. Returns the updated shard.
-    /// </summary>
-    public static Shard ApplyScrub(IPlacementState state, Shard shard, long revision)
-    {
-        var updated = shard;
-        foreach (var replica in state.GetReplicas(shard))
-        {
-            if (ScrubProof.Proves(replica, revision))
-            {
-                updated = updated.WithProof(state, replica.WorkerId);
-            }
-        }
-
-        return updated;
-    }
-
-    /// <summary>Whether all replicas that have their disks announce full snapshots.</summary>
-    public static bool HaveAllFullSnapshots(IPlacementState state, Shard shard)
-    {
-        foreach (var replica in state.GetReplicas(shard))
-        {
-            if (replica is { IsDiskLost: false, Worker.HasFullSnapshots: false })
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
-    /// <summary>Whether a replica is known to hold all vectors, even if its move has not recorded that yet.</summary>
-    public static bool IsProvenSender(Replica replica) =>
-        replica.Reason == CopyReason.None || IsProvenByMove(replica);
-
-    /// <summary>Whether the leader of a group sends all vectors to new members.</summary>
-    public static bool CanSendAllVectors(IPlacementState state, Shard shard, ulong leaderId) =>
-        state.GetReplica(shard, leaderId) is { Worker.HasFullSnapshots: true, Reason: CopyReason.None, IsDiskLost: false };
-
-    /// <summary>
-    /// Whether any snapshot that a replica may have received had all vectors. All workers of the shard must announce
-    /// full snapshots, and every possible sender must be unmarked and have all vectors.
-    /// </summary>
-    public static bool ReceivesFullSnapshots(in Replica receiver, Func<Replica, bool> hasAllVectors)
-    {
-        // The sender is normally the leader. If the receiver now leads, any other replica may have been the sender.
-        var leaderId = receiver.Shard.LeaderId;
-        var isSenderUnknown = receiver.WorkerId == leaderId;
-        foreach (var replica in receiver.State.GetReplicas(receiver.Shard))
-        {
-            if (replica.Worker is not { HasFullSnapshots: true })
-            {
-                return false;
-            }
-
-            var isOtherReplica = replica.WorkerId != receiver.WorkerId;
-            var isLeader = replica.WorkerId == leaderId;
-            var mayBeSender = isOtherReplica && (isLeader || isSenderUnknown);
-            if (!mayBeSender)
-            {
-                continue;
-            }
-
-            if (replica.IsMarked || !hasAllVectors(replica))
-            {
-                return false;
-            }
-        }
-
-        return true;
-    }
-
-    /// <summary>The highest applied index that a replica of a shard has reported; 0 when none has.</summary>
-    public static ulong GetHighestAppliedIndex(IPlacementState state, Shard shard, ulong exceptId = 0)
-    {
-        ulong highest = 0;
-        foreach (var replica in state.GetReplicas(shard))
-        {
-            if (replica.WorkerId != exceptId)
-            {
-                highest = Math.Max(highest, replica.HighestAppliedIndex);
-            }
-        }
-
-        return highest;
-    }
-
     /// <summary>
     /// Whether nothing was ever written to a shard: no replica reports a write, and at least one replica would know of
     /// any write.
@@ -226,10 +147,6 @@ internal static class CopyProof
         var hasReportedWrite = replicas.Any(replica => replica.HighestAppliedIndex != 0);
         return !hasReportedWrite && replicas.Any(replica => WouldKnowOfAnyWrite(replica));
     }
-
-    /// <summary>Whether a proven replica reports its number of vectors, which allows a comparison with a new replica.</summary>
-    public static bool HasReferenceVectorCount(IPlacementState state, Shard shard) =>
-        state.GetReplicas(shard).Any(replica => replica is { VectorCount: not null, IsProven: true });
 
     /// <summary>Whether a replica would know of any write to its shard.</summary>
     public static bool WouldKnowOfAnyWrite(in Replica replica)
@@ -260,19 +177,87 @@ internal static class CopyProof
         return !hasBasicHost;
     }
 
-    /// <summary>
-    /// Whether two replicas report the same number of vectors at the same log index, as far as their indexes are known.
-    /// The other replica's count must be current, because new writes could bring an empty copy up to an old count.
-    /// </summary>
-    public static bool HaveEqualCounts(in Replica replica, in Replica other)
+    /// <summary>The highest applied index that a replica of a shard has reported; 0 when none has.</summary>
+    public static ulong GetHighestAppliedIndex(IPlacementState state, Shard shard, ulong exceptId = 0)
     {
-        var isCountCurrent = other is { IsLive: true, IsHung: false };
-        if (!isCountCurrent || other.VectorCount != replica.VectorCount)
+        ulong highest = 0;
+        foreach (var replica in state.GetReplicas(shard))
         {
-            return false;
+            if (replica.WorkerId != exceptId)
+            {
+                highest = Math.Max(highest, replica.HighestAppliedIndex);
+            }
         }
 
-        var isEitherIndexUnknown = other.AppliedIndex == 0 || replica.AppliedIndex == 0;
-        return isEitherIndexUnknown || other.AppliedIndex == replica.AppliedIndex;
+        return highest;
     }
+
+    /// <summary>Whether a scrub that finds nothing wrong with a copy clears its reason.</summary>
+    public static bool CanScrubProve(in Replica replica) => replica.Reason switch
+    {
+        CopyReason.Doubt => true,
+        CopyReason.Late or CopyReason.Gap =>
+            replica.Shard.Replicas.Length > 1 && HaveAllFullSnapshots(replica.State, replica.Shard),
+        _ => false,
+    };
+
+    /// <summary>Whether the workers of all replicas that have their disks announce full snapshots.</summary>
+    public static bool HaveAllFullSnapshots(IPlacementState state, Shard shard)
+    {
+        foreach (var replica in state.GetReplicas(shard))
+        {
+            if (replica is { IsDiskLost: false, Worker.HasFullSnapshots: false })
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Whether a replica would send all vectors to a new member if it led the group.</summary>
+    public static bool CanSendAllVectors(IPlacementState state, Shard shard, ulong leaderId) =>
+        state.GetReplica(shard, leaderId) is { Worker.HasFullSnapshots: true, Reason: CopyReason.None, IsDiskLost: false };
+
+    /// <summary>
+    /// Whether any snapshot that a replica may have received had all vectors. All workers of the shard must announce
+    /// full snapshots, and every possible sender must be unmarked and have all vectors.
+    /// </summary>
+    /// <param name="receiver">The replica that may have received a snapshot.</param>
+    /// <param name="hasAllVectors">The test of a possible sender's copy, such as <see cref="IsProvenSender"/>.</param>
+    public static bool ReceivesFullSnapshots(in Replica receiver, Func<Replica, bool> hasAllVectors)
+    {
+        // The sender is normally the leader. If the receiver now leads, any other replica may have been the sender.
+        var leaderId = receiver.Shard.LeaderId;
+        var isSenderUnknown = receiver.WorkerId == leaderId;
+        foreach (var replica in receiver.State.GetReplicas(receiver.Shard))
+        {
+            if (replica.Worker is not { HasFullSnapshots: true })
+            {
+                return false;
+            }
+
+            var isOtherReplica = replica.WorkerId != receiver.WorkerId;
+            var isLeader = replica.WorkerId == leaderId;
+            var mayBeSender = isOtherReplica && (isLeader || isSenderUnknown);
+            if (!mayBeSender)
+            {
+                continue;
+            }
+
+            if (replica.IsMarked || !hasAllVectors(replica))
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>
+    /// Whether the snapshots that a replica has sent came from a proven copy. A move's target counts even before its
+    /// move records the proof. A lost disk does not matter, because the replica sent its snapshots before the loss.
+    /// </summary>
+    public static bool IsProvenSender(Replica replica) =>
+        replica.Reason == CopyReason.None || IsProvenByMove(replica);
 }

@@ -114,11 +114,12 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
 
         updated = UpdatePoorIndexes(draft, updated, scrubbed, events);
 
-        // A scrub that began at a revision which this cluster has not reached ran on another cluster.
+        // A result counts only if this cluster has reached the revision at which the scrub began. Otherwise the scrub
+        // ran on another cluster. The steps above make no such check, and also apply to scrubs without a result.
         if (scrubbed.Result is { } result && result.Revision <= draft.CurrentRevision)
         {
             updated = ApplyFindings(draft, updated, result, events);
-            updated = ScrubVisits.Record(draft, updated, scrubbed, result, isComparison);
+            updated = ScrubVisits.WithVisit(draft, updated, scrubbed, result, isComparison);
         }
 
         if (!ReferenceEquals(updated, shard))
@@ -168,6 +169,7 @@ public sealed record RecordScrub(ImmutableArray<ScrubbedShard> Shards) : Command
             var isNewMark = finding.Verdict != CopyVerdict.None && !draft.GetReplica(shard, workerId).IsMarked;
             if (isNewMark)
             {
+                // Both verdicts mark the copy. CopiesMarked is the message for a copy that lacks vectors.
                 var code = finding.Verdict == CopyVerdict.Stale ? MessageCode.CopiesStale : MessageCode.CopiesMarked;
                 events.Add(new CopyEvent(workerId, code, shard.Id));
             }

@@ -10,8 +10,16 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// </summary>
 /// <remarks>
 /// An <em>empty visit</em> found no vectors in any replica. It is not a comparison, because replicas that have lost
-/// their search indexes also look empty. It cancels the previous comparison: only that comparison's time is kept.
-/// <para>Scrubs can overlap. The <em>newest</em> scrub began last, but another may be recorded after it.</para>
+/// their search indexes also look empty. Each kind of scrub updates these properties:
+/// <code>
+///                              comparison     empty visit    other visit
+/// VisitRevision, VisitUnixMs   set            set            set
+/// ComparedIds, AppliedIndex    set            set            kept
+/// CleanUnixMs                  set if clean   set if clean   kept
+/// ComparedRevision             set            reset to 0     kept
+/// ComparedUnixMs               set            kept           kept
+/// </code>
+/// Scrubs can overlap. The <em>newest</em> scrub is the one that began last, even if another is recorded after it.
 /// </remarks>
 public sealed record ScrubRecord
 {
@@ -34,8 +42,8 @@ public sealed record ScrubRecord
     public long VisitUnixMs { get; init; }
 
     /// <summary>
-    /// When a clean comparison was last recorded, by the cluster clock; 0 for never. An empty visit also counts, if it
-    /// left no difference, no evidence against a copy and no poor index.
+    /// When a clean comparison or a clean empty visit was last recorded, by the cluster clock; 0 for never. An empty
+    /// visit is clean if it leaves no difference, no evidence against a copy and no poor index.
     /// </summary>
     public long CleanUnixMs { get; init; }
 
@@ -50,7 +58,7 @@ public sealed record ScrubRecord
     /// </summary>
     public long? DifferencesRevision { get; init; }
 
-    /// <summary>True if the last recorded visit was an empty visit; otherwise null.</summary>
+    /// <summary>True if the last recorded visit was an empty visit; otherwise null, never false.</summary>
     [SinceLevel(FeatureLevels.EmptiedShards)]
     public bool? WasEmpty { get; init; }
 

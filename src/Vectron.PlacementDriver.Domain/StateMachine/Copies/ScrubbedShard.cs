@@ -26,7 +26,8 @@ public sealed record ScrubbedShard(
             return "poor_index_worker_ids must be among checked_worker_ids";
         }
 
-        if (Result is { IsEmpty: true } && !CheckedWorkerIds.IsEmpty)
+        var foundNoVectors = Result is { IsEmpty: true };
+        if (foundNoVectors && !CheckedWorkerIds.IsEmpty)
         {
             return "an empty result cannot have checked_worker_ids";
         }
