@@ -56,10 +56,10 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         }
 
         ImmutableArray<Shard> heldShards = [.. WorkerCopies.GetShards(draft, worker)];
-        var change = FindWorkerChange(draft, worker, heldShards) ?? FindShardChange(draft, worker, heldShards);
-        if (change is not null)
+        var obstacle = FindWorkerObstacle(draft, worker, heldShards) ?? FindShardObstacle(draft, worker, heldShards);
+        if (obstacle is not null)
         {
-            return CommandOutcome.Rejected(RejectionReason.Outdated, change);
+            return CommandOutcome.Rejected(RejectionReason.Outdated, obstacle);
         }
 
         var poorShard = heldShards.FirstOrDefault(shard => draft.GetReplica(shard, worker).HasPoorIndex);
@@ -84,7 +84,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         return CommandOutcome.Accepted((ulong)heldShards.Length);
     }
 
-    private CodedMessage? FindWorkerChange(PlacementDraft draft, Worker worker, ImmutableArray<Shard> heldShards)
+    private CodedMessage? FindWorkerObstacle(PlacementDraft draft, Worker worker, ImmutableArray<Shard> heldShards)
     {
         if (!worker.IsServing)
         {
@@ -94,9 +94,10 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         // The history records every event in which the worker could have lost vectors: a restart, silence, a hang, or
         // a mark from another scrub.
         var entries = draft.History.Entries;
+        var scrubStartRevision = Revision;
         foreach (var entry in entries)
         {
-            var isAfterScrubBegan = entry.Revision > Revision;
+            var isAfterScrubBegan = entry.Revision > scrubStartRevision;
             if (isAfterScrubBegan && MayAffectCopies(draft, entry, worker, heldShards))
             {
                 return MessageCode.ConfirmedWorkerChanged.With(WorkerId, entry.Text);
@@ -104,7 +105,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         }
 
         // If the history does not reach back to the start of the scrub, what happened to the worker is unknown.
-        var reachesBackToScrub = !entries.IsEmpty && entries[0].Revision <= Revision;
+        var reachesBackToScrub = !entries.IsEmpty && entries[0].Revision <= scrubStartRevision;
         return reachesBackToScrub ? null : MessageCode.ConfirmedWorkerUnknown.With(WorkerId);
     }
 
@@ -140,7 +141,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         return false;
     }
 
-    private CodedMessage? FindShardChange(PlacementDraft draft, Worker worker, ImmutableArray<Shard> heldShards)
+    private CodedMessage? FindShardObstacle(PlacementDraft draft, Worker worker, ImmutableArray<Shard> heldShards)
     {
         var checkedEpochs = new SortedDictionary<ulong, ulong>();
         foreach (var (id, epoch) in Shards)
@@ -169,7 +170,8 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
             }
 
             // A scrub cannot clear a reason that arose after the scrub began.
-            if (shard.FindRecord(WorkerId) is { } record && record.Revision > Revision)
+            var scrubStartRevision = Revision;
+            if (shard.FindRecord(WorkerId) is { } reasonRecord && reasonRecord.Revision > scrubStartRevision)
             {
                 return MessageCode.ConfirmedCopyOutdated.With(WorkerId, shard.Id);
             }
@@ -200,7 +202,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
     {
         var unmarked = shard.WithoutReason(worker.Id);
         return worker.IsSearchOnly
-            ? SearchCopies.WithCopy(draft, unmarked, worker)
+            ? SearchCopies.WithCopyCountedComplete(draft, unmarked, worker)
             : unmarked.WithProof(draft, worker.Id);
     }
 }

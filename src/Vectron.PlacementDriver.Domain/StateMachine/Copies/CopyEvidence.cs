@@ -79,19 +79,15 @@ internal static class CopyEvidence
     /// Updates the reasons against a worker's copies after a heartbeat. The draft must already hold the applied indexes
     /// from the heartbeat, but not yet the leaders that the heartbeat names.
     /// </summary>
-    public static void ApplyHeartbeat(PlacementDraft draft, Worker before, RecordHeartbeat heartbeat)
+    public static void ApplyHeartbeat(PlacementDraft draft, Worker workerBefore, RecordHeartbeat heartbeat)
     {
         if (draft.FeatureLevel < FeatureLevels.CopyReasons)
         {
-            Level4Evidence.ApplyHeartbeat(draft, before, heartbeat.RunningShards);
+            Level4Evidence.ApplyHeartbeat(draft, workerBefore, heartbeat.RunningShards);
             return;
         }
 
-        var worker = draft.FindWorker(before.Id)!;
-
-        // A restarted replica reports no index until the next write. If its stored index is 10 and the others are at
-        // 200, every heartbeat would find that lag again. So once the loop has judged the lag, RaiseUnreported stores
-        // 200 for the replica, provided that it names a leader and still reports no index.
+        var worker = draft.FindWorker(workerBefore.Id)!;
         List<ulong>? shardIdsWithOldIndex = null;
         foreach (var replica in GetNonRetiringReplicas(draft, worker))
         {
@@ -101,45 +97,43 @@ internal static class CopyEvidence
                 continue;
             }
 
-            var beforeHeartbeat = draft.GetReplica(replica.Shard, before);
-            var shard = WithReasonFromHeartbeat(draft, replica, beforeHeartbeat);
-            var hasDistrustedCopy = shard.CopyRecords is not null;
-            if (hasDistrustedCopy && !replica.IsStopped)
-            {
-                // A running replica's report may also prove copies, which clears their reasons.
-                shard = CopyProof.ApplyReport(draft.GetReplica(shard, worker));
-            }
-
-            PutIfChanged(draft, replica.Shard, shard);
-            if (MayLagComeFromOldIndex(replica, beforeHeartbeat))
+            var replicaBefore = draft.GetReplica(replica.Shard, workerBefore);
+            UpdateReasons(draft, replica, replicaBefore);
+            if (MayLagComeFromOldIndex(replica, replicaBefore))
             {
                 shardIdsWithOldIndex ??= [];
-                shardIdsWithOldIndex.Add(shard.Id);
+                shardIdsWithOldIndex.Add(replica.Shard.Id);
             }
         }
 
+        // Each lag has now been judged. If a replica reports no index, its stored index may stay at 10 while the others
+        // are at 200, and every heartbeat would find that lag again. So 200 is stored for it, if it names a leader.
         if (shardIdsWithOldIndex is not null)
         {
             draft.Put(ReplicaIndexes.RaiseUnreported(draft, worker, shardIdsWithOldIndex, heartbeat));
         }
     }
 
-    /// <summary>
-    /// Whether another replica is more than <see cref="MaxMissedEntries"/> ahead of the given index. Always false for a
-    /// basic worker, which reports no indexes.
-    /// </summary>
-    public static bool IsFarBehind(in Replica replica, ulong index)
+    private static void UpdateReasons(PlacementDraft draft, in Replica replica, in Replica replicaBefore)
     {
-        var othersIndex = CopyProof.GetHighestAppliedIndex(replica.State, replica.Shard, exceptId: replica.WorkerId);
-        return othersIndex > index + MaxMissedEntries && replica.Worker is { IsBasic: false };
+        var shard = WithReasonFromHeartbeat(draft, replica, replicaBefore);
+
+        // A running replica's report may also prove copies, which clears their reasons.
+        var isAnyCopyDistrusted = shard.CopyRecords is not null;
+        if (isAnyCopyDistrusted && !replica.IsStopped)
+        {
+            shard = CopyProof.ApplyReport(draft.GetReplica(shard, replica.Worker!));
+        }
+
+        PutIfChanged(draft, replica.Shard, shard);
     }
 
-    private static Shard WithReasonFromHeartbeat(PlacementDraft draft, in Replica replica, in Replica beforeHeartbeat)
+    private static Shard WithReasonFromHeartbeat(PlacementDraft draft, in Replica replica, in Replica replicaBefore)
     {
         // A replica that was away is judged by its index from before this heartbeat. The new index would hide the lag
         // if the replica has caught up through a snapshot.
-        var wasAway = WasAway(beforeHeartbeat);
-        var index = wasAway ? beforeHeartbeat.AppliedIndex : replica.AppliedIndex;
+        var wasAway = WasAway(replicaBefore);
+        var index = wasAway ? replicaBefore.AppliedIndex : replica.AppliedIndex;
 
         // A replica is late if this heartbeat shows that it does not run, and it has reported no write so far. Any
         // other lag is only a doubt, because the replica's report may just be old.
@@ -158,25 +152,34 @@ internal static class CopyEvidence
         return shard;
     }
 
-    private static bool WasAway(in Replica beforeHeartbeat)
+    private static bool WasAway(in Replica replicaBefore)
     {
-        if (beforeHeartbeat is { TakesPart: true, IsHung: false })
+        if (replicaBefore is { TakesPart: true, IsHung: false })
         {
             return false;
         }
 
         // During the normal start of a new shard, a replica takes no part yet, but misses no writes.
-        return !FirstReplicaStart.IsInTime(beforeHeartbeat);
+        return !FirstReplicaStart.IsInTime(replicaBefore);
     }
 
-    private static bool MayLagComeFromOldIndex(in Replica replica, in Replica beforeHeartbeat)
+    private static bool MayLagComeFromOldIndex(in Replica replica, in Replica replicaBefore)
     {
+        // A replica that has restarted reports no index until the next write. The stored index may also date from
+        // before a restore, an import or the end of a freeze. NeedsScrub is true from such an event to the next scrub.
         var isIndexUnknown = replica.AppliedIndex == 0;
-
-        // The stored index may also date from before a restore, an import or the end of a freeze. NeedsScrub is true
-        // from such an event until the next scrub.
-        var mayIndexBeOutdated = !beforeHeartbeat.TakesPart || isIndexUnknown || replica.Shard.NeedsScrub;
+        var mayIndexBeOutdated = !replicaBefore.TakesPart || isIndexUnknown || replica.Shard.NeedsScrub;
         return mayIndexBeOutdated && IsFarBehind(replica, replica.AppliedIndex);
+    }
+
+    /// <summary>
+    /// Whether another replica is more than <see cref="MaxMissedEntries"/> ahead of the given index. Always false for a
+    /// basic worker, which reports no indexes.
+    /// </summary>
+    public static bool IsFarBehind(in Replica replica, ulong index)
+    {
+        var othersIndex = CopyProof.GetHighestAppliedIndex(replica.State, replica.Shard, exceptId: replica.WorkerId);
+        return othersIndex > index + MaxMissedEntries && replica.Worker is { IsBasic: false };
     }
 
     private static IEnumerable<Replica> GetNonRetiringReplicas(PlacementDraft draft, Worker worker)

@@ -44,9 +44,6 @@ public static class CopyRecords
         return 0;
     }
 
-    /// <summary>The workers whose replicas have a poor index, ascending.</summary>
-    internal static ImmutableArray<ulong> GetPoorIndexWorkerIds(this Shard shard) => shard.PoorIndexes ?? [];
-
     /// <summary>The ids of the vectors that marked copies lacked.</summary>
     public static IEnumerable<string> GetMissingVectorIds(this Shard shard) => (shard.MissingVectors ?? []).Select(vector => vector.Id);
 
@@ -66,7 +63,8 @@ public static class CopyRecords
 
     /// <summary>
     /// Returns the shard with a reason recorded against a copy. If the copy already has a stronger reason, that reason
-    /// stays, and only its revision is renewed.
+    /// stays, and only its revision is renewed. If this copy is being sent to a move's target, the move can no longer
+    /// prove that target.
     /// </summary>
     internal static Shard WithReason(this Shard shard, PlacementDraft draft, ulong workerId, CopyReason reason)
     {
@@ -81,7 +79,7 @@ public static class CopyRecords
 
         // The leader sends its copy to a move's target, unless the target itself has become the leader.
         var isSender = shard.LeaderId == workerId && shard.Move?.TargetId != workerId;
-        return isSender ? updated.WithDistrustedSender() : updated;
+        return isSender ? updated.WithMoveNoLongerTrusted() : updated;
     }
 
     // A scrub cannot clear a record whose revision is later than the scrub's start. So a record with the next revision
@@ -89,13 +87,17 @@ public static class CopyRecords
     private static long GetNextRevision(PlacementDraft draft) => draft.CurrentRevision + 1;
 
     // Records that the target of the shard's move, if any, is no longer certain to have been sent all vectors.
-    private static Shard WithDistrustedSender(this Shard shard) =>
+    private static Shard WithMoveNoLongerTrusted(this Shard shard) =>
         shard.Move is { SentVectors: true } move ? shard with { Move = move with { SentVectors = false } } : shard;
 
     /// <summary>
-    /// Returns the shard with a copy marked according to a scrub's finding. A finding without a verdict neither adds
-    /// nor clears a mark. It only updates whether an already marked copy held most of the sample.
+    /// Returns the shard with a copy marked according to a scrub's finding. If the marked copy is a replica, the
+    /// shard's move can no longer prove its target.
     /// </summary>
+    /// <remarks>
+    /// A finding without a verdict neither adds nor clears a mark. It only updates whether an already marked copy held
+    /// most of the sample.
+    /// </remarks>
     internal static Shard WithFinding(this Shard shard, PlacementDraft draft, CopyFinding finding)
     {
         var workerId = finding.WorkerId;
@@ -107,7 +109,7 @@ public static class CopyRecords
                 : shard;
         }
 
-        // Unlike in WithReason, the latest verdict replaces even a stronger reason: a lacking copy can become stale.
+        // The latest verdict always counts. So unlike in WithReason, Stale replaces the stronger reason Lacking.
         var reason = finding.Verdict == CopyVerdict.Stale ? CopyReason.Stale : CopyReason.Lacking;
         var marked = draft.FeatureLevel < FeatureLevels.CopyReasons
             ? shard.WithLegacyMark(workerId, isMarked: true)
@@ -115,7 +117,7 @@ public static class CopyRecords
 
         // A scrub finds damage only afterwards, so any replica may have led and sent the damaged copy in the meantime.
         var mayHaveBeenSender = shard.Replicas.Contains(workerId);
-        var updated = mayHaveBeenSender ? marked.WithDistrustedSender() : marked;
+        var updated = mayHaveBeenSender ? marked.WithMoveNoLongerTrusted() : marked;
         return updated.WithMissingVector(workerId, finding.VectorId);
     }
 
@@ -168,13 +170,6 @@ public static class CopyRecords
         return updated with { Newcomers = newcomerIds };
     }
 
-    /// <summary>Returns the shard with the index of the given worker's replica recorded as poor or good.</summary>
-    internal static Shard WithPoorIndex(this Shard shard, ulong workerId, bool isPoor)
-    {
-        var poorIds = UpdateReplicaList(shard, shard.GetPoorIndexWorkerIds(), workerId, isListed: isPoor);
-        return shard with { PoorIndexes = NullIfEmpty(poorIds) };
-    }
-
     /// <summary>Returns the shard without any record of a replica that is being removed.</summary>
     internal static Shard WithoutCopy(this Shard shard, ulong workerId)
     {
@@ -196,6 +191,16 @@ public static class CopyRecords
     {
         var otherIds = (shard.Newcomers ?? []).Remove(workerId);
         return shard with { Newcomers = NullIfEmpty(otherIds) };
+    }
+
+    /// <summary>The workers whose replicas have a poor index, ascending.</summary>
+    internal static ImmutableArray<ulong> GetPoorIndexWorkerIds(this Shard shard) => shard.PoorIndexes ?? [];
+
+    /// <summary>Returns the shard with the index of the given worker's replica recorded as poor or good.</summary>
+    internal static Shard WithPoorIndex(this Shard shard, ulong workerId, bool isPoor)
+    {
+        var poorIds = UpdateReplicaList(shard, shard.GetPoorIndexWorkerIds(), workerId, isListed: isPoor);
+        return shard with { PoorIndexes = NullIfEmpty(poorIds) };
     }
 
     /// <summary>

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
 
@@ -10,55 +9,64 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 internal static class FirstReplicaStart
 {
     // Gateways get the first routes once each member has had its assignment list for this long.
-    private const long ElectionMs = 1_000;
+    private const long FirstRoutesDelayMs = 1_000;
 
     // The longest time that gateways wait for the first routes.
-    private const long FirstRoutesWaitMs = 7_000;
+    private const long MaxGatewayWaitMs = 7_000;
 
     /// <summary>Whether an initial member is starting for the first time, before gateways begin to write.</summary>
-    /// <param name="earlier">The replica before the heartbeat that is being applied.</param>
-    public static bool IsInTime(in Replica earlier)
+    /// <param name="replica">The replica as it was before the heartbeat that is being applied.</param>
+    public static bool IsInTime(in Replica replica)
     {
-        var isFirstStart =
-            earlier is { AppliedIndex: 0, LeaderView: 0, IsInitialMember: true, HasRunSinceCreation: true };
-        if (!isFirstStart || earlier.Worker is not { IsSuspect: false })
+        if (!IsFirstStart(replica) || replica.Worker is not { IsSuspect: false })
         {
             return false;
         }
 
-        var previousHeartbeatUnixMs = earlier.Worker.LastHeartbeatUnixMs;
-        var createdUnixMs = earlier.State.FindCollection(earlier.Shard.Collection)!.CreatedUnixMs;
-        var hadGatewaysStoppedWaiting = previousHeartbeatUnixMs - createdUnixMs > FirstRoutesWaitMs;
-        if (hadGatewaysStoppedWaiting)
+        var previousHeartbeatUnixMs = replica.Worker.LastHeartbeatUnixMs;
+        if (!WereGatewaysWaiting(replica, atUnixMs: previousHeartbeatUnixMs))
         {
             return false;
         }
 
-        if (!earlier.IsStopped)
+        if (!replica.IsStopped)
         {
             return true;
         }
 
         // The previous heartbeat lacked the shard. That is normal only once: for the heartbeat whose answer tells the
         // worker about the shard.
-        var hasJustGotShard = earlier.StoppedSinceUnixMs == previousHeartbeatUnixMs;
-        if (!hasJustGotShard)
+        var hasJustGotShard = replica.StoppedSinceUnixMs == previousHeartbeatUnixMs;
+        return hasJustGotShard && !DidWritesBeginEarly(replica, gotShardUnixMs: previousHeartbeatUnixMs);
+    }
+
+    private static bool IsFirstStart(in Replica replica)
+    {
+        var hasReportedNothing = replica is { AppliedIndex: 0, LeaderView: 0 };
+        if (!hasReportedNothing || !replica.IsInitialMember)
         {
             return false;
         }
 
-        // Gateways should begin to write only ElectionMs after that answer. If a replica was far ahead before then, the
-        // writes began early, and this replica has missed them.
-        var firstWriteDueUnixMs = previousHeartbeatUnixMs + ElectionMs;
-        return !WasAnyReplicaFarAhead(earlier.State, earlier.Shard, beforeUnixMs: firstWriteDueUnixMs);
+        // A replica also reports nothing after a restart, so the worker's process must be older than the shard.
+        var isProcessOlderThanShard = replica.HasRunSinceCreation;
+        return isProcessOlderThanShard;
     }
 
-    private static bool WasAnyReplicaFarAhead(IPlacementState state, Shard shard, long beforeUnixMs)
+    private static bool WereGatewaysWaiting(in Replica replica, long atUnixMs)
     {
-        foreach (var replica in state.GetReplicas(shard))
+        var createdUnixMs = replica.State.FindCollection(replica.Shard.Collection)!.CreatedUnixMs;
+        return atUnixMs - createdUnixMs <= MaxGatewayWaitMs;
+    }
+
+    // Writes began early if a replica reported many of them before gateways were due to get their routes.
+    private static bool DidWritesBeginEarly(in Replica starting, long gotShardUnixMs)
+    {
+        var routesDueUnixMs = gotShardUnixMs + FirstRoutesDelayMs;
+        foreach (var replica in starting.State.GetReplicas(starting.Shard))
         {
-            var isFarAhead = replica.AppliedIndex > CopyEvidence.MaxMissedEntries;
-            if (isFarAhead && replica.Worker!.LastHeartbeatUnixMs < beforeUnixMs)
+            var hasReportedManyWrites = replica.AppliedIndex > CopyEvidence.MaxMissedEntries;
+            if (hasReportedManyWrites && replica.Worker!.LastHeartbeatUnixMs < routesDueUnixMs)
             {
                 return true;
             }

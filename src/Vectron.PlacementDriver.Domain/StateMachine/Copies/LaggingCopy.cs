@@ -11,12 +11,14 @@ internal static class LaggingCopy
     /// <param name="draft">The state. The caller stores the returned shard in it.</param>
     /// <param name="replica">The replica.</param>
     /// <param name="index">The applied index by which the replica is judged.</param>
-    /// <param name="proposedReason">Late or Gap if the replica is known not to have run; otherwise Doubt.</param>
+    /// <param name="proposedReason">
+    /// The reason to record if a loss is likely: Late or Gap if the replica is known not to have run, otherwise Doubt.
+    /// </param>
     public static Shard DistrustIfFarBehind(
         PlacementDraft draft, in Replica replica, ulong index, CopyReason proposedReason)
     {
-        var mayLackVectors = CopyEvidence.IsFarBehind(replica, index) && MayGetIncompleteSnapshot(replica);
-        if (!mayLackVectors)
+        var isLossPossible = CopyEvidence.IsFarBehind(replica, index) && MayGetIncompleteSnapshot(replica);
+        if (!isLossPossible)
         {
             return replica.Shard;
         }
@@ -26,14 +28,10 @@ internal static class LaggingCopy
         return SurplusRule.RequireNewScrub(draft, shard);
     }
 
-    /// <summary>True unless the shard's workers send full snapshots and the sender's copy is proven.</summary>
-    public static bool MayGetIncompleteSnapshot(in Replica replica) =>
-        !CopyProof.ReceivesFullSnapshots(replica, CopyProof.IsProvenSender);
-
     private static CopyReason ChooseReason(in Replica replica, ulong index, CopyReason proposedReason)
     {
-        // A late copy that falls behind after it has applied writes gets the stronger reason Gap. Equal vector counts
-        // would clear Late, but counts cannot reveal the old values that this copy may now hold.
+        // A late copy that falls behind after it has applied writes gets Gap, whatever was proposed. Equal vector
+        // counts would clear Late, but counts cannot reveal the old values that this copy may now hold.
         var hasAppliedWrites = index > 0;
         if (replica.Reason == CopyReason.Late && hasAppliedWrites)
         {
@@ -67,8 +65,17 @@ internal static class LaggingCopy
             return false;
         }
 
-        // One harmless case remains: the snapshot is full, and its sender is unproven only because of a doubt.
-        var inheritsOnlyDoubt = CopyProof.ReceivesFullSnapshots(replica, sender => sender.Reason <= CopyReason.Doubt);
-        return !inheritsOnlyDoubt;
+        return !GetsFullSnapshotFromCompleteCopy(replica);
     }
+
+    /// <summary>Whether a snapshot for the replica may lack vectors, which makes a loss possible.</summary>
+    public static bool MayGetIncompleteSnapshot(in Replica replica) => !GetsFullSnapshotFromProvenCopy(replica);
+
+    // Such a snapshot makes a loss impossible.
+    private static bool GetsFullSnapshotFromProvenCopy(in Replica replica) =>
+        CopyProof.ReceivesFullSnapshots(replica, hasAllVectors: CopyProof.IsProvenSender);
+
+    // Such a snapshot makes a loss unlikely, because its sender is at worst in doubt.
+    private static bool GetsFullSnapshotFromCompleteCopy(in Replica replica) =>
+        CopyProof.ReceivesFullSnapshots(replica, hasAllVectors: sender => sender.Reason <= CopyReason.Doubt);
 }

@@ -10,8 +10,12 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// Tracks which copies on search-only workers can be complete. Such a worker gets only the writes that are made while
 /// it is connected, and loses them when it or a replica restarts. So its copy can be complete only if it was there
 /// before the shard's first write or an operator has confirmed it, and nobody has restarted since. Workers with the
-/// Backfill capability are exempt.
+/// Backfill capability are exempt. The class also chooses the replica that search-only workers copy from.
 /// </summary>
+/// <remarks>
+/// <see cref="Shard.SearchCopies"/> lists the workers whose copies count as complete. Most shards have no list (null).
+/// Then the <em>default rule</em> applies: a copy counts if its worker has run since the shard's creation.
+/// </remarks>
 internal static class SearchCopies
 {
     /// <summary>Whether gateways may search a search-only worker's copy of a shard.</summary>
@@ -34,55 +38,39 @@ internal static class SearchCopies
             return true;
         }
 
-        if (shard.SearchCopies is { } completeWorkerIds)
+        if (shard.SearchCopies is { } listedIds)
         {
-            return completeWorkerIds.Contains(worker.Id);
+            return listedIds.Contains(worker.Id);
         }
 
-        // The default rule: the copy counts if its worker has run since the shard's creation. A shard stores a list
-        // only once it needs an exception, for example after a replica's restart.
+        // The shard has no list, so the default rule applies.
         return state.GetReplica(shard, worker).HasRunSinceCreation;
     }
 
-    /// <summary>
-    /// The replica that search-only workers copy from. This is the leader, unless the leader may be incomplete and
-    /// another replica is complete. The result must depend only on the shard and the feature level, because assignment
-    /// lists are cached.
-    /// </summary>
-    public static ulong FindCopySource(IPlacementState state, Shard shard)
-    {
-        var hasLeader = shard.LeaderId != 0;
-        if (!hasLeader || state.FeatureLevel < FeatureLevels.CompleteCopies)
-        {
-            return shard.LeaderId;
-        }
-
-        if (SeemsComplete(state, shard, shard.LeaderId))
-        {
-            return shard.LeaderId;
-        }
-
-        foreach (var id in shard.Replicas)
-        {
-            if (SeemsComplete(state, shard, id))
-            {
-                return id;
-            }
-        }
-
-        return shard.LeaderId;
-    }
-
     /// <summary>Returns the shard with a search-only worker's copy counted as complete.</summary>
-    public static Shard WithCopy(PlacementDraft draft, Shard shard, Worker worker)
+    public static Shard WithCopyCountedComplete(PlacementDraft draft, Shard shard, Worker worker)
     {
         if (CanBeComplete(draft, shard, worker))
         {
             return shard;
         }
 
-        return shard with { SearchCopies = GetCompleteWorkerIds(draft, shard).Add(worker.Id).Sort() };
+        return shard with { SearchCopies = GetIdsByListOrDefaultRule(draft, shard).Add(worker.Id).Sort() };
     }
+
+    // The result may include a removed worker. Such a worker stays in the list, because it can return with its old id.
+    private static ImmutableArray<ulong> GetIdsByListOrDefaultRule(PlacementDraft draft, Shard shard)
+    {
+        if (shard.SearchCopies is { } listedIds)
+        {
+            return listedIds;
+        }
+
+        return draft.SearchOnlyWorkerIds.IsEmpty ? [] : GetIdsByDefaultRule(draft, shard);
+    }
+
+    private static ImmutableArray<ulong> GetIdsByDefaultRule(PlacementDraft draft, Shard shard) =>
+        [.. draft.SearchOnlyWorkerIds.Where(id => draft.GetReplica(shard, id).HasRunSinceCreation)];
 
     /// <summary>
     /// Counts all search-only copies of a shard as complete if a replica's heartbeat shows that the shard was never
@@ -110,6 +98,28 @@ internal static class SearchCopies
         }
     }
 
+    private static bool ShowsShardIsUnwritten(PlacementDraft draft, Worker sender, Shard shard)
+    {
+        // The sender must have run the shard since its creation, because a restarted replica also reports no writes.
+        var replica = draft.GetReplica(shard, sender);
+        var hasSeenNoWrite = replica is { IsInitialMember: true, AppliedIndex: 0, HasRunSinceCreation: true };
+        return hasSeenNoWrite && CopyProof.WasNeverWrittenTo(draft, shard);
+    }
+
+    private static void CountAllCopiesAsComplete(PlacementDraft draft, Shard shard)
+    {
+        var updated = shard;
+        foreach (var workerId in draft.SearchOnlyWorkerIds)
+        {
+            updated = WithCopyCountedComplete(draft, updated, draft.FindWorker(workerId)!);
+        }
+
+        if (!ReferenceEquals(updated, shard))
+        {
+            draft.Put(updated);
+        }
+    }
+
     /// <summary>Stops counting the search-only copies that a worker's restart may have left incomplete.</summary>
     /// <param name="draft">The state.</param>
     /// <param name="worker">The worker as it was before the restart.</param>
@@ -128,6 +138,28 @@ internal static class SearchCopies
             {
                 DistrustCopiesAfterRestart(draft, shard, worker);
             }
+        }
+    }
+
+    private static void DistrustCopiesAfterRestart(PlacementDraft draft, Shard shard, Worker restarted)
+    {
+        if (restarted.IsSearchOnly && shard.SearchCopies is { } listedIds && listedIds.Contains(restarted.Id))
+        {
+            // Only the worker's own copy stops counting. Without a list, the default rule already excludes it.
+            draft.Put(shard with { SearchCopies = listedIds.Remove(restarted.Id) });
+        }
+        else if (shard.Replicas.Contains(restarted.Id))
+        {
+            DistrustAllCopies(draft, shard);
+        }
+    }
+
+    private static void DistrustAllCopies(PlacementDraft draft, Shard shard)
+    {
+        var countedIds = GetIdsByListOrDefaultRule(draft, shard);
+        if (!countedIds.IsEmpty)
+        {
+            draft.Put(shard with { SearchCopies = [] });
         }
     }
 
@@ -152,61 +184,35 @@ internal static class SearchCopies
         }
     }
 
-    private static bool SeemsComplete(IPlacementState state, Shard shard, ulong workerId) =>
+    /// <summary>
+    /// The replica that search-only workers copy from. This is the leader, unless the leader may be incomplete and
+    /// another replica is complete. The result must depend only on the shard and the feature level, because assignment
+    /// lists are cached.
+    /// </summary>
+    public static ulong FindCopySource(IPlacementState state, Shard shard)
+    {
+        var hasLeader = shard.LeaderId != 0;
+        if (!hasLeader || state.FeatureLevel < FeatureLevels.CompleteCopies)
+        {
+            return shard.LeaderId;
+        }
+
+        if (IsAtWorstInDoubt(state, shard, shard.LeaderId))
+        {
+            return shard.LeaderId;
+        }
+
+        foreach (var id in shard.Replicas)
+        {
+            if (IsAtWorstInDoubt(state, shard, id))
+            {
+                return id;
+            }
+        }
+
+        return shard.LeaderId;
+    }
+
+    private static bool IsAtWorstInDoubt(IPlacementState state, Shard shard, ulong workerId) =>
         state.GetReplica(shard, workerId).Reason <= CopyReason.Doubt;
-
-    private static bool ShowsShardIsUnwritten(PlacementDraft draft, Worker sender, Shard shard)
-    {
-        // The sender must have run the shard since its creation, because a restarted replica also reports no writes.
-        var replica = draft.GetReplica(shard, sender);
-        var hasSeenNoWrite = replica is { IsInitialMember: true, AppliedIndex: 0, HasRunSinceCreation: true };
-        return hasSeenNoWrite && CopyProof.WasNeverWrittenTo(draft, shard);
-    }
-
-    private static void CountAllCopiesAsComplete(PlacementDraft draft, Shard shard)
-    {
-        var updated = shard;
-        foreach (var workerId in draft.SearchOnlyWorkerIds)
-        {
-            updated = WithCopy(draft, updated, draft.FindWorker(workerId)!);
-        }
-
-        if (!ReferenceEquals(updated, shard))
-        {
-            draft.Put(updated);
-        }
-    }
-
-    private static void DistrustCopiesAfterRestart(PlacementDraft draft, Shard shard, Worker restarted)
-    {
-        // A search-only worker loses its own copy. A shard without a list needs no change, because the default rule
-        // already excludes a worker that has restarted since the shard's creation.
-        var listedIds = shard.SearchCopies ?? [];
-        if (restarted.IsSearchOnly && listedIds.Contains(restarted.Id))
-        {
-            draft.Put(shard with { SearchCopies = listedIds.Remove(restarted.Id) });
-            return;
-        }
-
-        // After a replica's restart, no copy counts, which is stored as an empty list.
-        if (shard.Replicas.Contains(restarted.Id) && !GetCompleteWorkerIds(draft, shard).IsEmpty)
-        {
-            draft.Put(shard with { SearchCopies = [] });
-        }
-    }
-
-    // Returns the search-only workers whose copies count as complete. A removed worker stays in a stored list, because
-    // it can return with its old id.
-    private static ImmutableArray<ulong> GetCompleteWorkerIds(PlacementDraft draft, Shard shard)
-    {
-        if (shard.SearchCopies is { } listedIds)
-        {
-            return listedIds;
-        }
-
-        return draft.SearchOnlyWorkerIds.IsEmpty ? [] : FindWorkersSinceCreation(draft, shard);
-    }
-
-    private static ImmutableArray<ulong> FindWorkersSinceCreation(PlacementDraft draft, Shard shard) =>
-        [.. draft.SearchOnlyWorkerIds.Where(id => draft.GetReplica(shard, id).HasRunSinceCreation)];
 }

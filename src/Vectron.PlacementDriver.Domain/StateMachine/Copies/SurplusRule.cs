@@ -11,6 +11,10 @@ namespace Vectron.PlacementDriver.Domain.Copies;
 /// of all copies must show that the remaining replicas hold everything that the leaving replicas hold. The scrub is
 /// needed because a copy can lose vectors without any heartbeat showing it.
 /// </summary>
+/// <remarks>
+/// <see cref="Shard.Surplus"/> holds the conditions for such a removal: the revision from which scrubs count, and
+/// whether an operator accepts a loss, which waives the scrub.
+/// </remarks>
 internal static class SurplusRule
 {
     // How long a scrub of a busy shard stays fresh. This is enough for one removal, which needs a plan, a heartbeat
@@ -38,9 +42,50 @@ internal static class SurplusRule
         return !areCopiesSafe;
     }
 
+    private static bool HasSurplusApartFromMove(Shard shard)
+    {
+        var count = shard.Replicas.Length;
+        if (shard.Move is { } move)
+        {
+            // In a rollback, the added replica has become the move's source.
+            var addedId = move.IsRollBack ? move.SourceId : move.TargetId;
+            if (shard.Replicas.Contains(addedId))
+            {
+                count--;
+            }
+        }
+
+        return count > shard.ReplicationFactor;
+    }
+
+    private static bool HasSurplusIncludingMove(Shard shard) => shard.Replicas.Length > shard.ReplicationFactor;
+
     /// <summary>
-    /// Whether a scrub has compared all replicas that have their disks. Events such as a replica's restart make earlier
-    /// scrubs worthless, so the scrub must have begun since the last such event.
+    /// Returns the shard with its earlier scrubs no longer counting for removals, for example because a replica has
+    /// restarted. An operator's choice of whether to accept a loss stays as it is.
+    /// </summary>
+    public static Shard RequireNewScrub(PlacementDraft draft, Shard shard) =>
+        RequireNewScrub(draft, shard, acceptsLoss: shard.Surplus is { AcceptsLoss: true });
+
+    /// <summary>
+    /// Returns the shard with its earlier scrubs no longer counting for removals, and with an operator's choice of
+    /// whether to accept a loss. A shard without surplus replicas has nothing to remove, so it stores neither.
+    /// </summary>
+    public static Shard RequireNewScrub(PlacementDraft draft, Shard shard, bool acceptsLoss)
+    {
+        if (draft.FeatureLevel < FeatureLevels.CopyReasons || !HasSurplusIncludingMove(shard))
+        {
+            return shard.Surplus is null ? shard : shard with { Surplus = null };
+        }
+
+        // Every scrub so far began before the next revision.
+        var scrubsCountFromRevision = draft.CurrentRevision + 1;
+        return shard with { Surplus = new Surplus(scrubsCountFromRevision, acceptsLoss) };
+    }
+
+    /// <summary>
+    /// Whether a scrub has compared all replicas that have their disks. If a new scrub was required, only a scrub that
+    /// began after that counts.
     /// </summary>
     public static bool WasCompared(IPlacementState state, Shard shard)
     {
@@ -49,10 +94,9 @@ internal static class SurplusRule
             return false;
         }
 
-        // Shard.Surplus stores the revision of that event. Without that record, any comparison counts.
-        var sinceRevision = shard.Surplus?.Revision ?? 0;
+        var scrubsCountFromRevision = shard.Surplus?.Revision ?? 0;
         var workerIdsWithDisk = shard.Replicas.Where(id => !state.GetReplica(shard, id).IsDiskLost);
-        return scrub.Covers(sinceRevision, workerIdsWithDisk);
+        return scrub.Covers(scrubsCountFromRevision, workerIdsWithDisk);
     }
 
     /// <summary>Whether a scrub has compared the replicas, and is recent or was followed by few writes.</summary>
@@ -101,57 +145,6 @@ internal static class SurplusRule
         return HasFreshScrub(state, shard) ? null : MessageCode.RemovalAwaitsScrub.With(shard.Id, shard.Collection);
     }
 
-    /// <summary>
-    /// Whether an operator's <c>--accept-loss</c> allows a replica's removal. Copies that are likely to lack vectors
-    /// (<see cref="Replica.HasEvidence"/>) must leave before any other copy may.
-    /// </summary>
-    public static bool IsLossAccepted(in Replica replica)
-    {
-        if (replica.Shard.Surplus is not { AcceptsLoss: true } || !HasSurplusApartFromMove(replica.Shard))
-        {
-            return false;
-        }
-
-        if (replica.HasEvidence)
-        {
-            return true;
-        }
-
-        var mustAnotherLeaveFirst = replica.State.GetReplicas(replica.Shard).Any(other => other.HasEvidence);
-        return !mustAnotherLeaveFirst;
-    }
-
-    /// <summary>Counts the replicas in which scrubs found a vector or value that the given replica lacks.</summary>
-    public static int CountBetterCopies(Replica replica)
-    {
-        if (replica.Shard.Scrub is not { } scrub)
-        {
-            return 0;
-        }
-
-        return replica.Shard.Replicas.Count(holderId => scrub.Lacks(replica.WorkerId, holderId));
-    }
-
-    /// <summary>Returns the shard with its earlier scrubs no longer counting for removals.</summary>
-    /// <param name="draft">The state.</param>
-    /// <param name="shard">The shard.</param>
-    /// <param name="acceptsLoss">An operator's new choice of whether to waive the scrub; null keeps the old.</param>
-    public static Shard RequireNewScrub(PlacementDraft draft, Shard shard, bool? acceptsLoss = null)
-    {
-        var hasSurplusIncludingMove = shard.Replicas.Length > shard.ReplicationFactor;
-        if (draft.FeatureLevel < FeatureLevels.CopyReasons || !hasSurplusIncludingMove)
-        {
-            // No removal waits for a scrub, so there is nothing to store.
-            return shard.Surplus is null ? shard : shard with { Surplus = null };
-        }
-
-        var acceptedLossBefore = shard.Surplus is { AcceptsLoss: true };
-        var isLossAccepted = acceptsLoss ?? acceptedLossBefore;
-
-        // Every scrub so far began before the next revision.
-        return shard with { Surplus = new Surplus(draft.CurrentRevision + 1, isLossAccepted) };
-    }
-
     // Finds a remaining replica that lacks something that a leaving replica holds.
     private static CodedMessage? FindLoss(IPlacementState state, Shard shard, ulong leavingId)
     {
@@ -182,19 +175,34 @@ internal static class SurplusRule
         return [.. bestFirst.Take(shard.ReplicationFactor).Select(replica => replica.WorkerId)];
     }
 
-    private static bool HasSurplusApartFromMove(Shard shard)
+    /// <summary>Counts the replicas in which scrubs found a vector or value that the given replica lacks.</summary>
+    public static int CountBetterCopies(Replica replica)
     {
-        var count = shard.Replicas.Length;
-        if (shard.Move is { } move)
+        if (replica.Shard.Scrub is not { } scrub)
         {
-            // In a rollback, the added replica has become the move's source.
-            var addedId = move.IsRollBack ? move.SourceId : move.TargetId;
-            if (shard.Replicas.Contains(addedId))
-            {
-                count--;
-            }
+            return 0;
         }
 
-        return count > shard.ReplicationFactor;
+        return replica.Shard.Replicas.Count(holderId => scrub.Lacks(replica.WorkerId, holderId));
+    }
+
+    /// <summary>
+    /// Whether an operator's <c>--accept-loss</c> allows a replica's removal. Copies that are likely to lack vectors
+    /// (<see cref="Replica.HasEvidence"/>) must leave before any other copy may.
+    /// </summary>
+    public static bool IsLossAccepted(in Replica replica)
+    {
+        if (replica.Shard.Surplus is not { AcceptsLoss: true } || !HasSurplusApartFromMove(replica.Shard))
+        {
+            return false;
+        }
+
+        if (replica.HasEvidence)
+        {
+            return true;
+        }
+
+        var mustAnotherLeaveFirst = replica.State.GetReplicas(replica.Shard).Any(other => other.HasEvidence);
+        return !mustAnotherLeaveFirst;
     }
 }

@@ -15,6 +15,7 @@ public static class WorkerCopies
     /// </summary>
     public static IEnumerable<Shard> GetShards(IPlacementState state, Worker worker)
     {
+        // Worker.Copies lists the shards of a search-only worker. Worker.Shards lists those of any other worker.
         var shardIds = worker.IsSearchOnly ? worker.Copies : worker.Shards;
         foreach (var id in shardIds)
         {
@@ -63,7 +64,8 @@ public static class WorkerCopies
     }
 
     /// <summary>
-    /// Whether a copy is complete, which despite the name allows a doubt. Ignores <c>trust_replicas</c>.
+    /// Whether a copy is complete. It need not be proven: from feature level 5 on, it may be in doubt. Ignores
+    /// <c>trust_replicas</c>.
     /// </summary>
     public static bool IsProvenComplete(IPlacementState state, Shard shard, Worker worker)
     {
