@@ -22,7 +22,8 @@ public sealed class ReplicaFieldTests
             .Select(file => Path.GetFileName(file.Path))
             .Should().BeEquivalentTo(
                 "Replica.cs", "Worker.HeartbeatData.cs", "CopyRecords.cs", "ReplicaIndexes.cs", "RunningReplicas.cs", "ShardLeadership.cs", "WorkerLoadUpdate.cs",
-                "RegisterWorker.cs", "Level4Evidence.cs", "Level4Records.cs", "Level4Upgrade.cs");
+                "RegisterWorker.cs", "Level4Distrust.cs", "Level4Evidence.cs", "Level4RestartCheck.cs",
+                "Level4Records.cs", "Level4Upgrade.cs");
 
     [Fact]
     public void NotionsOfEarlierLevels_AreUsedOnlyInLegacy() =>

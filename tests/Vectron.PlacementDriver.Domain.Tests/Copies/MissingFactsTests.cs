@@ -26,7 +26,7 @@ public sealed class MissingFactsTests
         var replica = cluster.Current.GetReplica(shard, workerId);
 
         replica.HasRunSinceCreation.Should().BeFalse();
-        Level4Evidence.WasRegisteredBeforeShardCreation(replica).Should().BeFalse();
+        Level4Progress.HasRunSinceShardCreation(replica).Should().BeFalse();
     }
 
     [Fact]

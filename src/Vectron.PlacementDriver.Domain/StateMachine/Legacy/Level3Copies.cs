@@ -10,8 +10,9 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// Decides which copies stay proven after the upgrade to feature level 4.
 /// </summary>
 /// <remarks>
-/// Earlier levels recorded a copy as "complete" after a real proof, but also after a guess from applied indexes. So
-/// level 4 records separately which copies are "proven". By default, these are only the complete initial members.
+/// Earlier levels put a copy into the list of "complete" copies after a real proof, but also after a guess from
+/// applied indexes. So level 4 adds a list of "proven" copies. By default, it holds only the initial members that
+/// are recorded as complete.
 /// </remarks>
 internal static class Level3Copies
 {
@@ -21,17 +22,16 @@ internal static class Level3Copies
         ProveByFullSnapshots(draft);
 
         // Moves are reviewed second, because the review asks which members are proven.
-        foreach (var shard in draft.AllShards.Where(shard => shard.Move is { SentVectors: true }).ToArray())
-        {
-            draft.Put(ReviewMove(draft, shard));
-        }
+        ReviewMoves(draft);
     }
 
-    // If all present and former members of a shard always had full snapshots, its complete copies are proven.
+    // If all present and former members of a shard always had full snapshots, no copy can have received an empty
+    // snapshot. The copies that are recorded as complete are then proven.
     private static void ProveByFullSnapshots(PlacementDraft draft)
     {
         var firstRegistrations = FindFirstRegistrations(draft);
-        foreach (var shard in draft.AllShards.Where(HasKnownMemberChanges).ToArray())
+        var candidates = draft.AllShards.Where(shard => HaveMembersChanged(shard) && AreAllFormerMembersKnown(shard));
+        foreach (var shard in candidates.ToArray())
         {
             var memberIds = GetPresentAndFormerMembers(shard);
             if (memberIds.All(id => AlwaysHadFullSnapshots(draft, shard, id, firstRegistrations)))
@@ -48,16 +48,12 @@ internal static class Level3Copies
         return new SortedSet<Registration>(entries.Select(entry => (entry.WorkerId, entry.UnixMs)));
     }
 
-    private static bool HasKnownMemberChanges(Shard shard)
-    {
-        // A shard at its first epoch has only initial members, so there is nothing to prove.
-        var haveMembersChanged = shard.Epoch > 1;
+    // A shard at its first epoch has only initial members, so there is nothing to prove.
+    private static bool HaveMembersChanged(Shard shard) => shard.Epoch > 1;
 
-        // An imported shard's earlier members are unknown. An import shows in the huge increment that it adds to the
-        // epoch. A restore adds the same increment, so it is treated alike.
-        var wasRestoredOrImported = shard.Epoch >= EpochBump.Increment;
-        return haveMembersChanged && !wasRestoredOrImported;
-    }
+    // An imported shard's earlier members are unknown. An import shows in the huge increment that it adds to the
+    // epoch. A restore adds the same increment, so it is treated alike.
+    private static bool AreAllFormerMembersKnown(Shard shard) => shard.Epoch < EpochBump.Increment;
 
     private static IEnumerable<ulong> GetPresentAndFormerMembers(Shard shard)
     {
@@ -95,6 +91,7 @@ internal static class Level3Copies
         {
             if (replica.IsRecordedAsComplete)
             {
+                // The draft is at level 4, so the proof goes into the new list.
                 updated = updated.WithLegacyProof(draft, replica.WorkerId);
             }
         }
@@ -102,20 +99,17 @@ internal static class Level3Copies
         return updated;
     }
 
-    // SentVectors claims that every snapshot sent to the move's target had all vectors. Any other member may have sent
-    // a snapshot, so the claim is kept only if all other members are proven.
-    private static Shard ReviewMove(PlacementDraft draft, Shard shard)
+    // A move with SentVectors claims that every snapshot sent to its target had all vectors. Any other member may have
+    // sent a snapshot, so the claim is kept only if all other members are proven.
+    private static void ReviewMoves(PlacementDraft draft)
     {
-        var target = draft.GetReplica(shard, shard.Move!.TargetId);
-        if (!AreOtherMembersProven(draft, shard, target.WorkerId))
+        foreach (var shard in draft.AllShards.Where(shard => shard.Move is { SentVectors: true }).ToArray())
         {
-            return shard with { Move = shard.Move with { SentVectors = false } };
+            var target = draft.GetReplica(shard, shard.Move!.TargetId);
+            var isClaimSafe = AreOtherMembersProven(draft, shard, target.WorkerId);
+            var reviewedShard = isClaimSafe ? WithTargetProvenIfPossible(target) : WithClaimWithdrawn(shard);
+            draft.Put(reviewedShard);
         }
-
-        // If the target has caught up and was complete at level 3, the rules of level 4 now decide on its proof.
-        return target is { IsCatchingUp: false, IsRecordedAsComplete: true }
-            ? Level4Proof.ProveIfPossible(target)
-            : shard;
     }
 
     private static bool AreOtherMembersProven(PlacementDraft draft, Shard shard, ulong targetId)
@@ -129,4 +123,13 @@ internal static class Level3Copies
         var hasLeavingMember = shard.LeavingWorkerId != 0;
         return !hasLeavingMember || draft.GetReplica(shard, shard.LeavingWorkerId).IsInitialMember;
     }
+
+    // If the target has caught up and was recorded as complete at level 3, the rules of level 4 decide on its proof.
+    private static Shard WithTargetProvenIfPossible(in Replica target) =>
+        target is { IsCatchingUp: false, IsRecordedAsComplete: true }
+            ? Level4Proof.ProveIfPossible(target)
+            : target.Shard;
+
+    private static Shard WithClaimWithdrawn(Shard shard) =>
+        shard with { Move = shard.Move! with { SentVectors = false } };
 }

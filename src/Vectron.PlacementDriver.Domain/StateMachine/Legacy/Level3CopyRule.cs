@@ -14,55 +14,117 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// </summary>
 /// <remarks>
 /// A new replica gets its vectors from the log or, once the log is compacted, from a snapshot that may be empty.
+/// <para>
+/// A copy that is <em>recorded as complete</em> is in the shard's list of complete copies. <c>IsComplete</c> asks for
+/// more: it also rules out a mark, a lost disk and a recent restart.
+/// </para>
 /// </remarks>
 internal static class Level3CopyRule
 {
-    /// <summary>Whether a new replica might lack vectors, or might never be proven complete.</summary>
-    public static bool NewReplicaMayBeEmpty(IPlacementState state, Shard shard, Worker? target = null)
+    /// <summary>Before a move starts: whether it may replace or remove the replica on its source.</summary>
+    public static bool MayReplace(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target)
     {
-        if (!MayGetEmptySnapshot(state, shard, target, CopyEvidence.CompactionStartIndex))
+        var removesReplica = sourceId != 0;
+        if (!removesReplica)
+        {
+            return true;
+        }
+
+        if (!DoMarksAllowRemoval(state, shard, sourceId))
         {
             return false;
         }
 
-        // Equal vector counts can prove the new replica, unless such a proof has already failed for this shard.
-        var hasProofFailed = shard.CopyFailedUnixMs is not null;
-        var canCountsProve = !hasProofFailed && CopyProof.HasReferenceVectorCount(state, shard);
-        return !canCountsProve;
-    }
+        var isRepairOrTrim = kind is MoveKind.Repair or MoveKind.Trim;
+        if (isRepairOrTrim && IsDispensable(state, shard, sourceId))
+        {
+            return true;
+        }
 
-    private static bool MayGetEmptySnapshot(IPlacementState state, Shard shard, Worker? target, ulong indexLimit)
-    {
-        if (!CopyProof.IsRequired(state))
+        if (kind == MoveKind.Trim && IsLastCopyOfVectors(state, shard, sourceId))
         {
             return false;
         }
 
-        if (IsLogWhole(state, shard, indexLimit))
+        // A live source leaves after its replacement is added. Any other source leaves first.
+        // A trim adds no replacement, but must pass the same test.
+        var mayReplacementBeEmpty = state.IsLive(shard, sourceId)
+            ? NewReplicaMayBeEmpty(state, shard, target)
+            : NewReplicaMayBeEmptyIfSourceLeavesFirst(state, shard, target);
+        return !mayReplacementBeEmpty;
+    }
+
+    /// <summary>
+    /// Whether a replica would be kept if its worker went silent, because its replacement might be empty.
+    /// </summary>
+    public static bool IsKeptWhileSilent(IPlacementState state, Shard shard, ulong workerId)
+    {
+        if (!DoMarksAllowRemoval(state, shard, workerId))
         {
-            return false;
+            return true;
         }
 
-        // Without a given target, only the leader's side of the snapshot is checked.
-        var targetLacksFullSnapshots = target is { HasFullSnapshots: false };
-        return !CopyProof.CanSendAllVectors(state, shard, shard.LeaderId) || targetLacksFullSnapshots;
+        return !IsDispensable(state, shard, workerId)
+            && NewReplicaMayBeEmptyIfSourceLeavesFirst(state, shard, target: null);
     }
 
-    // Whether a new replica is assumed to find every write in the log.
-    private static bool IsLogWhole(IPlacementState state, Shard shard, ulong indexLimit)
+    /// <summary>During a move: why its source must not leave the shard yet; null if it may.</summary>
+    public static CodedMessage? FindObstacleToLeaving(IPlacementState state, Shard shard, ShardMove move)
     {
-        var highestIndex = CopyProof.GetHighestAppliedIndex(state, shard);
-        var isKnownToBeShort = highestIndex > 0 && highestIndex < indexLimit;
-        return isKnownToBeShort || CopyProof.WasNeverWrittenTo(state, shard);
+        if (move.IsRollBack)
+        {
+            // The source of a rollback is the replica that the move added. It must stay only if it is the last copy.
+            return FindRiskOfLosingLastCopy(state, shard, move);
+        }
+
+        if (!DoMarksAllowRemoval(state, shard, move.SourceId))
+        {
+            return MessageCode.ShardHasMarkedReplica.With(shard.FindMarkedReplica(), shard.Id);
+        }
+
+        if (FindRiskOfLosingLastCopy(state, shard, move) is { } obstacle)
+        {
+            return obstacle;
+        }
+
+        if (!CopyProof.IsRequired(state) || IsDispensable(state, shard, move.SourceId))
+        {
+            return null;
+        }
+
+        return FindRiskOfEmptyReplacement(state, shard, move);
     }
 
-    // Whether the new replica might be empty if the source leaves before it is added. Vector counts cannot help here,
-    // because they can only be compared after the new replica exists.
-    private static bool IsRemovingFirstRisky(IPlacementState state, Shard shard, Worker? target)
+    private static CodedMessage? FindRiskOfLosingLastCopy(IPlacementState state, Shard shard, ShardMove move)
     {
-        // This is below the index at which compaction starts, because the log grows until the new replica is added.
-        const ulong SafeReplacementIndex = 50;
-        return MayGetEmptySnapshot(state, shard, target, SafeReplacementIndex);
+        if (!IsLastCopyOfVectors(state, shard, move.SourceId))
+        {
+            return null;
+        }
+
+        return move.HasTarget
+            ? MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id)
+            : MessageCode.CopyUnproven.With(shard.Id);
+    }
+
+    // The source's copy is still needed, so its replacement must have all vectors, or be expected to get them.
+    private static CodedMessage? FindRiskOfEmptyReplacement(IPlacementState state, Shard shard, ShardMove move)
+    {
+        var hasCompleteTarget = shard.Replicas.Contains(move.TargetId) && state.IsComplete(shard, move.TargetId);
+        if (hasCompleteTarget)
+        {
+            return null;
+        }
+
+        // A live source waits for its replacement to become complete. Any other source would leave first.
+        if (state.IsLive(shard, move.SourceId) && move.HasTarget)
+        {
+            return MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id);
+        }
+
+        return NewReplicaMayBeEmptyIfSourceLeavesFirst(state, shard, state.FindWorker(move.TargetId))
+            ? MessageCode.CopyUnproven.With(shard.Id)
+            : null;
     }
 
     /// <summary>Whether the marks on a shard's replicas, if there are any, allow one replica to be removed.</summary>
@@ -100,7 +162,6 @@ internal static class Level3CopyRule
 
     private static bool MayHoldAllVectors(in Replica replica)
     {
-        // Unlike IsComplete, this record ignores marks and recent restarts.
         if (replica.HasDiskAndIsRecordedAsComplete)
         {
             return true;
@@ -111,8 +172,8 @@ internal static class Level3CopyRule
         return replica is { IsInitialMember: true, IsLive: false };
     }
 
-    // Whether a new replica could get all vectors only from this replica.
-    private static bool IsOnlyCompleteCopy(IPlacementState state, Shard shard, ulong workerId)
+    // Whether a new replica could get all vectors only from this replica: neither another copy nor the log has them.
+    private static bool IsLastCopyOfVectors(IPlacementState state, Shard shard, ulong workerId)
     {
         if (!CopyProof.IsRequired(state) || !state.GetReplica(shard, workerId).HasDiskAndIsRecordedAsComplete)
         {
@@ -127,94 +188,54 @@ internal static class Level3CopyRule
         return !IsLogWhole(state, shard, CopyEvidence.CompactionStartIndex);
     }
 
-    /// <summary>Before a move starts: whether it may replace or remove the replica on its source.</summary>
-    public static bool MayReplace(IPlacementState state, Shard shard, MoveKind kind, ulong sourceId, Worker? target)
-    {
-        var removesReplica = sourceId != 0;
-        if (!removesReplica)
-        {
-            return true;
-        }
-
-        if (!DoMarksAllowRemoval(state, shard, sourceId))
-        {
-            return false;
-        }
-
-        var isRepairOrTrim = kind is MoveKind.Repair or MoveKind.Trim;
-        if (isRepairOrTrim && IsDispensable(state, shard, sourceId))
-        {
-            return true;
-        }
-
-        if (kind == MoveKind.Trim && IsOnlyCompleteCopy(state, shard, sourceId))
-        {
-            return false;
-        }
-
-        // A live source leaves after its replacement is added. Any other source leaves first.
-        // A trim adds no replacement, but must pass the same test.
-        var mayReplacementBeEmpty = state.IsLive(shard, sourceId)
-            ? NewReplicaMayBeEmpty(state, shard, target)
-            : IsRemovingFirstRisky(state, shard, target);
-        return !mayReplacementBeEmpty;
-    }
-
     /// <summary>
-    /// Whether a replica would be kept if its worker went silent, because its replacement might be empty.
+    /// Whether a new replica that is added right now might lack vectors, or might never be proven complete.
     /// </summary>
-    public static bool IsKeptWhileSilent(IPlacementState state, Shard shard, ulong workerId)
+    public static bool NewReplicaMayBeEmpty(IPlacementState state, Shard shard, Worker? target = null)
     {
-        if (!DoMarksAllowRemoval(state, shard, workerId))
+        if (!MayGetEmptySnapshot(state, shard, target, logIsWholeBelowIndex: CopyEvidence.CompactionStartIndex))
         {
-            return true;
+            return false;
         }
 
-        return !IsDispensable(state, shard, workerId) && IsRemovingFirstRisky(state, shard, target: null);
+        // Equal vector counts can prove the new replica, unless such a proof has already failed for this shard.
+        var hasProofFailed = shard.CopyFailedUnixMs is not null;
+        var canCountsProve = !hasProofFailed && CopyProof.HasReferenceVectorCount(state, shard);
+        return !canCountsProve;
     }
 
-    /// <summary>During a move: why its source must not leave the shard yet; null if it may.</summary>
-    public static CodedMessage? FindObstacleToLeaving(IPlacementState state, Shard shard, ShardMove move)
+    // If the source leaves first, the new replica is added only later, and the test is stricter in two ways. The log
+    // must be shorter, because it grows in the meantime. Vector counts cannot help, because they can only be compared
+    // once the new replica exists.
+    private static bool NewReplicaMayBeEmptyIfSourceLeavesFirst(IPlacementState state, Shard shard, Worker? target)
     {
-        // In a rollback, the source is the move's former target. It must stay only if it is the only complete copy.
-        if (!move.IsRollBack && !DoMarksAllowRemoval(state, shard, move.SourceId))
-        {
-            return MessageCode.ShardHasMarkedReplica.With(shard.FindMarkedReplica(), shard.Id);
-        }
-
-        if (IsOnlyCompleteCopy(state, shard, move.SourceId))
-        {
-            return move.HasTarget
-                ? MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id)
-                : MessageCode.CopyUnproven.With(shard.Id);
-        }
-
-        var needsProof = CopyProof.IsRequired(state) && !move.IsRollBack;
-        if (!needsProof || IsDispensable(state, shard, move.SourceId))
-        {
-            return null;
-        }
-
-        return FindRiskOfEmptyReplacement(state, shard, move);
+        const ulong SafeReplacementIndex = 50;
+        return MayGetEmptySnapshot(state, shard, target, logIsWholeBelowIndex: SafeReplacementIndex);
     }
 
-    // The source's copy is still needed, so its replacement must have all vectors, or be expected to get them.
-    private static CodedMessage? FindRiskOfEmptyReplacement(IPlacementState state, Shard shard, ShardMove move)
+    private static bool MayGetEmptySnapshot(
+        IPlacementState state, Shard shard, Worker? target, ulong logIsWholeBelowIndex)
     {
-        var hasCompleteTarget = shard.Replicas.Contains(move.TargetId) && state.IsComplete(shard, move.TargetId);
-        if (hasCompleteTarget)
+        if (!CopyProof.IsRequired(state))
         {
-            return null;
+            return false;
         }
 
-        // A live source waits for its replacement to become complete. Any other source would leave first.
-        if (state.IsLive(shard, move.SourceId) && move.HasTarget)
+        if (IsLogWhole(state, shard, logIsWholeBelowIndex))
         {
-            return MessageCode.NewCopyIncomplete.With(move.TargetId, shard.Id);
+            return false;
         }
 
-        return IsRemovingFirstRisky(state, shard, state.FindWorker(move.TargetId))
-            ? MessageCode.CopyUnproven.With(shard.Id)
-            : null;
+        // Without a given target, only the leader's side of the snapshot is checked.
+        var targetLacksFullSnapshots = target is { HasFullSnapshots: false };
+        return !CopyProof.CanSendAllVectors(state, shard, shard.LeaderId) || targetLacksFullSnapshots;
+    }
+
+    // Whether a new replica is assumed to find every write in the log.
+    private static bool IsLogWhole(IPlacementState state, Shard shard, ulong logIsWholeBelowIndex)
+    {
+        var highestIndex = CopyProof.GetHighestAppliedIndex(state, shard);
+        var isKnownToBeShort = highestIndex > 0 && highestIndex < logIsWholeBelowIndex;
+        return isKnownToBeShort || CopyProof.WasNeverWrittenTo(state, shard);
     }
 }

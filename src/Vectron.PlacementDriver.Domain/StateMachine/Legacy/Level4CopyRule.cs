@@ -4,14 +4,15 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 
 /// <summary>The rules about a move's new replica that differ below feature level 5. Never change them.</summary>
 /// <remarks>
-/// At these levels, a shard's <em>complete</em> copies are believed to hold all vectors, and its
-/// <em>proven</em> copies are known to hold them.
+/// At these levels, a shard records two lists: its <em>complete</em> copies are believed to hold all vectors, and its
+/// <em>proven</em> copies are known to hold them. The rules read these lists directly, so a scrub's mark or a recent
+/// restart makes no difference to them.
 /// </remarks>
 internal static class Level4CopyRule
 {
     /// <summary>
-    /// Whether a rollback may remove the replica that its move added. The replica must stay if it is proven to hold all
-    /// vectors, or if it is the only replica that is recorded as complete.
+    /// Whether a rollback may remove the replica that its move added. It may remove an unproven replica, unless that is
+    /// the shard's only complete copy.
     /// </summary>
     public static bool MayRollBack(in Replica replica)
     {
@@ -26,12 +27,12 @@ internal static class Level4CopyRule
         }
 
         var replicas = replica.State.GetReplicas(replica.Shard);
-        return replicas.Any(other => other.HasDiskAndIsRecordedAsComplete, exceptId: replica.WorkerId);
+        var hasOtherCompleteCopy =
+            replicas.Any(other => other.HasDiskAndIsRecordedAsComplete, exceptId: replica.WorkerId);
+        return hasOtherCompleteCopy;
     }
 
-    /// <summary>
-    /// Whether a move's new replica is not recorded as proven. A scrub's mark does not change that record.
-    /// </summary>
+    /// <summary>Whether a move's new replica is missing from the list of proven copies.</summary>
     public static bool IsUnproven(in Replica target) => !target.IsRecordedAsProven;
 
     /// <summary>Whether a move's new replica is already proven, or may still be proven if the move waits.</summary>
@@ -58,7 +59,7 @@ internal static class Level4CopyRule
     /// whether this replica holds all vectors.
     /// </summary>
     public static bool NeedsFreshReports(in Replica replica) =>
-        MayGainTrustFromReports(replica) || Level4Evidence.MayBeCutOff(replica);
+        MayGainTrustFromReports(replica) || Level4Distrust.MayBeCutOff(replica);
 
     private static bool MayGainTrustFromReports(in Replica replica)
     {

@@ -63,19 +63,22 @@ internal static class Level4Guess
             return false;
         }
 
-        // A copy that is recorded as complete shows how many vectors there should be, so it serves as a reference.
+        // A copy that is recorded as complete shows how many vectors there should be. If the shard has no such copy,
+        // any replica could hold the most vectors.
         var hasReference = replica.State.GetReplicas(replica.Shard).Any(other => other.IsRecordedAsComplete);
-        var hasSeenCurrentCount = false;
+        return hasReference
+            ? ReachesCountsOfCompleteCopies(replica, vectorCount)
+            : ReachesCountsOfAllOthers(replica, vectorCount);
+    }
+
+    // True if no other complete copy has more vectors, and at least one of them has a current count.
+    private static bool ReachesCountsOfCompleteCopies(in Replica replica, long vectorCount)
+    {
+        var isAnyCountCurrent = false;
         foreach (var other in replica.State.GetReplicas(replica.Shard))
         {
-            if (other.WorkerId == replica.WorkerId)
-            {
-                continue;
-            }
-
-            // With a reference, compare only with copies that are complete now. A recorded copy may not be, for example
-            // if it has lost its disk. If no copy is left to compare with, the result is false.
-            if (hasReference && !other.IsComplete)
+            // IsComplete asks for more than the record: it also rules out a mark, a lost disk and a recent restart.
+            if (other.WorkerId == replica.WorkerId || !other.IsComplete)
             {
                 continue;
             }
@@ -85,18 +88,32 @@ internal static class Level4Guess
                 return false;
             }
 
-            if (HasCurrentCount(other))
-            {
-                hasSeenCurrentCount = true;
-            }
-            else if (!hasReference)
-            {
-                // Without a reference, any replica could hold the most vectors, so every count must be current.
-                return false;
-            }
+            isAnyCountCurrent |= HasCurrentCount(other);
         }
 
-        return hasSeenCurrentCount;
+        return isAnyCountCurrent;
+    }
+
+    // True if there are other replicas, none of them has more vectors, and all of them have current counts.
+    private static bool ReachesCountsOfAllOthers(in Replica replica, long vectorCount)
+    {
+        var hasOtherReplica = false;
+        foreach (var other in replica.State.GetReplicas(replica.Shard))
+        {
+            if (other.WorkerId == replica.WorkerId)
+            {
+                continue;
+            }
+
+            if (HasMoreVectors(other, vectorCount) || !HasCurrentCount(other))
+            {
+                return false;
+            }
+
+            hasOtherReplica = true;
+        }
+
+        return hasOtherReplica;
     }
 
     private static bool HasMoreVectors(in Replica replica, long vectorCount) =>

@@ -19,6 +19,10 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// <item>An operator has confirmed it.</item>
 /// </list>
 /// <see cref="Level4Guess"/> has the weaker evidence that is good enough for routes.
+/// <para>
+/// <c>IsRecordedAsProven</c> and <c>IsRecordedAsComplete</c> read only the shard's lists. <c>IsProven</c> also rules
+/// out a mark, a lost disk and a recent restart.
+/// </para>
 /// </remarks>
 internal static class Level4Proof
 {
@@ -38,27 +42,50 @@ internal static class Level4Proof
         }
 
         var recordsProofs = state.FeatureLevel >= FeatureLevels.ProvenRemovals;
-        if (recordsProofs && IsShownToHoldAllVectors(replica))
+        if (recordsProofs && (IsProvenByMove(replica) || IsProvenByCount(replica)))
         {
             return shard.WithLegacyProof(state, replica.WorkerId) with { CopyFailedUnixMs = null };
         }
 
         if (!replica.IsRecordedAsComplete && Level4Guess.IsProbablyComplete(replica))
         {
-            return shard.WithGuess(state, replica.WorkerId, isComplete: true) with { CopyFailedUnixMs = null };
+            return shard.WithCopyCompleteButUnproven(state, replica.WorkerId) with { CopyFailedUnixMs = null };
         }
 
         return shard;
     }
 
-    /// <summary>
-    /// Proves all replicas that have joined a shard, if the shard was never written to. The witness is the replica that
-    /// has just reported, and it must be in a position to know of any write. Returns the updated shard.
-    /// </summary>
-    public static Shard ProveIfUnwritten(in Replica witness)
+    // A move proves its target by sending it only full snapshots from proven leaders. Those leaders may have lost their
+    // proofs since, so the shard must still have a proven replica.
+    private static bool IsProvenByMove(in Replica replica) =>
+        replica.WasSentFullSnapshots && replica.State.GetReplicas(replica.Shard).Any(other => other.IsRecordedAsProven);
+
+    private static bool IsProvenByCount(Replica replica)
     {
-        var state = witness.State;
-        var shard = witness.Shard;
+        if (replica.VectorCount is null || replica.HasJustRestarted)
+        {
+            return false;
+        }
+
+        var replicas = replica.State.GetReplicas(replica.Shard);
+        if (replicas.Any(other => other.IsRecordedAsProven))
+        {
+            return replicas.Any(other => other.IsProven && CopyProof.HaveEqualCounts(replica, other));
+        }
+
+        // No replica is proven, so no better copy exists. It is enough that all replicas report the same count.
+        bool Disagrees(Replica other) => !CopyProof.HaveEqualCounts(replica, other);
+        return replica.Shard.Replicas.Length > 1 && !replicas.Any(Disagrees, exceptId: replica.WorkerId);
+    }
+
+    /// <summary>
+    /// Proves all replicas that have joined a shard, if the shard was never written to. Only a reporter that would know
+    /// of any write can show that. The reporter is the replica that has just reported. Returns the updated shard.
+    /// </summary>
+    public static Shard ProveIfUnwritten(in Replica reporter)
+    {
+        var state = reporter.State;
+        var shard = reporter.Shard;
         var recordsProofs = state.FeatureLevel >= FeatureLevels.ProvenRemovals;
         var needsProofs = recordsProofs && CopyProof.IsRequired(state);
         if (!needsProofs || AreAllProven(state, shard))
@@ -66,13 +93,14 @@ internal static class Level4Proof
             return shard;
         }
 
-        var isUnwritten = CopyProof.WouldKnowOfAnyWrite(witness) && CopyProof.GetHighestAppliedIndex(state, shard) == 0;
+        var isUnwritten = CopyProof.WouldKnowOfAnyWrite(reporter)
+            && CopyProof.GetHighestAppliedIndex(state, shard) == 0;
         if (!isUnwritten)
         {
             return shard;
         }
 
-        foreach (var replica in state.GetReplicas(witness.Shard))
+        foreach (var replica in state.GetReplicas(reporter.Shard))
         {
             var namesLeader = replica.LeaderView != 0;
 
@@ -86,37 +114,6 @@ internal static class Level4Proof
         }
 
         return shard;
-    }
-
-    /// <summary>
-    /// Revokes a replica's proof if it missed a write while it was away: stopped, restarting, hung or cut off.
-    /// Returns the updated shard.
-    /// </summary>
-    /// <param name="before">The replica as its worker was before the heartbeat. The state already contains the heartbeat.</param>
-    public static Shard RevokeIfWritesWereMissed(in Replica before)
-    {
-        var state = before.State;
-        var shard = before.Shard;
-        if (state.FeatureLevel < FeatureLevels.ProvenRemovals || !WasAway(before))
-        {
-            return shard;
-        }
-
-        if (!before.IsRecordedAsProven || shard.Retiring)
-        {
-            return shard;
-        }
-
-        // Even one missed write may arrive as a snapshot without vectors: elections also fill the log until it is
-        // compacted, and no heartbeat shows them.
-        var hasMissedWrites = CopyProof.GetHighestAppliedIndex(state, shard) > before.HighestAppliedIndex;
-        if (!hasMissedWrites || CopyProof.ReceivesFullSnapshots(before, IsProvenSender))
-        {
-            return shard;
-        }
-
-        // A guess replaces the proof. The copy stays recorded as complete, so routes may still use it.
-        return shard.WithGuess(state, before.WorkerId, isComplete: true);
     }
 
     /// <summary>Whether all replicas of a shard are recorded as proven.</summary>
@@ -134,59 +131,64 @@ internal static class Level4Proof
         return true;
     }
 
-    private static bool IsShownToHoldAllVectors(in Replica replica) =>
-        WasSentAllVectors(replica) || HasEqualVectorCount(replica);
+    /// <summary>
+    /// Revokes a replica's proof if it missed a write while it was away: stopped, restarting, hung or cut off. The copy
+    /// stays recorded as complete, so routes may still use it. Returns the updated shard.
+    /// </summary>
+    /// <param name="state">The state, which already contains the applied indexes from the worker's heartbeat.</param>
+    /// <param name="shard">The replica's shard.</param>
+    /// <param name="workerBefore">The replica's worker before that heartbeat.</param>
+    public static Shard RevokeIfWritesWereMissed(IPlacementState state, Shard shard, Worker workerBefore)
+    {
+        var before = state.GetReplica(shard, workerBefore);
+        if (state.FeatureLevel < FeatureLevels.ProvenRemovals || !WasAway(state, before))
+        {
+            return shard;
+        }
 
-    private static bool WasAway(in Replica before)
+        if (!before.IsRecordedAsProven || shard.Retiring)
+        {
+            return shard;
+        }
+
+        // Even one missed write may arrive as a snapshot without vectors: elections also fill the log until it is
+        // compacted, and no heartbeat shows them.
+        var shardIndexNow = CopyProof.GetHighestAppliedIndex(state, shard);
+        var hasMissedWrites = shardIndexNow > before.HighestAppliedIndex;
+        if (!hasMissedWrites || CopyProof.ReceivesFullSnapshots(before, IsProvenSender))
+        {
+            return shard;
+        }
+
+        return shard.WithCopyCompleteButUnproven(state, before.WorkerId);
+    }
+
+    private static bool WasAway(IPlacementState state, in Replica before)
     {
         if (before is { Worker.IsServing: false } or { HasJustRestarted: true } or { IsHung: true })
         {
             return true;
         }
 
-        // A replica that waits for its first start is exempt here, because Level4Evidence handles a late start.
+        // A replica that waits for its first start is exempt here, because Level4Distrust handles a late start.
         if (before.IsStopped && !AwaitsFirstStart(before))
         {
             return true;
         }
 
-        var namedNoLeader = before.LeaderView == 0;
-        var wasCutOffFromGroup = namedNoLeader && HasAppliedNothingSince(before);
-        return wasCutOffFromGroup;
-    }
-
-    private static bool HasAppliedNothingSince(in Replica before)
-    {
-        var now = before.State.GetReplica(before.Shard, before.WorkerId);
-        return now.AppliedIndex == before.AppliedIndex;
-    }
-
-    private static bool AwaitsFirstStart(in Replica before) =>
-        before.AppliedIndex == 0 && before.IsInitialMember && Level4Evidence.WasRegisteredBeforeShardCreation(before);
-
-    private static bool IsProvenSender(Replica replica) => replica.IsRecordedAsProven || WasSentAllVectors(replica);
-
-    // Full snapshots prove a move's target only while the shard still has a proven replica. The senders counted as
-    // proven when they sent, but may have lost their proofs since.
-    private static bool WasSentAllVectors(in Replica replica) =>
-        replica.WasSentFullSnapshots && replica.State.GetReplicas(replica.Shard).Any(other => other.IsRecordedAsProven);
-
-    private static bool HasEqualVectorCount(Replica replica)
-    {
-        if (replica.VectorCount is null || replica.HasJustRestarted)
+        var namedLeader = before.LeaderView != 0;
+        if (namedLeader)
         {
             return false;
         }
 
-        var replicas = replica.State.GetReplicas(replica.Shard);
-        if (replicas.Any(other => other.IsRecordedAsProven))
-        {
-            // IsRecordedAsProven is only the record. IsProven also rules out a mark, a lost disk and a recent restart.
-            return replicas.Any(other => other.IsProven && CopyProof.HaveEqualCounts(replica, other));
-        }
-
-        // No replica is proven, so no better copy exists. It is enough that all replicas report the same count.
-        bool Disagrees(Replica other) => !CopyProof.HaveEqualCounts(replica, other);
-        return replica.Shard.Replicas.Length > 1 && !replicas.Any(Disagrees, exceptId: replica.WorkerId);
+        // A replica that named no leader was cut off from its group if it has applied nothing since.
+        var now = state.GetReplica(before.Shard, before.WorkerId);
+        return now.AppliedIndex == before.AppliedIndex;
     }
+
+    private static bool AwaitsFirstStart(in Replica replica) =>
+        replica.AppliedIndex == 0 && replica.IsInitialMember && Level4Progress.HasRunSinceShardCreation(replica);
+
+    private static bool IsProvenSender(Replica replica) => replica.IsRecordedAsProven || IsProvenByMove(replica);
 }

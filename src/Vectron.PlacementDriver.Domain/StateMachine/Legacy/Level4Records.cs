@@ -12,6 +12,10 @@ namespace Vectron.PlacementDriver.Domain.Legacy;
 /// copy probably holds all vectors, a <em>proven</em> copy is known to, and a <em>marked</em> copy failed a scrub.
 /// While the list of complete copies is null, the initial members count as complete and proven.
 /// </summary>
+/// <remarks>
+/// Level 4 (<see cref="FeatureLevels.ProvenRemovals"/>) adds the list of proven copies. Level 5
+/// (<see cref="FeatureLevels.CopyReasons"/>) replaces all three lists with reasons.
+/// </remarks>
 internal static class Level4Records
 {
     extension(Replica replica)
@@ -25,11 +29,17 @@ internal static class Level4Records
         /// <summary>Whether the copy is recorded as complete, even if its disk is lost.</summary>
         public bool IsRecordedAsComplete => GetCompleteIds(replica.Shard).AsSpan().Contains(replica.WorkerId);
 
-        /// <summary>Whether the copy is recorded as proven, regardless of marks, restarts, a lost disk and <c>trust_replicas</c>.</summary>
+        /// <summary>
+        /// Whether the copy is recorded as proven, regardless of marks, restarts, a lost disk and
+        /// <c>trust_replicas</c>.
+        /// </summary>
         public bool IsRecordedAsProven => replica.Shard.GetProvenIds(replica.State).AsSpan().Contains(replica.WorkerId);
 
-        /// <summary>Whether the worker has restarted, and the driver does not know yet which writes it missed.</summary>
-        public bool HasJustRestarted => replica.Worker is { HasJustRestarted: true } && replica.State.FeatureLevel < FeatureLevels.CopyReasons;
+        /// <summary>
+        /// Whether the worker has restarted, and the driver does not know yet which writes it missed.
+        /// </summary>
+        public bool HasJustRestarted =>
+            replica.Worker is { HasJustRestarted: true } && replica.State.FeatureLevel < FeatureLevels.CopyReasons;
 
         /// <summary>
         /// The <see cref="CopyReason"/> that best matches the lists. It is approximate, because the lists do not record
@@ -75,20 +85,29 @@ internal static class Level4Records
             return completeIds;
         }
 
-        // The shard's list of complete copies dates from a lower level, so it may hold guesses. Of its entries, only
-        // the initial members count as proven.
-        return KeepKnownInitialMembers(shard, completeIds);
+        // The list of complete copies was written below level 4, so it may hold guesses. Only true initial members
+        // count as proven. An import records even late joiners as initial members, so it leaves no copy proven.
+        return MayBeImported(shard) ? [] : KeepInitialMembers(shard, completeIds);
     }
+
+    // An import adds a huge increment to the epoch. A restore and the end of a freeze do the same, so their shards
+    // cannot be told from imported ones.
+    private static bool MayBeImported(Shard shard) => shard.Epoch >= EpochBump.Increment;
+
+    private static ImmutableArray<ulong> KeepInitialMembers(Shard shard, ImmutableArray<ulong> workerIds) =>
+        workerIds.RemoveAll(id => !shard.BootstrapMembers.Contains(id));
 
     /// <summary>Returns the shard with a replica recorded as proven, and therefore as complete.</summary>
     public static Shard WithLegacyProof(this Shard shard, IPlacementState state, ulong workerId) =>
         shard.WithStatus(state, workerId, isComplete: true, isProven: true).WithoutNewcomer(workerId);
 
-    /// <summary>
-    /// Returns the shard without a replica's proof, and with a guess of whether the replica is complete.
-    /// </summary>
-    public static Shard WithGuess(this Shard shard, IPlacementState state, ulong workerId, bool isComplete) =>
-        shard.WithStatus(state, workerId, isComplete, isProven: false);
+    /// <summary>Returns the shard with a replica recorded as complete. A proof that it had is dropped.</summary>
+    public static Shard WithCopyCompleteButUnproven(this Shard shard, IPlacementState state, ulong workerId) =>
+        shard.WithStatus(state, workerId, isComplete: true, isProven: false);
+
+    /// <summary>Returns the shard with a replica recorded as neither complete nor proven.</summary>
+    public static Shard WithCopyDistrusted(this Shard shard, IPlacementState state, ulong workerId) =>
+        shard.WithStatus(state, workerId, isComplete: false, isProven: false);
 
     /// <summary>Returns the shard with the given worker's copy marked as lacking vectors, or unmarked.</summary>
     public static Shard WithLegacyMark(this Shard shard, ulong workerId, bool isMarked)
@@ -107,20 +126,6 @@ internal static class Level4Records
             CompleteCopies = shard.CompleteCopies?.Remove(workerId),
             ProvenCopies = shard.ProvenCopies?.Remove(workerId),
         };
-    }
-
-    private static ImmutableArray<ulong> KeepKnownInitialMembers(Shard shard, ImmutableArray<ulong> completeIds)
-    {
-        // An import raises the epoch by this large amount. A restore and the end of a freeze do the same, so their
-        // shards are treated as imported too.
-        var mayBeImported = shard.Epoch >= EpochBump.Increment;
-        if (mayBeImported)
-        {
-            // An import records all replicas as initial members, even those that joined late, so none is proven.
-            return [];
-        }
-
-        return completeIds.RemoveAll(id => !shard.BootstrapMembers.Contains(id));
     }
 
     private static ImmutableArray<ulong> GetCompleteIds(Shard shard) => shard.CompleteCopies ?? shard.BootstrapMembers;

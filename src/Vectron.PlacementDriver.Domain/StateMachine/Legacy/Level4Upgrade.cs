@@ -19,7 +19,7 @@ internal static class Level4Upgrade
     {
         foreach (var worker in draft.AllWorkers.Where(worker => worker.HasJustRestarted).ToArray())
         {
-            Level4Evidence.FinishRestartCheck(draft, worker);
+            Level4RestartCheck.Finish(draft, worker);
         }
 
         foreach (var shard in draft.AllShards.ToArray())

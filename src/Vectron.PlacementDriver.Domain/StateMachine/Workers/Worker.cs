@@ -8,7 +8,10 @@ using Vectron.PlacementDriver.Domain.Workers.Replicas;
 namespace Vectron.PlacementDriver.Domain.Workers;
 
 /// <summary>A worker node of the database.</summary>
-/// <remarks>Properties with <c>[SinceLevel]</c> are null while unset, so such flags are true or null.</remarks>
+/// <remarks>
+/// The stored properties come first. Those with <c>[SinceLevel]</c> are null while unset, so such flags are true or
+/// null. The properties with <c>[JsonIgnore]</c> and the methods follow; they are derived from the stored ones.
+/// </remarks>
 public sealed partial record Worker
 {
     /// <summary>
@@ -189,16 +192,12 @@ public sealed partial record Worker
     [SinceLevel(FeatureLevels.PatientPlanning)]
     public WorkerChange? LastChange { get; init; }
 
-    /// <summary>True from <see cref="MarkWorkersSuspect"/> until the worker's next heartbeat, otherwise null.</summary>
+    /// <summary>
+    /// True from <see cref="MarkWorkersSuspect"/> until the worker's next heartbeat, otherwise null. It stays true if
+    /// the worker goes silent, so decisions ask <see cref="IsSuspect"/> instead.
+    /// </summary>
     [SinceLevel(FeatureLevels.SuspectWorkers)]
     public bool? Suspected { get; init; }
-
-    /// <summary>
-    /// Whether the worker is still healthy and Ready, but has probably crashed. Its replicas still count as live, but
-    /// routes avoid them and membership changes do not rely on them.
-    /// </summary>
-    [JsonIgnore]
-    public bool IsSuspect => Suspected == true && IsServing;
 
     /// <summary>True if a scrub has checked this search-only worker since it last started; otherwise null.</summary>
     [SinceLevel(FeatureLevels.ScrubRecords)]
@@ -226,6 +225,13 @@ public sealed partial record Worker
     /// </summary>
     [JsonIgnore]
     public bool IsServing => Healthy && State == WorkerState.Ready;
+
+    /// <summary>
+    /// Whether the worker still counts as serving, but has probably crashed. Its replicas still count as live, but
+    /// routes avoid them and membership changes do not rely on them.
+    /// </summary>
+    [JsonIgnore]
+    public bool IsSuspect => Suspected == true && IsServing;
 
     /// <summary>
     /// Whether the worker's replicas must be replaced, because it was silent for too long or lost its disk.
@@ -269,8 +275,8 @@ public sealed partial record Worker
     public bool HasHungReplicas => HungShards is not null;
 
     /// <summary>
-    /// Whether the worker has restarted, and the driver does not know yet which writes it missed. Only feature levels
-    /// below <c>CopyReasons</c> record this.
+    /// Always false from <see cref="FeatureLevels.CopyReasons"/> on. Below that level: whether the worker has
+    /// restarted, and the driver does not know yet which writes it missed.
     /// </summary>
     [JsonIgnore]
     public bool HasJustRestarted => EarlierIndexes is not null;
@@ -281,7 +287,7 @@ public sealed partial record Worker
     /// <summary>How many vectors the worker's replica of a shard holds; null when not reported.</summary>
     public long? CountVectors(ulong shardId) => IShardKeyed.Find(ShardLoads.AsSpan(), shardId)?.Vectors;
 
-    /// <summary>The shards whose replicas on this worker are hung, ascending.</summary>
+    /// <summary>The <see cref="HungShards"/>, with an empty set in place of null.</summary>
     public ImmutableSortedSet<ulong> GetHungShardIds() => HungShards ?? [];
 
     /// <summary>

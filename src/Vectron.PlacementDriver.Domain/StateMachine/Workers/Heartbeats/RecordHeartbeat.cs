@@ -16,7 +16,7 @@ namespace Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 /// <summary>
 /// Records a worker's heartbeat with all its reports. Rejected with <see cref="RejectionReason.NotFound"/> if the
-/// worker is unknown, removed or retired. A heartbeat can freeze the cluster if it shows that the worker knows a newer
+/// worker is unknown, removed or retired. A heartbeat can freeze the cluster if it shows that the worker knows a later
 /// state than the driver does.
 /// </summary>
 public sealed record RecordHeartbeat(
@@ -74,7 +74,7 @@ public sealed record RecordHeartbeat(
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
         // This check comes first, because even a rejected heartbeat can freeze the cluster.
-        var showsNewerState = FreezeEvidence.FreezeIfOutdated(draft, this);
+        var showsLaterState = FreezeEvidence.FreezeIfOutdated(draft, this);
         var worker = FindOrRelistSender(draft);
         if (worker is null)
         {
@@ -82,18 +82,12 @@ public sealed record RecordHeartbeat(
             return CommandOutcome.Rejected(RejectionReason.NotFound, reason);
         }
 
+        // A basic worker does not list its running shards, so they are derived from its leader reports.
         var protocol = BasicWorkers.DetectProtocol(draft, worker, this);
-        if (protocol == WorkerProtocol.Basic)
-        {
-            // A basic worker does not list its running shards, so they are derived from its leader reports.
-            var completedHeartbeat = this with { RunningShards = BasicWorkers.FindRunningShards(this) };
-            completedHeartbeat.Record(draft, worker, protocol, showsNewerState);
-        }
-        else
-        {
-            Record(draft, worker, protocol, showsNewerState);
-        }
-
+        var heartbeat = protocol == WorkerProtocol.Basic
+            ? this with { RunningShards = BasicWorkers.FindRunningShards(this) }
+            : this;
+        heartbeat.Record(draft, worker, protocol, showsLaterState);
         return CommandOutcome.Accepted(WorkerId);
     }
 
@@ -116,36 +110,36 @@ public sealed record RecordHeartbeat(
         return absent.Worker;
     }
 
-    private void Record(PlacementDraft draft, Worker before, WorkerProtocol? protocol, bool showsNewerState)
+    private void Record(PlacementDraft draft, Worker before, WorkerProtocol? protocol, bool showsLaterState)
     {
-        var worker = CreateUpdatedWorker(draft, before, protocol, showsNewerState);
-        if (worker.AreAssignmentsWithheld != before.AreAssignmentsWithheld)
+        var after = CreateUpdatedWorker(draft, before, protocol, showsLaterState);
+        if (after.AreAssignmentsWithheld != before.AreAssignmentsWithheld)
         {
-            draft.MarkListChanged(worker.Id);
+            draft.MarkListChanged(after.Id);
         }
 
         RecordReturnFromSilence(draft, before);
-        draft.Put(worker);
+        draft.Put(after);
 
-        // CopyEvidence needs the new applied indexes, which were just stored, and the old leaders. So it must run
-        // before RecordLeaderViews.
+        // CopyEvidence compares the old worker with the new one, which it reads from the draft. It also needs the old
+        // leaders, so it must run ahead of RecordLeaderViews.
         CopyEvidence.ApplyHeartbeat(draft, before, this);
-        SearchCopies.ApplyHeartbeat(draft, worker);
-        RecordLeaderViews(draft, worker);
-        ShardBootstrap.ApplyHeartbeat(draft, worker, this);
+        SearchCopies.ApplyHeartbeat(draft, after);
+        RecordLeaderViews(draft, after);
+        ShardBootstrap.ApplyHeartbeat(draft, after, this);
         if (draft.Freeze is null)
         {
             // A move step is delivered in the response to the heartbeat that triggered it. During a freeze that
             // response is empty, so no step may start.
-            MoveEvidence.ApplyHeartbeat(draft, worker, this);
-            ReshapeEvidence.ApplyHeartbeat(draft, worker, this);
+            MoveEvidence.ApplyHeartbeat(draft, after, this);
+            ReshapeEvidence.ApplyHeartbeat(draft, after, this);
         }
 
-        ShardRetirement.ApplyHeartbeat(draft, worker, this);
+        ShardRetirement.ApplyHeartbeat(draft, after, this);
     }
 
     private Worker CreateUpdatedWorker(
-        PlacementDraft draft, Worker before, WorkerProtocol? protocol, bool showsNewerState)
+        PlacementDraft draft, Worker before, WorkerProtocol? protocol, bool showsLaterState)
     {
         var wasDiskFull = DiskSpaceDecider.ComputeDiskWasFull(draft, before, Load.DiskMilliPercent);
         var tracksIndexes = draft.FeatureLevel >= FeatureLevels.CompleteCopies;
@@ -163,15 +157,15 @@ public sealed record RecordHeartbeat(
             LastHeartbeatUnixMs = draft.ClockUnixMs,
             Load = Load.Clamp(),
             DiskWasFull = wasDiskFull ? true : null,
-            ShardLoads = ReplicaLoads.Merge(before, ShardLoads),
+            ShardLoads = ReplicaLoads.Update(before, ShardLoads),
             Indexes = tracksIndexes ? ReplicaIndexes.Merge(before, Progress) : null,
             StrangeShardId = StrangeShards.FindLowestId(draft, before, RunningShards),
-            ShowsLaterState = showsNewerState ? true : null,
+            ShowsLaterState = showsLaterState ? true : null,
             LeftFolders = before.LeftFolders?.AfterHeartbeat(RunningShards, draft.ClockUnixMs),
             DownSinceUnixMs = 0,
             MaintenanceUntilUnixMs = staysInMaintenance ? before.MaintenanceUntilUnixMs : 0,
             StoppedShards = FindStoppedShards(draft, before),
-            Copies = before.IsSearchOnly ? FindRunningCopies(draft, before) : before.Copies,
+            Copies = before.IsSearchOnly ? FindSearchCopies(draft, before) : before.Copies,
         };
     }
 
@@ -182,7 +176,8 @@ public sealed record RecordHeartbeat(
         return RunningReplicas.FindStopped(worker, RunningShards, draft.ClockUnixMs);
     }
 
-    private ImmutableSortedSet<ulong> FindRunningCopies(PlacementDraft draft, Worker worker)
+    // The ids of the shards that a search-only worker runs.
+    private ImmutableSortedSet<ulong> FindSearchCopies(PlacementDraft draft, Worker worker)
     {
         var running = RunningShards.Where(id => draft.FindShard(id) is not null).ToImmutableSortedSet();
 
@@ -192,8 +187,11 @@ public sealed record RecordHeartbeat(
 
     private static void RecordReturnFromSilence(PlacementDraft draft, Worker before)
     {
-        var wasSilent = !before.Healthy && before.State == WorkerState.Ready;
-        if (!wasSilent)
+        // A worker that is still Joining has restarted, and its registration is already in the history.
+        var wasSilentOrDown = !before.Healthy;
+        var isSameProcess = before.State == WorkerState.Ready;
+        var hasReturned = wasSilentOrDown && isSameProcess;
+        if (!hasReturned)
         {
             return;
         }

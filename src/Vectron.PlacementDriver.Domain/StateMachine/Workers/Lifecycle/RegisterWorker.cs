@@ -82,37 +82,22 @@ public sealed record RegisterWorker(
     }
 
     // "before" is the worker's old record: a listed worker, an absent one that has come back, or a blank new one.
-    // First come the steps that need the old state, then the worker is stored, and last its replicas are checked.
     private CommandOutcome AddOrUpdate(PlacementDraft draft, Worker before)
     {
         // Another worker id may still own this Raft address, for example after a disk was replaced.
         WorkerIdentity.RetirePreviousOwner(draft, this, before);
 
-        var worker = CreateUpdatedWorker(draft, before);
-        var hasGainedFullSnapshots = worker.HasFullSnapshots && !before.HasFullSnapshots;
-        if (hasGainedFullSnapshots && !before.Shards.IsEmpty)
+        // Every registration counts as a restart: the worker's old process has ended, and a new one has started.
+        var updated = CreateUpdatedWorker(draft, before);
+        HandleEndOfOldProcess(draft, before, updated);
+        var stored = StoreWithHistory(draft, before, updated);
+        HandleStartOfNewProcess(draft, stored);
+        if (stored.IsSearchOnly != before.IsSearchOnly)
         {
-            // The worker was upgraded. Its old process may have sent an empty snapshot to another member.
-            CopyEvidence.HandleGainOfFullSnapshots(draft, before);
+            draft.MarkListChanged(stored.Id);
         }
 
-        // Every registration counts as a restart, which may leave search-only copies incomplete.
-        SearchCopies.HandleRestart(draft, before);
-        draft.AddHistoryEntry(HistorySubject.Worker, DescribeRegistration(draft, before), worker.Id);
-
-        // A new location or size is noted in the history and in the worker's LastChange.
-        worker = WorkerChange.Record(draft, before, worker);
-        draft.PutAndIndex(worker);
-
-        // Distrust the worker's copies that are far behind, and discard what its old process reported about moves.
-        CopyEvidence.HandleRestart(draft, worker);
-        MoveEvidence.ClearEvidence(draft, worker);
-        if (worker.IsSearchOnly != before.IsSearchOnly)
-        {
-            draft.MarkListChanged(worker.Id);
-        }
-
-        return CommandOutcome.Accepted(worker.Id);
+        return CommandOutcome.Accepted(stored.Id);
     }
 
     private Worker CreateUpdatedWorker(PlacementDraft draft, Worker before)
@@ -122,25 +107,15 @@ public sealed record RegisterWorker(
         var isJoiningWithReplicas = before.State == WorkerState.Joining && !before.Shards.IsEmpty;
         var keepsTimeoutRunning = isJoiningWithReplicas && draft.FeatureLevel >= FeatureLevels.FailingWorkers;
         var recordsJoinTime = IsNew(before) && draft.FeatureLevel >= FeatureLevels.PatientPlanning;
-        var namesDisk = DataIncarnation.Length > 0;
-
-        // A restarted worker reports no applied log index until the next write, so its last indexes are kept.
-        var indexes = before.Indexes;
-        ImmutableArray<ReplicaIndex>? earlierIndexes = null;
-        if (draft.FeatureLevel < FeatureLevels.CopyReasons)
-        {
-            // These levels keep the last indexes in a separate property.
-            earlierIndexes = Level4Evidence.GetIndexesBeforeRestart(draft, before);
-            indexes = null;
-        }
-
+        var hasDataIncarnation = DataIncarnation.Length > 0;
+        var setsIndexesAside = draft.FeatureLevel < FeatureLevels.CopyReasons;
         return before with
         {
             GrpcAddress = GrpcAddress,
             Capabilities = [.. Capabilities.Distinct().Order(StringComparer.Ordinal)],
             Resources = Resources,
             Location = Location,
-            DataIncarnation = namesDisk ? DataIncarnation : before.DataIncarnation,
+            DataIncarnation = hasDataIncarnation ? DataIncarnation : before.DataIncarnation,
             State = WorkerState.Joining,
             RegisteredUnixMs = draft.ClockUnixMs,
             LastHeartbeatUnixMs = keepsTimeoutRunning ? before.LastHeartbeatUnixMs : draft.ClockUnixMs,
@@ -149,14 +124,48 @@ public sealed record RegisterWorker(
             HungShards = null,
             WasScrubbed = null,
             ShardLoads = [],
-            EarlierIndexes = earlierIndexes,
-            Indexes = indexes,
+
+            // A restarted worker reports no applied log index until the next write, so its last indexes are kept.
+            // They stay in Indexes, except at the older feature levels, which set them aside in EarlierIndexes.
+            EarlierIndexes = setsIndexesAside ? Level4RestartCheck.GetIndexesBeforeRestart(draft, before) : null,
+            Indexes = setsIndexesAside ? null : before.Indexes,
 
             // A retired worker that returns with its old disk gets its id back.
             RetiredSinceUnixMs = 0,
             LastReturn = WorkerRestartHistory.UpdateOnRegistration(draft, before),
             JoinedUnixMs = recordsJoinTime ? draft.ClockUnixMs : before.JoinedUnixMs,
         };
+    }
+
+    // These steps need the draft as it was before the registration.
+    private static void HandleEndOfOldProcess(PlacementDraft draft, Worker before, Worker updated)
+    {
+        var hasGainedFullSnapshots = updated.HasFullSnapshots && !before.HasFullSnapshots;
+        if (hasGainedFullSnapshots && !before.Shards.IsEmpty)
+        {
+            // The worker was upgraded. Its old process may have sent an empty snapshot to another member.
+            CopyEvidence.HandleGainOfFullSnapshots(draft, before);
+        }
+
+        // A restart may leave search-only copies incomplete.
+        SearchCopies.HandleRestart(draft, before);
+    }
+
+    // Returns the worker as it was stored.
+    private Worker StoreWithHistory(PlacementDraft draft, Worker before, Worker updated)
+    {
+        draft.AddHistoryEntry(HistorySubject.Worker, DescribeRegistration(draft, before), updated.Id);
+        var change = WorkerChangeRecorder.RecordNewLocationOrSize(draft, before, updated);
+        var stored = change is null ? updated : updated with { LastChange = change };
+        draft.PutAndIndex(stored);
+        return stored;
+    }
+
+    // Distrusts the worker's copies that are far behind, and discards what its old process reported about moves.
+    private static void HandleStartOfNewProcess(PlacementDraft draft, Worker worker)
+    {
+        CopyEvidence.HandleRestart(draft, worker);
+        MoveEvidence.ClearEvidence(draft, worker);
     }
 
     private CodedMessage DescribeRegistration(PlacementDraft draft, Worker before)

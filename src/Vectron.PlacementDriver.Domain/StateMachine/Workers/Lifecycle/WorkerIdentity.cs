@@ -40,7 +40,7 @@ internal static class WorkerIdentity
         {
             draft.Put(retired);
 
-            // Deleted shards must no longer wait for this worker to release them.
+            // Like a silent worker, a retired one reports nothing. So deleted shards must stop waiting for it.
             ShardRetirement.HandleSilentWorker(draft, retired);
         }
 
@@ -50,22 +50,20 @@ internal static class WorkerIdentity
             worker.Id);
     }
 
-    /// <summary>
-    /// Finds the known worker that a registration belongs to. Normally this is the owner of the Raft address. If the
-    /// address has no owner, or its owner has another disk, the result is the retired worker that had this address and
-    /// the registration's disk, if there is one.
-    /// </summary>
-    /// <returns>Null if the worker needs a new id.</returns>
+    /// <summary>Finds the known worker that a registration belongs to; null if the worker needs a new id.</summary>
     public static Worker? FindKnownWorker(PlacementDraft draft, RegisterWorker registration)
     {
-        var known = draft.FindByRaftAddress(registration.RaftAddress);
-        if (known is not null && !HasDiskChanged(known, registration.DataIncarnation))
+        var addressOwner = draft.FindByRaftAddress(registration.RaftAddress);
+        if (addressOwner is not null && !HasDiskChanged(addressOwner, registration.DataIncarnation))
         {
-            return known;
+            return addressOwner;
         }
 
-        var namesDisk = registration.DataIncarnation.Length > 0;
-        return namesDisk ? draft.FindRetiredWorker(registration.RaftAddress, registration.DataIncarnation) : null;
+        // A retired worker may have come back to its old address with its old disk.
+        var hasDataIncarnation = registration.DataIncarnation.Length > 0;
+        return hasDataIncarnation
+            ? draft.FindRetiredWorker(registration.RaftAddress, registration.DataIncarnation)
+            : null;
     }
 
     /// <summary>

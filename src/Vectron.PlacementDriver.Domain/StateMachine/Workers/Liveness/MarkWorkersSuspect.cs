@@ -29,15 +29,26 @@ public sealed record MarkWorkersSuspect(ImmutableArray<SilentWorker> Workers) : 
         return base.EstimateBytes() + (BytesPerWorker * Workers.Length);
     }
 
-    /// <summary>Whether the command would mark a worker whose last known heartbeat had the given time.</summary>
-    public static bool WouldMark(Worker? worker, long lastHeartbeatUnixMs) =>
-        worker is { IsServing: true, IsSuspect: false } && worker.LastHeartbeatUnixMs <= lastHeartbeatUnixMs;
+    /// <summary>Whether the command would mark a worker.</summary>
+    /// <param name="worker">The worker as it is now; null if it is not listed.</param>
+    /// <param name="lastHeartbeatUnixMs">The worker's last heartbeat that the command's proposer has seen.</param>
+    public static bool WouldMark(Worker? worker, long lastHeartbeatUnixMs)
+    {
+        if (worker is not { IsServing: true, IsSuspect: false })
+        {
+            return false;
+        }
+
+        var seenByProposerUnixMs = lastHeartbeatUnixMs;
+        var hasSentLaterHeartbeat = worker.LastHeartbeatUnixMs > seenByProposerUnixMs;
+        return !hasSentLaterHeartbeat;
+    }
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        foreach (var (workerId, lastHeartbeatUnixMs) in Workers)
+        foreach (var (workerId, seenByProposerUnixMs) in Workers)
         {
-            if (draft.FindWorker(workerId) is { } worker && WouldMark(worker, lastHeartbeatUnixMs))
+            if (draft.FindWorker(workerId) is { } worker && WouldMark(worker, seenByProposerUnixMs))
             {
                 draft.Put(worker with { Suspected = true });
             }

@@ -37,13 +37,13 @@ public sealed record WorkerRestartHistory(int Restarts, long UnsteadyUntilUnixMs
         }
 
         // A second registration without a heartbeat in between may be a retry, so it does not count as a restart.
-        if (before.State != WorkerState.Ready)
+        var hasSentHeartbeatSinceRegistering = before.State == WorkerState.Ready;
+        if (!hasSentHeartbeatSinceRegistering)
         {
             return before.LastReturn;
         }
 
-        // A registration ends a period of silence, just as a heartbeat does.
-        var history = UpdateOnHeartbeat(state, before);
+        var history = WithGraceIfWasSilent(state, before);
         if (before.MayBeStoppedForMaintenance)
         {
             return history;
@@ -54,19 +54,16 @@ public sealed record WorkerRestartHistory(int Restarts, long UnsteadyUntilUnixMs
         return history.WithRestart(state, uptimeMs);
     }
 
-    /// <summary>
-    /// Returns the updated record after a heartbeat. The grace period is as long as the preceding silence, up to the
-    /// down timeout. So a worker that often misses a few heartbeats delays repairs only briefly.
-    /// </summary>
+    /// <summary>Returns the updated record after a heartbeat.</summary>
     /// <param name="state">The state.</param>
     /// <param name="before">The worker before the heartbeat.</param>
-    internal static WorkerRestartHistory? UpdateOnHeartbeat(IPlacementState state, Worker before)
-    {
-        if (state.FeatureLevel < FeatureLevels.ReturningWorkers)
-        {
-            return before.LastReturn;
-        }
+    internal static WorkerRestartHistory? UpdateOnHeartbeat(IPlacementState state, Worker before) =>
+        state.FeatureLevel < FeatureLevels.ReturningWorkers ? before.LastReturn : WithGraceIfWasSilent(state, before);
 
+    // The grace period is as long as the preceding silence, up to the down timeout. So a worker that often misses a few
+    // heartbeats delays repairs only briefly.
+    private static WorkerRestartHistory? WithGraceIfWasSilent(IPlacementState state, Worker before)
+    {
         var silenceMs = state.ClockUnixMs - before.LastHeartbeatUnixMs;
         var wasSilent = !before.Healthy && silenceMs >= state.Settings.UnhealthyAfterMs;
         var needsGracePeriod = wasSilent && !before.Shards.IsEmpty;
@@ -95,11 +92,17 @@ public sealed record WorkerRestartHistory(int Restarts, long UnsteadyUntilUnixMs
             return this with { Restarts = restarts, UnsteadyUntilUnixMs = 0 };
         }
 
-        // The worker must stay up twice as long as it did last time before it counts as steady. Otherwise a
-        // crash-looping worker would count as steady just before each crash. Even after a very short run, it must stay
-        // up for the down timeout or the restart window, whichever is shorter.
-        var minUptimeMs = Math.Min(state.Settings.EffectiveDownAfterMs, RestartWindowMs);
-        var requiredUptimeMs = Math.Max(2 * uptimeMs, minUptimeMs);
+        var requiredUptimeMs = GetUptimeToBecomeSteadyMs(state, lastUptimeMs: uptimeMs);
         return this with { Restarts = restarts, UnsteadyUntilUnixMs = state.ClockUnixMs + requiredUptimeMs };
+    }
+
+    private static long GetUptimeToBecomeSteadyMs(IPlacementState state, long lastUptimeMs)
+    {
+        // Without the doubling, a crash-looping worker would count as steady just before each crash.
+        var doubledUptimeMs = 2 * lastUptimeMs;
+
+        // This minimum applies after a very short run.
+        var minUptimeMs = Math.Min(state.Settings.EffectiveDownAfterMs, RestartWindowMs);
+        return Math.Max(doubledUptimeMs, minUptimeMs);
     }
 }

@@ -46,7 +46,7 @@ public sealed record MarkHungReplicas(ImmutableArray<HungReplicas> Workers) : Co
             StoreHungShards(draft, worker, hung);
             if (draft.FeatureLevel < FeatureLevels.CopyReasons)
             {
-                Level4Evidence.HandleStalledReplicas(draft, worker, hung);
+                Level4Distrust.DistrustHung(draft, worker, hung);
             }
         }
 

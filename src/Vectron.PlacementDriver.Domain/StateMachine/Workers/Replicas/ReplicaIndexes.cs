@@ -17,7 +17,7 @@ internal static class ReplicaIndexes
     /// <param name="worker">The worker before the heartbeat.</param>
     /// <param name="reported">The reports, in any order. Shards that the worker does not host are ignored.</param>
     /// <returns>The known indexes, sorted by shard id; the existing array if nothing changed.</returns>
-    public static ImmutableArray<ReplicaIndex>? Merge(Worker worker, ImmutableArray<ShardProgressReport> reported)
+    public static ImmutableArray<ReplicaIndex> Merge(Worker worker, ImmutableArray<ShardProgressReport> reported)
     {
         var known = worker.Indexes ?? [];
         var reports = SortByShard(reported);
@@ -41,7 +41,7 @@ internal static class ReplicaIndexes
         var isUnchanged = worker.Indexes is not null
             && merged.Count == known.Length
             && known.AsSpan().SequenceEqual(merged.ToArray());
-        return isUnchanged ? worker.Indexes : merged.ToImmutable();
+        return isUnchanged ? known : merged.ToImmutable();
     }
 
     /// <summary>Whether the worker has sent a heartbeat at a feature level that stores indexes.</summary>
@@ -70,18 +70,22 @@ internal static class ReplicaIndexes
     }
 
     /// <summary>
-    /// Returns the worker with the stored index of each restarted replica raised to its shard's highest. Such a replica
-    /// names a leader, but reports no index until the next write, so every heartbeat would find the same old lag again.
-    /// Only the given shards, whose lag the caller has already judged, are considered.
+    /// Returns the worker with the stored indexes of its restarted replicas raised to their shards' highest. A replica
+    /// counts as restarted if the heartbeat names its leader but has no index for it.
     /// </summary>
+    /// <remarks>
+    /// Suppose that a replica restarts at index 10 and catches up with the others at 200. It reports no index until the
+    /// next write, so 10 stays stored. <see cref="CopyEvidence"/> judges that lag at the first heartbeat. Storing 200
+    /// keeps it from judging the same lag again at every later heartbeat.
+    /// </remarks>
     public static Worker RaiseUnreported(
-        IPlacementState state, Worker worker, IEnumerable<ulong> shardIds, RecordHeartbeat heartbeat)
+        IPlacementState state, Worker worker, IEnumerable<ulong> shardIdsWithJudgedLag, RecordHeartbeat heartbeat)
     {
         var idsWithLeader = heartbeat.Leaders.Where(report => report.LeaderId != 0).Select(report => report.ShardId);
         var idsWithIndex = heartbeat.Progress
             .Where(report => report.AppliedIndex != 0)
             .Select(report => report.ShardId);
-        var idsToRaise = new SortedSet<ulong>(shardIds);
+        var idsToRaise = new SortedSet<ulong>(shardIdsWithJudgedLag);
         idsToRaise.IntersectWith(idsWithLeader);
         idsToRaise.ExceptWith(idsWithIndex);
 

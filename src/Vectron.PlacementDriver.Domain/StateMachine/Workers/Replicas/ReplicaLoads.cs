@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Vectron.PlacementDriver.Domain.Workers.Replicas;
 
-/// <summary>Merges the replica loads that a worker reports.</summary>
+/// <summary>Tracks the replica loads that a worker reports.</summary>
 internal static class ReplicaLoads
 {
     // Each heartbeat brings the stored query rate a quarter of the way toward the reported rate. So a spike of a few
@@ -10,8 +10,8 @@ internal static class ReplicaLoads
     private const int SmoothingDivisor = 4;
 
     /// <summary>
-    /// Merges reported loads into the worker's stored loads. The running time depends only on the number of shards that
-    /// the worker reports and hosts.
+    /// Replaces the worker's stored loads with the reported ones, and smooths their query rates. A shard that is not
+    /// reported loses its stored load. The running time depends only on how many shards the worker reports and hosts.
     /// </summary>
     /// <param name="worker">The worker before the heartbeat.</param>
     /// <param name="reported">
@@ -19,47 +19,57 @@ internal static class ReplicaLoads
     /// twice, the last report wins. An empty array leaves the stored loads unchanged.
     /// </param>
     /// <returns>The loads, sorted by shard id; the existing array if nothing changed.</returns>
-    public static ImmutableArray<ShardLoad> Merge(Worker worker, ImmutableArray<ShardLoad> reported)
+    public static ImmutableArray<ShardLoad> Update(Worker worker, ImmutableArray<ShardLoad> reported)
     {
         if (reported.IsEmpty)
         {
             return worker.ShardLoads;
         }
 
-        var known = worker.ShardLoads.AsSpan();
-        var merged = ImmutableArray.CreateBuilder<ShardLoad>(Math.Min(reported.Length, worker.Shards.Count));
-        var knownIndex = 0;
-        foreach (var report in SortByShard(reported))
+        var reports = IsSortedByShard(reported) ? reported : [.. reported.OrderBy(load => load.ShardId)];
+        var stored = worker.ShardLoads.AsSpan();
+        var storedPosition = 0;
+        var updated = ImmutableArray.CreateBuilder<ShardLoad>(Math.Min(reports.Length, worker.Shards.Count));
+        for (var i = 0; i < reports.Length; i++)
         {
-            if (!worker.Shards.Contains(report.ShardId))
+            var shardId = reports[i].ShardId;
+            var isLastReportOfShard = i == reports.Length - 1 || reports[i + 1].ShardId != shardId;
+            if (isLastReportOfShard && worker.Shards.Contains(shardId))
             {
-                continue;
+                var load = reports[i].Clamp();
+                var storedLoad = SeekStoredLoad(stored, shardId, ref storedPosition);
+                updated.Add(storedLoad is { } previous ? Smooth(previous, load) : load);
             }
-
-            if (merged.Count > 0 && merged[^1].ShardId == report.ShardId)
-            {
-                // The shard is reported twice, and the later report wins.
-                merged.RemoveAt(merged.Count - 1);
-            }
-
-            // The known loads are sorted by shard id too, so the search continues where it last stopped.
-            while (knownIndex < known.Length && known[knownIndex].ShardId < report.ShardId)
-            {
-                knownIndex++;
-            }
-
-            var load = report.Clamp();
-            var isKnown = knownIndex < known.Length && known[knownIndex].ShardId == report.ShardId;
-            if (isKnown)
-            {
-                load = Smooth(previous: known[knownIndex], current: load);
-            }
-
-            merged.Add(load);
         }
 
-        var isUnchanged = merged.Count == known.Length && known.SequenceEqual(merged.ToArray());
-        return isUnchanged ? worker.ShardLoads : merged.ToImmutable();
+        var isUnchanged = updated.Count == stored.Length && stored.SequenceEqual(updated.ToArray());
+        return isUnchanged ? worker.ShardLoads : updated.ToImmutable();
+    }
+
+    private static bool IsSortedByShard(ImmutableArray<ShardLoad> loads)
+    {
+        for (var i = 1; i < loads.Length; i++)
+        {
+            if (loads[i - 1].ShardId > loads[i].ShardId)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    // Advances the position past all lower shard ids, and returns the shard's stored load; null for none. The stored
+    // loads are sorted by shard id too, so each search continues where the last one stopped.
+    private static ShardLoad? SeekStoredLoad(ReadOnlySpan<ShardLoad> stored, ulong shardId, ref int position)
+    {
+        while (position < stored.Length && stored[position].ShardId < shardId)
+        {
+            position++;
+        }
+
+        var isStored = position < stored.Length && stored[position].ShardId == shardId;
+        return isStored ? stored[position] : null;
     }
 
     private static ShardLoad Smooth(ShardLoad previous, ShardLoad current)
@@ -67,18 +77,5 @@ internal static class ReplicaLoads
         var rateChange = current.MilliQueriesPerSecond - previous.MilliQueriesPerSecond;
         var smoothedRate = previous.MilliQueriesPerSecond + (rateChange / SmoothingDivisor);
         return current with { MilliQueriesPerSecond = smoothedRate };
-    }
-
-    private static IEnumerable<ShardLoad> SortByShard(ImmutableArray<ShardLoad> reported)
-    {
-        for (var i = 1; i < reported.Length; i++)
-        {
-            if (reported[i - 1].ShardId > reported[i].ShardId)
-            {
-                return reported.OrderBy(load => load.ShardId);
-            }
-        }
-
-        return reported;
     }
 }
