@@ -26,7 +26,7 @@ public static class LeaderPlanner
     public static ImmutableArray<LeaderPreference> Plan(PlacementSnapshot snapshot, LoadMap? loads = null)
     {
         var mayTransfer = snapshot.MaySchedule(SchedulingKind.LeaderBalance)
-            && snapshot.Workers.Values.Any(CanTransferLeadership);
+            && snapshot.Workers.Values.Any(CanGiveUpLeadership);
         if (!mayTransfer)
         {
             return [];
@@ -35,7 +35,7 @@ public static class LeaderPlanner
         var shardLoads = loads ?? LoadMap.Of(snapshot);
         var leaderLoads = new LeaderLoads(snapshot, shardLoads);
         var preferences = ImmutableArray.CreateBuilder<LeaderPreference>();
-        foreach (var worker in snapshot.Workers.Values.Where(CanTransferLeadership))
+        foreach (var worker in snapshot.Workers.Values.Where(CanGiveUpLeadership))
         {
             PlanForLeader(snapshot, worker, shardLoads, leaderLoads, preferences);
         }
@@ -43,7 +43,7 @@ public static class LeaderPlanner
         return preferences.ToImmutable();
     }
 
-    private static bool CanTransferLeadership(Worker worker) =>
+    private static bool CanGiveUpLeadership(Worker worker) =>
         worker.IsServing && worker.Capabilities.Contains(WorkerCapability.LeaderTransfer);
 
     private static bool HasPendingTransfer(Shard shard) => shard.PreferredLeaderId != NoWorker;
@@ -67,27 +67,27 @@ public static class LeaderPlanner
         {
             if (HasPendingTransfer(shard))
             {
-                if (!CanLead(snapshot, shard, shard.PreferredLeaderId))
+                WithdrawIfImpossible(snapshot, shard, preferences);
+            }
+            else if (pendingTransfers < snapshot.Settings.MaxMovesPerLeader)
+            {
+                var nextLeaderId = FindNextLeader(snapshot, shard, leaderLoads);
+                if (nextLeaderId != NoWorker)
                 {
-                    var withdrawal = new LeaderPreference(shard.Id, shard.Epoch, NoWorker);
-                    preferences.Add(withdrawal);
+                    preferences.Add(new LeaderPreference(shard.Id, shard.Epoch, nextLeaderId));
+                    leaderLoads.AddTransfer(shard, nextLeaderId);
+                    pendingTransfers++;
                 }
-
-                continue;
             }
+        }
+    }
 
-            if (pendingTransfers >= snapshot.Settings.MaxMovesPerLeader)
-            {
-                continue;
-            }
-
-            var nextLeaderId = FindNextLeader(snapshot, shard, leaderLoads);
-            if (nextLeaderId != NoWorker)
-            {
-                preferences.Add(new LeaderPreference(shard.Id, shard.Epoch, nextLeaderId));
-                leaderLoads.AddTransfer(shard, nextLeaderId);
-                pendingTransfers++;
-            }
+    private static void WithdrawIfImpossible(
+        PlacementSnapshot snapshot, Shard shard, ImmutableArray<LeaderPreference>.Builder preferences)
+    {
+        if (!CanLead(snapshot, shard, shard.PreferredLeaderId))
+        {
+            preferences.Add(new LeaderPreference(shard.Id, shard.Epoch, NoWorker));
         }
     }
 
@@ -96,7 +96,7 @@ public static class LeaderPlanner
     {
         var minLoadGap = leaderLoads.GetMinLoadGap(shard);
         var nextLeaderId = NoWorker;
-        var mustStepDown = !HasDataToLead(snapshot, shard, shard.LeaderId);
+        var mustStepDown = IsOutrankedByBetterCopy(snapshot, shard, shard.LeaderId);
         foreach (var replicaId in shard.Replicas)
         {
             if (replicaId == shard.LeaderId || !CanStartTransferTo(snapshot, shard, replicaId))
@@ -126,19 +126,16 @@ public static class LeaderPlanner
     {
         var replica = snapshot.GetReplica(shard, workerId);
         var isOutsider = replica.OutsideSinceUnixMs is not null;
-        return !isOutsider && replica.Health.Allows(Permission.Lead) && HasDataToLead(snapshot, shard, workerId);
+        return !isOutsider
+            && replica.Health.Allows(Permission.Lead)
+            && !IsOutrankedByBetterCopy(snapshot, shard, workerId);
     }
 
     // A leader sends its data to members that are far behind. So a replica that might be empty should not lead,
     // unless all the other replicas might be empty too.
-    private static bool HasDataToLead(PlacementSnapshot snapshot, Shard shard, ulong workerId)
-    {
-        if (snapshot.GetReplica(shard, workerId).Copy.Allows(Permission.Lead))
-        {
-            return true;
-        }
+    private static bool IsOutrankedByBetterCopy(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
+        !HasCopyFitToLead(snapshot.GetReplica(shard, workerId))
+        && snapshot.GetReplicas(shard).Any(HasCopyFitToLead);
 
-        var hasBetterCopy = snapshot.GetReplicas(shard).Any(replica => replica.Copy.Allows(Permission.Lead));
-        return !hasBetterCopy;
-    }
+    private static bool HasCopyFitToLead(Replica replica) => replica.Copy.Allows(Permission.Lead);
 }
