@@ -3,25 +3,30 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
-/// <summary>A balancing move that a donor could make.</summary>
+/// <summary>A balancing move that <see cref="BalancingSearch"/> compares with others from the same source.</summary>
 /// <param name="Shard">The shard whose replica would move.</param>
 /// <param name="Target">The best target for that replica.</param>
-/// <param name="TargetRank">How good the target is. Ranks are compared field by field, and the lowest is best.</param>
-/// <param name="IsTargetInNeed">Whether the target must get a replica whatever other moves are made.</param>
+/// <param name="TargetRank">
+/// How good the target is; the lowest rank is the best. <see cref="IBalancingGoal.GetExcessRank"/> counts first, then
+/// the target's load, and last whether a limit on concurrent moves delays the move.
+/// </param>
+/// <param name="IsTargetInNeed">Whether balance cannot be reached unless this target gets a replica.</param>
 /// <param name="UsesLastSpare">Whether the shard would have no spare worker afterwards.</param>
-/// <param name="IsTargetThrottled">Whether the target must wait for other moves.</param>
-/// <param name="MovesLeader">Whether the donor leads the shard.</param>
+/// <param name="IsTargetThrottled">Whether the target must wait, for a move limit or for disk space.</param>
+/// <param name="MovesLeader">Whether the source leads the shard.</param>
 internal sealed record BalancingOption(
     Shard Shard,
     Candidate Target,
-    (int ExcessRank, UInt128 Load, bool IsBusy) TargetRank,
+    (int ExcessRank, UInt128 Load, bool IsAtMoveLimit) TargetRank,
     bool IsTargetInNeed,
     bool UsesLastSpare,
     bool IsTargetThrottled,
     bool MovesLeader)
 {
-    /// <summary>Whether the option has no drawback, so that the search may stop.</summary>
-    public bool IsIdeal => IsTargetInNeed && !UsesLastSpare && !IsTargetThrottled && !MovesLeader;
+    /// <summary>
+    /// Whether the search need not look at further shards. An option that it found earlier may still be better.
+    /// </summary>
+    public bool IsGoodEnough => IsTargetInNeed && !UsesLastSpare && !IsTargetThrottled && !MovesLeader;
 
     public bool IsBetterThan(BalancingOption other)
     {

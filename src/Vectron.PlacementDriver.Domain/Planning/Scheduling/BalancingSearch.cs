@@ -11,81 +11,63 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// </summary>
 /// <param name="planning">The plan.</param>
 /// <param name="donor">The worker that gives up a replica.</param>
-/// <param name="balancesTotalCounts">
-/// The goal of the move. True: even out the workers' total replica counts, without making any collection less even.
-/// False: bring the workers closer to their shares of one collection.
-/// </param>
-internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bool balancesTotalCounts)
+/// <param name="goal">What the move should achieve.</param>
+internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, IBalancingGoal goal)
 {
     // The search compares at most this many options.
     private const int MaxOptions = 32;
 
-    // The shards of a collection have consecutive ids and similar targets, so a few of them are enough.
-    private const int MaxOptionsPerCollection = 8;
+    private readonly BalancingTargets targets = new(planning, donor, goal);
 
-    private readonly BalancingTargets targets = new(planning, donor, balancesTotalCounts);
-
-    // Set by FindOption when it skips a busy shard.
-    private bool skippedBusyShard;
-
-    // Set by FindOption when it skips a busy shard that would still have a spare worker after a move.
-    private bool skippedShardThatKeepsSpare;
-
-    // Set by Find when the deciders make the target of the best option wait.
-    private bool isBestTargetThrottled;
-
-    /// <summary>Whether a move may be possible, or a better one, once other moves have finished.</summary>
-    public bool IsThrottled => skippedBusyShard || isBestTargetThrottled;
-
-    /// <summary>Returns the best move among the given shards of the donor; null if there is none or it must wait.</summary>
-    public (Shard Shard, Candidate Target)? Find(IEnumerable<Shard> shards)
+    /// <summary>Finds the best move among the given shards of the donor.</summary>
+    public MoveSearchResult Find(IEnumerable<Shard> shards)
     {
-        if (FindBestOption(shards) is not { } best)
+        var (best, busyShards) = CompareOptions(shards);
+        if (best is null)
         {
-            return null;
+            return busyShards.Exist ? MoveSearchResult.Throttled : MoveSearchResult.None;
         }
 
         if (best.IsTargetThrottled)
         {
-            isBestTargetThrottled = true;
-            return null;
+            return MoveSearchResult.Throttled;
         }
 
         // Waiting costs less than a move that has to be corrected later.
-        if (planning.Context.EnforcesMoveLimits && MaySkippedShardBeBetter(best))
+        if (!planning.IsForecast && MayBusyShardBeBetter(best, busyShards))
         {
-            return null;
+            return MoveSearchResult.Throttled;
         }
 
-        return (best.Shard, best.Target);
+        return MoveSearchResult.Found(best.Shard, best.Target);
     }
 
-    private bool MaySkippedShardBeBetter(BalancingOption best)
-    {
-        // A target is in need if it has less than its share or, when totals are evened out, the lowest load in its
-        // zone. It must get a replica anyway, so there is no point in waiting for another target.
-        var mayFindTargetInNeed = skippedBusyShard && !best.IsTargetInNeed;
-        var mayKeepSpare = skippedShardThatKeepsSpare && best.UsesLastSpare;
-        return mayFindTargetInNeed || mayKeepSpare;
-    }
-
-    private BalancingOption? FindBestOption(IEnumerable<Shard> shards)
+    private (BalancingOption? Best, BusyShards BusyShards) CompareOptions(IEnumerable<Shard> shards)
     {
         BalancingOption? best = null;
-        var optionCount = 0;
-        var lastOptionCollection = "";
-        var optionsInCollection = 0;
+        var busyShards = new BusyShards(Exist: false, AnyKeepsSpare: false);
+        var counter = new OptionCounter(goal.MaxOptionsPerCollection);
         foreach (var shard in shards)
         {
-            // The limit per collection applies only to evening out totals. Otherwise all shards are of one collection.
-            var isSameCollection = shard.Collection == lastOptionCollection;
-            var hasEnoughOfCollection = isSameCollection && optionsInCollection == MaxOptionsPerCollection;
-            if (balancesTotalCounts && hasEnoughOfCollection)
+            if (counter.HasEnoughOf(shard.Collection))
             {
                 continue;
             }
 
-            if (FindOption(shard) is not { } option)
+            planning.Budget.CountStep();
+            if (!IsMovable(shard))
+            {
+                continue;
+            }
+
+            var keepsSpare = planning.Health.GetMatchingWorkers(shard).HasSpareWorkerAfterMove(shard);
+            if (IsBusy(shard))
+            {
+                busyShards = new BusyShards(Exist: true, AnyKeepsSpare: busyShards.AnyKeepsSpare || keepsSpare);
+                continue;
+            }
+
+            if (targets.FindOption(shard, usesLastSpare: !keepsSpare) is not { } option)
             {
                 continue;
             }
@@ -95,38 +77,52 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, bo
                 best = option;
             }
 
-            optionCount++;
-            optionsInCollection = isSameCollection ? optionsInCollection + 1 : 1;
-            lastOptionCollection = shard.Collection;
-            if (optionCount == MaxOptions || option.IsIdeal)
+            counter.Add(shard.Collection);
+            if (counter.Total == MaxOptions || option.IsGoodEnough)
             {
                 break;
             }
         }
 
-        return best;
+        return (best, busyShards);
     }
 
-    private BalancingOption? FindOption(Shard shard)
+    private bool IsMovable(Shard shard) =>
+        !shard.Retiring
+        && shard.Replicas.Contains(donor.Id)
+        && planning.CanCopySafely(shard.Id)
+        && MoveStartRule.IsIntact(planning.Snapshot, shard);
+
+    private bool IsBusy(Shard shard) =>
+        planning.HasPendingMove(shard) || planning.IsAtMoveLimit(shard, MoveKind.Rebalance, donor.Id);
+
+    private static bool MayBusyShardBeBetter(BalancingOption best, BusyShards busyShards)
     {
-        planning.Budget.CountStep();
-        var isMovable = !shard.Retiring
-            && shard.Replicas.Contains(donor.Id)
-            && planning.CanCopySafely(shard.Id)
-            && MoveStartRule.IsIntact(planning.Snapshot, shard);
-        if (!isMovable)
-        {
-            return null;
-        }
+        // The best option's target could do without a replica, and a busy shard may have a target that needs one.
+        var mayFindTargetInNeed = busyShards.Exist && !best.IsTargetInNeed;
+        var mayKeepSpare = busyShards.AnyKeepsSpare && best.UsesLastSpare;
+        return mayFindTargetInNeed || mayKeepSpare;
+    }
 
-        var keepsSpare = planning.Health.GetMatchingWorkers(shard).HasSpareWorkerAfterMove(shard);
-        if (planning.HasPendingMove(shard) || planning.IsMoveThrottled(shard, MoveKind.Rebalance, donor.Id))
-        {
-            skippedBusyShard = true;
-            skippedShardThatKeepsSpare |= keepsSpare;
-            return null;
-        }
+    // Whether the search skipped busy shards, and whether one of them would still have a spare worker after a move.
+    private readonly record struct BusyShards(bool Exist, bool AnyKeepsSpare);
 
-        return targets.FindOption(shard, usesLastSpare: !keepsSpare);
+    // The shards arrive grouped by collection, so only the latest collection needs a count of its own.
+    private struct OptionCounter(int maxPerCollection)
+    {
+        private string latestCollection = "";
+        private int countInLatest;
+
+        public int Total { get; private set; }
+
+        public readonly bool HasEnoughOf(string collection) =>
+            collection == latestCollection && countInLatest == maxPerCollection;
+
+        public void Add(string collection)
+        {
+            Total++;
+            countInLatest = collection == latestCollection ? countInLatest + 1 : 1;
+            latestCollection = collection;
+        }
     }
 }

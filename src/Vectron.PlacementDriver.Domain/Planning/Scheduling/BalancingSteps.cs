@@ -13,10 +13,10 @@ internal static class BalancingSteps
     /// <summary>Adds the balancing moves to a plan.</summary>
     /// <param name="planning">The plan so far.</param>
     /// <param name="loads">The load of each shard; null to compute the loads from the state.</param>
-    public static void Plan(MovePlanning planning, LoadMap? loads)
+    public static void Plan(MovePlanning planning, LoadMap? loads = null)
     {
-        var isPlanBudgetUsedUp = planning.IsPartial;
-        if (isPlanBudgetUsedUp)
+        var isForecastCutShort = planning.IsPartial;
+        if (isForecastCutShort)
         {
             return;
         }
@@ -30,7 +30,7 @@ internal static class BalancingSteps
         }
 
         // A forecast lists the moves that will eventually be needed, so none of its steps waits for another.
-        var isForecast = !planning.Context.EnforcesMoveLimits;
+        var isForecast = planning.IsForecast;
         var moveCountBefore = planning.Moves.Count;
         if (snapshot.FeatureLevel >= FeatureLevels.CollectionSpread)
         {

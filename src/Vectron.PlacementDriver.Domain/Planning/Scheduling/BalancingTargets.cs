@@ -8,13 +8,12 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <summary>Chooses and rates the target for one replica of a donor, for <see cref="BalancingSearch"/>.</summary>
 /// <param name="planning">The plan.</param>
 /// <param name="donor">The worker that gives up a replica.</param>
-/// <param name="balancesTotalCounts">
-/// The goal of the move. True: even out the workers' total replica counts, without making any collection less even.
-/// False: bring the workers closer to their shares of one collection.
-/// </param>
-internal sealed class BalancingTargets(MovePlanning planning, Candidate donor, bool balancesTotalCounts)
+/// <param name="goal">What the move should achieve.</param>
+internal sealed class BalancingTargets(MovePlanning planning, Candidate donor, IBalancingGoal goal)
 {
     /// <summary>Returns the move of the donor's replica to its best target; null if there is no target.</summary>
+    /// <param name="shard">The shard whose replica would move.</param>
+    /// <param name="usesLastSpare">Whether the shard would have no spare worker after any move.</param>
     public BalancingOption? FindOption(Shard shard, bool usesLastSpare)
     {
         var spread = planning.Health.GetSpread(shard.Collection);
@@ -27,9 +26,9 @@ internal sealed class BalancingTargets(MovePlanning planning, Candidate donor, b
             shard,
             target,
             RankTarget(shard, spread, target),
-            IsTargetInNeed: IsInNeed(spread, target),
+            IsTargetInNeed: goal.IsInNeed(spread, target),
             UsesLastSpare: usesLastSpare,
-            IsTargetThrottled: Evaluate(shard, target) == Verdict.Throttle,
+            IsTargetThrottled: AskDeciders(shard, target) == Verdict.Throttle,
             MovesLeader: shard.LeaderId == donor.Id);
     }
 
@@ -40,20 +39,19 @@ internal sealed class BalancingTargets(MovePlanning planning, Candidate donor, b
             return null;
         }
 
-        // A target whose excess is 1 below the donor's leaves the collection as even as before. A gap of 2 improves it.
-        var minExcessGap = balancesTotalCounts ? 1 : 2;
-        var maxExcess = spread.GetExcess(donor.Id) - minExcessGap;
+        var maxExcess = spread.GetExcess(donor.Id) - goal.MinExcessGap;
         bool CanReceive(Candidate candidate) =>
             spread.GetExcess(candidate.Id) <= maxExcess && IsAllowed(shard, candidate);
 
-        var leastLoaded =
-            planning.Targets.FindForBalancing(shard, donor, mustBeLighter: balancesTotalCounts, CanReceive);
+        var leastLoaded = planning.Targets.FindForBalancing(shard, donor, goal.NeedsLighterTarget, CanReceive);
         if (leastLoaded is null)
         {
             return null;
         }
 
-        if (MayBetterTargetExist(shard, spread, leastLoaded))
+        var mayBetterTargetExist =
+            IsAtMoveLimit(shard, leastLoaded) || goal.MayPreferAnotherTarget(spread, leastLoaded);
+        if (mayBetterTargetExist)
         {
             return planning.Targets.Improve(
                 shard, donor.Id, leastLoaded, getRank: candidate => RankTarget(shard, spread, candidate), CanReceive);
@@ -64,61 +62,26 @@ internal sealed class BalancingTargets(MovePlanning planning, Candidate donor, b
 
     private bool IsAllowed(Shard shard, Candidate target)
     {
-        if (balancesTotalCounts && !donor.CanOffloadTo(target))
+        if (goal.NeedsLighterTarget && !donor.CanOffloadTo(target))
         {
             return false;
         }
 
-        return planning.MayBalance(shard, donor.Id, target.Worker) && Evaluate(shard, target) != Verdict.No;
-    }
-
-    // Whether a limit on concurrent moves delays the move to this target. Verdict.Throttle is wider: it also covers a
-    // target whose disk space other moves use up.
-    private bool IsBusy(Shard shard, Candidate target) =>
-        planning.IsMoveThrottled(shard, MoveKind.Rebalance, donor.Id, target.Worker);
-
-    private bool MayBetterTargetExist(Shard shard, CollectionSpread spread, Candidate target)
-    {
-        if (IsBusy(shard, target))
-        {
-            return true;
-        }
-
-        // The target was chosen by its total load, so it may already have its share of the collection.
-        return !balancesTotalCounts && spread.GetExcess(target.Id) >= 0;
+        return planning.MayBalance(shard, donor.Id, target.Worker) && AskDeciders(shard, target) != Verdict.No;
     }
 
     // Ranks are compared field by field, and the lowest rank is the best.
-    private (int ExcessRank, UInt128 Load, bool IsBusy) RankTarget(
+    private (int ExcessRank, UInt128 Load, bool IsAtMoveLimit) RankTarget(
         Shard shard, CollectionSpread spread, Candidate target)
     {
-        var isBusy = IsBusy(shard, target);
-        if (balancesTotalCounts)
-        {
-            // The excess does not matter for this goal.
-            return (ExcessRank: 0, target.RelativeLoad, isBusy);
-        }
-
-        var excess = spread.GetExcess(target.Id);
-        if (excess >= 0)
-        {
-            return (excess, target.RelativeLoad, isBusy);
-        }
-
-        // Every worker below its share must get a replica anyway, so it does not matter how far below it is. These
-        // workers come before all others, and the idle ones come first.
-        const int IdleBelowShareRank = -2;
-        const int BusyBelowShareRank = -1;
-        var belowShareRank = isBusy ? BusyBelowShareRank : IdleBelowShareRank;
-        return (belowShareRank, target.RelativeLoad, isBusy);
+        var isAtMoveLimit = IsAtMoveLimit(shard, target);
+        return (goal.GetExcessRank(spread, target, isAtMoveLimit), target.RelativeLoad, isAtMoveLimit);
     }
 
-    // Whether the target must get a replica whatever other moves are made: it has the lowest load in its zone or, when
-    // one collection is balanced, less than its share.
-    private bool IsInNeed(CollectionSpread spread, Candidate target) => balancesTotalCounts
-        ? target.RelativeLoad == target.Rack.Zone.LeastLoaded.RelativeLoad
-        : spread.GetExcess(target.Id) < 0;
+    private bool IsAtMoveLimit(Shard shard, Candidate target) =>
+        planning.IsAtMoveLimit(shard, MoveKind.Rebalance, donor.Id, target.Worker);
 
-    private Verdict Evaluate(Shard shard, Candidate target) =>
+    // The deciders throttle a target that is at a move limit, and also one whose disk space other moves use up.
+    private Verdict AskDeciders(Shard shard, Candidate target) =>
         planning.Evaluate(target.Worker, shard, MoveKind.Rebalance, donor.Id);
 }

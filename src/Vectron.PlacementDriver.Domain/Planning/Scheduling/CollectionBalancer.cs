@@ -21,8 +21,8 @@ internal sealed class CollectionBalancer
     // likely have to wait too.
     private const int MaxThrottledDonors = 16;
 
-    // The target's excess must be this much lower than the donor's. Otherwise replicas would move back and forth.
-    private const int MinExcessGap = 2;
+    // Shares are rounded down, so some workers must hold one replica beyond their share.
+    private const int UnavoidableExcess = 1;
 
     private readonly MovePlanning planning;
     private readonly Collection collection;
@@ -30,12 +30,13 @@ internal sealed class CollectionBalancer
     private readonly Topology targets;
 
     // The donors that are still to be tried. The best donor is the maximum.
-    private readonly SortedSet<(int Excess, UInt128 Load, ulong Id)> donors = [];
+    private readonly SortedSet<Donor> donors = [];
 
     // The donors that were tried and must wait for other moves, best first.
-    private readonly List<(int Excess, UInt128 Load, ulong Id)> throttledDonors = [];
+    private readonly List<Donor> throttledDonors = [];
 
-    // The lowest excess among the targets. It is stale, and may be too low, once another move has been planned.
+    // The lowest excess among the targets; negative if one is below its share. It is stale, and may be too low, once
+    // another move has been planned.
     private int lowestExcess;
     private bool isLowestExcessStale;
 
@@ -49,7 +50,7 @@ internal sealed class CollectionBalancer
     }
 
     // The sum is a long, because the lowest excess is int.MaxValue if there are no targets.
-    private long MinDonorExcess => (long)lowestExcess + MinExcessGap;
+    private long MinDonorExcess => (long)lowestExcess + EvenCollectionGoal.Instance.MinExcessGap;
 
     /// <summary>Plans the moves for all collections.</summary>
     /// <param name="planning">The plan.</param>
@@ -82,9 +83,30 @@ internal sealed class CollectionBalancer
         }
 
         var shardsByWorker = GroupByWorker(planning.Health.GetShards(collection));
-        while (donors.Count > 0 && ShouldTryBestDonor())
+        while (donors.Count > 0 && IsWorthTrying(donors.Max))
         {
-            PlanForBestDonor(shardsByWorker);
+            var best = donors.Max;
+            var donor = planning.Pool.Find(best.Id)!;
+            var result = FindMove(donor, shardsByWorker);
+            if (result.Move is { } move)
+            {
+                planning.AddMove(move.Shard, MoveKind.Rebalance, donor.Id, move.Target, ExplainMove(donor));
+                isLowestExcessStale = true;
+
+                // The donor competes again, with its new excess and load.
+                donors.Remove(best);
+                AddDonor(donor);
+            }
+            else if (isLowestExcessStale)
+            {
+                // The collection may be balanced by now. If it is not, the next round tries the same donor again.
+                lowestExcess = spread.FindLowestExcess(targets);
+                isLowestExcessStale = false;
+            }
+            else
+            {
+                SetAside(best, result.IsThrottled);
+            }
         }
     }
 
@@ -99,67 +121,44 @@ internal sealed class CollectionBalancer
         }
     }
 
-    private void AddDonor(Candidate donor) => donors.Add((spread.GetExcess(donor.Id), donor.RelativeLoad, donor.Id));
+    private void AddDonor(Candidate donor) =>
+        donors.Add(new Donor(spread.GetExcess(donor.Id), donor.RelativeLoad, donor.Id));
 
-    private bool ShouldTryBestDonor()
+    private bool IsWorthTrying(Donor donor)
     {
         if (planning.IsBalancingLimitReached || throttledDonors.Count >= MaxThrottledDonors)
         {
             return false;
         }
 
-        var best = donors.Max;
-        var isBalanced = best.Excess < MinDonorExcess;
-        return !isBalanced && !MustYieldToThrottledDonor(best.Excess, best.Load);
+        var isBalanced = donor.Excess < MinDonorExcess;
+        return !isBalanced && !MustYieldToThrottledDonor(donor);
     }
 
-    // A donor that could keep its replicas must not take a target that a better donor is waiting for.
-    private bool MustYieldToThrottledDonor(int excess, UInt128 load)
+    // A move could fill the target that a throttled donor is waiting for. So a donor goes ahead only if it must give up
+    // a replica in any case, or if it ties with the best throttled donor.
+    private bool MustYieldToThrottledDonor(Donor donor)
     {
         if (throttledDonors.Count == 0)
         {
             return false;
         }
 
-        // Shares are rounded down, so some workers must hold one replica beyond their share.
-        var couldKeepReplicas = excess <= 1;
-        var bestThrottled = throttledDonors[0];
-        var isEquallyGood = excess == bestThrottled.Excess && load == bestThrottled.Load;
-        return couldKeepReplicas && !isEquallyGood;
+        var mayGoAhead = donor.Excess > UnavoidableExcess || donor.TiesWith(throttledDonors[0]);
+        return !mayGoAhead;
     }
 
-    private void PlanForBestDonor(ILookup<ulong, Shard> shardsByWorker)
+    private MoveSearchResult FindMove(Candidate donor, ILookup<ulong, Shard> shardsByWorker) =>
+        planning.ShouldTry(donor.Id)
+            ? new BalancingSearch(planning, donor, EvenCollectionGoal.Instance).Find(shardsByWorker[donor.Id])
+            : MoveSearchResult.None;
+
+    private void SetAside(Donor donor, bool isThrottled)
     {
-        var best = donors.Max;
-        donors.Remove(best);
-
-        var donor = planning.Pool.Find(best.Id)!;
-        var search = new BalancingSearch(planning, donor, balancesTotalCounts: false);
-        var found = planning.ShouldTry(donor.Id) ? search.Find(shardsByWorker[donor.Id]) : null;
-        if (found is { } move)
+        donors.Remove(donor);
+        if (isThrottled)
         {
-            planning.Add(move.Shard, MoveKind.Rebalance, donor.Id, move.Target, ExplainMove(donor));
-            isLowestExcessStale = true;
-
-            // The donor competes again, with its new excess and load.
-            AddDonor(donor);
-            return;
-        }
-
-        if (isLowestExcessStale)
-        {
-            // Perhaps there was no move because the collection is balanced by now. The next step checks that with a
-            // fresh value, and otherwise tries this donor again.
-            lowestExcess = spread.FindLowestExcess(targets);
-            isLowestExcessStale = false;
-            donors.Add(best);
-            return;
-        }
-
-        // The donor has no further move in this plan, so it is not put back.
-        if (search.IsThrottled)
-        {
-            throttledDonors.Add(best);
+            throttledDonors.Add(donor);
         }
     }
 
@@ -169,4 +168,12 @@ internal sealed class CollectionBalancer
     private static ILookup<ulong, Shard> GroupByWorker(IEnumerable<Shard> shards) => shards
         .SelectMany(shard => shard.Replicas, (shard, id) => (Shard: shard, WorkerId: id))
         .ToLookup(replica => replica.WorkerId, replica => replica.Shard);
+
+    // A donor's excess and load at the time when it was added to the set. The greater donor is the better one.
+    private readonly record struct Donor(int Excess, UInt128 Load, ulong Id) : IComparable<Donor>
+    {
+        public bool TiesWith(Donor other) => Excess == other.Excess && Load == other.Load;
+
+        public int CompareTo(Donor other) => (Excess, Load, Id).CompareTo((other.Excess, other.Load, other.Id));
+    }
 }

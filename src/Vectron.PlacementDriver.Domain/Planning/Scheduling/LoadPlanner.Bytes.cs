@@ -55,8 +55,8 @@ internal sealed partial class LoadPlanner
     {
         foreach (var (shard, bytes) in heavyShards)
         {
-            var wouldHelp = EvensBytes(donor, target, bytes) && KeepsSpread(shard, donor, target);
-            if (wouldHelp && IsAllowed(shard, donor, target))
+            var wouldHelp = EvensBytes(donor, target, bytes);
+            if (wouldHelp && KeepsCollectionSpread(shard, donor, target) && MayMoveBetween(shard, donor, target))
             {
                 PlanMove(shard, donor, target, ExplainByteOverload(donor));
                 return true;
@@ -66,7 +66,7 @@ internal sealed partial class LoadPlanner
         return false;
     }
 
-    // The target must not end up too full, nor the donor too far below its fair share.
+    // The move must improve the balance between the two, and must not leave the donor too far below its fair share.
     private bool EvensBytes(int donor, int target, long bytes) =>
         byteLoads.ImprovesBalance(donor, target, bytes) && byteLoads.CanSpare(donor, bytes);
 
@@ -116,10 +116,9 @@ internal sealed partial class LoadPlanner
                 continue;
             }
 
-            // IsAllowed checks each move alone. CanSwap checks that the pair keeps the spread and fits the move limits.
-            var areBothAllowed = IsAllowed(heavy.Shard, from: donor, to: target)
-                && IsAllowed(light.Shard, from: target, to: donor);
-            if (areBothAllowed && CanSwap(heavy.Shard, light.Shard, donor, target))
+            var isEachAllowedAlone = MayMoveBetween(heavy.Shard, from: donor, to: target)
+                && MayMoveBetween(light.Shard, from: target, to: donor);
+            if (isEachAllowedAlone && MayMoveTogether(heavy.Shard, light.Shard, donor, target))
             {
                 return light.Shard;
             }

@@ -13,7 +13,8 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <summary>
 /// The steps that balancing bytes and balancing queries share: finding movable shards, checking a move, and adding it
 /// to the plan. An overloaded worker, the donor, gives a heavy replica to a target. In a <em>swap</em>, the target
-/// gives a light replica back. Workers are identified by their positions in <see cref="MovePlanning.Pool"/>.
+/// gives a light replica back. Workers are identified by their positions in <see cref="MovePlanning.Pool"/>, and
+/// <c>from</c> and <c>to</c> are the ends of one move in either direction.
 /// </summary>
 internal sealed partial class LoadPlanner
 {
@@ -32,17 +33,17 @@ internal sealed partial class LoadPlanner
         foreach (var id in worker.Shards)
         {
             var shard = planning.Snapshot.Shards[id];
-            if (predicate(shard) && MayLeaveSource(shard, worker))
+            if (predicate(shard) && MayMoveAwayFrom(shard, worker))
             {
                 yield return shard;
             }
         }
     }
 
-    private bool MayLeaveSource(Shard shard, Worker source) =>
+    private bool MayMoveAwayFrom(Shard shard, Worker source) =>
         planning.CanPlanMove(shard)
         && HoldsIntactShard(source, shard)
-        && !planning.IsMoveThrottled(shard, MoveKind.Rebalance, source.Id)
+        && !planning.IsAtMoveLimit(shard, MoveKind.Rebalance, source.Id)
         && !CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard);
 
     private bool HoldsIntactShard(Worker worker, Shard shard) =>
@@ -51,12 +52,12 @@ internal sealed partial class LoadPlanner
         && planning.Snapshot.CountLiveReplicas(shard) == shard.Replicas.Length;
 
     // Whether a shard from FindMovableShards may go to this particular worker.
-    private bool IsAllowed(Shard shard, int from, int to) =>
+    private bool MayMoveBetween(Shard shard, int from, int to) =>
         planning.MayBalance(shard, GetWorkerId(from), GetWorker(to))
         && planning.Evaluate(GetWorker(to), shard, MoveKind.Rebalance, GetWorkerId(from)) == Verdict.Yes;
 
-    // A donor with one more replica needs no swap: a single move turns counts of 5 and 4 into 4 and 5, which
-    // RebalancePlanner will not undo. The counts are comparable only at equal capacities.
+    // With one more replica on the donor, a single move keeps the counts balanced: 5 and 4 become 4 and 5. The counts
+    // are comparable only at equal capacities.
     private bool DonorHasOneMoreReplica(int donor, int target)
     {
         var candidates = planning.Pool.All;
@@ -66,7 +67,7 @@ internal sealed partial class LoadPlanner
     }
 
     // A move must not spread a collection worse, because CollectionBalancer would undo it.
-    private bool KeepsSpread(Shard shard, int from, int to)
+    private bool KeepsCollectionSpread(Shard shard, int from, int to)
     {
         if (planning.Snapshot.FeatureLevel < FeatureLevels.CollectionSpread)
         {
@@ -78,12 +79,12 @@ internal sealed partial class LoadPlanner
         return spread.GetExcess(GetWorkerId(from)) > spread.GetExcess(GetWorkerId(to));
     }
 
-    // Checks the two moves of a swap together. The caller has checked each on its own with IsAllowed.
-    private bool CanSwap(Shard heavyShard, Shard lightShard, int donor, int target) =>
-        SwapKeepsSpread(heavyShard, lightShard, donor, target)
+    // Checks the two moves of a swap together. The caller has checked each on its own with MayMoveBetween.
+    private bool MayMoveTogether(Shard heavyShard, Shard lightShard, int donor, int target) =>
+        SwapKeepsCollectionSpread(heavyShard, lightShard, donor, target)
         && planning.HasRoomForSwap(heavyShard, lightShard, GetWorker(donor), GetWorker(target));
 
-    private bool SwapKeepsSpread(Shard heavyShard, Shard lightShard, int donor, int target)
+    private bool SwapKeepsCollectionSpread(Shard heavyShard, Shard lightShard, int donor, int target)
     {
         // A swap within one collection changes neither worker's count of its replicas.
         if (heavyShard.Collection == lightShard.Collection)
@@ -91,7 +92,8 @@ internal sealed partial class LoadPlanner
             return true;
         }
 
-        return KeepsSpread(heavyShard, donor, target) && KeepsSpread(lightShard, from: target, to: donor);
+        return KeepsCollectionSpread(heavyShard, from: donor, to: target)
+            && KeepsCollectionSpread(lightShard, from: target, to: donor);
     }
 
     private void PlanMove(Shard shard, int donor, int target, CodedMessage overload)
@@ -116,7 +118,7 @@ internal sealed partial class LoadPlanner
 
     private void AddMove(Shard shard, int from, int to, CodedMessage reason)
     {
-        planning.AddWithFullReason(shard, MoveKind.Rebalance, GetWorkerId(from), planning.Pool.All[to], reason);
+        planning.AddMoveWithFullReason(shard, MoveKind.Rebalance, GetWorkerId(from), planning.Pool.All[to], reason);
         byteLoads.MoveLoad(from, to, loadMap.GetBytes(shard.Id));
         if (Leads(from, shard))
         {

@@ -58,14 +58,14 @@ internal sealed partial class LoadPlanner
     {
         var canMove = target != donor
             && CanEveryPossibleLeaderTakeLoad(shard, queryRate, donor, target)
-            && IsAllowed(shard, donor, target);
+            && MayMoveBetween(shard, donor, target);
         if (!canMove)
         {
             return false;
         }
 
         var staysBalancedWithoutSwap = DonorHasOneMoreReplica(donor, target)
-            && KeepsSpread(shard, donor, target)
+            && KeepsCollectionSpread(shard, donor, target)
             && KeepsBytesBalanced(donor, target, loadMap.GetBytes(shard.Id));
         if (staysBalancedWithoutSwap)
         {
@@ -112,8 +112,8 @@ internal sealed partial class LoadPlanner
 
             var netMovedBytes = loadMap.GetBytes(leaderShard.Id) - loadMap.GetBytes(followerShard.Id);
             var isPartner = KeepsBytesBalanced(donor, target, netMovedBytes)
-                && IsAllowed(followerShard, from: target, to: donor)
-                && CanSwap(leaderShard, followerShard, donor, target);
+                && MayMoveBetween(followerShard, from: target, to: donor)
+                && MayMoveTogether(leaderShard, followerShard, donor, target);
             if (isPartner)
             {
                 return followerShard;

@@ -24,11 +24,54 @@ public static class MovePlanner
 
     /// <summary>
     /// Makes a forecast: plans the moves that will eventually be needed, regardless of the limits on concurrent moves,
-    /// as far as the <see cref="PlanBudget"/> allows.
+    /// as far as the <see cref="PlanBudget"/> allows. Paused kinds of moves are left out.
     /// </summary>
     /// <param name="snapshot">The state.</param>
     public static ImmutableArray<MoveStart> PlanAll(PlacementSnapshot snapshot) =>
         Plan(new MovePlanning(snapshot, enforcesMoveLimits: false));
+
+    /// <summary>Adds the fixes and then the balancing moves to a plan, except for the kinds that are paused.</summary>
+    /// <returns>All moves of the plan.</returns>
+    internal static ImmutableArray<MoveStart> Plan(MovePlanning planning, LoadMap? loads = null)
+    {
+        AddFixes(planning, planning.Snapshot.MaySchedule);
+        var areFixesDue = planning.Moves.Count > 0 || planning.HasThrottledMoves;
+        var waitsForFixes = areFixesDue && !planning.IsForecast;
+        if (planning.Snapshot.MaySchedule(SchedulingKind.Rebalance) && !waitsForFixes)
+        {
+            BalancingSteps.Plan(planning, loads);
+        }
+
+        return [.. planning.Moves];
+    }
+
+    /// <summary>Plans the moves that fix violations, regardless of pauses and limits.</summary>
+    /// <param name="snapshot">The state.</param>
+    /// <param name="scope">The only shards to fix; null for all.</param>
+    /// <param name="cancellationToken">Stops the planning.</param>
+    internal static ImmutableArray<MoveStart> PlanFixes(
+        PlacementSnapshot snapshot, ImmutableSortedSet<ulong>? scope, CancellationToken cancellationToken)
+    {
+        var planning = new MovePlanning(snapshot, enforcesMoveLimits: false, cancellationToken) { Scope = scope };
+        AddFixes(planning, isAllowed: _ => true);
+        return [.. planning.Moves];
+    }
+
+    private static void AddFixes(MovePlanning planning, Func<SchedulingKind, bool> isAllowed)
+    {
+        foreach (var checker in CheckerList.All)
+        {
+            if (checker.FixedBy is not { } kind)
+            {
+                continue;
+            }
+
+            if (isAllowed(kind) && !planning.IsMoveLimitReached)
+            {
+                checker.Plan(planning);
+            }
+        }
+    }
 
     /// <summary>
     /// Plans the <see cref="SchedulingKind.Rebalance"/> moves that may start now at an operator's request, even if a
@@ -47,7 +90,7 @@ public static class MovePlanner
 
         // The fixes of some checkers count as rebalancing too.
         AddFixes(planning, kind => kind == SchedulingKind.Rebalance);
-        BalancingSteps.Plan(planning, loads: null);
+        BalancingSteps.Plan(planning);
         return [.. planning.Moves];
     }
 
@@ -85,7 +128,7 @@ public static class MovePlanner
 
         // Plan as if there were no wait, and then see which of those moves the wait delays.
         var planning = new MovePlanning(NewcomerWait.Ignore(snapshot), enforcesMoveLimits: false);
-        BalancingSteps.Plan(planning, loads: null);
+        BalancingSteps.Plan(planning);
 
         var awaitedIds = new SortedSet<ulong>();
         foreach (var move in planning.Moves)
@@ -101,50 +144,7 @@ public static class MovePlanner
         return [.. awaitedIds];
     }
 
-    /// <summary>Plans the moves that fix violations, regardless of pauses and limits.</summary>
-    /// <param name="snapshot">The state.</param>
-    /// <param name="scope">The only shards to fix; null for all.</param>
-    /// <param name="cancellationToken">Stops the planning.</param>
-    internal static ImmutableArray<MoveStart> PlanFixes(
-        PlacementSnapshot snapshot, ImmutableSortedSet<ulong>? scope, CancellationToken cancellationToken)
-    {
-        var planning = new MovePlanning(snapshot, enforcesMoveLimits: false, cancellationToken) { Scope = scope };
-        AddFixes(planning, isAllowed: _ => true);
-        return [.. planning.Moves];
-    }
-
-    /// <summary>Adds the moves of all kinds that are not paused to a plan, and returns them.</summary>
-    internal static ImmutableArray<MoveStart> Plan(MovePlanning planning, LoadMap? loads = null)
-    {
-        AddFixes(planning, planning.Snapshot.MaySchedule);
-        var areFixesDue = planning.Moves.Count > 0 || planning.HasThrottledMoves;
-        var isForecast = !planning.Context.EnforcesMoveLimits;
-        var waitsForFixes = areFixesDue && !isForecast;
-        if (planning.Snapshot.MaySchedule(SchedulingKind.Rebalance) && !waitsForFixes)
-        {
-            BalancingSteps.Plan(planning, loads);
-        }
-
-        return [.. planning.Moves];
-    }
-
     // The end of the wait is 0 for a worker that is not a newcomer.
     private static bool HasNewcomer(PlacementSnapshot snapshot) =>
         snapshot.Workers.Values.Any(worker => NewcomerWait.GetEndUnixMs(snapshot, worker) != 0);
-
-    private static void AddFixes(MovePlanning planning, Func<SchedulingKind, bool> isAllowed)
-    {
-        foreach (var checker in CheckerList.All)
-        {
-            if (checker.FixedBy is not { } kind)
-            {
-                continue;
-            }
-
-            if (isAllowed(kind) && !planning.IsMoveLimitReached)
-            {
-                checker.Plan(planning);
-            }
-        }
-    }
 }

@@ -12,8 +12,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
-/// Collects the moves of one plan, and tracks their effect on the workers' replica counts. The limits on a plan's size
-/// are in <c>MovePlanning.Limits.cs</c>.
+/// Collects the moves of one plan, and tracks their effect on the workers' replica counts. The other parts of this
+/// class tell whether a shard may move (<c>Shards</c>), apply the limits on concurrent moves (<c>Limits</c>), and
+/// decide when planning stops (<c>Budget</c>).
 /// </summary>
 /// <remarks>
 /// A checker asks for a move with <see cref="AddReplicaOrWait"/> or <see cref="RemoveReplicaOrWait"/>. Either the move
@@ -36,8 +37,8 @@ internal sealed partial class MovePlanning
         Budget = new PlanBudget(cancellationToken);
         Health = new HealthContext(snapshot, Context);
         Targets = new TargetSearch(this);
-        isCutOff = new(IsSilentButSeenAsLeader);
-        canCopySafely = new(WouldNewReplicaBeComplete);
+        isCutOff = new(ComputeIsCutOff);
+        canCopySafely = new(ComputeCanCopySafely);
     }
 
     public PlacementSnapshot Snapshot { get; }
@@ -47,6 +48,9 @@ internal sealed partial class MovePlanning
     public HealthContext Health { get; }
 
     public TargetSearch Targets { get; }
+
+    /// <summary>Whether the plan ignores the limits on concurrent moves, to list all moves that are needed.</summary>
+    public bool IsForecast => !Context.EnforcesMoveLimits;
 
     /// <summary>The only shards whose violations are fixed; null for all shards.</summary>
     public ImmutableSortedSet<ulong>? Scope { get; init; }
@@ -67,79 +71,6 @@ internal sealed partial class MovePlanning
     public CandidatePool GetPool(Shard shard) => Snapshot.FeatureLevel >= FeatureLevels.CollectionSpread
         ? GetOrCreatePool(Context.GetMatchingWorkers(shard))
         : Pool;
-
-    /// <summary>
-    /// Whether automatic balancing may make a move. It must not move a replica that an operator placed. Nor may it use
-    /// the shard's last spare worker if that worker has just joined, because a coming drain may need it as its target.
-    /// </summary>
-    public bool MayBalance(Shard shard, ulong sourceId, Worker target) =>
-        !WasPlacedByHand(shard, sourceId)
-        && !NewcomerWait.DelaysMove(Snapshot, Context.GetMatchingWorkers(shard), shard, target);
-
-    /// <summary>Whether this plan has a move for a shard.</summary>
-    public bool IsPlanned(Shard shard) => plannedShardIds.Contains(shard.Id);
-
-    /// <summary>Whether a shard has a move in this plan or in progress. Another move must wait for it.</summary>
-    public bool HasPendingMove(Shard shard) => IsPlanned(shard) || shard.IsMoving;
-
-    /// <summary>Whether a shard has neither a pending move nor another obstacle, such as a reshape.</summary>
-    public bool CanPlanMove(Shard shard) => !IsPlanned(shard) && MoveStartRule.FindObstacle(Snapshot, shard) is null;
-
-    /// <summary>Whether a new replica of a shard would be complete.</summary>
-    public bool CanCopySafely(ulong shardId) => canCopySafely.IsTrueFor(shardId);
-
-    /// <summary>Returns the reason to wait if the shard is busy or any replica is not live; otherwise null.</summary>
-    public Wait? CheckIdleAndFullyLive(Shard shard)
-    {
-        if (!CanPlanMove(shard))
-        {
-            return new Wait(WaitReason.Busy, shard);
-        }
-
-        foreach (var replica in Snapshot.GetReplicas(shard))
-        {
-            if (replica.IsLive)
-            {
-                continue;
-            }
-
-            if (Snapshot.CountLiveReplicas(shard) <= shard.Replicas.Length / 2)
-            {
-                return new Wait(WaitReason.NoMajority, shard);
-            }
-
-            var reason = replica.IsDead ? WaitReason.NotIntact : WaitReason.NotDeadYet;
-            return new Wait(reason, shard, replica.WorkerId);
-        }
-
-        return null;
-    }
-
-    /// <summary>
-    /// Returns why an optional move must wait; null if it may start. Such a move only places an intact shard better.
-    /// </summary>
-    public Wait? FindWaitForOptionalMove(Shard shard)
-    {
-        if (Snapshot.FeatureLevel < FeatureLevels.PlacementFixes)
-        {
-            return new Wait(WaitReason.FeatureLevel, shard);
-        }
-
-        if (CheckIdleAndFullyLive(shard) is { } wait)
-        {
-            return wait;
-        }
-
-        if (shard.Replicas.Length != shard.ReplicationFactor)
-        {
-            return new Wait(WaitReason.NotIntact, shard);
-        }
-
-        return IsOptionalMoveLimitReached ? RecordThrottledMove(shard) : null;
-    }
-
-    /// <summary>Whether a silent worker has only lost contact with the driver, and still serves its shards.</summary>
-    public bool IsCutOff(ulong workerId) => isCutOff.IsTrueFor(workerId);
 
     /// <summary>Plans a replica for a shard on the best worker that every decider allows.</summary>
     /// <param name="shard">A shard for which <see cref="CanPlanMove"/> is true.</param>
@@ -163,17 +94,23 @@ internal sealed partial class MovePlanning
             return wait;
         }
 
-        var choice = new TargetChoice(this, shard, kind, sourceId, neighbourLimit);
-        if (choice.Choose() is { } target)
+        if (IsAtMoveLimit(shard, kind, sourceId))
         {
-            Add(shard, kind, sourceId, target, reason);
+            return RecordWaitForLimit(shard);
+        }
+
+        var choice = new TargetChoice(this, shard, kind, sourceId, neighbourLimit);
+        var result = choice.Choose();
+        if (result.Move is { } move)
+        {
+            AddMove(shard, kind, sourceId, move.Target, reason);
             return null;
         }
 
-        if (choice.IsThrottled)
+        if (result.IsThrottled)
         {
             RecordBusyTarget();
-            return RecordThrottledMove(shard);
+            return RecordWaitForLimit(shard);
         }
 
         // This worker could be the target if it had not just changed its location or size.
@@ -189,24 +126,29 @@ internal sealed partial class MovePlanning
     /// <returns>Why no move was planned; null if one was.</returns>
     public Wait? RemoveReplicaOrWait(Shard shard, MoveKind kind, ulong sourceId, CodedMessage reason)
     {
-        var wait = FindWaitForSource(shard, kind, sourceId);
-        if (wait is null)
+        if (FindWaitForSource(shard, kind, sourceId) is { } wait)
         {
-            RecordMove(shard, kind, sourceId, targetId: 0, reason);
+            return wait;
         }
 
-        return wait;
+        if (IsAtMoveLimit(shard, kind, sourceId))
+        {
+            return RecordWaitForLimit(shard);
+        }
+
+        RecordMove(shard, kind, sourceId, targetId: 0, reason);
+        return null;
     }
 
     /// <summary>Plans a move to a target that was already chosen. Adds the target's load to the reason text.</summary>
-    public void Add(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage reason)
+    public void AddMove(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage reason)
     {
         var fullReason = MessageCode.PlanTarget.With(reason, target.Id, target.Load, GetPool(shard).Count);
-        AddWithFullReason(shard, kind, sourceId, target, fullReason);
+        AddMoveWithFullReason(shard, kind, sourceId, target, fullReason);
     }
 
     /// <summary>Plans a move to a target that was already chosen. Adds nothing to the reason text.</summary>
-    public void AddWithFullReason(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage reason)
+    public void AddMoveWithFullReason(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage reason)
     {
         RecordMove(shard, kind, sourceId, target.Id, reason);
         foreach (var (_, pool) in pools)
@@ -221,49 +163,6 @@ internal sealed partial class MovePlanning
     /// </summary>
     public Verdict Evaluate(Worker worker, Shard shard, MoveKind kind, ulong sourceId) =>
         DeciderChain.EvaluateShard(new PlacementRequest(Context, worker, shard, kind, sourceId));
-
-    private bool IsSilentButSeenAsLeader(ulong workerId) => MoveObstacle.FindLivenessWitness(Snapshot, workerId) != 0;
-
-    private bool WouldNewReplicaBeComplete(ulong shardId) =>
-        Snapshot.FindShard(shardId) is { } shard && !CopyRule.NewReplicaMayBeEmpty(Snapshot, shard);
-
-    private static bool WasPlacedByHand(Shard shard, ulong workerId) => shard.PlacedByHand?.Contains(workerId) == true;
-
-    private Wait? FindWaitForSource(Shard shard, MoveKind kind, ulong sourceId)
-    {
-        // The source replica must stay if its replacement might be empty.
-        if (!CopyRule.MayReplace(Snapshot, shard, kind, sourceId, target: null))
-        {
-            return new Wait(WaitReason.CopyKept, shard, sourceId, kind);
-        }
-
-        // A recent change of a worker's location or size may be a mistake, so the moves that it causes wait.
-        if (FindRecentlyChangedWorker(shard, kind, sourceId) is { } changedId)
-        {
-            return new Wait(WaitReason.WorkerChanged, shard, changedId);
-        }
-
-        return IsMoveThrottled(shard, kind, sourceId) ? RecordThrottledMove(shard) : null;
-    }
-
-    private ulong? FindRecentlyChangedWorker(Shard shard, MoveKind kind, ulong sourceId)
-    {
-        foreach (var id in shard.Replicas)
-        {
-            var mayHaveCausedMove = kind switch
-            {
-                MoveKind.Rule => id == sourceId,
-                MoveKind.Rebalance => true, // The spread over zones and racks depends on all replicas.
-                _ => false,
-            };
-            if (mayHaveCausedMove && WorkerChange.HoldsMoves(Snapshot, Snapshot.Workers[id]))
-            {
-                return id;
-            }
-        }
-
-        return null;
-    }
 
     private CandidatePool GetOrCreatePool(MatchingWorkers workers)
     {

@@ -16,115 +16,121 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// loads, and balancing never oscillates or makes things worse. To keep the number of moves low, the planner always
 /// takes replicas from the most loaded workers first.
 /// </remarks>
-internal static class RebalancePlanner
+internal sealed class RebalancePlanner
 {
+    private readonly MovePlanning planning;
+
+    // The workers that are still to be tried as donors, sorted by load. At first, these are all workers of the pool.
+    private readonly SortedSet<Candidate> remainingDonors;
+
+    // The first donor whose move must wait until other moves have finished; null while there is none.
+    private Candidate? firstThrottledDonor;
+
+    private RebalancePlanner(MovePlanning planning)
+    {
+        this.planning = planning;
+        remainingDonors = new SortedSet<Candidate>(planning.Pool.All, LoadComparer.Instance);
+    }
+
     public static void Plan(MovePlanning planning)
     {
-        if (planning.Pool.Count < 2)
+        if (planning.Pool.Count >= 2)
         {
-            return;
+            new RebalancePlanner(planning).Balance();
         }
+    }
 
-        // The first donor that was throttled: its move has to wait until other moves have finished.
-        Candidate? waitingDonor = null;
-
-        // Each round takes the most loaded worker out of the set, and puts it back if it gave up a replica.
-        var workersByLoad = new SortedSet<Candidate>(planning.Pool.All, LoadComparer.Instance);
-        while (workersByLoad.Count > 0 && !planning.IsBalancingLimitReached)
+    // Each round takes the most loaded donor out of the set. The donor is put back if it gives up a replica.
+    private void Balance()
+    {
+        while (remainingDonors.Count > 0 && !planning.IsBalancingLimitReached)
         {
-            var donor = workersByLoad.Max!;
-
-            // Moving a less loaded donor's replica out of turn could cause an unnecessary move later.
-            var isHeavierDonorWaiting = waitingDonor is not null && waitingDonor.CompareLoad(donor) > 0;
-            if (isHeavierDonorWaiting)
+            var donor = remainingDonors.Max!;
+            if (MustYieldToThrottledDonor(donor))
             {
                 return;
             }
 
-            workersByLoad.Remove(donor);
-            if (!CanOffloadToLeastLoaded(planning, donor, workersByLoad))
+            remainingDonors.Remove(donor);
+            if (CanOffloadToLeastLoaded(donor))
+            {
+                PlanForDonor(donor);
+            }
+            else if (planning.Pool.HasUniformCapacity)
             {
                 // With equal capacities, no less loaded donor can give up a replica either.
-                if (planning.Pool.HasUniformCapacity)
-                {
-                    return;
-                }
-
-                continue;
-            }
-
-            if (FindMove(planning, donor, out var isThrottled) is { } move)
-            {
-                AddMove(planning, workersByLoad, move.Shard, donor, move.Target.Id);
-                workersByLoad.Add(donor);
-            }
-            else if (isThrottled)
-            {
-                waitingDonor ??= donor;
+                return;
             }
         }
     }
 
-    // Whether the donor would still be at least as loaded as the least loaded worker after giving it a replica. This is
-    // only a quick check: FindMove chooses the actual target.
-    private static bool CanOffloadToLeastLoaded(
-        MovePlanning planning, Candidate donor, SortedSet<Candidate> workersByLoad)
-    {
-        var receiver = FindLeastLoadedReceiver(planning, workersByLoad);
-        return receiver is not null && donor.CanOffloadTo(receiver);
-    }
+    // Moving a less loaded donor's replica out of turn could cause an unnecessary move later.
+    private bool MustYieldToThrottledDonor(Candidate donor) =>
+        firstThrottledDonor is not null && firstThrottledDonor.CompareLoad(donor) > 0;
+
+    // This is only a quick check: FindMove chooses the actual target.
+    private bool CanOffloadToLeastLoaded(Candidate donor) =>
+        FindLeastLoadedReceiver() is { } receiver && donor.CanOffloadTo(receiver);
 
     // Skips workers that cannot take replicas. Otherwise such a worker would remain the least loaded, and every plan
     // would needlessly try to move every shard of every other worker to it.
-    private static Candidate? FindLeastLoadedReceiver(MovePlanning planning, SortedSet<Candidate> workersByLoad)
+    private Candidate? FindLeastLoadedReceiver()
     {
-        // The pool is asked first, because it also has the workers that were taken out of the set.
-        if (CanReceive(planning, planning.Pool.LeastLoaded))
+        var leastLoadedOfAll = planning.Pool.LeastLoaded;
+        if (CanReceive(leastLoadedOfAll))
         {
-            return planning.Pool.LeastLoaded;
+            return leastLoadedOfAll;
         }
 
-        return workersByLoad.FirstOrDefault(candidate => CanReceive(planning, candidate));
+        // The pool does not tell which worker comes next by load, but the remaining donors are in that order.
+        return remainingDonors.FirstOrDefault(CanReceive);
     }
 
-    private static bool CanReceive(MovePlanning planning, Candidate candidate) =>
+    private bool CanReceive(Candidate candidate) =>
         !candidate.Worker.IsUnstableAt(planning.Snapshot.ClockUnixMs)
         && !DiskSpaceDecider.IsTooFullToBalance(planning.Context, candidate.Worker);
 
-    private static (Shard Shard, Candidate Target)? FindMove(
-        MovePlanning planning, Candidate donor, out bool isThrottled)
+    private void PlanForDonor(Candidate donor)
+    {
+        var result = FindMove(donor);
+        if (result.Move is { } move)
+        {
+            AddMove(move.Shard, donor, move.Target.Id);
+            remainingDonors.Add(donor);
+        }
+        else if (result.IsThrottled)
+        {
+            firstThrottledDonor ??= donor;
+        }
+    }
+
+    private MoveSearchResult FindMove(Candidate donor)
     {
         var isWorthSearching = planning.ShouldTry(donor.Id) && donor.Worker.Shards.Any(planning.CanCopySafely);
         if (!isWorthSearching)
         {
-            isThrottled = false;
-            return null;
+            return MoveSearchResult.None;
         }
 
         if (planning.Snapshot.FeatureLevel < FeatureLevels.CollectionSpread)
         {
-            var firstMoveSearch = new FirstMoveSearch(planning, donor);
-            var firstMove = firstMoveSearch.Find();
-            isThrottled = firstMoveSearch.IsThrottled;
-            return firstMove;
+            return new FirstFitSearch(planning, donor).Find();
         }
 
-        var search = new BalancingSearch(planning, donor, balancesTotalCounts: true);
-        var bestMove = search.Find(donor.Worker.Shards.Select(id => planning.Snapshot.Shards[id]));
-        isThrottled = search.IsThrottled;
-        return bestMove;
+        var shards = donor.Worker.Shards.Select(id => planning.Snapshot.Shards[id]);
+        return new BalancingSearch(planning, donor, EvenTotalsGoal.Instance).Find(shards);
     }
 
-    private static void AddMove(
-        MovePlanning planning, SortedSet<Candidate> workersByLoad, Shard shard, Candidate donor, ulong targetId)
+    private void AddMove(Shard shard, Candidate donor, ulong targetId)
     {
-        // The search may have used the collection's own pool, but the set holds candidates of the pool of all workers.
+        // A collection with placement rules has a pool of its own, with other Candidate objects for the same workers.
+        // The search may have returned one of those, but the set needs the one from planning.Pool.
         var target = planning.Pool.Find(targetId)!;
         var reason = MessageCode.PlanManyReplicas.With(donor.Id, donor.Load);
 
-        // The set is sorted by load, so the target must be out of the set while the move changes its load.
-        workersByLoad.Remove(target);
-        planning.Add(shard, MoveKind.Rebalance, donor.Id, target, reason);
-        workersByLoad.Add(target);
+        // The move changes the target's load, so the target must be out of the sorted set meanwhile.
+        remainingDonors.Remove(target);
+        planning.AddMove(shard, MoveKind.Rebalance, donor.Id, target, reason);
+        remainingDonors.Add(target);
     }
 }

@@ -5,7 +5,8 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
 /// The choice below the feature level <c>RepairsFirst</c>: the best worker that is free to start a move. If that worker
-/// is not reliable, a reliable one is preferred, unless it has more of the shard's replicas in its zone or rack.
+/// is not reliable, the move goes to a reliable worker or waits for one, unless all of those have more
+/// <em>neighbours</em>: replicas of the shard in their zone or rack.
 /// </summary>
 /// <remarks>
 /// A worker is not reliable if it recently failed to start a shard, if a stalled move waits for it, or if its location
@@ -13,43 +14,39 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// </remarks>
 internal sealed partial class TargetChoice
 {
-    private Candidate? ChooseFirstFree()
+    private MoveSearchResult ChooseFirstFree()
     {
-        var target = FindFreeAndUpdateThrottled(filter: _ => true);
-        if (target is null || IsReliable(target))
+        var anyWorker = FindFree(filter: _ => true);
+        if (anyWorker.Move is not { } move || IsReliable(move.Target))
         {
-            return target;
+            return anyWorker;
         }
 
-        var neighbours = CountNeighbours(target);
-        var reliable =
-            FindFreeAndUpdateThrottled(other => IsReliable(other) && HasAtMostNeighbours(other, neighbours));
-        if (reliable is not null)
-        {
-            return reliable;
-        }
-
-        // IsThrottled comes from the second search: a reliable worker is only busy, so the move waits for it.
-        return IsThrottled ? null : target;
+        var neighbours = CountNeighbours(move.Target);
+        var reliableWorker = FindFree(other => IsReliable(other) && HasAtMostNeighbours(other, neighbours));
+        return reliableWorker.IsNone ? anyWorker : reliableWorker;
     }
 
-    private Candidate? FindFreeAndUpdateThrottled(Func<Candidate, bool> filter)
+    // Finds the best free worker that passes the filter. The result is throttled if there are only busy ones.
+    private MoveSearchResult FindFree(Func<Candidate, bool> filter)
     {
-        IsThrottled = false;
-        return Find(candidate =>
+        var isAnyBusy = false;
+        var free = Find(candidate =>
         {
             if (!filter(candidate))
             {
                 return false;
             }
 
-            var verdict = Evaluate(candidate);
-            if (verdict == Verdict.Throttle)
-            {
-                IsThrottled = true;
-            }
-
+            var verdict = EvaluateAndNoteChangedWorker(candidate);
+            isAnyBusy |= verdict == Verdict.Throttle;
             return verdict == Verdict.Yes;
         });
+        if (free is not null)
+        {
+            return MoveSearchResult.Found(shard, free);
+        }
+
+        return isAnyBusy ? MoveSearchResult.Throttled : MoveSearchResult.None;
     }
 }

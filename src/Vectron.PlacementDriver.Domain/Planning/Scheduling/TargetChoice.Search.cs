@@ -16,96 +16,18 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 internal sealed partial class TargetChoice
 {
     // Whether the worker of a remaining replica has just changed its location or size.
-    private readonly bool hasChangedReplica =
-        shard.Replicas.Any(id => id != sourceId && HasJustChanged(planning.Snapshot, id));
+    private readonly bool hasReplicaOnChangedWorker =
+        shard.Replicas.Any(id => id != sourceId && HasJustChanged(planning.Snapshot, planning.Snapshot.FindWorker(id)));
 
     /// <summary>
-    /// A worker that could be the target if it had not just changed its location or size; null for none. See
-    /// <see cref="WorkerChange"/>. <see cref="Evaluate"/> sets this when it rejects such a worker.
+    /// The last worker that <see cref="Choose"/> rejected only because it had just changed its location or size; null
+    /// for none.
     /// </summary>
     public ulong? ChangedWorkerId { get; private set; }
 
-    private static bool HasJustChanged(PlacementSnapshot state, ulong workerId) =>
-        state.FindWorker(workerId) is { } worker && WorkerChange.HoldsMoves(state, worker);
-
-    // The worker may be the target, and the move can start now.
-    private bool IsFree(Candidate candidate) => Evaluate(candidate) == Verdict.Yes;
-
-    // The worker may be the target, but the move may have to wait for other moves.
-    private bool IsFreeOrBusy(Candidate candidate) => Evaluate(candidate) != Verdict.No;
-
-    private Verdict Evaluate(Candidate candidate)
-    {
-        if (!Topology.IsBelowNeighbourLimit(snapshot, shard, candidate.Worker.Location, sourceId, neighbourLimit))
-        {
-            return Verdict.No;
-        }
-
-        var verdict = planning.Evaluate(candidate.Worker, shard, kind, sourceId);
-        if (verdict == Verdict.No)
-        {
-            return Verdict.No;
-        }
-
-        var canWait = kind is MoveKind.Rule or MoveKind.Rebalance;
-        if (canWait && WorkerChange.HoldsMoves(snapshot, candidate.Worker))
-        {
-            ChangedWorkerId = candidate.Id;
-            return Verdict.No;
-        }
-
-        return verdict;
-    }
-
-    private (int InZone, int InRack) CountNeighbours(Candidate candidate)
-    {
-        var location = WorkerChange.GetSettledLocation(snapshot, candidate.Worker);
-        return Topology.CountNeighbours(snapshot, shard, location, sourceId, usesSettledLocations: hasChangedReplica);
-    }
-
-    private bool HasFewerNeighbours(Candidate candidate, (int InZone, int InRack) neighbours) =>
-        CountNeighbours(candidate).CompareTo(neighbours) < 0;
-
-    private bool HasAtMostNeighbours(Candidate candidate, (int InZone, int InRack) neighbours) =>
-        CountNeighbours(candidate).CompareTo(neighbours) <= 0;
-
-    // Returns the best worker that canReceive accepts. neighboursToMatch only narrows the search, so canReceive must
-    // compare the neighbours itself.
-    private Candidate? Find(Func<Candidate, bool> canReceive, (int InZone, int InRack)? neighboursToMatch = null)
-    {
-        var minSeparation = NeedsOwnZone(neighboursToMatch) ? Separation.Zone : Separation.Worker;
-
-        // Targets.Find runs the search only if its cheap checks pass. It wraps canReceive to count the planning steps.
-        return planning.Targets.Find(shard, kind, sourceId, neighbourLimit, canReceive, search: countedCanReceive =>
-        {
-            var pool = planning.GetPool(shard);
-            var others = planning.Targets.GetOtherReplicaLocations(shard, sourceId);
-            return pool.FindBest(others, minSeparation, donor: null, countedCanReceive);
-        });
-    }
-
-    // Whether the search can skip the zones that hold another replica of the shard.
-    private bool NeedsOwnZone((int InZone, int InRack)? neighboursToMatch)
-    {
-        // The target must stay below the limit, and the only count below (1, 0) is (0, 0). The limit uses the reported
-        // locations, as the pool does, so a recent change does not matter here.
-        if (neighbourLimit is (InZone: 1, InRack: 0))
-        {
-            return true;
-        }
-
-        // The pool would skip a changed replica's new zone, although the replica still counts in its former zone.
-        if (hasChangedReplica)
-        {
-            return false;
-        }
-
-        return neighboursToMatch is (InZone: 0, InRack: 0);
-    }
-
     private Candidate? FindBestSpread()
     {
-        var target = Find(IsFreeOrBusy);
+        var target = Find(IsAllowed);
         if (target is null)
         {
             return null;
@@ -123,7 +45,7 @@ internal sealed partial class TargetChoice
     // So after a change, the first choice of Find may not have the fewest neighbours.
     private Candidate? FindBetterSpreadAfterChange(Candidate target)
     {
-        var hasRecentChange = hasChangedReplica || WorkerChange.HoldsMoves(snapshot, target.Worker);
+        var hasRecentChange = hasReplicaOnChangedWorker || HasJustChanged(snapshot, target.Worker);
         if (!hasRecentChange)
         {
             return null;
@@ -135,6 +57,80 @@ internal sealed partial class TargetChoice
             return null;
         }
 
-        return Find(other => HasFewerNeighbours(other, neighbours) && IsFreeOrBusy(other));
+        return Find(other => HasFewerNeighbours(other, neighbours) && IsAllowed(other));
     }
+
+    // Returns the best worker that isAcceptable accepts. minSeparation only saves work: with Separation.Zone, the
+    // search skips the zones that hold another replica.
+    private Candidate? Find(Func<Candidate, bool> isAcceptable, Separation minSeparation = Separation.Worker)
+    {
+        // The limit is exclusive and counts reported locations, so "fewer than one in the zone" needs an empty zone.
+        var limitNeedsOwnZone = neighbourLimit is (InZone: 1, InRack: 0);
+        var separation = limitNeedsOwnZone ? Separation.Zone : minSeparation;
+        return planning.Targets.Find(shard, kind, sourceId, neighbourLimit, isAcceptable, SearchPool);
+
+        Candidate? SearchPool(Func<Candidate, bool> isAcceptableCounted)
+        {
+            var pool = planning.GetPool(shard);
+            var others = planning.Targets.GetOtherReplicaLocations(shard, sourceId);
+            return pool.FindBest(others, separation, donor: null, isAcceptableCounted);
+        }
+    }
+
+    // Returns the minSeparation for a search that accepts only workers with at most these neighbours.
+    private Separation GetSeparationToMatch((int InZone, int InRack) neighbours)
+    {
+        // The search would skip the new zone of a changed worker, although its replica still counts in the former zone.
+        if (hasReplicaOnChangedWorker)
+        {
+            return Separation.Worker;
+        }
+
+        return neighbours is (InZone: 0, InRack: 0) ? Separation.Zone : Separation.Worker;
+    }
+
+    // The worker may be the target, and the move can start now.
+    private bool IsFree(Candidate candidate) => EvaluateAndNoteChangedWorker(candidate) == Verdict.Yes;
+
+    // The worker may be the target, but the move may have to wait for other moves.
+    private bool IsAllowed(Candidate candidate) => EvaluateAndNoteChangedWorker(candidate) != Verdict.No;
+
+    private Verdict EvaluateAndNoteChangedWorker(Candidate candidate)
+    {
+        if (!Topology.IsBelowNeighbourLimit(snapshot, shard, candidate.Worker.Location, sourceId, neighbourLimit))
+        {
+            return Verdict.No;
+        }
+
+        var verdict = planning.Evaluate(candidate.Worker, shard, kind, sourceId);
+        if (verdict == Verdict.No)
+        {
+            return Verdict.No;
+        }
+
+        var canWait = kind is MoveKind.Rule or MoveKind.Rebalance;
+        if (canWait && HasJustChanged(snapshot, candidate.Worker))
+        {
+            ChangedWorkerId = candidate.Id;
+            return Verdict.No;
+        }
+
+        return verdict;
+    }
+
+    private (int InZone, int InRack) CountNeighbours(Candidate candidate)
+    {
+        var location = WorkerChange.GetSettledLocation(snapshot, candidate.Worker);
+        return Topology.CountNeighbours(
+            snapshot, shard, location, sourceId, usesSettledLocations: hasReplicaOnChangedWorker);
+    }
+
+    private bool HasFewerNeighbours(Candidate candidate, (int InZone, int InRack) neighbours) =>
+        CountNeighbours(candidate).CompareTo(neighbours) < 0;
+
+    private bool HasAtMostNeighbours(Candidate candidate, (int InZone, int InRack) neighbours) =>
+        CountNeighbours(candidate).CompareTo(neighbours) <= 0;
+
+    private static bool HasJustChanged(PlacementSnapshot state, Worker? worker) =>
+        worker is not null && WorkerChange.HoldsMoves(state, worker);
 }

@@ -3,7 +3,6 @@ using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Placement.Deciders;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
-using Vectron.PlacementDriver.Domain.Workers;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
@@ -28,50 +27,47 @@ internal sealed partial class TargetChoice(
 {
     private readonly PlacementSnapshot snapshot = planning.Snapshot;
 
-    /// <summary>Whether a limit on concurrent moves is the reason why no target was chosen.</summary>
-    public bool IsThrottled { get; private set; }
-
-    /// <summary>Returns the target; null if the move must wait.</summary>
-    public Candidate? Choose() =>
+    public MoveSearchResult Choose() =>
         snapshot.FeatureLevel >= FeatureLevels.RepairsFirst ? ChooseBySpread() : ChooseFirstFree();
 
-    private Candidate? ChooseBySpread()
+    private MoveSearchResult ChooseBySpread()
     {
         // 1. Find a worker with the fewest neighbours. Steps 2 to 4 choose among the workers with equally few.
-        if (FindBestSpread() is not { } target)
+        if (FindBestSpread() is not { } bestSpread)
         {
-            return null;
+            return MoveSearchResult.None;
         }
 
-        // 2. Prefer a reliable worker.
-        var neighbours = CountNeighbours(target);
-        if (!IsReliable(target))
-        {
-            target = FindReliable(neighbours) ?? target;
-        }
+        var neighbours = CountNeighbours(bestSpread);
 
-        // 3. Find a free worker. Only a reliable worker may take the place of a reliable target.
-        var needsReliable = IsReliable(target);
+        // 2. Prefer a reliable worker. If there is one, steps 3 and 4 accept only reliable workers.
+        var preferred = PreferReliable(bestSpread, neighbours);
+        var needsReliable = IsReliable(preferred);
         bool IsAcceptable(Candidate other) => IsFreeAndAsGood(other, neighbours, needsReliable);
 
-        var free = IsFree(target) ? target : Find(IsAcceptable, neighbours);
+        // 3. Find a free worker.
+        var free = IsFree(preferred) ? preferred : Find(IsAcceptable, GetSeparationToMatch(neighbours));
         if (free is null)
         {
-            IsThrottled = true;
-            return FindWorseSpreadIfUrgent(busyTarget: target);
+            return WaitOrAcceptWorseSpread(busyTarget: preferred);
         }
 
         // 4. Prefer the worker furthest below its share, and then the one with the fewest replicas for its size.
-        return planning.SpreadsCollections ? PreferLowestExcess(free, needsReliable, IsAcceptable) : free;
+        var target = planning.SpreadsCollections ? PreferLowestExcess(free, needsReliable, IsAcceptable) : free;
+        return MoveSearchResult.Found(shard, target);
     }
 
-    private Candidate? FindReliable((int InZone, int InRack) neighbours) =>
-        Find(other => IsReliable(other) && HasAtMostNeighbours(other, neighbours) && IsFreeOrBusy(other), neighbours);
+    private Candidate PreferReliable(Candidate target, (int InZone, int InRack) neighbours) =>
+        IsReliable(target) ? target : FindReliable(neighbours) ?? target;
+
+    private Candidate? FindReliable((int InZone, int InRack) neighbours) => Find(
+        other => IsReliable(other) && HasAtMostNeighbours(other, neighbours) && IsAllowed(other),
+        GetSeparationToMatch(neighbours));
 
     private bool IsFreeAndAsGood(Candidate candidate, (int InZone, int InRack) neighbours, bool needsReliable)
     {
         // Skip a busy worker early, before IsFree asks all the deciders.
-        if (planning.IsMoveThrottled(shard, kind, sourceId, candidate.Worker))
+        if (planning.IsAtMoveLimit(shard, kind, sourceId, candidate.Worker))
         {
             return false;
         }
@@ -86,22 +82,23 @@ internal sealed partial class TargetChoice(
 
     // If all targets with the best spread are busy, the move normally waits. But a shard that lacks a replica does not
     // wait for a slow worker, because a missing replica is worse than a crowded zone.
-    private Candidate? FindWorseSpreadIfUrgent(Candidate busyTarget)
+    private MoveSearchResult WaitOrAcceptWorseSpread(Candidate busyTarget)
     {
         var isReplicaMissing = kind is MoveKind.Repair or MoveKind.FillUp;
-        if (isReplicaMissing && planning.Context.InFlight.IsSlowTarget(busyTarget.Id))
+        var acceptsWorseSpread = isReplicaMissing && planning.Context.InFlight.IsSlowTarget(busyTarget.Id);
+        if (acceptsWorseSpread && Find(other => IsReliable(other) && IsFree(other)) is { } target)
         {
-            return Find(other => IsReliable(other) && IsFree(other));
+            return MoveSearchResult.Found(shard, target);
         }
 
-        return null;
+        return MoveSearchResult.Throttled;
     }
 
-    private Candidate PreferLowestExcess(Candidate target, bool isReliable, Func<Candidate, bool> isAcceptable)
+    private Candidate PreferLowestExcess(Candidate target, bool needsReliable, Func<Candidate, bool> isAcceptable)
     {
         // With equal capacities, a reliable worker that holds nothing of the collection needs no further search.
         var spread = planning.Health.GetSpread(shard.Collection);
-        if (isReliable && spread.GetCount(target.Id) == 0 && planning.GetPool(shard).HasUniformCapacity)
+        if (needsReliable && spread.GetCount(target.Id) == 0 && planning.GetPool(shard).HasUniformCapacity)
         {
             return target;
         }
@@ -113,5 +110,5 @@ internal sealed partial class TargetChoice(
 
     private bool IsReliable(Candidate candidate) => !FailedStartDecider.ShouldAvoid(snapshot, candidate.Worker)
         && !planning.Context.InFlight.IsSlowTarget(candidate.Id)
-        && !WorkerChange.HoldsMoves(snapshot, candidate.Worker);
+        && !HasJustChanged(snapshot, candidate.Worker);
 }

@@ -10,7 +10,8 @@ internal sealed class TargetSearch(MovePlanning planning)
     private readonly TargetSearchLimiter limiter = new(planning);
 
     /// <summary>Searches all workers, and returns the best worker that is acceptable; null if there is none.</summary>
-    public delegate Candidate? FullSearch(Func<Candidate, bool> isAcceptable);
+    /// <param name="isAcceptableCounted">The caller's predicate, wrapped so that each call counts as work.</param>
+    public delegate Candidate? FullSearch(Func<Candidate, bool> isAcceptableCounted);
 
     /// <summary>
     /// Finds the best worker for a replica; null if there is none. Two cheap checks come first, and the caller's full
@@ -20,8 +21,8 @@ internal sealed class TargetSearch(MovePlanning planning)
     /// <param name="kind">The kind of move.</param>
     /// <param name="sourceId">The worker whose replica leaves; 0 for none.</param>
     /// <param name="neighbourLimit">
-    /// The target must have fewer neighbours than this; null for no limit. Neighbours are the shard's other replicas in
-    /// the same zone or rack. The zone counts are compared first, and the rack counts break a tie.
+    /// The search is skipped if no location has fewer neighbours than this; null for no limit. Neighbours are the
+    /// shard's other replicas in the same zone or rack. The caller's predicate must apply the limit to each worker.
     /// </param>
     /// <param name="isAcceptable">Whether a worker is acceptable.</param>
     /// <param name="search">The full search.</param>
@@ -44,12 +45,12 @@ internal sealed class TargetSearch(MovePlanning planning)
             return null;
         }
 
-        return search(candidate => limiter.CheckAndCount(candidate, isAcceptable));
+        return search(candidate => limiter.AskAndCountWork(candidate, isAcceptable));
     }
 
     /// <summary>
-    /// Returns the locations of the shard's replicas, except the source replica. Each location is represented by a
-    /// <see cref="Candidate"/>.
+    /// Returns the locations of the shard's replicas, except the source replica. The pool takes a location in the form
+    /// of a <see cref="Candidate"/>, of which only the rack and its zone count.
     /// </summary>
     public List<Candidate> GetOtherReplicaLocations(Shard shard, ulong sourceId)
     {
@@ -104,30 +105,29 @@ internal sealed class TargetSearch(MovePlanning planning)
     /// <param name="shard">The shard.</param>
     /// <param name="donor">The worker whose replica leaves.</param>
     /// <param name="mustBeLighter">Whether the move must even out the loads of donor and target.</param>
-    /// <param name="canReceive">Whether a worker is acceptable.</param>
+    /// <param name="isAcceptable">Whether a worker is acceptable.</param>
     public Candidate? FindForBalancing(
-        Shard shard, Candidate donor, bool mustBeLighter, Func<Candidate, bool> canReceive)
+        Shard shard, Candidate donor, bool mustBeLighter, Func<Candidate, bool> isAcceptable)
     {
-        return Find(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, canReceive, SearchPool);
+        return Find(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, isAcceptable, SearchPool);
 
-        Candidate? SearchPool(Func<Candidate, bool> isAcceptable)
+        Candidate? SearchPool(Func<Candidate, bool> isAcceptableCounted)
         {
             var pool = planning.GetPool(shard);
             var others = GetOtherReplicaLocations(shard, donor.Id);
 
             // If the donor's zone has no candidates, the pool cannot tell how well the donor is separated. A target
             // with a zone to itself is then required, because it cannot make the spread worse.
-            var donorLocation = pool.FindCandidateAtLocationOf(donor.Worker);
-            var minSeparation = donorLocation is null ? Separation.Zone : GetSeparation(donorLocation, others);
+            var donorRack = pool.FindCandidateAtLocationOf(donor.Worker)?.Rack;
+            var minSeparation = donorRack is null ? Separation.Zone : GetSeparation(donorRack, others);
             var donorToCompareWith = mustBeLighter ? donor : null;
-            return pool.FindBest(others, minSeparation, donorToCompareWith, isAcceptable);
+            return pool.FindBest(others, minSeparation, donorToCompareWith, isAcceptableCounted);
         }
     }
 
-    // Returns the largest unit that the replica has to itself: its zone, its rack, or only its worker.
-    private static Separation GetSeparation(Candidate replica, List<Candidate> others)
+    // Returns the largest unit that a replica in this rack has to itself: its zone, its rack, or only its worker.
+    private static Separation GetSeparation(Rack rack, List<Candidate> others)
     {
-        var rack = replica.Rack;
         if (others.Exists(other => other.Rack == rack))
         {
             return Separation.Worker;

@@ -15,8 +15,17 @@ internal sealed class TargetSearchLimiter(MovePlanning planning)
     // How often the searches of this plan have rejected a worker, up to RejectionsBeforeSampling.
     private int rejectionCount;
 
-    /// <summary>Returns whether a search may accept a worker, and counts the cost of that check.</summary>
-    public bool CheckAndCount(Candidate candidate, Func<Candidate, bool> isAcceptable)
+    /// <summary>
+    /// Whether to search all workers. After many rejections, a small sample must first show an acceptable worker.
+    /// </summary>
+    public bool IsWorthSearching(Shard shard, Topology eligibleWorkers, Func<Candidate, bool> isAcceptable) =>
+        rejectionCount < RejectionsBeforeSampling || AcceptsAnySampledWorker(shard, eligibleWorkers, isAcceptable);
+
+    /// <summary>
+    /// Asks the predicate about a worker in a full search. The question counts as a step of the plan's budget, and a no
+    /// also counts as a rejection.
+    /// </summary>
+    public bool AskAndCountWork(Candidate candidate, Func<Candidate, bool> isAcceptable)
     {
         planning.Budget.CountStep();
         var isAccepted = isAcceptable(candidate);
@@ -28,12 +37,7 @@ internal sealed class TargetSearchLimiter(MovePlanning planning)
         return isAccepted;
     }
 
-    /// <summary>
-    /// Whether to search all workers. After many rejections, a small sample must first show an acceptable worker.
-    /// </summary>
-    public bool IsWorthSearching(Shard shard, Topology eligibleWorkers, Func<Candidate, bool> isAcceptable) =>
-        rejectionCount < RejectionsBeforeSampling || AcceptsAnySampledWorker(shard, eligibleWorkers, isAcceptable);
-
+    // Rejections need no counting here, because their count has already reached its maximum.
     private bool AcceptsAnySampledWorker(Shard shard, Topology eligibleWorkers, Func<Candidate, bool> isAcceptable)
     {
         // The sample changes with the clock, so if this plan misses a target, a later plan will find it.
