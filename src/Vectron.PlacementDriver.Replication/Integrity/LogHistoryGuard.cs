@@ -9,8 +9,11 @@ namespace Vectron.PlacementDriver.Replication.Integrity;
 
 /// <summary>
 /// Protects committed entries that the other nodes have lost, for example because one of them was reset to an older
-/// copy of its data directory. If the leader's log contradicts such an entry, this node stays out of the cluster, even
-/// after a restart. If the leader sends a snapshot that might lack such entries, this node first backs up its log.
+/// copy of its data directory. The loss can show in two ways:
+/// <list type="bullet">
+/// <item>The leader's log contradicts such an entry. This node stays out of the cluster, even after a restart.</item>
+/// <item>The leader sends a snapshot that might lack such entries. This node first backs up its log.</item>
+/// </list>
 /// </summary>
 internal sealed class LogHistoryGuard
 {
@@ -41,7 +44,7 @@ internal sealed class LogHistoryGuard
         this.time = time;
         this.logger = logger;
         gate.ConflictFound += RecordConflictAndStepDown;
-        gate.ReplacingHistory += BackUpHistory;
+        gate.ReplacingHistory += BackUpHistoryOrRefuseSnapshot;
     }
 
     /// <summary>Why this node must not serve; empty if there is no conflict.</summary>
@@ -103,7 +106,7 @@ internal sealed class LogHistoryGuard
         _ = StepDownOnConflictAsync();
     }
 
-    private void BackUpHistory(SnapshotHeader header)
+    private void BackUpHistoryOrRefuseSnapshot(SnapshotHeader header)
     {
         try
         {
@@ -114,7 +117,7 @@ internal sealed class LogHistoryGuard
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Without a backup, this node refuses the leader's snapshot.
+            // The gate does not install the snapshot if this handler throws.
             var reason = $"the log cannot be backed up before the snapshot replaces it: {e.Message}";
             TransportLog.SnapshotNotTaken(logger, header.SnapshotIndex, reason);
             throw new RpcException(new Status(StatusCode.ResourceExhausted, reason));

@@ -13,6 +13,10 @@ namespace Vectron.PlacementDriver.Replication.Integrity;
 /// Handles the leader's side of the state comparison. It collects the nodes' hashes and notifies any node whose hash
 /// differs from the majority's. If no hash has a majority, it only logs the difference.
 /// </summary>
+/// <remarks>
+/// Each node's own side is in <see cref="Quarantine"/>, which both hashes the state and acts on a mismatch. The leader
+/// calls its own directly, and the others' through requests.
+/// </remarks>
 internal sealed class StateComparison(
     RaftNode node, ReplicatedPlacement placement, StateDigests digests, Quarantine quarantine, ulong nodeId, TimeSpan interval,
     TimeProvider time, ILogger logger)
@@ -48,17 +52,27 @@ internal sealed class StateComparison(
     {
         // The state's index advances only with writes, not with the log's other entries.
         var lastWriteIndex = placement.Current.AppliedIndex;
-        var previousIndex = Interlocked.Exchange(ref writeIndexAtLastComparison, lastWriteIndex);
-        var hasNewWrites = lastWriteIndex != previousIndex;
+        var hasNewWrites = Interlocked.Exchange(ref writeIndexAtLastComparison, lastWriteIndex) != lastWriteIndex;
         if (hasNewWrites)
         {
             // While writes arrive, the periodic hashes are enough.
-            _ = await CollectAndCompareAsync(Quarantine.NoHashWanted, cancellationToken);
-            return;
+            var collected = await CollectHashesAsync(Quarantine.NoHashWanted, cancellationToken);
+            await CompareAllAsync(collected, cancellationToken);
         }
+        else
+        {
+            await CompareIdleClusterAsync(lastWriteIndex, cancellationToken);
+        }
+    }
 
-        // The cluster is idle, and its periodic hashes may not cover the last writes. Ask for a hash that does.
-        var highestHashedIndex = await CollectAndCompareAsync(lastWriteIndex, cancellationToken);
+    // The periodic hashes may not cover the last writes, so this asks for a hash that does.
+    private async Task CompareIdleClusterAsync(long lastWriteIndex, CancellationToken cancellationToken)
+    {
+        var collected = await CollectHashesAsync(lastWriteIndex, cancellationToken);
+        await CompareAllAsync(collected, cancellationToken);
+
+        // Read this node's index again, because a write may have arrived during the comparison.
+        var highestHashedIndex = collected.Hashes.Count == 0 ? 0 : collected.Hashes.Max(hash => hash.Index);
         var isAnotherNodeAhead = highestHashedIndex > placement.Current.AppliedIndex;
         if (isAnotherNodeAhead)
         {
@@ -78,34 +92,20 @@ internal sealed class StateComparison(
         }
 
         // That node's hash can be checked only against hashes for the same index, so ask all nodes for those.
-        _ = await CollectAndCompareAsync(otherNodeIndex, cancellationToken);
+        var collected = await CollectHashesAsync(otherNodeIndex, cancellationToken);
+        await CompareAllAsync(collected, cancellationToken);
     }
 
-    // Asks every node to hash its state at wantedIndex, and compares all recent hashes. Returns the highest log index
-    // for which any node has a hash, or 0 if there are no hashes.
-    private async Task<long> CollectAndCompareAsync(long wantedIndex, CancellationToken cancellationToken)
+    // Asks every node, including this one, to hash its state at wantedIndex. Returns all their recent hashes.
+    private async Task<CollectedHashes> CollectHashesAsync(long wantedIndex, CancellationToken cancellationToken)
     {
-        // Quarantine handles each node's side of the comparison, including the leader's own hashing.
         await quarantine.HashIfAppliedAsync(wantedIndex).WaitAsync(cancellationToken);
         var request = new CompareStateRequest { WantedIndex = wantedIndex };
         var peers = node.Engine.Members.Where(member => member.IsRemote).ToImmutableArray();
         var responses = await Task.WhenAll(peers.Select(peer => RequestHashesAsync(peer, request, cancellationToken)));
         var peerHashes = responses.SelectMany(response => response);
         var ownHashes = digests.RecentHashes.Select(own => new NodeHash(nodeId, Index: own.Key, State: own.Value));
-        var allHashes = peerHashes.Concat(ownHashes).ToList();
-
-        // Only hashes with the same index and version can be compared.
-        var comparableGroups = allHashes.GroupBy(hash => (hash.Index, hash.State.Version)).OrderBy(group => group.Key);
-        foreach (var group in comparableGroups)
-        {
-            var hashes = group.ToImmutableArray();
-            if (hashes.Length > 1)
-            {
-                await CompareHashesAsync(group.Key.Index, hashes, peers, cancellationToken);
-            }
-        }
-
-        return allHashes.Count == 0 ? 0 : allHashes.Max(hash => hash.Index);
+        return new CollectedHashes(peerHashes.Concat(ownHashes).ToList(), peers);
     }
 
     private static async Task<NodeHash[]> RequestHashesAsync(
@@ -129,7 +129,23 @@ internal sealed class StateComparison(
         }
     }
 
-    private async Task CompareHashesAsync(
+    private async Task CompareAllAsync(CollectedHashes collected, CancellationToken cancellationToken)
+    {
+        // Only hashes with the same index and version can be compared.
+        var comparableGroups = collected.Hashes
+            .GroupBy(hash => (hash.Index, hash.State.Version))
+            .OrderBy(group => group.Key);
+        foreach (var group in comparableGroups)
+        {
+            var hashes = group.ToImmutableArray();
+            if (hashes.Length > 1)
+            {
+                await CompareAtIndexAsync(group.Key.Index, hashes, collected.Peers, cancellationToken);
+            }
+        }
+    }
+
+    private async Task CompareAtIndexAsync(
         long index,
         ImmutableArray<NodeHash> hashes,
         ImmutableArray<PeerMember> peers,
@@ -194,14 +210,20 @@ internal sealed class StateComparison(
             return;
         }
 
-        // The verdict is a request for hashes that also carries the majority's hash. The peer quarantines itself if
-        // its own hash differs.
-        var verdictRequest = DigestFields.CreateVerdictRequest(index, expected);
         foreach (var peer in peers.Where(peer => peer.Identity.NodeId == differingNodeId))
         {
-            _ = await RequestHashesAsync(peer, verdictRequest, cancellationToken);
+            await SendVerdictAsync(peer, index, expected, cancellationToken);
         }
     }
+
+    // A verdict is a request for hashes that also carries the majority's hash. The peer quarantines itself if its own
+    // hash differs.
+    private static async Task SendVerdictAsync(
+        PeerMember peer, long index, StateHash expected, CancellationToken cancellationToken) =>
+        _ = await RequestHashesAsync(peer, DigestFields.CreateVerdictRequest(index, expected), cancellationToken);
+
+    /// <summary>The recent hashes of all nodes that answered, and all peers that were asked.</summary>
+    private readonly record struct CollectedHashes(List<NodeHash> Hashes, ImmutableArray<PeerMember> Peers);
 
     /// <summary>The hash of one node's state after the log entry at an index.</summary>
     private readonly record struct NodeHash(ulong NodeId, long Index, StateHash State);
