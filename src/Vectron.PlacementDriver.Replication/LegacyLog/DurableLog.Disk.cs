@@ -1,9 +1,6 @@
 namespace Vectron.PlacementDriver.Replication.LegacyLog;
 
-/// <summary>
-/// Detects lost files, flushes the log, and protects it against a power failure while entries are being replaced. That
-/// protection uses the seal (<see cref="LogSeal"/>), a separate file that records where the log ends.
-/// </summary>
+/// <summary>Detects lost files, notices when DotNext's log has failed, and flushes the log.</summary>
 internal sealed partial class DurableLog
 {
     // Set by FindLostFile. A new log has no entry files, so they count as lost only after they have been seen.
@@ -37,13 +34,15 @@ internal sealed partial class DurableLog
     {
         if (FindLostFile() is not null)
         {
+            // LostFileMonitor logs this text as the reason, next to the path of the lost file.
             throw new IOException("the log still has the format of feature level 1");
         }
 
         return Task.CompletedTask;
     }
 
-    // Each pass waits for the next applied entry. That wait throws as soon as a flush or the state machine has failed.
+    // Completes the Failed task when a flush or the state machine fails. Such a failure makes the wait for the next
+    // applied entry throw, so this method repeats that wait forever.
     private async Task MonitorFailuresAsync()
     {
         try
@@ -61,7 +60,7 @@ internal sealed partial class DurableLog
         }
     }
 
-    private async ValueTask WaitForDiskAsync(CancellationToken cancellationToken)
+    private async ValueTask FlushToDiskAsync(CancellationToken cancellationToken)
     {
         await diskWaitLock.WaitAsync(cancellationToken);
         try
@@ -78,33 +77,6 @@ internal sealed partial class DurableLog
         {
             Disk.EndWrite();
             _ = diskWaitLock.Release();
-        }
-    }
-
-    // DotNext writes the new entries first and the new end of the log afterwards. After a power failure in between,
-    // leftover old entries would follow the new ones. So this method first records on disk where the replacement
-    // begins, which lets a restart discard the entries from there on.
-    private async ValueTask BeginReplacementIfNeededAsync(long startIndex, CancellationToken cancellationToken)
-    {
-        var replacesEntries = startIndex <= LastEntryIndex;
-        if (replacesEntries)
-        {
-            // The seal will state that the kept entries are on disk.
-            await WaitForDiskAsync(cancellationToken);
-
-            // A leader may send committed entries again, but they are never replaced.
-            var lastKeptIndex = Math.Max(startIndex - 1, LastCommittedEntryIndex);
-            seal.BeginReplacement(lastKeptIndex);
-        }
-    }
-
-    // Until a replacement is finished, a restart would discard the appended entries, so they must not be acknowledged.
-    private async ValueTask FinishOpenReplacementAsync(CancellationToken cancellationToken)
-    {
-        if (seal.Current.IsReplacing)
-        {
-            await WaitForDiskAsync(cancellationToken);
-            seal.EndReplacement(LastEntryIndex);
         }
     }
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using DotNext.IO.Log;
 using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
@@ -7,7 +6,6 @@ using Microsoft.Extensions.Logging;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Diagnostics;
-using Vectron.PlacementDriver.Replication.Proposals;
 using Vectron.PlacementDriver.Replication.Raft;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Transport;
@@ -26,6 +24,7 @@ namespace Vectron.PlacementDriver.Replication.LegacyLog;
 /// <item>Any number of callers may wait for a flush. In DotNext's log, a second waiter crashes the process.</item>
 /// </list>
 /// </summary>
+/// <remarks>DurableLog.Appending.cs has the appends. DurableLog.Disk.cs has the flush and detects failures.</remarks>
 internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEntry>, INodeLog
 {
     private readonly DotNextStateMachineAdapter stateMachine;
@@ -44,6 +43,8 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
     private readonly TaskCompletionSource<Exception> failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly string location;
     private readonly string sealPath;
+
+    // Returns the path of the state machine's snapshot file if that file is lost; otherwise null.
     private readonly Func<string?> findLostSnapshot;
 
     // The term of the last entry. A leader may not append an entry of an older term.
@@ -90,7 +91,7 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         var seal = LogSeal.Open(directory.SealPath);
         try
         {
-            LogCheck.Run(directory.LegacyLogPath, seal.Current, logger);
+            LogCheck.CheckAndRepair(directory.LegacyLogPath, seal.Current, logger);
             var options = CreateOptions(directory.LegacyLogPath, pageSize);
             var adapter = new DotNextStateMachineAdapter(machine, seal, isReadOnly);
             return new DurableLog(
@@ -189,111 +190,13 @@ internal sealed partial class DurableLog : WriteAheadLog, IAuditTrail<IRaftLogEn
         }
     }
 
-    // The explicit interface methods below wrap the base class's methods of the same name. They do not call themselves.
-    //
-    // A "replacement" overwrites the end of the log with a leader's entries. It is open until the new entries are on
-    // disk, and a restart discards all entries from the start of an open replacement on. A cancelled call or a power
-    // failure can leave one open, so each of the three appends first finishes such a leftover replacement.
-
-    // Appends a leader's own entry at the end of the log.
-    async ValueTask<long> IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, CancellationToken cancellationToken)
-    {
-        await appendLock.WaitAsync(cancellationToken);
-        try
-        {
-            ThrowIfDiskFull();
-            await FinishOpenReplacementAsync(cancellationToken);
-            if (entry.Term < lastTerm)
-            {
-                throw new StaleTermException(entry.Term, lastTerm);
-            }
-
-            var startTimestamp = Stopwatch.GetTimestamp();
-            var index = await AppendAsync(entry, cancellationToken);
-            ReplicationMetrics.WalAppendTime.Record(Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds);
-            if (entry is BinaryLogEntry { Context: PendingBatch { TraceSpan: { } trace } })
-            {
-                Traced.Add(index, trace.Context);
-            }
-
-            lastTerm = entry.Term;
-            return index;
-        }
-        finally
-        {
-            _ = appendLock.Release();
-        }
-    }
-
-    // Writes one entry or snapshot at an index. An entry replaces the existing entries from that index on.
-    async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, long startIndex, CancellationToken cancellationToken)
-    {
-        await appendLock.WaitAsync(cancellationToken);
-        try
-        {
-            ThrowIfDiskFull();
-            await FinishOpenReplacementAsync(cancellationToken);
-            if (!entry.IsSnapshot)
-            {
-                await BeginReplacementIfNeededAsync(startIndex, cancellationToken);
-            }
-
-            await AppendAsync(entry, startIndex, cancellationToken);
-            lastTerm = Math.Max(lastTerm, entry.Term);
-            await FinishOpenReplacementAsync(cancellationToken); // This call's own replacement, if any.
-        }
-        finally
-        {
-            _ = appendLock.Release();
-        }
-    }
-
-    // Writes the entries that a follower has received, and waits until they are on disk.
-    async ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(
-        ILogEntryProducer<TEntry> entries, long startIndex, bool skipCommitted, CancellationToken cancellationToken)
-    {
-        int replacementCount;
-        await appendLock.WaitAsync(cancellationToken);
-        try
-        {
-            await FinishOpenReplacementAsync(cancellationToken);
-            if (entries.RemainingCount > 0)
-            {
-                ThrowIfDiskFull();
-                await BeginReplacementIfNeededAsync(startIndex, cancellationToken);
-                var termObserver = new TermObserver<TEntry>(entries);
-                await AppendAsync(termObserver, startIndex, skipCommitted, cancellationToken);
-                lastTerm = termObserver.LastTerm;
-                await FinishOpenReplacementAsync(cancellationToken); // This call's own replacement, if any.
-            }
-
-            // The seal uses this count to notice if another append replaces entries during the flush below.
-            replacementCount = seal.ReplacementCount;
-        }
-        finally
-        {
-            _ = appendLock.Release();
-        }
-
-        // Read these before the flush, because the seal may record only what is on disk.
-        var lastIndex = LastEntryIndex;
-        var commitIndex = LastCommittedEntryIndex;
-        var term = ((IPersistentState)this).Term;
-
-        // Flush even when nothing was new: entries that an earlier, abandoned call appended may not be on disk yet.
-        var flushStart = Stopwatch.GetTimestamp();
-        await WaitForDiskAsync(cancellationToken);
-        seal.Advance(lastIndex, commitIndex, term, replacementCount);
-        ReplicationMetrics.WalFlushWaitTime.Record(Stopwatch.GetElapsedTime(flushStart).TotalSeconds);
-    }
-
     // DotNext's commit also waits for the disk, and a second waiter would crash the process.
     async ValueTask<long> IAuditTrail.CommitAsync(long endIndex, CancellationToken cancellationToken)
     {
         await diskWaitLock.WaitAsync(cancellationToken);
         try
         {
-            return await CommitAsync(endIndex, cancellationToken);
+            return await base.CommitAsync(endIndex, cancellationToken);
         }
         finally
         {

@@ -15,7 +15,7 @@ internal static class LogCheck
     /// Checks both files and repairs the checkpoint. Throws if a file cannot be repaired.
     /// </summary>
     /// <exception cref="DataDirectoryException">A file is damaged; the message names it.</exception>
-    public static void Run(string logPath, LogSealRecord seal, ILogger logger)
+    public static void CheckAndRepair(string logPath, LogSealRecord seal, ILogger logger)
     {
         CheckVote(Path.Combine(logPath, LogFiles.NodeStateFileName), seal);
         RepairCheckpoint(Path.Combine(logPath, LogFiles.CheckpointFileName), seal, logger);
@@ -71,12 +71,11 @@ internal static class LogCheck
     // Chooses the log's last index, and logs a repair. The indexes commit and last come from the checkpoint.
     private static long ChooseLastIndex(string path, long commit, long last, LogSealRecord seal, ILogger logger)
     {
-        // IsReplacing means that the node stopped while it was overwriting the entries after the seal's last index.
-        // The flag counts only while nothing beyond that index is committed. It is outdated otherwise: after a
-        // downgrade, the driver's first release goes on writing the log, but never clears the flag.
+        // A replacement overwrites the entries after the seal's last index, so none of them is committed yet. If one
+        // is, then the flag is outdated: the node was downgraded to the first release, which never clears the flag.
         if (seal.IsReplacing && commit <= seal.LastIndex)
         {
-            // Those entries may be a mix of old and new ones, so they are dropped.
+            // The node stopped during the replacement. Old and new entries may be mixed, so both are dropped.
             StorageLog.ReplacementInterrupted(logger, path, seal.LastIndex);
             return seal.LastIndex;
         }

@@ -45,29 +45,26 @@ internal static class LogFiles
         return Directory.Exists(metadata) && Directory.EnumerateFiles(metadata).Any();
     }
 
-    /// <summary>
-    /// Creates the checkpoint file for an empty log. DotNext would leave that file empty until the first flush, and an
-    /// empty file looks truncated.
-    /// </summary>
+    /// <summary>Deletes the truncated files of an interrupted first start, and creates a missing checkpoint.</summary>
     /// <param name="logPath">The log's folder.</param>
-    /// <param name="hasMarkerFile">
-    /// Whether the data directory has its marker file, which is created after the log's files have been written
-    /// completely. If the marker is missing, the log's files hold no data yet, and a crash may have left them
-    /// truncated.
+    /// <param name="wasSetUp">
+    /// Whether the data directory has its marker file, which is written once the log's files are complete.
     /// </param>
-    public static void Prepare(string logPath, bool hasMarkerFile)
+    public static void Prepare(string logPath, bool wasSetUp)
     {
         _ = Directory.CreateDirectory(logPath);
-        var path = Path.Combine(logPath, CheckpointFileName);
-        if (!hasMarkerFile)
+        var checkpointPath = Path.Combine(logPath, CheckpointFileName);
+        if (!wasSetUp)
         {
-            DeleteIfTruncated(path, CheckpointSize);
+            // A crash may have left these files truncated. They hold no data yet, not even a vote.
+            DeleteIfTruncated(checkpointPath, CheckpointSize);
             DeleteIfTruncated(Path.Combine(logPath, NodeStateFileName), NodeStateSize);
         }
 
-        if (!File.Exists(path))
+        if (!File.Exists(checkpointPath))
         {
-            WriteCheckpoint(path, commitIndex: 0, lastIndex: 0);
+            // DotNext would leave this file empty until the first flush, and an empty file looks truncated.
+            WriteCheckpoint(checkpointPath, commitIndex: 0, lastIndex: 0);
         }
     }
 
@@ -93,13 +90,13 @@ internal static class LogFiles
     }
 
     /// <summary>Writes a checkpoint durably. The log must not be open.</summary>
-    public static void WriteCheckpoint(string path, long commitIndex, long lastIndex)
+    public static void WriteCheckpoint(string checkpointPath, long commitIndex, long lastIndex)
     {
         Span<byte> bytes = stackalloc byte[CheckpointSize];
         BinaryPrimitives.WriteUInt32LittleEndian(bytes, CheckpointVersion);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[CommitIndexOffset..], commitIndex);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[LastIndexOffset..], lastIndex);
-        DurableFile.Write(path, bytes);
+        DurableFile.Write(checkpointPath, bytes);
     }
 
     /// <summary>Throws when the log's checkpoint or state file is missing or truncated.</summary>

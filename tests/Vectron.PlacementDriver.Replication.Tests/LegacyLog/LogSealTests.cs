@@ -136,7 +136,8 @@ public sealed class LogSealTests : IDisposable
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 3, lastIndex: 5);
 
-        LogCheck.Run(folder.Path, LogSealRecord.Empty with { LastIndex = 9, CommitIndex = 7 }, NullLogger.Instance);
+        LogCheck.CheckAndRepair(
+            folder.Path, LogSealRecord.Empty with { LastIndex = 9, CommitIndex = 7 }, NullLogger.Instance);
 
         ReadCheckpoint().Should().Be((3, 9));
     }
@@ -146,7 +147,10 @@ public sealed class LogSealTests : IDisposable
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 3, lastIndex: 9);
 
-        LogCheck.Run(folder.Path, LogSealRecord.Empty with { LastIndex = 5, CommitIndex = 3, IsReplacing = true }, NullLogger.Instance);
+        LogCheck.CheckAndRepair(
+            folder.Path,
+            LogSealRecord.Empty with { LastIndex = 5, CommitIndex = 3, IsReplacing = true },
+            NullLogger.Instance);
 
         ReadCheckpoint().Should().Be((3, 5));
     }
@@ -158,7 +162,10 @@ public sealed class LogSealTests : IDisposable
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 8, lastIndex: 9);
 
-        LogCheck.Run(folder.Path, LogSealRecord.Empty with { LastIndex = 5, CommitIndex = 3, IsReplacing = true }, NullLogger.Instance);
+        LogCheck.CheckAndRepair(
+            folder.Path,
+            LogSealRecord.Empty with { LastIndex = 5, CommitIndex = 3, IsReplacing = true },
+            NullLogger.Instance);
 
         ReadCheckpoint().Should().Be((3, 9));
     }
@@ -168,7 +175,8 @@ public sealed class LogSealTests : IDisposable
     {
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 9, lastIndex: 9);
 
-        LogCheck.Run(folder.Path, LogSealRecord.Empty with { LastIndex = 9, CommitIndex = 7 }, NullLogger.Instance);
+        LogCheck.CheckAndRepair(
+            folder.Path, LogSealRecord.Empty with { LastIndex = 9, CommitIndex = 7 }, NullLogger.Instance);
 
         ReadCheckpoint().Should().Be((7, 9));
     }
@@ -179,7 +187,7 @@ public sealed class LogSealTests : IDisposable
         LogFiles.WriteCheckpoint(CheckpointPath, commitIndex: 0, lastIndex: 0);
         FlipBit(CheckpointPath, 0);
 
-        var act = () => LogCheck.Run(folder.Path, LogSealRecord.Empty, NullLogger.Instance);
+        var act = () => LogCheck.CheckAndRepair(folder.Path, LogSealRecord.Empty, NullLogger.Instance);
 
         act.Should().Throw<DataDirectoryException>().WithMessage($"{CheckpointPath} is damaged*");
     }
@@ -194,7 +202,7 @@ public sealed class LogSealTests : IDisposable
         WriteStateFile(term, hasVoted, candidate);
         var seal = LogSealRecord.Empty with { Term = 5, Vote = Enumerable.Repeat((byte)1, 28).ToArray() };
 
-        var act = () => LogCheck.Run(folder.Path, seal, NullLogger.Instance);
+        var act = () => LogCheck.CheckAndRepair(folder.Path, seal, NullLogger.Instance);
 
         act.Should().Throw<DataDirectoryException>(because).WithMessage($"{StatePath} is damaged*");
     }
@@ -208,7 +216,7 @@ public sealed class LogSealTests : IDisposable
         WriteStateFile(term, hasVoted: true, candidate);
         var seal = LogSealRecord.Empty with { Term = 5, Vote = Enumerable.Repeat((byte)1, 28).ToArray() };
 
-        var act = () => LogCheck.Run(folder.Path, seal, NullLogger.Instance);
+        var act = () => LogCheck.CheckAndRepair(folder.Path, seal, NullLogger.Instance);
 
         act.Should().NotThrow();
     }
