@@ -52,7 +52,10 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
         }
     }
 
-    /// <summary>Whether a later append than the given one has arrived, or a snapshot is being installed.</summary>
+    /// <summary>
+    /// Whether a leader has shown itself since the given append: a later append has arrived, or a snapshot is being
+    /// installed.
+    /// </summary>
     public bool HasRequestAfter(long term, long sequence)
     {
         if (isInstalling)
@@ -168,22 +171,14 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
                 engine, header, caller.FromNodeId, cancellationToken);
             RecordAndThrowIfConflict(newConflict);
 
-            // A snapshot from the leader of an earlier term skips the next two checks, and the engine then rejects it.
-            if (IsFromCurrentLeader(header) && header.SnapshotIndex <= engine.CommitIndex)
+            var isRedundant = IsFromCurrentLeader(header) && header.SnapshotIndex <= engine.CommitIndex;
+            if (isRedundant)
             {
                 return new InstallSnapshotResponse { Term = engine.Term, Outcome = AppendOutcome.Replicated };
             }
 
             isInstalling = true;
-            if (IsFromCurrentLeader(header))
-            {
-                var continuesHistory = await HistoryCheck.IsContinuationAsync(engine, header, cancellationToken);
-                if (!continuesHistory)
-                {
-                    ReplacingHistory?.Invoke(header);
-                }
-            }
-
+            await AnnounceIfReplacingHistoryAsync(header, cancellationToken);
             var result = await engine.ReceiveSnapshotAsync(caller, header, snapshot);
             if (result.Value is not HeartbeatResult.Rejected)
             {
@@ -200,6 +195,20 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
     }
 
     private bool IsFromCurrentLeader(SnapshotHeader header) => header.Term >= engine.Term;
+
+    private async Task AnnounceIfReplacingHistoryAsync(SnapshotHeader header, CancellationToken cancellationToken)
+    {
+        if (!IsFromCurrentLeader(header))
+        {
+            return; // The engine will reject the snapshot, so it replaces nothing.
+        }
+
+        var continuesHistory = await HistoryCheck.IsContinuationAsync(engine, header, cancellationToken);
+        if (!continuesHistory)
+        {
+            ReplacingHistory?.Invoke(header);
+        }
+    }
 
     /// <inheritdoc />
     public void Dispose() => gate.Dispose();

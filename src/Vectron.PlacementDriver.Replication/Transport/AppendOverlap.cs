@@ -66,17 +66,19 @@ internal readonly record struct AppendOverlap(int SkippedCount, long PrevIndex, 
             return overlap; // The previous entry does not match, so DotNext refuses the whole request.
         }
 
+        var (skippedCount, lastMatchingIndex, lastMatchingTerm) = overlap;
         foreach (var localTerm in localTerms)
         {
-            var nextEntry = request.Entries[overlap.SkippedCount];
-            if (nextEntry.Term != localTerm)
+            if (request.Entries[skippedCount].Term != localTerm)
             {
                 break;
             }
 
-            overlap = new AppendOverlap(overlap.SkippedCount + 1, overlap.PrevIndex + 1, localTerm);
+            skippedCount++;
+            lastMatchingIndex++;
+            lastMatchingTerm = localTerm;
         }
 
-        return overlap;
+        return new AppendOverlap(skippedCount, lastMatchingIndex, lastMatchingTerm);
     }
 }

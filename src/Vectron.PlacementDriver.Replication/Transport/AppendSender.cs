@@ -17,6 +17,10 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// and remembers what was sent. The member checks each request's position in the log, so a response also acknowledges
 /// all earlier requests.
 /// </summary>
+/// <remarks>
+/// A request starts under the send lock, so that requests leave in the order of their sequence numbers. Its response is
+/// awaited outside the lock, so that several requests can be in flight.
+/// </remarks>
 internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, TracedEntries tracedEntries, Func<long> nextSequence) : IDisposable
 {
     private const int EntryOverheadBytes = 16;
@@ -63,6 +67,9 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
 
     /// <inheritdoc cref="FollowerProgress.GetCommittableIndex"/>
     public long GetCommittableIndex(long term) => progress.GetCommittableIndex(term);
+
+    /// <summary>Whether the member has acknowledged an entry that the leader of this term has written.</summary>
+    public bool HasAcknowledgedEntryOf(long term) => GetCommittableIndex(term) != 0;
 
     /// <inheritdoc cref="FollowerProgress.GetLastSentPosition"/>
     public long? GetSentIndex(long term) => progress.GetLastSentPosition(term)?.Index;
@@ -127,7 +134,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     }
 
     /// <summary>Sends one request as it is. <see cref="SnapshotSender"/> probes the member's log with it.</summary>
-    public async Task<Result<ReplicationStatus>> SendRequestAsync(
+    public async Task<Result<ReplicationStatus>> SendProbeAsync(
         AppendEntriesRequest request, CancellationToken cancellationToken)
     {
         Task<Result<ReplicationStatus>> sendTask;
@@ -182,9 +189,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
 
             if (!areEntriesInLog)
             {
-                // A snapshot has replaced the entries that the member needs. Recording a failure makes the last sent
-                // position unknown, which leaves the member to DotNext's rounds.
-                progress.RecordFailure(term);
+                // A snapshot has replaced the entries that the member needs. Leave the member to DotNext's rounds.
+                progress.ForgetSentPosition(term);
                 return;
             }
 
@@ -243,8 +249,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         }
     }
 
-    // Call this only while holding the send lock, so that requests are sent in the order of their sequence numbers.
-    // The returned task waits for the response, so await it only after releasing the lock.
+    // Call this under the send lock, and await the returned task only after releasing the lock.
     private async Task<Result<ReplicationStatus>> StartRequestAsync(AppendEntriesRequest request, CancellationToken cancellationToken)
     {
         request.Sequence = nextSequence();
@@ -260,6 +265,8 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         {
             var responseTask = channel.AppendEntriesAsync(request, cancellationToken);
             progress.RecordSent(endPosition);
+
+            // The code from here on cannot rely on the send lock.
             var response = await responseTask;
             ReplicationMetrics.PeerAppendTime.Record(Stopwatch.GetElapsedTime(startTimestamp).TotalSeconds, peerTag);
             var hasCaughtUp = response.Outcome is AppendOutcome.ReplicatedWithLeaderTerm
@@ -270,7 +277,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         catch (Exception failure)
         {
             Link.RecordFailure(failure, size);
-            progress.RecordFailure(request.Term);
+            progress.ForgetSentPosition(request.Term);
             throw;
         }
         finally
@@ -333,7 +340,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
         }
         else
         {
-            progress.RecordFailure(endPosition.LeaderTerm);
+            progress.ForgetSentPosition(endPosition.LeaderTerm);
         }
 
         return new Result<ReplicationStatus>

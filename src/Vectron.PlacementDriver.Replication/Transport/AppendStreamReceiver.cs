@@ -37,18 +37,13 @@ internal static class AppendStreamReceiver
                 var mergedCount = 1;
                 nextRead = requests.MoveNext(readCancellation.Token);
 
-                // Merge only requests that have already arrived. Their reads are complete, so the await never waits.
+                // Merge only requests that have already arrived, so the await never waits. A read that is not merged
+                // stays in nextRead: the outer loop then finds the stream's end, or the start of the next append.
                 while (mergedCount < MaxMergedRequests && nextRead.IsCompletedSuccessfully)
                 {
-                    var hasNextRequest = await nextRead;
-                    if (!hasNextRequest)
+                    var isMerged = await nextRead && TryMerge(request, requests.Current);
+                    if (!isMerged)
                     {
-                        break;
-                    }
-
-                    if (!TryMerge(request, requests.Current))
-                    {
-                        // The request stays in requests.Current, and begins the next append.
                         break;
                     }
 

@@ -10,25 +10,28 @@ namespace Vectron.PlacementDriver.Replication.Transport;
 /// </summary>
 internal sealed class CallGuard(LocalPeer local, ILogger logger)
 {
-    private const string DirectoryMismatchKey = "vectron-other-directory";
+    // The gRPC trailer of a refusal that says: "you expected another data directory at this node".
+    private const string WrongRecipientDirectoryKey = "vectron-other-directory";
 
-    // Nodes of the first release do not send the above key as a gRPC trailer. Their refusal is recognized by this text.
+    // Part of every refusal that concerns a data directory, whether it is this node's or the caller's.
     private const string DirectoryMismatchText = "its data directory is not the one that was admitted";
 
     private string lastRefusal = string.Empty;
+
+    private string LocalNodeName => $"node {local.Identity.NodeId} ({local.Identity.Incarnation:N})";
 
     /// <summary>Checks a call that only a member may make: votes, read indexes, proposals.</summary>
     /// <exception cref="RpcException">FAILED_PRECONDITION or INVALID_ARGUMENT, with the reason.</exception>
     public PeerCaller RequireMember(ServerCallContext context)
     {
-        var caller = RequireMatchingIdentities(context);
+        var caller = ReadCallerAndCheckRecipient(context);
         var members = local.Members;
         if (!local.IsAdmitted)
         {
             throw Refuse($"{LocalNodeName} is not admitted to the cluster yet");
         }
 
-        RequireListed(caller, members);
+        RequireListedCaller(caller, members);
         return caller;
     }
 
@@ -39,7 +42,7 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
     /// <exception cref="RpcException">FAILED_PRECONDITION or INVALID_ARGUMENT, with the reason.</exception>
     public PeerCaller RequireLeader(ServerCallContext context)
     {
-        var caller = RequireMatchingIdentities(context);
+        var caller = ReadCallerAndCheckRecipient(context);
         var members = local.Members;
         var callerHasNoMemberList = caller.MembersVersion < 0;
         if (callerHasNoMemberList)
@@ -54,7 +57,7 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
             return caller;
         }
 
-        RequireListed(caller, members);
+        RequireListedCaller(caller, members);
         return caller;
     }
 
@@ -62,11 +65,21 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
     /// Checks that a call is meant for this cluster, node and incarnation. The caller does not have to be a member yet.
     /// </summary>
     /// <exception cref="RpcException">FAILED_PRECONDITION or INVALID_ARGUMENT, with the reason.</exception>
-    public void RequireExpectedRecipient(ServerCallContext context) => _ = RequireMatchingIdentities(context);
+    public void RequireExpectedRecipient(ServerCallContext context) => _ = ReadCallerAndCheckRecipient(context);
 
-    private string LocalNodeName => $"node {local.Identity.NodeId} ({local.Identity.Incarnation:N})";
+    /// <summary>
+    /// Tells a caller whether its call was refused because the recipient has another data directory than expected.
+    /// </summary>
+    /// <remarks>
+    /// Nodes of the first release send no trailer, so the text counts too. A refusal of the caller's own directory has
+    /// the same text. So use this only for calls that just <see cref="RequireExpectedRecipient"/> checks.
+    /// </remarks>
+    public static bool IsDirectoryMismatch(RpcException refusal) =>
+        refusal.Trailers.Get(WrongRecipientDirectoryKey) is not null
+        || refusal.Status.Detail.Contains(DirectoryMismatchText, StringComparison.Ordinal);
 
-    private PeerCaller RequireMatchingIdentities(ServerCallContext context)
+    // Checks the caller's certificate, the cluster and the recipient. It does not check the caller's incarnation.
+    private PeerCaller ReadCallerAndCheckRecipient(ServerCallContext context)
     {
         var caller = PeerMetadata.Read(context.RequestHeaders);
         var authenticated = context.GetHttpContext().Features.Get<AuthenticatedNode>();
@@ -93,25 +106,32 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
 
         if (caller.ToIncarnation != local.Identity.Incarnation)
         {
-            throw RefuseDirectoryMismatch(
-                $"this is {LocalNodeName}, but the caller, node {caller.FromNodeId}, "
-                + $"knows it as {caller.ToIncarnation:N}: "
-                + DescribeDirectoryMismatch(local.Identity.NodeId, local.Identity.Incarnation));
+            throw RefuseWrongRecipientDirectory(caller);
         }
 
         return caller;
     }
 
-    private void RequireListed(PeerCaller caller, MemberConfiguration members)
+    private RpcException RefuseWrongRecipientDirectory(PeerCaller caller)
+    {
+        var refusal = Refuse(
+            $"this is {LocalNodeName}, but the caller, node {caller.FromNodeId}, "
+            + $"knows it as {caller.ToIncarnation:N}: "
+            + DescribeDirectoryMismatch(local.Identity.NodeId, local.Identity.Incarnation));
+        var trailers = new Metadata { { WrongRecipientDirectoryKey, local.Identity.Incarnation.ToString("N") } };
+        return new RpcException(refusal.Status, trailers);
+    }
+
+    private void RequireListedCaller(PeerCaller caller, MemberConfiguration members)
     {
         var member = members.Find(caller.FromNodeId);
         if (member is null || member.Incarnation != caller.FromIncarnation)
         {
-            throw Refuse(DescribeUnknownCaller(caller));
+            throw Refuse(DescribeUnlistedCaller(caller));
         }
     }
 
-    private string DescribeUnknownCaller(PeerCaller caller)
+    private string DescribeUnlistedCaller(PeerCaller caller)
     {
         if (local.Members.Find(caller.FromNodeId) is not { } member)
         {
@@ -119,6 +139,7 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
                 + $"according to {LocalNodeName}";
         }
 
+        // The caller is a member, but has another data directory than the list gives.
         return $"{LocalNodeName} knows node {caller.FromNodeId} as {member.Incarnation:N}, "
             + $"not as {caller.FromIncarnation:N}: "
             + DescribeDirectoryMismatch(caller.FromNodeId, caller.FromIncarnation);
@@ -126,20 +147,6 @@ internal sealed class CallGuard(LocalPeer local, ILogger logger)
 
     private static string DescribeDirectoryMismatch(ulong nodeId, Guid incarnation) =>
         $"{DirectoryMismatchText}. Restore that directory, or readmit node {nodeId} with incarnation {incarnation:N}";
-
-    /// <summary>
-    /// Whether a node refused a call because the caller expected another incarnation of the node's data directory.
-    /// </summary>
-    public static bool IsDirectoryMismatch(RpcException refusal) =>
-        refusal.Trailers.Get(DirectoryMismatchKey) is not null
-        || refusal.Status.Detail.Contains(DirectoryMismatchText, StringComparison.Ordinal);
-
-    private RpcException RefuseDirectoryMismatch(string reason)
-    {
-        var refusal = Refuse(reason);
-        var trailers = new Metadata { { DirectoryMismatchKey, local.Identity.Incarnation.ToString("N") } };
-        return new RpcException(refusal.Status, trailers);
-    }
 
     // A refused peer retries many times a second, so log a reason only if it differs from the previous one.
     private RpcException Refuse(string reason)

@@ -15,8 +15,8 @@ internal sealed class FollowerLink
 
     private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(30);
 
-    // Set by every answer, and cleared by a failure that is neither a timeout nor a cancellation.
-    private volatile bool isConnected;
+    // Set at first, and by a failure that is neither a timeout nor a cancellation. Every answer clears it.
+    private volatile bool isDisconnected = true;
 
     // Set when a large request times out, and cleared when the member has caught up.
     private volatile bool isSlow;
@@ -29,9 +29,10 @@ internal sealed class FollowerLink
     {
         get
         {
-            // On a slow link, a failed connection proves nothing: a large request can delay a keep-alive ping, and so
-            // break the connection to a running member.
-            if (!isConnected && !isSlow)
+            // A lost connection shows that the member has stopped, except on a slow link. There, a large request can
+            // delay a keep-alive ping, and so break the connection to a running member.
+            var hasStopped = isDisconnected && !isSlow;
+            if (hasStopped)
             {
                 return false;
             }
@@ -71,7 +72,7 @@ internal sealed class FollowerLink
     public void RecordAnswer(bool hasCaughtUp)
     {
         Volatile.Write(ref lastAnswerTimestamp, Stopwatch.GetTimestamp());
-        isConnected = true;
+        isDisconnected = false;
         if (hasCaughtUp)
         {
             isSlow = false;
@@ -91,7 +92,7 @@ internal sealed class FollowerLink
         }
         else if (failure is not OperationCanceledException)
         {
-            isConnected = false;
+            isDisconnected = true;
         }
     }
 }

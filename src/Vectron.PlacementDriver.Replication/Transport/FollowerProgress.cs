@@ -114,9 +114,9 @@ internal sealed class FollowerProgress
     }
 
     /// <summary>
-    /// Records that an append in this leader term failed or was refused. The member may lack entries that were sent.
+    /// Makes the sent position of this leader term unknown, for example because an append failed or was refused.
     /// </summary>
-    public void RecordFailure(long leaderTerm)
+    public void ForgetSentPosition(long leaderTerm)
     {
         lock (sync)
         {

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Grpc.Net.Client;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
@@ -7,14 +6,12 @@ using Vectron.PlacementDriver.Replication.Storage;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 
-/// <summary>This node as its peers see it.</summary>
-internal sealed class LocalPeer(ReplicationOptions options, DataDirectory directory, MemberListStore members)
+/// <summary>What this node tells its peers about itself, and how it connects to them.</summary>
+/// <remarks>LocalPeer.Addresses.cs keeps track of the other members' addresses.</remarks>
+internal sealed partial class LocalPeer(ReplicationOptions options, DataDirectory directory, MemberListStore members)
 {
     /// <summary>The version of the peer protocol that this program implements.</summary>
     public const uint ProtocolVersion = 1;
-
-    // The members that answer at another address than the member list gives, by node id.
-    private readonly ConcurrentDictionary<ulong, MovedMember> movedMembers = new();
 
     /// <summary>This node's id, incarnation and address.</summary>
     public PeerIdentity Identity { get; } = new(options.NodeId, directory.Identity.Incarnation, options.Address);
@@ -78,44 +75,6 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
     /// <summary>The ids of the initial members.</summary>
     public ImmutableSortedSet<ulong> InitialMemberIds { get; } = [.. options.InitialMembers.Select(member => member.NodeId)];
 
-    /// <summary>Records that a member answers at another address than the listed one.</summary>
-    public void RecordNewAddress(PeerIdentity member, PeerAddress address) =>
-        movedMembers[member.NodeId] = new MovedMember(ListedAs: member, NewAddress: address);
-
-    /// <summary>Returns an entry of the member list with the member's latest known address.</summary>
-    public PeerIdentity Locate(PeerIdentity member)
-    {
-        if (member.MemberId == Identity.MemberId)
-        {
-            return Identity;
-        }
-
-        if (!movedMembers.TryGetValue(member.NodeId, out var moved))
-        {
-            return member;
-        }
-
-        // A recorded address is outdated once the member's entry in the list has changed.
-        var isListingUnchanged = moved.ListedAs == member;
-        return isListingUnchanged ? member with { Address = moved.NewAddress } : member;
-    }
-
-    /// <summary>
-    /// Forgets each address from <see cref="RecordNewAddress"/> whose member has since been changed in the member list
-    /// or removed from it.
-    /// </summary>
-    public void ForgetOutdatedAddresses(MemberConfiguration list)
-    {
-        foreach (var (nodeId, moved) in movedMembers)
-        {
-            if (list.Find(nodeId) != moved.ListedAs)
-            {
-                // Remove exactly this pair, so that an address that was recorded meanwhile stays.
-                _ = movedMembers.TryRemove(KeyValuePair.Create(nodeId, moved));
-            }
-        }
-    }
-
     /// <summary>Opens a connection to a node.</summary>
     public GrpcChannel Connect(ulong nodeId, PeerAddress address) =>
         PeerConnection.Open(nodeId, address, options.Timings, options.ConfigureTls, options.ConnectCallback);
@@ -148,6 +107,4 @@ internal sealed class LocalPeer(ReplicationOptions options, DataDirectory direct
         MaxFeatureLevel = (uint)options.MaxFeatureLevel,
         RunId = RunId,
     };
-
-    private readonly record struct MovedMember(PeerIdentity ListedAs, PeerAddress NewAddress);
 }

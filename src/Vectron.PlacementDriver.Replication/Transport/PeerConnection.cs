@@ -51,14 +51,16 @@ internal static class PeerConnection
     private static SocketsHttpHandler CreateHandler(
         ulong nodeId, RaftTimings timings, Action<SocketsHttpHandler, ulong>? configureTls, Func<DnsEndPoint, CancellationToken, ValueTask<Stream>>? dial)
     {
-        // Dialing has its own timeout. The handler's timeout also covers the TLS handshake, so only TLS needs it.
+        // DialWithTimeoutAsync limits the dial. The handler's timeout covers both the dial and a TLS handshake.
+        var dialTimeout = timings.ConnectTimeout;
+        var handshakeTimeout = timings.ConnectTimeout;
         var usesTls = configureTls is not null;
-        var dialAndHandshakeTimeout = usesTls ? timings.ConnectTimeout * 2 : Timeout.InfiniteTimeSpan;
+        var handlerTimeout = usesTls ? dialTimeout + handshakeTimeout : Timeout.InfiniteTimeSpan;
         var handler = new SocketsHttpHandler
         {
             ConnectCallback = (context, cancellationToken) => DialWithTimeoutAsync(
-                dial ?? Dialer.DialAsync, context.DnsEndPoint, timings.ConnectTimeout, cancellationToken),
-            ConnectTimeout = dialAndHandshakeTimeout,
+                dial ?? Dialer.DialAsync, context.DnsEndPoint, dialTimeout, cancellationToken),
+            ConnectTimeout = handlerTimeout,
             EnableMultipleHttp2Connections = false,
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
             KeepAlivePingDelay = timings.KeepAlivePingInterval,

@@ -1,11 +1,19 @@
+using System.Diagnostics.CodeAnalysis;
 using DotNext.Net.Cluster.Consensus.Raft;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 
 namespace Vectron.PlacementDriver.Replication.Transport;
 
 /// <summary>Sends a candidate's pre-vote and vote requests to this member, which may be the candidate itself.</summary>
+/// <remarks>
+/// The requests go through <c>VoteRounds</c>, which counts the granted votes. Once the candidate has a majority, it
+/// stops waiting for the other members, and returns null in place of their responses.
+/// </remarks>
 internal sealed partial class PeerMember
 {
+    [MemberNotNullWhen(false, nameof(Channel))]
+    private bool IsCandidateItself => Channel is null;
+
     /// <inheritdoc />
     public async Task<Result<PreVoteResult>> PreVoteAsync(long term, long lastLogIndex, long lastLogTerm, CancellationToken cancellationToken)
     {
@@ -34,8 +42,7 @@ internal sealed partial class PeerMember
     /// <inheritdoc />
     public async Task<Result<bool>> VoteAsync(long term, long lastLogIndex, long lastLogTerm, CancellationToken cancellationToken)
     {
-        var isCandidateItself = Channel is null;
-        if (isCandidateItself)
+        if (IsCandidateItself)
         {
             engine.RecordSelfVote(term);
         }
@@ -57,9 +64,8 @@ internal sealed partial class PeerMember
 
     private Task<PreVoteResponse> SendPreVoteAsync(VoteRequest request, long term, TimeSpan deadline)
     {
-        if (Channel is null)
+        if (IsCandidateItself)
         {
-            // This member is the candidate itself.
             return Task.FromResult(new PreVoteResponse { Term = term, Outcome = PreVoteOutcome.Accepted });
         }
 
@@ -69,9 +75,8 @@ internal sealed partial class PeerMember
 
     private Task<VoteResponse> SendVoteAsync(VoteRequest request, long term, TimeSpan deadline)
     {
-        if (Channel is null)
+        if (IsCandidateItself)
         {
-            // This member is the candidate itself.
             return Task.FromResult(new VoteResponse { Term = term, Granted = true });
         }
 

@@ -39,7 +39,7 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
     // Every call through CallMemberAsync is linked to this source. CancelPendingRequestsAsync cancels and replaces it.
     private CancellationTokenSource pendingRequestsCancellation = new();
 
-    // Holds the index at which the next round starts. DotNext changes it through the reference that State returns.
+    // Holds the index at which the next round starts. DotNext moves it after each round, and State corrects it.
     private IRaftClusterMember.ReplicationState replicationState;
     private volatile bool isRemoved;
 
@@ -132,6 +132,68 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
 
     ulong IVotingMember.NodeId => Identity.NodeId;
 
+    // DotNext reads from this property where its next round starts, so the getter first corrects that index.
+    ref IRaftClusterMember.ReplicationState IRaftClusterMember.State
+    {
+        get
+        {
+            var term = engine.LeadershipTerm;
+            StartFirstRoundEarlier(term);
+            SkipDeliveredEntries(term);
+            ContinueAfterOutdatedSnapshot();
+            return ref replicationState;
+        }
+    }
+
+    // If a new leader's first entry is 101, DotNext starts the first round at 102. No member has 101 yet, so every
+    // member would refuse that round. Our start index goes back to the uncommitted entries.
+    private void StartFirstRoundEarlier(long term)
+    {
+        var (dotNextStartIndex, startIndex) = engine.FirstRound;
+        var isAtDefaultStart = replicationState.NextIndex == dotNextStartIndex;
+        if (appendSender is null || !isAtDefaultStart)
+        {
+            return;
+        }
+
+        // Once the member has acknowledged entry 101, the first round is over, and 102 is the right start.
+        if (!appendSender.HasAcknowledgedEntryOf(term))
+        {
+            replicationState.NextIndex = startIndex;
+        }
+    }
+
+    // Starts the round after the entries that the pipeline has already delivered. A round that lags far behind ends
+    // before the log does, so its responses are "partial". In a large cluster, those commit nothing, and each round
+    // would wait for the other members, even unresponsive ones.
+    private void SkipDeliveredEntries(long term)
+    {
+        var isSmallCluster = PartialResponses.AreSafeToCount(engine.Members.Count);
+        if (isSmallCluster || appendSender is null)
+        {
+            return;
+        }
+
+        if (appendSender.GetSentIndex(term) is not { } sentIndex)
+        {
+            // The member's log may differ, as after a refused append. Let DotNext go back as far as it needs to.
+            return;
+        }
+
+        var acknowledgedIndex = appendSender.GetCommittableIndex(term);
+        var deliveredIndex = Math.Min(sentIndex, acknowledgedIndex);
+        replicationState.NextIndex = Math.Max(replicationState.NextIndex, deliveredIndex + 1);
+    }
+
+    // If the member has just installed snapshot 100, continue at 101, even if the leader now has snapshot 200.
+    private void ContinueAfterOutdatedSnapshot()
+    {
+        if (snapshotSender?.OutdatedSnapshotIndex is { } installedIndex)
+        {
+            replicationState.NextIndex = Math.Max(replicationState.NextIndex, installedIndex + 1);
+        }
+    }
+
     /// <inheritdoc />
     public async Task<Result<ReplicationStatus>> AppendEntriesAsync<TEntry, TList>(
         long term, TList entries, long prevLogIndex, long prevLogTerm, long commitIndex, CancellationToken cancellationToken)
@@ -144,8 +206,8 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
             return CreateResult(term, HeartbeatResult.ReplicatedWithLeaderTerm, prevLogIndex + entries.Count);
         }
 
-        // ContinueAfterInstalledSnapshot needed this index only to choose where this round starts.
-        snapshotSender!.ForgetOlderInstalledIndex();
+        // This round has started, so an outdated snapshot must not move the start of later rounds.
+        snapshotSender!.ForgetOutdatedSnapshot();
         try
         {
             var result = await CallMemberAsync(
@@ -178,10 +240,9 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
 
         var snapshotTerm = snapshot.Term;
         var members = await configuration.ToByteArrayAsync(allocator: null, cancellationToken);
+        var round = new SnapshotSender.Round(term, snapshotIndex, snapshotTerm, members, configurationVersion);
         var result = await CallMemberAsync(
-            linkedToken => snapshotSender.SendAsync(
-                term, snapshotIndex, snapshotTerm, members, configurationVersion, linkedToken, lifetime.Token),
-            cancellationToken);
+            linkedToken => snapshotSender.SendAsync(round, linkedToken, lifetime.Token), cancellationToken);
 
         // The response is partial, because the member still lacks the entries after the snapshot.
         return result with { Value = PartialResponses.PreventUnsafeCommit(result.Value, engine.Members.Count) };
@@ -237,67 +298,6 @@ internal sealed partial class PeerMember : Disposable, IRaftClusterMember, IVoti
         }
 
         base.Dispose(disposing);
-    }
-
-    // Tells DotNext where to start its next replication round.
-    ref IRaftClusterMember.ReplicationState IRaftClusterMember.State
-    {
-        get
-        {
-            var term = engine.LeadershipTerm;
-            StartFirstRoundEarlier(term);
-            SkipDeliveredEntries(term);
-            ContinueAfterInstalledSnapshot();
-            return ref replicationState;
-        }
-    }
-
-    // If a new leader's first entry is 101, DotNext starts the first round at 102. No member has 101 yet, so every
-    // member would refuse that round. Our start index goes back to the uncommitted entries.
-    private void StartFirstRoundEarlier(long term)
-    {
-        var (dotNextStartIndex, startIndex) = engine.FirstRound;
-        var isAtDefaultStart = replicationState.NextIndex == dotNextStartIndex;
-        if (appendSender is null || !isAtDefaultStart)
-        {
-            return;
-        }
-
-        // Once the member has acknowledged entry 101, the first round is over, and 102 is the right start.
-        var hasAcknowledgedEntryOfTerm = appendSender.GetCommittableIndex(term) != 0;
-        if (!hasAcknowledgedEntryOfTerm)
-        {
-            replicationState.NextIndex = startIndex;
-        }
-    }
-
-    // Starts the round after the entries that the pipeline has already delivered.
-    private void SkipDeliveredEntries(long term)
-    {
-        // Rounds that lag far behind the pipeline get only partial responses. That matters only in larger clusters,
-        // where such responses commit nothing: each round would wait for the other members, even unresponsive ones.
-        if (PartialResponses.AreSafeToCount(engine.Members.Count) || appendSender is null)
-        {
-            return;
-        }
-
-        if (appendSender.GetSentIndex(term) is not { } sentIndex)
-        {
-            // The member's log may differ, as after a refused append. Let DotNext go back as far as it needs to.
-            return;
-        }
-
-        var deliveredIndex = Math.Min(sentIndex, appendSender.GetCommittableIndex(term));
-        replicationState.NextIndex = Math.Max(replicationState.NextIndex, deliveredIndex + 1);
-    }
-
-    // If the member has just installed a snapshot that is no longer the newest, continue after that snapshot.
-    private void ContinueAfterInstalledSnapshot()
-    {
-        if (snapshotSender?.OlderInstalledIndex is { } installedIndex)
-        {
-            replicationState.NextIndex = Math.Max(replicationState.NextIndex, installedIndex + 1);
-        }
     }
 
     // Returns the index after which the leader should keep its log for this member; null to keep nothing for it.

@@ -20,6 +20,25 @@ internal sealed class PeerServer(
     PeerHandlers handlers, UnknownCallerReporter unknownCallers, EarlyElection earlyElection)
     : PeerService.PeerServiceBase
 {
+    // Every call except Hello and Describe begins with this check. A node has a conflict if a leader's log has
+    // contradicted its committed entries.
+    private void RequireServingWithoutConflict()
+    {
+        if (!engine.IsServing)
+        {
+            throw CreateNotServingError();
+        }
+
+        gate.RequireNoHistoryConflict();
+    }
+
+    private RpcException CreateNotServingError()
+    {
+        // The first reason is set only if this process runs on a copy of a running node's data directory.
+        var reason = local.CopiedDirectoryReason ?? $"node {local.Identity.NodeId} is starting or stopping";
+        return new RpcException(new Status(StatusCode.Unavailable, reason));
+    }
+
     /// <inheritdoc />
     public override Task<HelloResponse> Hello(HelloRequest request, ServerCallContext context)
     {
@@ -40,7 +59,7 @@ internal sealed class PeerServer(
     /// <inheritdoc />
     public override async Task<PreVoteResponse> PreVote(VoteRequest request, ServerCallContext context)
     {
-        RequireServing();
+        RequireServingWithoutConflict();
         var caller = await AdoptNewerListAndRequireMemberAsync(request, context);
         elections.AllowVoteIfTransferRequested(request);
         var result = await FailIfStoppingAsync(engine.HandlePreVoteAsync(caller, request, context.CancellationToken));
@@ -56,7 +75,7 @@ internal sealed class PeerServer(
     /// <inheritdoc />
     public override async Task<VoteResponse> Vote(VoteRequest request, ServerCallContext context)
     {
-        RequireServing();
+        RequireServingWithoutConflict();
         var caller = await AdoptNewerListAndRequireMemberAsync(request, context);
         elections.AllowVoteIfTransferRequested(request);
         var result = await FailIfStoppingAsync(engine.HandleVoteAsync(caller, request, context.CancellationToken));
@@ -106,7 +125,7 @@ internal sealed class PeerServer(
     /// <inheritdoc />
     public override async Task<AppendEntriesResponse> AppendEntries(AppendEntriesRequest request, ServerCallContext context)
     {
-        RequireServing();
+        RequireServingWithoutConflict();
         var leader = guard.RequireLeader(context);
         return await ReceiveAppendAsync(request, leader, context.CancellationToken);
     }
@@ -116,13 +135,13 @@ internal sealed class PeerServer(
         IAsyncStreamReader<AppendEntriesRequest> requestStream, IServerStreamWriter<AppendEntriesResponse> responseStream,
         ServerCallContext context)
     {
-        RequireServing();
+        RequireServingWithoutConflict();
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, engine.Lifetime);
         AppendEntriesRequest? lastRequest = null;
 
         Task<AppendEntriesResponse> AppendAsync(AppendEntriesRequest request)
         {
-            RequireServing();
+            RequireServingWithoutConflict();
             var leader = guard.RequireLeader(context);
             lastRequest = request;
             return ReceiveAppendAsync(request, leader, context.CancellationToken);
@@ -157,7 +176,7 @@ internal sealed class PeerServer(
     public override Task<InstallSnapshotResponse> InstallSnapshot(
         IAsyncStreamReader<InstallSnapshotRequest> requestStream, ServerCallContext context)
     {
-        RequireServing();
+        RequireServingWithoutConflict();
         var leader = guard.RequireLeader(context);
         return snapshotReceiver.ReceiveAsync(requestStream, leader, context.CancellationToken);
     }
@@ -165,7 +184,7 @@ internal sealed class PeerServer(
     /// <inheritdoc />
     public override async Task<ResignResponse> Resign(ResignRequest request, ServerCallContext context)
     {
-        RequireServing();
+        RequireServingWithoutConflict();
         _ = guard.RequireMember(context);
         return new ResignResponse { Resigned = await engine.GiveUpLeadershipAsync(context.CancellationToken) };
     }
@@ -173,7 +192,7 @@ internal sealed class PeerServer(
     /// <inheritdoc />
     public override async Task<StandForElectionResponse> StandForElection(StandForElectionRequest request, ServerCallContext context)
     {
-        RequireServing();
+        RequireServingWithoutConflict();
         _ = guard.RequireMember(context);
         return new StandForElectionResponse
         {
@@ -184,7 +203,7 @@ internal sealed class PeerServer(
     /// <inheritdoc />
     public override async Task<SynchronizeResponse> Synchronize(SynchronizeRequest request, ServerCallContext context)
     {
-        RequireServing();
+        RequireServingWithoutConflict();
         _ = guard.RequireMember(context);
         var response = new SynchronizeResponse();
         if (await engine.HandleSynchronizeAsync(request.CommitIndex, context.CancellationToken) is { } index)
@@ -198,7 +217,7 @@ internal sealed class PeerServer(
     /// <inheritdoc />
     public override Task<AskTermResponse> AskTerm(AskTermRequest request, ServerCallContext context)
     {
-        RequireServing();
+        RequireServingWithoutConflict();
         _ = guard.RequireMember(context);
         return Task.FromResult(new AskTermResponse { Term = engine.AuditTrail.Term });
     }
@@ -206,13 +225,13 @@ internal sealed class PeerServer(
     /// <inheritdoc />
     public override async Task<ReadIndexResponse> ReadIndex(ReadIndexRequest request, ServerCallContext context)
     {
-        RequireServing();
+        RequireServingWithoutConflict();
         var caller = guard.RequireMember(context);
         var handler = handlers.ReadIndex ?? throw CreateNotServingError();
 
         // The caller's term shows that it has not voted for a leader of a newer term.
-        var callerTerm = new TermWitness(caller.FromNodeId, request.Term);
-        var response = await handler(callerTerm, context);
+        var witness = new TermWitness(caller.FromNodeId, request.Term);
+        var response = await handler(witness, context);
 
         // The caller now waits to apply the log up to this index, so tell it at once that those entries are committed.
         engine.Pipeline.SendCommitIndex(caller.FromNodeId, response.CommitIndex);
@@ -222,7 +241,7 @@ internal sealed class PeerServer(
     /// <inheritdoc />
     public override Task<CompareStateResponse> CompareState(CompareStateRequest request, ServerCallContext context)
     {
-        RequireServing();
+        RequireServingWithoutConflict();
         _ = guard.RequireMember(context);
         var handler = handlers.CompareState ?? throw CreateNotServingError();
         return handler(request, context);
@@ -231,7 +250,7 @@ internal sealed class PeerServer(
     /// <inheritdoc />
     public override async Task<ProposeResponse> Propose(ProposeRequest request, ServerCallContext context)
     {
-        RequireServing();
+        RequireServingWithoutConflict();
         var caller = guard.RequireMember(context);
         var handler = handlers.Propose ?? throw CreateNotServingError();
         var response = await handler(request, context);
@@ -244,7 +263,7 @@ internal sealed class PeerServer(
     /// <inheritdoc />
     public override Task<ChangeMembersResponse> ChangeMembers(ChangeMembersRequest request, ServerCallContext context)
     {
-        RequireServing();
+        RequireServingWithoutConflict();
         _ = guard.RequireMember(context);
         var handler = handlers.ChangeMembers ?? throw CreateNotServingError();
         return handler(request, context.CancellationToken);
@@ -253,26 +272,9 @@ internal sealed class PeerServer(
     /// <inheritdoc />
     public override Task<DescribeResponse> Describe(DescribeRequest request, ServerCallContext context)
     {
-        // Like Hello, this call only describes the node, so it is answered even after a history conflict.
+        // Like Hello, this call only describes the node, so it is answered even after a conflict.
         guard.RequireExpectedRecipient(context);
         var handler = handlers.Describe ?? throw CreateNotServingError();
         return Task.FromResult(handler());
-    }
-
-    private void RequireServing()
-    {
-        if (!engine.IsServing)
-        {
-            throw CreateNotServingError();
-        }
-
-        gate.RequireNoHistoryConflict();
-    }
-
-    // A process that runs on a copy of a running node's data directory stays out of Raft, and says so.
-    private RpcException CreateNotServingError()
-    {
-        var reason = local.CopiedDirectoryReason ?? $"node {local.Identity.NodeId} is starting or stopping";
-        return new RpcException(new Status(StatusCode.Unavailable, reason));
     }
 }

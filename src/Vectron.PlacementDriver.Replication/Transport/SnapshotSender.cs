@@ -24,12 +24,11 @@ internal sealed class SnapshotSender(
 
     private static readonly TimeSpan DiskFullRetryDelay = TimeSpan.FromSeconds(5);
 
-    // The background transfer, and the index of its snapshot. StartTransfer sets both, and CollectFinishedTransfer
-    // clears the task. The task's result is null if the transfer failed.
+    // The background transfer, and the index of its snapshot. The task's result is null if the transfer failed.
     private volatile Task<InstallSnapshotResponse?>? transfer;
     private long transferIndex;
 
-    private long olderInstalledIndex = NoIndex;
+    private long outdatedSnapshotIndex = NoIndex;
 
     /// <summary>Whether a transfer is running.</summary>
     public bool IsSending => transfer is { IsCompleted: false };
@@ -39,61 +38,48 @@ internal sealed class SnapshotSender(
     /// just installed snapshot 100, but the leader has meanwhile written snapshot 200. The next round should continue
     /// from 100, because the leader usually still has the entries that follow.
     /// </summary>
-    public long? OlderInstalledIndex
+    public long? OutdatedSnapshotIndex
     {
         get
         {
-            var index = Volatile.Read(ref olderInstalledIndex);
+            var index = Volatile.Read(ref outdatedSnapshotIndex);
             return index == NoIndex ? null : index;
         }
     }
 
-    /// <summary>Resets <see cref="OlderInstalledIndex"/>, once a round has used it.</summary>
-    public void ForgetOlderInstalledIndex() => Volatile.Write(ref olderInstalledIndex, NoIndex);
+    /// <summary>Resets <see cref="OutdatedSnapshotIndex"/>, once a round has used it.</summary>
+    public void ForgetOutdatedSnapshot() => Volatile.Write(ref outdatedSnapshotIndex, NoIndex);
 
     /// <summary>Runs one replication round.</summary>
-    /// <param name="term">The leader's term.</param>
-    /// <param name="index">The log index of the snapshot's last entry.</param>
-    /// <param name="snapshotTerm">The term of that entry.</param>
-    /// <param name="configuration">The member list's bytes.</param>
-    /// <param name="configurationVersion">The member list's version.</param>
+    /// <param name="round">The snapshot that the member needs.</param>
     /// <param name="cancellationToken">Cancels this round.</param>
     /// <param name="lifetimeToken">Cancels the background transfer.</param>
     public async Task<Result<HeartbeatResult>> SendAsync(
-        long term, long index, long snapshotTerm, byte[] configuration, long configurationVersion, CancellationToken cancellationToken, CancellationToken lifetimeToken)
+        Round round, CancellationToken cancellationToken, CancellationToken lifetimeToken)
     {
-        ForgetOlderInstalledIndex();
+        ForgetOutdatedSnapshot();
 
-        FileStream? fileToSend = null;
-        if (!IsSending)
-        {
-            // An open file stays readable if a newer snapshot replaces it during this round. If that has already
-            // happened, OpenCurrent returns null, and this round starts no transfer.
-            fileToSend = snapshots.OpenCurrent(index);
-        }
-
+        // Open the file before the probe, because an open file stays readable if a newer snapshot replaces it. There
+        // is nothing to send if a transfer is running, or if the snapshot has already been replaced.
+        var fileToSend = IsSending ? null : snapshots.OpenCurrent(round.SnapshotIndex);
         try
         {
-            // The probe is an empty append right after the snapshot's last entry, and also serves as a heartbeat.
-            // The member rejects it as long as it lacks that entry.
-            var probe = await ProbeAsync(term, index, snapshotTerm, cancellationToken);
-            var hasNewerTerm = probe.Term > term;
+            var probe = await ProbeAsync(round, cancellationToken);
+            var hasNewerTerm = probe.Term > round.Term;
             var hasSnapshot = probe.Value.Result is not HeartbeatResult.Rejected;
             if (hasNewerTerm || hasSnapshot)
             {
                 return CreateResult(probe.Term, probe.Value.Result);
             }
 
-            // A transfer from an earlier round may have succeeded meanwhile.
-            if (CollectFinishedTransfer(index) is { } transferResult)
+            if (TakeFinishedTransfer() is { IsInstalled: true } earlierTransfer)
             {
-                return transferResult;
+                return RecordInstallation(earlierTransfer, round);
             }
 
             if (fileToSend is not null)
             {
-                StartTransfer(
-                    fileToSend, term, index, snapshotTerm, configuration, configurationVersion, lifetimeToken);
+                StartTransfer(fileToSend, round, lifetimeToken);
                 fileToSend = null; // The transfer now owns the file and closes it.
             }
 
@@ -103,7 +89,9 @@ internal sealed class SnapshotSender(
                 _ = await Task.WhenAny(runningTransfer, Task.Delay(timings.SnapshotWaitTime, cancellationToken));
             }
 
-            return CollectFinishedTransfer(index) ?? CreateResult(probe.Term, HeartbeatResult.Rejected);
+            return TakeFinishedTransfer() is { IsInstalled: true } awaitedTransfer
+                ? RecordInstallation(awaitedTransfer, round)
+                : CreateResult(probe.Term, HeartbeatResult.Rejected);
         }
         finally
         {
@@ -111,33 +99,61 @@ internal sealed class SnapshotSender(
         }
     }
 
-    private Task<Result<ReplicationStatus>> ProbeAsync(
-        long term, long index, long snapshotTerm, CancellationToken cancellationToken)
+    // The probe is an empty append right after the snapshot's last entry, and also serves as a heartbeat. The member
+    // rejects it as long as it lacks that entry.
+    private Task<Result<ReplicationStatus>> ProbeAsync(Round round, CancellationToken cancellationToken)
     {
         var emptyAppend = new AppendEntriesRequest
         {
-            Term = term,
-            PrevIndex = index,
-            PrevTerm = snapshotTerm,
-            CommitIndex = index,
+            Term = round.Term,
+            PrevIndex = round.SnapshotIndex,
+            PrevTerm = round.SnapshotTerm,
+            CommitIndex = round.SnapshotIndex,
         };
-        return appendSender.SendRequestAsync(emptyAppend, cancellationToken);
+        return appendSender.SendProbeAsync(emptyAppend, cancellationToken);
     }
 
-    private void StartTransfer(
-        FileStream file, long term, long index, long snapshotTerm, byte[] configuration, long configurationVersion, CancellationToken lifetimeToken)
+    // Returns a finished transfer and forgets it. Returns null if no transfer has finished.
+    private FinishedTransfer? TakeFinishedTransfer()
+    {
+        if (transfer is not { IsCompletedSuccessfully: true } finishedTask)
+        {
+            return null;
+        }
+
+        transfer = null;
+        var response = finishedTask.GetAwaiter().GetResult();
+        return response is null
+            ? FinishedTransfer.Failed
+            : new FinishedTransfer(transferIndex, response.Term, WireOutcome.FromWire(response.Outcome));
+    }
+
+    // Returns the round's result. An outdated snapshot is no success for this round, but the next round can use it.
+    private Result<HeartbeatResult> RecordInstallation(FinishedTransfer installed, Round round)
+    {
+        var isOutdated = installed.SnapshotIndex != round.SnapshotIndex;
+        if (isOutdated)
+        {
+            Volatile.Write(ref outdatedSnapshotIndex, installed.SnapshotIndex);
+            return CreateResult(installed.MemberTerm, HeartbeatResult.Rejected);
+        }
+
+        return CreateResult(installed.MemberTerm, installed.Outcome);
+    }
+
+    private void StartTransfer(FileStream file, Round round, CancellationToken lifetimeToken)
     {
         var header = new SnapshotHeader
         {
-            Term = term,
-            SnapshotIndex = index,
-            SnapshotTerm = snapshotTerm,
+            Term = round.Term,
+            SnapshotIndex = round.SnapshotIndex,
+            SnapshotTerm = round.SnapshotTerm,
             Length = file.Length,
-            ConfigurationVersion = configurationVersion,
-            Configuration = ByteString.CopyFrom(configuration),
+            ConfigurationVersion = round.MemberListVersion,
+            Configuration = ByteString.CopyFrom(round.MemberList),
         };
-        TransportLog.SnapshotSending(logger, index, peer.NodeId, file.Length);
-        transferIndex = index;
+        TransportLog.SnapshotSending(logger, round.SnapshotIndex, peer.NodeId, file.Length);
+        transferIndex = round.SnapshotIndex;
         transfer = Task.Run(() => TransferAsync(file, header, lifetimeToken), CancellationToken.None);
     }
 
@@ -164,39 +180,22 @@ internal sealed class SnapshotSender(
         }
     }
 
-    // Returns the round's result if the member has installed a snapshot. Returns null if no transfer has finished, or
-    // if the transfer failed or was refused. A finished transfer is forgotten.
-    private Result<HeartbeatResult>? CollectFinishedTransfer(long newestSnapshotIndex)
-    {
-        if (transfer is not { IsCompletedSuccessfully: true } finishedTransfer)
-        {
-            return null;
-        }
-
-        transfer = null;
-        var response = finishedTransfer.GetAwaiter().GetResult();
-        if (response is null)
-        {
-            return null;
-        }
-
-        var outcome = WireOutcome.FromWire(response.Outcome);
-        var isInstalled = outcome is HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm;
-        if (!isInstalled)
-        {
-            return null;
-        }
-
-        if (transferIndex != newestSnapshotIndex)
-        {
-            // The member has installed an older snapshot than this round's, so the round must not count as a success.
-            Volatile.Write(ref olderInstalledIndex, transferIndex);
-            return CreateResult(response.Term, HeartbeatResult.Rejected);
-        }
-
-        return CreateResult(response.Term, outcome);
-    }
-
     private static Result<HeartbeatResult> CreateResult(long term, HeartbeatResult outcome) =>
         new() { Term = term, Value = outcome };
+
+    /// <summary>What DotNext wants to send in one replication round.</summary>
+    /// <param name="Term">The leader's term.</param>
+    /// <param name="SnapshotIndex">The log index of the snapshot's last entry.</param>
+    /// <param name="SnapshotTerm">The term of that entry.</param>
+    /// <param name="MemberList">The member list's bytes.</param>
+    /// <param name="MemberListVersion">The member list's version.</param>
+    public readonly record struct Round(
+        long Term, long SnapshotIndex, long SnapshotTerm, byte[] MemberList, long MemberListVersion);
+
+    private readonly record struct FinishedTransfer(long SnapshotIndex, long MemberTerm, HeartbeatResult Outcome)
+    {
+        public static FinishedTransfer Failed => new(NoIndex, MemberTerm: 0, HeartbeatResult.Rejected);
+
+        public bool IsInstalled => Outcome is HeartbeatResult.Replicated or HeartbeatResult.ReplicatedWithLeaderTerm;
+    }
 }
