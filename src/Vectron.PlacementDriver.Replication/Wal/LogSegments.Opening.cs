@@ -18,18 +18,18 @@ internal sealed partial class LogSegments
     /// <summary>Opens the log, and reads and verifies all its files.</summary>
     /// <param name="folder">The log's folder. If it has no files, an empty log is created.</param>
     /// <param name="knownEndPosition">
-    /// The position in the <see cref="LogEndMarker"/>, a separate file. The log has reached at least this position.
-    /// It is 0 for a new log, and null if the marker is lost.
+    /// The position that the log is known to have reached, from a separate file: the <see cref="LogEndMarker"/>.
+    /// It is null if that marker is lost.
     /// </param>
-    /// <param name="log">Receives the records that are read from the files.</param>
+    /// <param name="content">Receives the records that are read from the files.</param>
     /// <param name="logger">Where to report an incomplete write.</param>
     /// <exception cref="DataDirectoryException">A file is missing or damaged. The message names the file.</exception>
-    public static LogSegments Open(string folder, long? knownEndPosition, LogContent log, ILogger logger)
+    public static LogSegments Open(string folder, long? knownEndPosition, LogContent content, ILogger logger)
     {
         var opened = new LogSegments(folder);
         var files = GetSegmentFiles(folder);
-        var isNewLog = knownEndPosition == 0;
-        if (files.Length == 0 && !isNewLog)
+        var mayHaveBeenWritten = knownEndPosition != 0;
+        if (files.Length == 0 && mayHaveBeenWritten)
         {
             throw new DataDirectoryException($"the log files in {folder} are missing. {DataDirectoryException.Advice}");
         }
@@ -38,12 +38,12 @@ internal sealed partial class LogSegments
         for (var i = 0; i < files.Length; i++)
         {
             var isLast = i == files.Length - 1;
-            opened.LoadAndRepair(files[i], positions[i], isLast, knownEndPosition, log, logger);
+            opened.LoadAndRepair(files[i], positions[i], isLast, knownEndPosition, content, logger);
         }
 
         if (opened.segments.Count == 0)
         {
-            opened.StartSegment(new SegmentStart(log.LastIndex, log.LastTerm, log.Vote));
+            opened.StartSegment(new SegmentStart(content.LastIndex, content.LastTerm, content.Vote));
         }
         else
         {
@@ -67,26 +67,21 @@ internal sealed partial class LogSegments
     }
 
     private void LoadAndRepair(
-        string path, long position, bool isLast, long? knownEndPosition, LogContent log, ILogger logger)
+        string path, long position, bool isLast, long? knownEndPosition, LogContent content, ILogger logger)
     {
-        // EndPosition is the end of the valid frames that were read so far. Each file must continue there.
-        if (segments.Count > 0 && position != EndPosition)
+        ThrowIfGapBefore(path, position);
+        var bytes = File.ReadAllBytes(path);
+        var (validLength, baseIndex) = ReadFrames(path, bytes, position, content);
+        var file = new LoadedFile(path, position, bytes, validLength, isLast);
+        EndPosition = file.EndPosition;
+
+        ThrowIfLogEndsBeforeMarker(file, knownEndPosition);
+        if (!file.IsWhollyValid)
         {
-            throw DataDirectoryException.CreateForDamage(
-                $"the log has a gap before {path}: {GetSegmentPath(EndPosition)} is missing, "
-                + $"or {GetSegmentPath(segments[^1].Position)} was truncated");
+            RequireInterruptedWrite(file, isEndMarkerLost: knownEndPosition is null);
         }
 
-        var bytes = File.ReadAllBytes(path);
-        var (validLength, baseIndex) = ReadFrames(path, bytes, position, log);
-        EndPosition = position + validLength;
-        ThrowIfDamaged(path, position, bytes, validLength, isLast, knownEndPosition);
-
-        // Three cases remain:
-        // - The whole file is valid, and is kept.
-        // - The last file ends with an interrupted write beyond the marker. ReplaceFileIfNeeded cuts that write off.
-        // - The file has no valid frame: it is empty, or that interrupted write was its first. It is deleted.
-        if (validLength == 0)
+        if (!file.HasValidFrame)
         {
             File.Delete(path); // The power failed while this file was being created.
             DurableFile.SynchronizeDirectory(folder);
@@ -94,15 +89,26 @@ internal sealed partial class LogSegments
         }
 
         segments.Add(new Segment(position, baseIndex));
-        log.EvictPayloads(log.LastIndex, this); // Keeps a long log from filling the memory.
-        ReplaceFileIfNeeded(path, bytes, validLength, isLast, knownEndPosition, logger);
+        content.EvictPayloads(content.LastIndex, this); // Keeps a long log from filling the memory.
+        RewriteValidPartIfNeeded(file, knownEndPosition, logger);
+    }
+
+    // Each file must begin where the valid frames of the previous files end.
+    private void ThrowIfGapBefore(string path, long position)
+    {
+        if (segments.Count > 0 && position != EndPosition)
+        {
+            throw DataDirectoryException.CreateForDamage(
+                $"the log has a gap before {path}: {GetSegmentPath(EndPosition)} is missing, "
+                + $"or {GetSegmentPath(segments[^1].Position)} was truncated");
+        }
     }
 
     // Reads up to the first invalid frame. BaseIndex is the log index just before the file's entries.
     private static (int ValidLength, long BaseIndex) ReadFrames(
-        string path, byte[] bytes, long position, LogContent log)
+        string path, byte[] bytes, long position, LogContent content)
     {
-        var baseIndex = log.LastIndex;
+        var baseIndex = content.LastIndex;
         var offset = 0;
         while (true)
         {
@@ -115,22 +121,22 @@ internal sealed partial class LogSegments
 
             var recordsOffset = offset + LogFrame.HeaderSize;
             var records = bytes.AsMemory(recordsOffset, size - LogFrame.HeaderSize);
-            ReadRecords(path, records, position + recordsOffset, log);
+            ReadRecords(path, records, position + recordsOffset, content);
             if (offset == 0)
             {
                 // The first frame holds only the start record, so the log now ends just before the segment's entries.
-                baseIndex = log.LastIndex;
+                baseIndex = content.LastIndex;
             }
 
             offset += size;
         }
     }
 
-    private static void ReadRecords(string path, ReadOnlyMemory<byte> records, long position, LogContent log)
+    private static void ReadRecords(string path, ReadOnlyMemory<byte> records, long position, LogContent content)
     {
         try
         {
-            LogRecords.Read(records, position, log);
+            LogRecords.Read(records, position, content);
         }
         catch (DataDirectoryException e)
         {
@@ -138,91 +144,108 @@ internal sealed partial class LogSegments
         }
     }
 
-    // Throws unless the file is intact, or merely ends with an interrupted write.
-    private void ThrowIfDamaged(
-        string path, long position, byte[] bytes, int validLength, bool isLast, long? knownEndPosition)
+    private void ThrowIfLogEndsBeforeMarker(LoadedFile file, long? knownEndPosition)
     {
-        var hasEndMarker = knownEndPosition is not null;
-        var isWhollyValid = validLength > 0 && validLength == bytes.Length;
+        if (!file.EndsLogBefore(knownEndPosition))
+        {
+            return;
+        }
 
-        // The log must reach its marker. If it does not, its end is either missing or invalid.
-        var endsBeforeMarker = hasEndMarker && isLast && EndPosition < knownEndPosition;
-        if (endsBeforeMarker && isWhollyValid)
+        if (file.IsWhollyValid)
         {
             throw DataDirectoryException.CreateForDamage(
-                $"the last {knownEndPosition - EndPosition} bytes of the log are lost: "
-                + $"{GetSegmentPath(EndPosition)} is missing, or {path} was truncated");
+                $"the last {knownEndPosition - file.EndPosition} bytes of the log are lost: "
+                + $"{GetSegmentPath(file.EndPosition)} is missing, or {file.Path} was truncated");
         }
 
-        if (endsBeforeMarker)
-        {
-            throw CreateInvalidFrameError(path, validLength);
-        }
+        throw CreateInvalidFrameError(file);
+    }
 
+    // The file is empty or has an invalid frame. Throws unless an interrupted write is the only possible cause.
+    private void RequireInterruptedWrite(LoadedFile file, bool isEndMarkerLost)
+    {
         // Old files are deleted only after a later file has a frame, so the oldest remaining file must have a frame.
         var isOldestFile = segments.Count == 0;
-        var followsDeletedFiles = isOldestFile && position > 0;
-        if (followsDeletedFiles && validLength == 0)
+        var followsDeletedFiles = isOldestFile && file.Position > 0;
+        if (followsDeletedFiles && !file.HasValidFrame)
         {
-            throw CreateInvalidFrameError(path, validLength);
+            throw CreateInvalidFrameError(file);
         }
 
-        if (ContinuesAfterInvalidFrame(bytes, validLength, isLast))
+        // No write can follow an interrupted write.
+        if (file.HasInvalidFrame && file.ContinuesAfterInvalidFrame())
         {
-            throw CreateInvalidFrameError(path, validLength);
+            throw CreateInvalidFrameError(file);
         }
 
         // Without the end marker, an interrupted write looks the same as damage to an acknowledged write.
-        if (!hasEndMarker && !isWhollyValid)
+        if (isEndMarkerLost)
         {
-            throw CreatePossibleLossError(path, validLength);
+            throw CreatePossibleLossError(file);
         }
     }
 
-    private bool ContinuesAfterInvalidFrame(byte[] bytes, int validLength, bool isLast)
+    private static void RewriteValidPartIfNeeded(LoadedFile file, long? knownEndPosition, ILogger logger)
     {
-        if (validLength == bytes.Length)
+        if (file.HasInvalidFrame)
         {
-            return false; // The file has no invalid frame.
-        }
-
-        if (!isLast)
-        {
-            return true; // The log continues in the next file.
-        }
-
-        return LogFrame.ContainsLaterFrame(bytes.AsSpan(validLength), EndPosition);
-    }
-
-    private void ReplaceFileIfNeeded(
-        string path, byte[] bytes, int validLength, bool isLast, long? knownEndPosition, ILogger logger)
-    {
-        var endsWithIncompleteFrame = validLength < bytes.Length;
-        if (endsWithIncompleteFrame)
-        {
-            StorageLog.IncompleteWriteRemoved(logger, path, bytes.Length - validLength);
+            StorageLog.IncompleteWriteRemoved(logger, file.Path, file.InvalidLength);
         }
 
         // If a write fails, the kernel keeps the frame in the page cache until the next boot. So a last frame beyond
         // the marker may look valid without being on disk. Rewriting it in place might not fix that, so the whole file
         // is replaced with a fresh copy.
-        var mayExtendPastMarker = knownEndPosition is null || EndPosition > knownEndPosition.Value;
-        var mayBeOnlyInPageCache = isLast && mayExtendPastMarker;
-        if (endsWithIncompleteFrame || mayBeOnlyInPageCache)
+        var mayExtendPastMarker = knownEndPosition is null || file.EndPosition > knownEndPosition.Value;
+        var mayBeOnlyInPageCache = file.IsLast && mayExtendPastMarker;
+        if (file.HasInvalidFrame || mayBeOnlyInPageCache)
         {
-            DurableFile.Write(path, bytes.AsSpan(0, validLength));
+            DurableFile.Write(file.Path, file.ValidBytes);
         }
     }
 
-    private static DataDirectoryException CreateInvalidFrameError(string path, int validLength) =>
-        DataDirectoryException.CreateForDamage($"the log is damaged: {path} is invalid after byte {validLength}");
+    private static DataDirectoryException CreateInvalidFrameError(LoadedFile file) =>
+        DataDirectoryException.CreateForDamage(
+            $"the log is damaged: {file.Path} is invalid after byte {file.ValidLength}");
 
-    private DataDirectoryException CreatePossibleLossError(string path, int validLength)
+    private DataDirectoryException CreatePossibleLossError(LoadedFile file)
     {
-        var remedy = validLength == 0 ? $"remove {path}" : $"truncate {path} to {validLength} bytes";
+        var remedy = file.HasValidFrame ? $"truncate {file.Path} to {file.ValidLength} bytes" : $"remove {file.Path}";
         return DataDirectoryException.CreateForDamage(
-            $"{path} is invalid after byte {validLength}, and the log's end marker "
+            $"{file.Path} is invalid after byte {file.ValidLength}, and the log's end marker "
             + $"{Path.Combine(folder, LogEndMarker.FileName)} is missing or damaged. "
             + $"Acknowledged writes may be lost. To accept that loss, {remedy}");
+    }
+
+    /// <summary>A segment file that was just read. Its first <c>validLength</c> bytes are valid frames.</summary>
+    private sealed class LoadedFile(string path, long position, byte[] bytes, int validLength, bool isLast)
+    {
+        public string Path => path;
+
+        public bool IsLast => isLast;
+
+        /// <summary>Where the file begins in the log.</summary>
+        public long Position => position;
+
+        /// <summary>Where the file's valid frames end in the log.</summary>
+        public long EndPosition => position + validLength;
+
+        public ReadOnlySpan<byte> ValidBytes => bytes.AsSpan(0, validLength);
+
+        public int ValidLength => validLength;
+
+        public int InvalidLength => bytes.Length - validLength;
+
+        public bool HasValidFrame => ValidLength > 0;
+
+        public bool HasInvalidFrame => InvalidLength > 0;
+
+        public bool IsWhollyValid => HasValidFrame && !HasInvalidFrame;
+
+        public bool EndsLogBefore(long? knownEndPosition) =>
+            knownEndPosition is not null && isLast && EndPosition < knownEndPosition;
+
+        /// <summary>Whether another file follows, or a later frame in this file.</summary>
+        public bool ContinuesAfterInvalidFrame() =>
+            !isLast || LogFrame.ContainsLaterFrame(bytes.AsSpan(validLength), EndPosition);
     }
 }

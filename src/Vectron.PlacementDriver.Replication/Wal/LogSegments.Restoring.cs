@@ -3,6 +3,7 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Wal;
 
 /// <summary>Finds and replaces segments that were deleted, moved or emptied while the log was open.</summary>
+/// <remarks>A position is a byte offset in the whole log. Each file is named after the position of its start.</remarks>
 internal sealed partial class LogSegments
 {
     /// <summary>Called with the log's folder before a segment is created in it.</summary>
@@ -31,27 +32,25 @@ internal sealed partial class LogSegments
 
     /// <summary>Replaces all segments with one that holds these entries. If the write fails, the old ones stay in use.</summary>
     /// <param name="start">What precedes the entries. A snapshot at that index must be on disk.</param>
-    /// <param name="entries">The entries. Their payloads must be in memory.</param>
+    /// <param name="entries">
+    /// The entries. Their payloads must be in memory. Each entry is updated with its payload's new position.
+    /// </param>
     public void ReplaceAll(SegmentStart start, LogEntry[] entries)
     {
-        var position = EndPosition;
-        var (bytes, payloadOffsets) = EncodeSegment(position, start, entries);
-        var path = GetSegmentPath(position);
+        var segmentPosition = EndPosition;
+        var (bytes, payloadOffsets) = EncodeSegment(segmentPosition, start, entries);
+        var path = GetSegmentPath(segmentPosition);
         WriteSegmentDurably(path, bytes);
 
         // The new segment is on disk, so appends and reads can switch to it.
         var oldFile = Interlocked.Exchange(ref lastSegmentFile, OpenForAppending(path, FileMode.Open));
         oldFile?.Dispose();
-        for (var i = 0; i < entries.Length; i++)
-        {
-            entries[i].Position = position + payloadOffsets[i];
-        }
-
+        PointEntriesAtNewSegment(entries, segmentPosition, payloadOffsets);
         lock (sync)
         {
             segments.Clear();
-            segments.Add(new Segment(position, start.BaseIndex));
-            EndPosition = position + bytes.Length;
+            segments.Add(new Segment(segmentPosition, start.BaseIndex));
+            EndPosition = segmentPosition + bytes.Length;
             CloseCachedReadHandle();
         }
 
@@ -91,6 +90,15 @@ internal sealed partial class LogSegments
         EnsureFolder?.Invoke(folder);
         DurableFile.SynchronizeDirectory(Path.GetDirectoryName(folder)!);
         DurableFile.Write(path, bytes);
+    }
+
+    private static void PointEntriesAtNewSegment(LogEntry[] entries, long segmentPosition, int[] payloadOffsets)
+    {
+        for (var i = 0; i < entries.Length; i++)
+        {
+            var payloadPosition = segmentPosition + payloadOffsets[i];
+            entries[i].Position = payloadPosition;
+        }
     }
 
     private void DeleteSegmentFilesExcept(string keptPath)

@@ -37,7 +37,7 @@ internal sealed partial class SegmentLog
             }
 
             var isOneSmallEntry = count == 1 && content[endIndex].Length <= MaxInlineBytes;
-            shouldApplyInline = isLeader && isOneSmallEntry;
+            shouldApplyInline = wasLastAppendAsLeader && isOneSmallEntry;
             Volatile.Write(ref commitIndex, endIndex);
         }
 

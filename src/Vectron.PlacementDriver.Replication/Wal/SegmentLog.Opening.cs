@@ -27,18 +27,18 @@ internal sealed partial class SegmentLog
         try
         {
             // A missing or damaged end marker reads as position 0. That is right only for a new directory.
-            var needsEndMarker = endMarker.IsUnknown;
-            var isEndMarkerLost = needsEndMarker && WasUsedBefore(directory, stateMachine);
+            var isEndMarkerUnreadable = endMarker.IsUnknown;
+            var isEndMarkerLost = isEndMarkerUnreadable && WasUsedBefore(directory, stateMachine);
             long? knownEndPosition = isEndMarkerLost ? null : endMarker.Position;
             segments = LogSegments.Open(folder, knownEndPosition, content, logger);
-            segments.EnsureFolder = directory.EnsureFolder;
+            segments.EnsureFolder = directory.EnsureFolder; // A callback for when the folder is deleted.
             RequireNoGapAfterSnapshot(stateMachine, content, folder, directory);
             if (isEndMarkerLost && LogSegments.HasContent(folder))
             {
                 StorageLog.EndUnknown(logger, endMarkerPath, content.LastIndex);
             }
 
-            if (needsEndMarker)
+            if (isEndMarkerUnreadable)
             {
                 // Whether new or lost, the marker starts at the end that was just found.
                 endMarker.AdvancePosition(segments.EndPosition);
@@ -72,13 +72,5 @@ internal sealed partial class SegmentLog
                 + $"either the log in {folder} has lost its oldest file, or "
                 + $"{directory.SnapshotPath} has lost its newest snapshot");
         }
-    }
-
-    // DotNext's base class needs a folder for its own log, which is never used. The folder is recreated on every open.
-    private static string RecreateUnusedFolder(string folder)
-    {
-        var unused = Path.Combine(folder, "unused");
-        DurableFile.DeleteDirectory(unused);
-        return Directory.CreateDirectory(unused).FullName;
     }
 }

@@ -56,20 +56,16 @@ internal sealed partial class SegmentLog
             endMarker.Recreate(segments.EndPosition);
         }
 
-        // RewriteSegments has written the pending records without waking the callers that wait for them. This call
-        // wakes those callers.
-        WriteToDiskIgnoringErrors();
+        WakeCallersWaitingForDisk();
     }
 
-    // Replaces all segments with one that holds the entries after the snapshot.
+    // Replaces all segments with one that holds the entries after the snapshot. The caller must hold the write lock.
     private void RewriteSegments(long snapshotIndex, long snapshotTerm)
     {
         while (true)
         {
             // No record may be pending when the segments are replaced, so write those records to the old segments.
-            BeginWriting();
-            WritePending();
-            MarkWriteSucceeded();
+            WritePendingWithoutWakingCallers();
 
             // Adding a record does not need the write lock, so more may have arrived. In that case, try again.
             lock (sync)
@@ -84,4 +80,15 @@ internal sealed partial class SegmentLog
             }
         }
     }
+
+    private void WritePendingWithoutWakingCallers()
+    {
+        // If the write throws, it stays marked as unfinished, which forbids all later writes.
+        MarkWriteStarted();
+        WritePending();
+        MarkWriteSucceeded();
+    }
+
+    // An ordinary write wakes them when it ends, even if it finds nothing to write.
+    private void WakeCallersWaitingForDisk() => WriteToDiskIgnoringErrors();
 }

@@ -35,14 +35,16 @@ internal sealed partial class SegmentLog
         var snapshotTerm = snapshot?.Term ?? 0;
         lock (writeLock)
         {
-            BeginWriting();
+            MarkWriteStarted();
 
-            // Another thread can add a record just after WritePending, because adding needs only the sync lock.
-            do
+            // Pending records belong to the old log, so they must be written before a new segment begins. Adding a
+            // record needs only the sync lock, so more can arrive after WritePending. In that case, try again.
+            var isAligned = false;
+            while (!isAligned)
             {
                 WritePending();
+                isAligned = TryBeginLogAfter(snapshotIndex, snapshotTerm);
             }
-            while (!TryBeginLogAfter(snapshotIndex, snapshotTerm));
 
             var releasedSegments = segments.ReleaseUpTo(snapshotIndex);
             cleaner.ScheduleDeletion(releasedSegments, snapshotIndex);
@@ -68,7 +70,6 @@ internal sealed partial class SegmentLog
             }
 
             // The snapshot is ahead of the log or conflicts with it, so no entry is kept.
-            // Pending records belong to the old log, so they must be written before the new segment begins.
             if (HasPendingRecords)
             {
                 return false;
@@ -106,20 +107,12 @@ internal sealed partial class SegmentLog
             }
         }
 
-        // Start a new segment, because the last segment is never deleted, even when snapshots replace its entries.
-        // The last write has already brought nextSegmentStart up to date.
-        if (hasRemovedEntries && segments.LastSegmentBytes > MinRolloverBytes)
+        if (hasRemovedEntries)
         {
-            segments.StartSegment(nextSegmentStart);
+            StartNewSegmentIfLastIsLarge();
         }
 
-        // The cleaner also deletes older snapshots, so a new snapshot needs it even if no segment is released.
-        var releasedSegments = segments.ReleaseUpTo(compactionIndex);
-        var isNewSnapshot = snapshotIndex > cleaner.SnapshotIndex;
-        if (isNewSnapshot || releasedSegments is not null)
-        {
-            cleaner.ScheduleDeletion(releasedSegments, snapshotIndex);
-        }
+        ScheduleCleanup(compactionIndex, snapshotIndex);
     }
 
     private long ChooseCompactionIndex(long snapshotIndex)
@@ -132,5 +125,27 @@ internal sealed partial class SegmentLog
         }
 
         return stateMachine.GetCompactionIndex(snapshotIndex);
+    }
+
+    // The last segment is never deleted, even when snapshots replace its entries. Starting a new one lets it go.
+    private void StartNewSegmentIfLastIsLarge()
+    {
+        if (segments.LastSegmentBytes > MinRolloverBytes)
+        {
+            // Every write updates nextSegmentStart, so it describes the end of the log on disk.
+            segments.StartSegment(nextSegmentStart);
+        }
+    }
+
+    // The cleaner deletes released segments and older snapshots, so either of them gives it work.
+    private void ScheduleCleanup(long compactionIndex, long snapshotIndex)
+    {
+        var releasedSegments = segments.ReleaseUpTo(compactionIndex);
+        var hasReleasedSegments = releasedSegments is not null;
+        var isNewSnapshot = snapshotIndex > cleaner.SnapshotIndex;
+        if (isNewSnapshot || hasReleasedSegments)
+        {
+            cleaner.ScheduleDeletion(releasedSegments, snapshotIndex);
+        }
     }
 }

@@ -32,22 +32,9 @@ internal sealed partial class SegmentLog
     void INodeLog.EndVoteRequest(VoteCandidate candidate) =>
         Interlocked.CompareExchange(ref expectedCandidate, value: null, comparand: candidate);
 
-    // Despite its name, this method answers whether the node may vote for the member: it has voted for no other member.
-    bool IPersistentState.IsVotedFor(in ClusterMemberId id)
-    {
-        lock (sync)
-        {
-            var votedFor = content.Vote.Candidate;
-            return votedFor is null || votedFor.Value.Equals(id);
-        }
-    }
-
-    ValueTask<long> IPersistentState.IncrementTermAsync(ClusterMemberId member, CancellationToken token)
-    {
-        var newVote = UpdateVote(vote => new LogVote(vote.Term + 1, member));
-        return ValueTask.FromResult(newVote.Term);
-    }
-
+    // DotNext, the Raft library, stores a new term and the vote in two separate writes. To save the second write, a
+    // reset stores the vote that this node will probably cast, if there is one. DotNext still decides whether to grant
+    // the vote. A stored vote that is never granted is harmless.
     ValueTask IPersistentState.UpdateTermAsync(long term, bool resetLastVote, CancellationToken token)
     {
         _ = UpdateVote(vote =>
@@ -58,15 +45,7 @@ internal sealed partial class SegmentLog
         return ValueTask.CompletedTask;
     }
 
-    ValueTask IPersistentState.UpdateVotedForAsync(ClusterMemberId member, CancellationToken token)
-    {
-        _ = UpdateVote(vote => vote with { Candidate = member });
-        return ValueTask.CompletedTask;
-    }
-
-    // Returns the candidate that this node will probably vote for. DotNext, the Raft library, stores the term and
-    // the vote in two separate writes. Storing the predicted vote along with the term makes the second write
-    // unnecessary. DotNext still decides whether to grant the vote. A stored vote that is never granted is harmless.
+    // Returns null unless a vote request for this new term is being handled, and its candidate can get the vote.
     private ClusterMemberId? PredictVote(long term)
     {
         var candidate = Volatile.Read(ref expectedCandidate);
@@ -88,6 +67,28 @@ internal sealed partial class SegmentLog
         }
 
         return candidate.LastIndex >= content.LastIndex;
+    }
+
+    // Despite its name, this method answers whether the node may vote for the member: it has voted for no other member.
+    bool IPersistentState.IsVotedFor(in ClusterMemberId id)
+    {
+        lock (sync)
+        {
+            var votedFor = content.Vote.Candidate;
+            return votedFor is null || votedFor.Value.Equals(id);
+        }
+    }
+
+    ValueTask<long> IPersistentState.IncrementTermAsync(ClusterMemberId member, CancellationToken token)
+    {
+        var newVote = UpdateVote(vote => new LogVote(vote.Term + 1, member));
+        return ValueTask.FromResult(newVote.Term);
+    }
+
+    ValueTask IPersistentState.UpdateVotedForAsync(ClusterMemberId member, CancellationToken token)
+    {
+        _ = UpdateVote(vote => vote with { Candidate = member });
+        return ValueTask.CompletedTask;
     }
 
     // Returns the new vote once it is on disk. DotNext never changes the vote from two threads at once.

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Diagnostics;
 
 namespace Vectron.PlacementDriver.Replication.Wal;
@@ -10,11 +11,33 @@ internal sealed partial class SegmentLog
 {
     private const int MaxBufferBytes = 4 << 20;
 
+    // A frame holds the records of one write. Each write swaps the pending and the active frame.
+    private ArrayBufferWriter<byte> pendingFrame = LogFrame.Create();
+    private ArrayBufferWriter<byte> activeFrame = LogFrame.Create();
+    private List<(LogEntry Entry, int PayloadOffset)> pendingEntries = [];
+    private List<(LogEntry Entry, int PayloadOffset)> activeEntries = [];
+
+    // The last entry and the vote as of the last write. A new segment begins with this record.
+    private SegmentStart nextSegmentStart;
+
+    // A new leader may overwrite the entry at an index, so an index cannot tell whether an entry is on disk. Each added
+    // entry therefore gets the next sequence number. The entries up to durableSequence are on disk.
+    private long lastSequence;
+    private long durableSequence;
+
+    // Each WriteToDisk call completes and replaces this source when it ends, even after a failure.
+    private TaskCompletionSource nextWrite = new();
+
+    // Set when a background write is queued, and cleared when any WriteToDisk call has taken writeLock.
+    private bool isWriteScheduled;
+
+    // Set during a write, under writeLock. A failed write leaves the flag set, which forbids all later writes.
+    private bool hasUnfinishedWrite;
+
     private bool HasPendingRecords => pendingFrame.WrittenCount != LogFrame.HeaderSize;
 
     private void AddPendingEntry(long index, LogEntry entry)
     {
-        // A new leader can replace the entry at an index, so sequence numbers tell which entries are on disk.
         lastSequence++;
         entry.Sequence = lastSequence;
         content.Put(index, entry);
@@ -23,21 +46,22 @@ internal sealed partial class SegmentLog
         pendingEntries.Add((entry, payloadOffset));
     }
 
-    private void AddEntriesFromLeader(List<LogEntry> entries, long startIndex, bool skipCommitted)
+    private void AddEntriesFromLeader(List<LogEntry> entries, long startIndex, bool mayIncludeCommitted)
     {
         lock (sync)
         {
             ArgumentOutOfRangeException.ThrowIfGreaterThan(startIndex, content.LastIndex + 1);
-            if (startIndex <= commitIndex && !skipCommitted)
+            if (startIndex <= commitIndex && !mayIncludeCommitted)
             {
                 throw new InvalidOperationException($"entry {startIndex} is committed and cannot be replaced");
             }
 
-            isLeader = false;
+            wasLastAppendAsLeader = false;
             for (var i = 0; i < entries.Count; i++)
             {
                 var index = startIndex + i;
-                if (index > commitIndex)
+                var isCommitted = index <= commitIndex;
+                if (!isCommitted)
                 {
                     AddPendingEntry(index, entries[i]);
                 }
@@ -76,7 +100,7 @@ internal sealed partial class SegmentLog
             applier.ThrowIfStopped();
             lock (writeLock)
             {
-                BeginWriting(); // Throws if an earlier write never reached MarkWriteSucceeded.
+                MarkWriteStarted(); // Throws if an earlier write never reached MarkWriteSucceeded.
 
                 // Clear isWriteScheduled only after taking the lock. That way, if the disk stalls, at most one
                 // background write is waiting for the lock, instead of one write per entry.
@@ -101,18 +125,18 @@ internal sealed partial class SegmentLog
     }
 
     // After a failed write, the end of the log is unknown, so no write may follow. The caller must hold the write lock.
-    private void BeginWriting()
+    private void MarkWriteStarted()
     {
-        if (isWriting)
+        if (hasUnfinishedWrite)
         {
             throw new IOException("an earlier write to the log failed");
         }
 
-        isWriting = true;
+        hasUnfinishedWrite = true;
     }
 
     // Never call this in a finally block: a failed write must leave the flag set.
-    private void MarkWriteSucceeded() => isWriting = false;
+    private void MarkWriteSucceeded() => hasUnfinishedWrite = false;
 
     // Writes the pending records as one frame. The caller must hold the write lock.
     private void WritePending()
@@ -134,20 +158,19 @@ internal sealed partial class SegmentLog
             startAfterThisFrame = CreateSegmentStart();
         }
 
-        WriteActiveFrame();
+        WriteActiveFrame(startBeforeThisFrame: nextSegmentStart);
         nextSegmentStart = startAfterThisFrame;
         Volatile.Write(ref durableSequence, lastSequenceInFrame);
         ClearActiveFrame();
     }
 
-    private void WriteActiveFrame()
+    private void WriteActiveFrame(SegmentStart startBeforeThisFrame)
     {
         var startTimestamp = Stopwatch.GetTimestamp();
         Disk.BeginWrite();
         if (segments.IsLastSegmentFull)
         {
-            // The previous write left this record, so it describes the log just before the active frame.
-            segments.StartSegment(nextSegmentStart);
+            segments.StartSegment(startBeforeThisFrame);
         }
 
         var position = segments.Write(activeFrame);

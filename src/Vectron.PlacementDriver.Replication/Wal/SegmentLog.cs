@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Diagnostics;
 using DotNext.IO.Log;
 using DotNext.Net.Cluster.Consensus.Raft;
@@ -18,7 +17,7 @@ namespace Vectron.PlacementDriver.Replication.Wal;
 /// DotNext accepts only logs that derive from its own log class. The base class therefore gets its own empty log,
 /// in a separate folder. That log is never used: the members marked <c>new</c> take the place of the base class's.
 /// <para>
-/// This file has the fields, and the calls that append. <c>SegmentLog.Writing.cs</c> takes their records to
+/// This file has the shared fields, and the calls that append. <c>SegmentLog.Writing.cs</c> takes their records to
 /// disk. The other parts are Opening, Reading, Committing, Votes, Snapshots and Restoring.
 /// </para>
 /// </remarks>
@@ -28,7 +27,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     // long.
     private const int MaxInlineBytes = 64 * 1024;
 
-    // Guards the log in memory: the content, the pending records, commitIndex, lastSequence and isLeader.
+    // Guards the log in memory: content, the pending records, commitIndex, lastSequence and wasLastAppendAsLeader.
     private readonly Lock sync = new();
 
     // Held while the segment files are written. A thread that needs both locks takes this lock first.
@@ -49,34 +48,11 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     // Lets tests delay the write of a follower's entries; null outside tests.
     private readonly Func<CancellationToken, Task>? beforeFlush;
 
-    // A frame holds the records of one write. New records collect in the pending frame while the active frame is
-    // written to disk. Each write swaps the two.
-    private ArrayBufferWriter<byte> pendingFrame = LogFrame.Create();
-    private ArrayBufferWriter<byte> activeFrame = LogFrame.Create();
-    private List<(LogEntry Entry, int PayloadOffset)> pendingEntries = [];
-    private List<(LogEntry Entry, int PayloadOffset)> activeEntries = [];
-
-    // The last entry and the vote as of the last write. A new segment begins with this record.
-    private SegmentStart nextSegmentStart;
     private long commitIndex;
-
-    // A new leader may overwrite the entry at an index, so an index cannot tell whether an entry is on disk. Each added
-    // entry therefore gets the next sequence number. The entries up to durableSequence are on disk.
-    private long lastSequence;
-    private long durableSequence;
-
-    // Each WriteToDisk call completes and replaces this source when it ends, even after a failure.
-    private TaskCompletionSource nextWrite = new();
-
-    // Set when a background write is queued, and cleared when any WriteToDisk call has taken writeLock.
-    private bool isWriteScheduled;
-
-    // Set during a write, under writeLock. A failed write leaves the flag set, which forbids all later writes.
-    private bool isWriting;
 
     // Whether this node appended the latest entries as the leader, rather than received them. Only the leader
     // applies entries on the committing thread.
-    private bool isLeader;
+    private bool wasLastAppendAsLeader;
 
     private SegmentLog(
         string folder, LogContent content, LogSegments segments, LogEndMarker endMarker, ReplicatedStateMachine stateMachine, DiskMonitor disk,
@@ -131,7 +107,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
 
     bool IAuditTrail.IsLogEntryLengthAlwaysPresented => true;
 
-    /// <inheritdoc/>
+    /// <summary>If the disk is full, fails the log for good and throws.</summary>
     public void ThrowIfDiskFull()
     {
         try
@@ -183,7 +159,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
                 throw new StaleTermException(entryCopy.Term, content.LastTerm);
             }
 
-            isLeader = true;
+            wasLastAppendAsLeader = true;
             index = content.LastIndex + 1;
 
             // Record the trace first, because a replication round may send the entry as soon as it is in the log.
@@ -251,7 +227,7 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
     {
         // The leader counts itself toward the majority while it is still writing the entry. The commit must wait for
         // that write, or a power failure could leave the entry on fewer nodes than a majority.
-        // Read nextWrite before each check, so that a write that ends just after the check still ends the wait.
+        // nextWrite completes when a write ends. Read it before each check, so that no such end is missed.
         var awaitedWrite = Volatile.Read(ref nextWrite);
         while (IsWaitingForDisk(endIndex))
         {
@@ -282,5 +258,13 @@ internal sealed partial class SegmentLog : WriteAheadLog, INodeLog
 
         await cleaner.Completion;
         await base.DisposeAsyncCore();
+    }
+
+    // DotNext's base class needs a folder for its own log, which is never used. The folder is recreated on every open.
+    private static string RecreateUnusedFolder(string folder)
+    {
+        var unused = Path.Combine(folder, "unused");
+        DurableFile.DeleteDirectory(unused);
+        return Directory.CreateDirectory(unused).FullName;
     }
 }
