@@ -55,7 +55,7 @@ internal sealed partial class DataDirectory
             MarkerPath, MarkerKind, maxVersion: SegmentLogMarkerVersion, StorageJson.Default.DirectoryMarker);
     }
 
-    private void RequireFilesListedInMarker()
+    private void ThrowIfFilesAreLost()
     {
         var marker = ReadMarker();
         if (marker is null)

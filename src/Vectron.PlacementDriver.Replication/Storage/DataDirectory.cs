@@ -3,6 +3,10 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 /// <summary>
 /// A node's data directory. Once opened, the directory is locked, writable and complete, and belongs to this node.
 /// </summary>
+/// <remarks>
+/// A cluster has two ids, and the directory stores both. The operator sets the <em>cluster number</em> with
+/// <c>-cluster-id</c>. The <em>cluster uid</em> is random, so it tells apart clusters that have the same number.
+/// </remarks>
 internal sealed partial class DataDirectory : IDisposable
 {
     /// <summary>The file that keeps a node whose state differs from the majority's from starting.</summary>
@@ -145,7 +149,7 @@ internal sealed partial class DataDirectory : IDisposable
         DurableFile.DeleteDirectory(UnfinishedLogPath); // An interrupted conversion may have filled the disk.
 
         // Check for lost files first, or a node that has lost its identity would get a new one.
-        RequireFilesListedInMarker();
+        ThrowIfFilesAreLost();
         ThrowIfQuarantined();
         LoadOrCreateIdentity(clusterNumber, nodeId);
         ThrowIfOwnedByOtherNode(clusterNumber, nodeId);

@@ -47,7 +47,9 @@ internal static class DataDirectoryBackups
         return backupPath;
     }
 
-    /// <summary>Chooses the backups to delete: the expired ones, and more if too many would remain.</summary>
+    /// <summary>
+    /// Chooses the backups to delete. The expired ones go first. If too many remain, the oldest of those stay.
+    /// </summary>
     /// <param name="newestPath">The backup that was just created. It is always kept.</param>
     /// <param name="now">The current time.</param>
     /// <param name="isDiskShort">Whether to keep only <see cref="MinBackups"/>.</param>
@@ -62,7 +64,7 @@ internal static class DataDirectoryBackups
         const int MinOthers = MinBackups - 1, MaxOthers = MaxBackups - 1;
         var expired = FindExpired(othersOldestFirst, sparedCount: MinOthers, now);
         var allowedCount = isDiskShort ? MinOthers : MaxOthers;
-        var beyondLimit = FindBeyondLimit(othersOldestFirst.Except(expired), allowedCount);
+        var beyondLimit = FindNewestBeyondLimit(othersOldestFirst.Except(expired), allowedCount);
         return [.. expired, .. beyondLimit];
     }
 
@@ -77,8 +79,8 @@ internal static class DataDirectoryBackups
     }
 
     // Until it expires, an old backup takes priority: it may hold the only copy of writes that the cluster has lost, so
-    // later, routine backups must not displace it. If one of the backups 1 to 3 may stay, 2 and 3 go.
-    private static IEnumerable<string> FindBeyondLimit(IEnumerable<string> oldestFirst, int allowedCount) =>
+    // later, routine backups must not displace it. With room for only one of the backups 1 to 3, backup 1 stays.
+    private static IEnumerable<string> FindNewestBeyondLimit(IEnumerable<string> oldestFirst, int allowedCount) =>
         oldestFirst.Skip(allowedCount);
 
     // First copy the metadata, which records where the log ends, then the log, then the snapshot. This order keeps the

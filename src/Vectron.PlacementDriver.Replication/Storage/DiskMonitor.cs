@@ -5,13 +5,16 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 
 /// <summary>
 /// Times the log's synchronous writes, which run one at a time. Slow writes are reported in a warning, a metric and the
-/// node's status.
+/// node's status. The first slow write also gives the process's thread pool more threads, for good.
 /// </summary>
 internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time, ILogger logger)
 {
     // A single slow write is normal on a busy machine, so the status reports only repeated slow writes.
     private const int MinSlowWritesToReport = 3;
+
+    // How many pool threads may wait for a slow disk, in addition to one thread for each core.
     private const int BlockedThreadReserve = 4;
+
     private const long NotWriting = long.MinValue;
 
     private static readonly TimeSpan ReportWindow = TimeSpan.FromMinutes(5);
@@ -79,7 +82,7 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
     public void BeginWrite()
     {
         Volatile.Write(ref writeStartTimestamp, time.GetTimestamp());
-        options.BeforeLogWrite?.Invoke();
+        options.BeforeLogWrite?.Invoke(); // Lets a test slow down the disk.
     }
 
     /// <summary>Called after a write.</summary>
@@ -93,7 +96,7 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
         }
 
         ReplicationMetrics.SlowWrites.Add(1);
-        ReserveThreads();
+        RaiseThreadPoolMinimum();
         var now = time.GetTimestamp();
         lock (slowWrites)
         {
@@ -115,7 +118,7 @@ internal sealed class DiskMonitor(ReplicationOptions options, TimeProvider time,
 
     // A write blocks a pool thread, and so does each caller that waits for it. Without extra threads, a machine with
     // few cores would have no thread left to answer the other nodes.
-    private static void ReserveThreads()
+    private static void RaiseThreadPoolMinimum()
     {
         ThreadPool.GetMinThreads(out var workerThreads, out var completionPortThreads);
         var neededThreads = Environment.ProcessorCount + BlockedThreadReserve;

@@ -48,13 +48,13 @@ internal sealed class LostFileMonitor(DataDirectory directory, INodeLog log, Mem
                 return;
             }
 
-            var hasAllFiles = await CheckAsync(isTrusted(), addNotice);
+            var hasAllFiles = await RestoreIfLostAsync(isTrusted(), addNotice);
             delay = hasAllFiles ? CheckInterval : RetryInterval;
         }
     }
 
-    /// <summary>Restores lost files if the node is trusted. Returns false if a file is still lost.</summary>
-    public async Task<bool> CheckAsync(bool isTrusted, Action<string>? addNotice)
+    /// <summary>Restores lost files if the node is trusted. Returns whether all files exist afterwards.</summary>
+    public async Task<bool> RestoreIfLostAsync(bool isTrusted, Action<string>? addNotice)
     {
         if (FindLostFile() is not { } path)
         {

@@ -10,6 +10,8 @@ namespace Vectron.PlacementDriver.Replication.Storage;
 internal sealed class SnapshotSchedule(SnapshotStore snapshots, long entriesPerSnapshot, TimeProvider time)
 {
     private const long Mebibyte = 1 << 20;
+    private const long LargeSnapshotBytes = 16 * Mebibyte;
+    private const long MaxLogBytesBeyondSnapshotSize = 16 * Mebibyte;
 
     private bool isRequested;
 
@@ -29,7 +31,7 @@ internal sealed class SnapshotSchedule(SnapshotStore snapshots, long entriesPerS
 
     public bool HasLastSaveFailed => lastSaveProblem.Length > 0;
 
-    private bool IsSnapshotLarge => snapshots.CurrentSizeBytes >= 16 * Mebibyte;
+    private bool IsSnapshotLarge => snapshots.CurrentSizeBytes >= LargeSnapshotBytes;
 
     /// <summary>Asks for a snapshot, however little the log has grown.</summary>
     public void Request() => isRequested = true;
@@ -38,7 +40,7 @@ internal sealed class SnapshotSchedule(SnapshotStore snapshots, long entriesPerS
 
     public void AddApplyTime(TimeSpan duration) => applyTimeSinceCapture += duration;
 
-    /// <summary>Measures the log's growth from a snapshot that was just captured, restored or installed.</summary>
+    /// <summary>Measures the log's growth from this snapshot on, such as one that was just installed.</summary>
     public void RestartCountingAt(long snapshotIndex)
     {
         captureIndex = snapshotIndex;
@@ -74,10 +76,7 @@ internal sealed class SnapshotSchedule(SnapshotStore snapshots, long entriesPerS
             return time.GetElapsedTime(Volatile.Read(ref failureTimestamp)) >= retryDelay;
         }
 
-        // Under load one entry holds thousands of commands, so the log is also limited in bytes. This keeps the data
-        // directory below four times the snapshot size plus 64 MiB, so it applies even while a follower catches up.
-        var maxLogBytes = snapshots.CurrentSizeBytes + (16 * Mebibyte);
-        if (bytesSinceCapture >= maxLogBytes)
+        if (HasReachedHardLogLimit())
         {
             return true;
         }
@@ -88,8 +87,14 @@ internal sealed class SnapshotSchedule(SnapshotStore snapshots, long entriesPerS
             || HasLogGrownEnough(appliedIndex);
 
         // A new snapshot would force a follower that is catching up to start over, possibly forever on a slow link.
+        // Only the hard limit above overrides this, because it protects the disk.
         return isWanted && !IsFollowerBehindSnapshot();
     }
+
+    // Under load one entry holds thousands of commands, so the log is also limited in bytes. This limit keeps the
+    // whole data directory, with its snapshots and old segments, below four times the snapshot size plus 64 MiB.
+    private bool HasReachedHardLogLimit() =>
+        bytesSinceCapture >= snapshots.CurrentSizeBytes + MaxLogBytesBeyondSnapshotSize;
 
     // A restart applies the entries since the last snapshot again. Just a few entries may place a million shards.
     private bool WouldReplayTakeTooLong()

@@ -66,7 +66,7 @@ public sealed class DeletedDirectoryTests
         node.Directory.BeginStop();
         Directory.Delete(node.Directory.LogPath, recursive: true);
 
-        (await node.Files.CheckAsync(isTrusted: true, addNotice: null)).Should().BeFalse();
+        (await node.Files.RestoreIfLostAsync(isTrusted: true, addNotice: null)).Should().BeFalse();
         _ = Assert.Throws<IOException>(() => DataDirectoryBackups.Create(node.Directory, node.Snapshots, 1));
 
         Directory.GetDirectories(node.Directory.Path).Should().Equal(node.Directory.SnapshotPath);

@@ -28,9 +28,9 @@ public sealed class LostFileTests
 
         Lose(node.Folder, pattern, how);
         await cluster.PutKeysAsync(1, "meanwhile");
-        (await node.Raft.Files.CheckAsync(isTrusted: true, notices.Add)).Should().BeTrue();
+        (await node.Raft.Files.RestoreIfLostAsync(isTrusted: true, notices.Add)).Should().BeTrue();
         await cluster.PutKeysAsync(1, "after");
-        (await node.Raft.Files.CheckAsync(isTrusted: true, notices.Add)).Should().BeTrue();
+        (await node.Raft.Files.RestoreIfLostAsync(isTrusted: true, notices.Add)).Should().BeTrue();
 
         notices.Should().ContainSingle().Which.Should().Contain("wrote it again from memory");
         DirectoryLock.IsDirectoryLocked(node.Folder).Should().BeTrue();
@@ -78,7 +78,7 @@ public sealed class LostFileTests
             Lose(node.Folder, "*.log", "delete");
             do
             {
-                (await node.Raft.Files.CheckAsync(isTrusted: true, notices.Add)).Should().BeTrue();
+                (await node.Raft.Files.RestoreIfLostAsync(isTrusted: true, notices.Add)).Should().BeTrue();
             }
             while (!writes.IsCompleted);
             await writes;
@@ -96,10 +96,10 @@ public sealed class LostFileTests
     {
         await using var cluster = await TestCluster.StartAsync(1, options => options with { MaxFeatureLevel = featureLevel });
         var (node, notices) = (cluster.Nodes[0], new List<string>());
-        (await node.Raft.Files.CheckAsync(isTrusted, notices.Add)).Should().BeTrue();
+        (await node.Raft.Files.RestoreIfLostAsync(isTrusted, notices.Add)).Should().BeTrue();
         Lose(node.Folder, pattern, "delete");
 
-        (await node.Raft.Files.CheckAsync(isTrusted, notices.Add)).Should().BeFalse();
+        (await node.Raft.Files.RestoreIfLostAsync(isTrusted, notices.Add)).Should().BeFalse();
 
         notices.Should().ContainSingle().Which.Should().Contain("'vectron-pd backup FILE'");
         node.Log.HasLineContaining("cannot be written again", reason).Should().BeTrue();
