@@ -33,6 +33,7 @@ internal sealed class ShardLineReader
         }
 
         // The scanner only moves forward, so these reads must be in the same order as the members in the JSON.
+        // A failed read throws nothing. It only sets HasFailed, which is checked once at the end.
         var id = scanner.ReadUInt64();
         scanner.Expect(",\"collection\":"u8);
         var collectionName = collectionNameCache.Read(ref scanner);
@@ -45,6 +46,8 @@ internal sealed class ShardLineReader
         var replicationFactor = scanner.ReadInt32(",\"replicationFactor\":"u8);
         scanner.Expect(",\"replicas\":"u8);
         var replicas = scanner.ReadIds(reusableIds: []);
+
+        // The initial members usually equal the replicas. Both then share one array.
         scanner.Expect(",\"bootstrapMembers\":"u8);
         var bootstrapMembers = scanner.ReadIds(reusableIds: replicas);
 

@@ -21,7 +21,7 @@ public sealed class SnapshotChunk
 
     private readonly ArrayBufferWriter<byte> bytes = new(BufferSizeBytes);
     private readonly List<int> lineEndOffsets = [];
-    private readonly List<SnapshotLine> lines = [];
+    private readonly List<SnapshotLine> parsedLines = [];
     private readonly ShardLineReader shardReader = new();
     private readonly bool omitsInitialValues;
 
@@ -42,27 +42,30 @@ public sealed class SnapshotChunk
     internal static JsonTypeInfo<SnapshotLine> LineTypeInfo { get; } = SnapshotLineJson.CreateTypeInfo();
 
     /// <summary>The parsed lines, up to the first damaged line.</summary>
-    internal IReadOnlyList<SnapshotLine> Lines => lines;
+    internal IReadOnlyList<SnapshotLine> ParsedLines => parsedLines;
 
     /// <summary>
     /// Why the first damaged line could not be read or parsed; null if there is no error. The snapshot's reader throws
-    /// the error after it has taken <see cref="Lines"/>, so a chunk with an error is never reused.
+    /// the error after it has taken <see cref="ParsedLines"/>, so a chunk with an error is never reused.
     /// </summary>
-    internal UnreadableStateException? Error { get; set; }
+    internal UnreadableStateException? Error { get; private set; }
 
+    /// <summary>Whether the chunk has neither a raw line nor a read error to pass on.</summary>
     internal bool IsEmpty => lineEndOffsets.Count == 0 && Error is null;
 
     internal bool IsFull => bytes.WrittenCount >= TargetSizeBytes;
 
-    /// <summary>Parses the lines. Errors are stored, and thrown later when the chunks are combined.</summary>
+    internal ReadOnlySpan<byte> AllBytes => bytes.WrittenSpan;
+
+    /// <summary>Parses the raw lines. Errors are stored, and thrown later when the chunks are combined.</summary>
     public SnapshotChunk Parse()
     {
         try
         {
-            lines.Capacity = lineEndOffsets.Count;
+            parsedLines.Capacity = lineEndOffsets.Count;
             for (var i = 0; i < lineEndOffsets.Count; i++)
             {
-                lines.Add(ParseLine(i));
+                parsedLines.Add(ParseLine(i));
             }
         }
         catch (UnreadableStateException exception)
@@ -80,14 +83,17 @@ public sealed class SnapshotChunk
         bytesBefore = precedingBytes;
         bytes.ResetWrittenCount();
         lineEndOffsets.Clear();
-        lines.Clear();
+        parsedLines.Clear();
     }
 
-    internal void Add(ReadOnlySpan<byte> line)
+    internal void AddRawLine(ReadOnlySpan<byte> line)
     {
         bytes.Write(line);
         lineEndOffsets.Add(bytes.WrittenCount);
     }
+
+    /// <summary>Records that the next raw line could not be read from the stream.</summary>
+    internal void RecordReadError(UnreadableStateException error) => Error = error;
 
     /// <summary>The bytes of the first <paramref name="count"/> lines.</summary>
     internal ReadOnlySpan<byte> GetBytesOfFirstLines(int count) => bytes.WrittenSpan[..GetLineOffset(count)];
@@ -133,5 +139,6 @@ public sealed class SnapshotChunk
 
     private int GetLineOffset(int lineIndex) => lineIndex == 0 ? 0 : lineEndOffsets[lineIndex - 1];
 
-    private ReadOnlySpan<byte> GetLineBytes(int lineIndex) => bytes.WrittenSpan[GetLineOffset(lineIndex)..lineEndOffsets[lineIndex]];
+    private ReadOnlySpan<byte> GetLineBytes(int lineIndex) =>
+        bytes.WrittenSpan[GetLineOffset(lineIndex)..lineEndOffsets[lineIndex]];
 }

@@ -43,13 +43,13 @@ internal sealed class SnapshotChunkReader(SnapshotLineReader lineReader, bool om
                     return;
                 }
 
-                chunk.Add(line);
+                chunk.AddRawLine(line);
             }
         }
         catch (UnreadableStateException exception)
         {
             // The error is thrown only after the earlier lines are parsed, because they may be damaged too.
-            chunk.Error = exception;
+            chunk.RecordReadError(exception);
         }
     }
 }

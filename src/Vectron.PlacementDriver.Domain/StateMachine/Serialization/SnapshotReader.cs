@@ -6,9 +6,9 @@ namespace Vectron.PlacementDriver.Domain.Serialization;
 
 /// <summary>Reads the cluster state from a snapshot in JSON Lines format.</summary>
 /// <remarks>
-/// A snapshot has a header line, the lines of the state, and a footer line with a checksum. After the header, the lines
-/// are read in chunks, so that the caller can parse several chunks in parallel. The parsed lines are then added to the
-/// state in their original order.
+/// A snapshot has a header line, the lines of the state, and a footer line (<c>End</c>) with a checksum of all earlier
+/// lines. After the header, the lines are read in chunks, so that the caller can parse several chunks in parallel. The
+/// parsed lines are then added to the state in their original order.
 /// </remarks>
 /// <param name="input">The stream, which is read to its end.</param>
 /// <param name="maxBytes">The maximum size of the snapshot.</param>
@@ -64,7 +64,7 @@ internal sealed class SnapshotReader(
 
     private void ProcessChunk(SnapshotChunk chunk)
     {
-        for (var lineIndex = 0; lineIndex < chunk.Lines.Count; lineIndex++)
+        for (var lineIndex = 0; lineIndex < chunk.ParsedLines.Count; lineIndex++)
         {
             ProcessLine(chunk, lineIndex);
         }
@@ -75,8 +75,11 @@ internal sealed class SnapshotReader(
             throw error;
         }
 
-        // If the footer is still to come, its checksum covers this whole chunk. Otherwise the hash is never read again.
-        hash.AppendData(chunk.GetBytesOfFirstLines(chunk.Lines.Count));
+        var isFooterStillToCome = completeState is null;
+        if (isFooterStillToCome)
+        {
+            hash.AppendData(chunk.AllBytes);
+        }
     }
 
     private void ProcessLine(SnapshotChunk chunk, int lineIndex)
@@ -86,9 +89,9 @@ internal sealed class SnapshotReader(
             throw chunk.CreateDamageError(lineIndex, "it comes after the end line");
         }
 
-        if (chunk.Lines[lineIndex].End is { } footer)
+        if (chunk.ParsedLines[lineIndex].End is { } footer)
         {
-            // The footer's checksum covers all lines before the footer. Earlier chunks are already hashed.
+            // Earlier chunks are already hashed. Only this chunk's lines before the footer are missing.
             hash.AppendData(chunk.GetBytesOfFirstLines(lineIndex));
             ValidateFooter(chunk, lineIndex, footer);
             completeState = BuildState(chunk, lineIndex);
@@ -139,7 +142,7 @@ internal sealed class SnapshotReader(
     {
         try
         {
-            builder.Add(chunk.Lines[lineIndex]);
+            builder.Add(chunk.ParsedLines[lineIndex]);
         }
         catch (ArgumentException exception)
         {
