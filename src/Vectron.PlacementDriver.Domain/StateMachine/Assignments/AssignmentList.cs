@@ -50,11 +50,9 @@ public static class AssignmentList
             return;
         }
 
-        if (worker.LastShard is { } lastShard && !ShardRetirement.HasListedShard(snapshot, worker))
+        if (FindFillerShard(snapshot, worker) is { } filler)
         {
-            // LastShard is a deleted shard that serves as a filler. The worker would ignore an empty list, and keep all
-            // the shards of its previous list.
-            WriteReplica(json, snapshot, lastShard, worker.Id);
+            WriteReplica(json, snapshot, filler, worker.Id);
             return;
         }
 
@@ -68,12 +66,17 @@ public static class AssignmentList
         }
     }
 
+    // A worker ignores an empty list, and keeps all the shards of its previous list. So if the worker has no shard to
+    // list, one of its deleted shards (LastShard) fills the list.
+    private static Shard? FindFillerShard(PlacementSnapshot snapshot, Worker worker) =>
+        worker.LastShard is { } filler && !ShardRetirement.HasListedShard(snapshot, worker) ? filler : null;
+
     private static void WriteSearchOnlyEntries(Utf8JsonWriter json, PlacementSnapshot snapshot, Worker worker)
     {
         // A search-only worker gets the shards of the whole cluster, so it needs the filler when the cluster has none.
-        if (snapshot.Shards.Count == 0 && worker.LastShard is { } last)
+        if (snapshot.Shards.Count == 0 && worker.LastShard is { } filler)
         {
-            WriteSearchOnlyCopy(json, snapshot, last);
+            WriteSearchOnlyCopy(json, snapshot, filler);
         }
 
         foreach (var shard in snapshot.Shards.Values)
@@ -92,14 +95,15 @@ public static class AssignmentList
             return false;
         }
 
+        // A search-only worker reports no epochs, so it never releases a deleted shard. At early feature levels, a
+        // deleted shard therefore always stays listed until it leaves the state.
         if (snapshot.FeatureLevel < FeatureLevels.PromptDeletion)
         {
             return true;
         }
 
-        // A search-only worker reports no epochs, so it never releases a deleted shard. The shard stays listed until it
-        // leaves the state. It goes earlier only if a new collection has taken its collection's name, because searches
-        // in the new collection must not reach it.
+        // Later levels make one exception. If "docs" is deleted and created again, its old shards are superseded:
+        // searches in the new "docs" must not reach them.
         return !ShardRetirement.IsSuperseded(snapshot, shard);
     }
 

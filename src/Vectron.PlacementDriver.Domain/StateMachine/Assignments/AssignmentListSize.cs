@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using System.Text.Json;
-using Vectron.PlacementDriver.Domain.Placement;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -11,16 +10,14 @@ namespace Vectron.PlacementDriver.Domain.Assignments;
 /// Measures the workers' assignment lists. A worker's gRPC client rejects responses above 4 MiB, and a worker whose
 /// list is rejected gets no more assignments.
 /// </summary>
-public static class AssignmentListSize
+/// <remarks>
+/// This file finds the lists that are too large already. AssignmentListSize.Growth.cs decides whether a list has room
+/// for more shards.
+/// </remarks>
+public static partial class AssignmentListSize
 {
     /// <summary>The largest response that the workers' gRPC clients accept.</summary>
     private const int ClientLimitBytes = 4 * 1024 * 1024;
-
-    /// <summary>
-    /// The maximum size of a list after new shards are added to it. This is less than the clients' limit, because
-    /// epochs and leader ids get more digits over time.
-    /// </summary>
-    internal const long MaxBytes = ClientLimitBytes - (128 * 1024);
 
     /// <summary>A list of up to this many shards always fits, no matter how long the names and addresses are.</summary>
     internal const int ShardsThatAlwaysFit = 1_000;
@@ -84,38 +81,6 @@ public static class AssignmentListSize
     }
 
     private static bool HasShortList(Worker worker) => worker.Shards.Count < ShardsThatAlwaysFit;
-
-    /// <summary>
-    /// The bytes of a worker's current list that count towards <see cref="MaxBytes"/> when shards are added. A short
-    /// list is not measured: only the added shards count then, so the total is too low by the size of that list.
-    /// </summary>
-    internal static long EstimateList(IPlacementState state, Worker worker) =>
-        HasShortList(worker) ? 0 : SumEntries(state, worker);
-
-    /// <summary>Finds a worker whose list would become too long with new shards of a collection.</summary>
-    /// <returns>The worker; null if every list stays within the limit.</returns>
-    internal static Worker? FindWorkerOverLimit(IPlacementState state, string collection, ImmutableArray<ReplicaSet> replicaSets)
-    {
-        var addedBytesByWorkerId = new SortedDictionary<ulong, long>();
-        foreach (var set in replicaSets)
-        {
-            var bytes = EstimateEntry(state, collection, set.Replicas);
-            foreach (var id in set.Replicas)
-            {
-                addedBytesByWorkerId[id] = addedBytesByWorkerId.GetValueOrDefault(id) + bytes;
-            }
-        }
-
-        foreach (var (id, addedBytes) in addedBytesByWorkerId)
-        {
-            if (state.FindWorker(id) is { } worker && EstimateList(state, worker) + addedBytes > MaxBytes)
-            {
-                return worker;
-            }
-        }
-
-        return null;
-    }
 
     private static long SumEntries(IPlacementState state, Worker worker)
     {

@@ -70,16 +70,14 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             return CommandOutcome.Rejected(RejectionReason.LimitReached, limit);
         }
 
-        // The suitable workers may get the replicas. They are chosen from the eligible workers that satisfy the
-        // placement rules. If those are too few, workers in maintenance fill the gap, although they are not eligible.
         var eligible = EligibleWorkers.Of(draft);
-        var suitable = ChooseSuitableWorkers(draft, eligible);
-        if (FindWorkerShortage(draft, eligible, suitable) is { } shortage)
+        var candidates = ChooseCandidates(draft, eligible);
+        if (FindWorkerShortage(draft, eligible, candidates) is { } shortage)
         {
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, shortage);
         }
 
-        var replicaSets = PlaceReplicas(draft, suitable);
+        var replicaSets = PlaceReplicas(draft, candidates);
         if (FindTooLongList(draft, replicaSets) is { } tooLongList)
         {
             return CommandOutcome.Rejected(RejectionReason.LimitReached, tooLongList);
@@ -118,28 +116,33 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
         return lastShardId > uint.MaxValue ? MessageCode.ShardIdsUsedUp.With((ulong)uint.MaxValue) : null;
     }
 
-    private ImmutableArray<Worker> ChooseSuitableWorkers(PlacementDraft draft, EligibleWorkers eligible)
+    // The candidates are the workers that may get the replicas.
+    private ImmutableArray<Worker> ChooseCandidates(PlacementDraft draft, EligibleWorkers eligible)
     {
         var rules = Options?.Placement ?? CollectionPlacement.Anywhere;
-        return InitialWorkers.Choose(draft, rules.Filter(eligible.Workers), rules, GetReplicationFactor(draft));
+        var matchingWorkers = rules.Filter(eligible.Workers);
+
+        // If too few workers match, this adds workers in maintenance. So a candidate need not be eligible.
+        return InitialWorkers.Choose(draft, matchingWorkers, rules, GetReplicationFactor(draft));
     }
 
     private CodedMessage? FindWorkerShortage(
-        PlacementDraft draft, EligibleWorkers eligible, ImmutableArray<Worker> suitable)
+        PlacementDraft draft, EligibleWorkers eligible, ImmutableArray<Worker> candidates)
     {
-        var hasNoWorkerAtAll = eligible.Workers.IsEmpty && suitable.IsEmpty;
+        var hasNoWorkerAtAll = eligible.Workers.IsEmpty && candidates.IsEmpty;
         if (hasNoWorkerAtAll)
         {
             return MessageCode.NoWorkerForCollection.With(Name, eligible.ExplainIneligible());
         }
 
-        // A request with options needs a suitable worker for every replica, unless it is forced. A replica that is
-        // added later might not receive the vectors that have been written by then.
+        // A replica that is added later might not receive the vectors that have been written by then. So a request must
+        // find a worker for every replica now, unless it is forced or has no options.
+        var requiresFullFactor = Options is { Forced: false };
         var factor = GetReplicationFactor(draft);
-        var lacksRequiredWorkers = Options is { Forced: false } && suitable.Length < factor;
-        if (suitable.IsEmpty || lacksRequiredWorkers)
+        if (candidates.IsEmpty || (requiresFullFactor && candidates.Length < factor))
         {
-            return MessageCode.TooFewWorkersForCollection.With(Name, factor, suitable.Length, eligible.Workers.Length);
+            return MessageCode.TooFewWorkersForCollection.With(
+                Name, factor, candidates.Length, eligible.Workers.Length);
         }
 
         return null;
@@ -147,9 +150,9 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
 
     // A worker whose location has just changed still counts at its former (settled) location, because the change may
     // be a mistake.
-    private ImmutableArray<ReplicaSet> PlaceReplicas(PlacementDraft draft, ImmutableArray<Worker> suitable) =>
+    private ImmutableArray<ReplicaSet> PlaceReplicas(PlacementDraft draft, ImmutableArray<Worker> candidates) =>
         ReplicaPlacer.Place(
-            [.. suitable.Select(worker => WorkerChange.AtSettledLocation(draft, worker))],
+            [.. candidates.Select(worker => WorkerChange.AtSettledLocation(draft, worker))],
             GetShardCount(draft),
             GetReplicationFactor(draft),
             draft.FindShard,

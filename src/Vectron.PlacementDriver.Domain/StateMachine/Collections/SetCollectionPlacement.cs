@@ -21,13 +21,15 @@ public sealed record SetCollectionPlacement(
     string Name, int ReplicationFactor, CollectionPlacement Placement, bool Forced) : Command
 {
     /// <summary>
-    /// True to remove the replicas beyond the replication factor without a scrub, even if vectors are lost; otherwise
-    /// null. The permission ends when these replicas are gone, or when a later command omits it.
+    /// True to remove the replicas beyond the replication factor without a scrub, even if vectors are lost. The
+    /// permission ends when these replicas are gone, or when a later command omits it.
     /// </summary>
+    /// <remarks>Use null instead of false. Earlier feature levels do not know this property at all.</remarks>
     public bool? AcceptsLoss { get; init; }
 
     /// <inheritdoc/>
-    public override int GetRequiredFeatureLevel() => AcceptsLoss is null ? base.GetRequiredFeatureLevel() : FeatureLevels.CopyReasons;
+    public override int GetRequiredFeatureLevel() =>
+        AcceptsLoss is null ? base.GetRequiredFeatureLevel() : FeatureLevels.CopyReasons;
 
     /// <inheritdoc/>
     public override string? Validate() =>
@@ -91,8 +93,9 @@ public sealed record SetCollectionPlacement(
             var acceptedLossBefore = shard.Surplus is { AcceptsLoss: true };
             if (hasSurplus && acceptsLoss != acceptedLossBefore)
             {
-                // The choice is stored with the requirement of a scrub, which is waived while loss is accepted.
-                draft.Put(SurplusRule.RequireNewScrub(draft, shard, acceptsLoss));
+                // A removal needs either a new scrub or an accepted loss. This call stores both conditions.
+                var withNewChoice = SurplusRule.RequireNewScrub(draft, shard, acceptsLoss);
+                draft.Put(withNewChoice);
                 updatedShardCount++;
             }
         }
