@@ -5,24 +5,27 @@ using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Freezing;
 
-/// <summary>Detects heartbeats that show that the driver's state is outdated.</summary>
+/// <summary>Freezes the cluster when heartbeats show a later state than the driver has.</summary>
 /// <remarks>
 /// Only the driver assigns ids and raises epochs. If a worker reports a worker id, shard id or shard epoch that this
-/// state has not reached, the worker must have received that value from a newer state. The driver has therefore lost
-/// changes, most likely because it was restored from a backup.
+/// state has not reached, the worker must have received that value from a <em>later state</em>. The driver has
+/// therefore lost changes, most likely because it was restored from a backup.
 /// </remarks>
 internal static class FreezeEvidence
 {
-    /// <summary>Freezes the cluster once two workers, or its only worker, show a newer state.</summary>
+    /// <summary>
+    /// Applies the evidence in a heartbeat: reserves the sender's id if it is unregistered, starts or updates the
+    /// freeze, and records the shards' members if the cluster is frozen.
+    /// </summary>
     /// <returns>
-    /// Whether this heartbeat shows a newer state, even if no freeze begins. The caller stores the result as the
-    /// worker's <c>ShowsLaterState</c>, and such a worker gets an empty assignment list. Always false below
-    /// <see cref="FeatureLevels.ConfirmedFreezes"/>.
+    /// Whether to flag the sender with <c>ShowsLaterState</c>. A flagged worker gets an empty assignment list, even if
+    /// the cluster is not frozen.
     /// </returns>
     public static bool FreezeIfOutdated(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
         if (draft.FeatureLevel < FeatureLevels.ConfirmedFreezes)
         {
+            // These levels freeze at once, so they flag no worker.
             FreezeOnAnyEvidence(draft, heartbeat);
             return false;
         }
@@ -41,20 +44,20 @@ internal static class FreezeEvidence
         }
 
         var unknown = UnknownValues.Find(draft, heartbeat);
-        if (unknown.ShowsNewerState && IsEvidenceConfirmed(draft, heartbeat.WorkerId))
+        if (unknown.ShowsLaterState && IsEvidenceConfirmed(draft, heartbeat.WorkerId))
         {
             StartOrUpdateFreeze(draft, heartbeat.WorkerId, unknown);
         }
 
         RecordMembersIfFrozen(draft, heartbeat);
-        return unknown.ShowsNewerState;
+        return unknown.ShowsLaterState;
     }
 
     // The rule of earlier feature levels: one heartbeat is enough, even from an unregistered sender.
     private static void FreezeOnAnyEvidence(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
         var unknown = UnknownValues.Find(draft, heartbeat);
-        if (unknown.ShowsNewerState)
+        if (unknown.ShowsLaterState)
         {
             StartOrUpdateFreeze(draft, heartbeat.WorkerId, unknown);
         }
@@ -62,21 +65,19 @@ internal static class FreezeEvidence
         RecordMembersIfFrozen(draft, heartbeat);
     }
 
-    private static void RecordMembersIfFrozen(PlacementDraft draft, RecordHeartbeat heartbeat)
-    {
-        if (draft.Freeze is not null)
-        {
-            ReportedMembers.Record(draft, heartbeat);
-        }
-    }
-
-    // An absent worker that was only forgotten is still registered: its next heartbeat lists it again. Removed is true
-    // for all other absent workers, including the retired ones.
     private static bool IsRegistered(PlacementDraft draft, ulong workerId) =>
-        draft.FindWorker(workerId) is { IsRetired: false } || draft.FindAbsentWorker(workerId) is { Removed: false };
+        IsListedAndNotRetired(draft, workerId) || IsOnlyForgotten(draft, workerId);
+
+    // A retired worker stays listed until its last replica is gone.
+    private static bool IsListedAndNotRetired(PlacementDraft draft, ulong workerId) =>
+        draft.FindWorker(workerId) is { IsRetired: false };
+
+    // A forgotten worker is listed again by its next heartbeat.
+    private static bool IsOnlyForgotten(PlacementDraft draft, ulong workerId) =>
+        draft.FindAbsentWorker(workerId) is { Removed: false };
 
     // A single worker may be wrong, or belong to another cluster. So a freeze begins only if a second worker also shows
-    // a newer state, or if there is no other worker.
+    // a later state, or if there is no other worker.
     private static bool IsEvidenceConfirmed(PlacementDraft draft, ulong senderId)
     {
         if (draft.Freeze is not null)
@@ -132,5 +133,13 @@ internal static class FreezeEvidence
 
         var sender = draft.FindWorker(senderId);
         return sender is null ? evidence : MessageCode.LaterStateSeenAt.With(evidence, senderId, sender.RaftAddress);
+    }
+
+    private static void RecordMembersIfFrozen(PlacementDraft draft, RecordHeartbeat heartbeat)
+    {
+        if (draft.Freeze is not null)
+        {
+            ReportedMembers.Record(draft, heartbeat);
+        }
     }
 }

@@ -99,27 +99,28 @@ public sealed record FreezeReview
         return review with { Obstacles = [.. review.FindObstacles(state, freeze, isRestoring)] };
     }
 
-    // A successor in an unfinished split or merge is redundant while its origins still serve its data.
-    private static bool MustWaitForReport(IPlacementState state, Shard shard, ClusterFreeze freeze) =>
-        MayReportStillArrive(state, shard, freeze) && !CompletedReshapes.IsRedundantSuccessor(state, shard);
-
-    private static bool MayReportStillArrive(IPlacementState state, Shard shard, ClusterFreeze freeze)
+    private static bool MustWaitForReport(IPlacementState state, Shard shard, ClusterFreeze freeze)
     {
-        var hasEverHadLeader = shard.Bootstrapped;
-        if (hasEverHadLeader && !RunsOnlyOnBasicWorkers(state, shard))
+        // The members may have changed since the backup. So the wait has a time limit only if a report may never come.
+        if (MayNeverReport(state, shard) && HaveAllReplicasHadTimeToReport(state, shard, freeze))
         {
-            // The members may have changed since the backup, so wait however long the report takes.
-            return true;
+            return false;
         }
 
-        // A report may never come, so wait only until every replica has had time to report:
-        // - A shard that has never elected a leader has nobody to report its members.
-        // - Basic workers cannot report members. But their shards never move, so the stored members are still right.
-        return !HaveAllReplicasHadTimeToReport(state, shard, freeze);
+        // A successor in an unfinished split or merge needs no report while its origins still serve its data.
+        return !CompletedReshapes.IsRedundantSuccessor(state, shard);
+    }
+
+    private static bool MayNeverReport(IPlacementState state, Shard shard)
+    {
+        // Only a leader reports members, and only if it is not a basic worker. The shards of basic workers never move,
+        // so their stored members are still right.
+        var hasNeverHadLeader = !shard.Bootstrapped;
+        return hasNeverHadLeader || AreAllReplicasBasicAndRunning(state, shard);
     }
 
     // A basic worker shows that it runs a shard by naming the shard's leader. Until then, its LeaderView is 0.
-    private static bool RunsOnlyOnBasicWorkers(IPlacementState state, Shard shard) =>
+    private static bool AreAllReplicasBasicAndRunning(IPlacementState state, Shard shard) =>
         state.GetReplicas(shard).All(replica => replica is { Worker.IsBasic: true, LeaderView: not 0 });
 
     private static bool HaveAllReplicasHadTimeToReport(IPlacementState state, Shard shard, ClusterFreeze freeze)
@@ -165,10 +166,10 @@ public sealed record FreezeReview
         }
 
         // Once the freeze ends, workers would delete any running shard that this state does not know.
-        var isUnknownShardRunning = freeze.SeenShardId != 0;
-        if (isUnknownShardRunning)
+        var highestUnknownShardId = freeze.SeenShardId;
+        if (highestUnknownShardId != 0)
         {
-            yield return MessageCode.UnknownShardsRun.With(freeze.SeenShardId);
+            yield return MessageCode.UnknownShardsRun.With(highestUnknownShardId);
         }
     }
 }

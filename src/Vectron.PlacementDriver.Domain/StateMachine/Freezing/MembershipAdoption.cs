@@ -109,19 +109,21 @@ internal static class MembershipAdoption
         var updated = shard;
         foreach (var member in members.Where(member => !shard.Replicas.Contains(member)))
         {
-            // The removal rules give up a newcomer more readily, because they assume that nothing relies on its copy.
-            // This member was added by an unknown move, which may have relied on the copy. So it counts as a newcomer
-            // only if a snapshot can rebuild the copy.
-            var canBeRebuilt = draft.FindWorker(member)!.HasFullSnapshots;
-            updated = updated.WithUnprovenCopy(draft, member, isNewcomer: canBeRebuilt);
+            // The removal rules readily give up a newcomer's copy. That is safe here only if a snapshot can rebuild the
+            // copy, because the unknown move that added this member may have relied on it.
+            var mayBeGivenUpReadily = draft.FindWorker(member)!.HasFullSnapshots;
+            updated = updated.WithUnprovenCopy(draft, member, isNewcomer: mayBeGivenUpReadily);
         }
 
         return updated;
     }
 
-    // A removed member cannot rejoin, so a report that lists a removed member is outdated or wrong.
-    private static bool CanBeMember(IPlacementState state, Shard shard, ulong workerId) =>
-        !shard.WasMember(workerId) && state.FindWorker(workerId) is { IsRetired: false, IsSearchOnly: false };
+    private static bool CanBeMember(IPlacementState state, Shard shard, ulong workerId)
+    {
+        // A removed member cannot rejoin, so a report that lists a removed member is outdated or wrong.
+        var isRemovedMember = shard.WasMember(workerId);
+        return !isRemovedMember && state.FindWorker(workerId) is { IsRetired: false, IsSearchOnly: false };
+    }
 
     private static bool HaveSameIds(ImmutableArray<ulong> left, ImmutableArray<ulong> right) =>
         left.Length == right.Length && left.All(id => right.Contains(id));

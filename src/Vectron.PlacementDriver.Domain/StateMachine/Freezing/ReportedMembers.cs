@@ -11,6 +11,8 @@ namespace Vectron.PlacementDriver.Domain.Freezing;
 /// member, it is a <em>stranger</em>. The state may come from a backup that was taken before the shard moved there. But
 /// the stranger may also belong to another cluster with the same shard ids, so its claim needs confirmation.
 /// Below the feature level <c>ConfirmedFreezes</c>, a stranger is believed without it.
+/// <para>A shard stores one confirmed stranger in <see cref="Shard.NamedLeaderId"/>, and one unconfirmed claimant in
+/// <see cref="Shard.ClaimedById"/>.</para>
 /// </remarks>
 internal static class ReportedMembers
 {
@@ -38,16 +40,16 @@ internal static class ReportedMembers
             if (needsConfirmation && !IsMemberOrConfirmedStranger(shard, heartbeat.WorkerId))
             {
                 // An unconfirmed claim blocks the end of the freeze.
-                RecordFirstClaim(draft, shard, heartbeat.WorkerId);
+                RecordClaimIfNone(draft, shard, heartbeat.WorkerId);
             }
             else
             {
-                RecordGroup(draft, shard, heartbeat.WorkerId, report);
+                RecordGroupAndSettleClaim(draft, shard, heartbeat.WorkerId, report);
             }
         }
     }
 
-    // A known member confirms a stranger's claim by naming it as leader. NamedLeaderId stores that stranger.
+    // A known member confirms a stranger's claim by naming it as leader.
     private static void RecordConfirmedStrangers(PlacementDraft draft, RecordHeartbeat heartbeat)
     {
         foreach (var (shardId, leaderId) in LeaderViews.Of(heartbeat))
@@ -92,7 +94,7 @@ internal static class ReportedMembers
         return hasDuplicates ? null : shard;
     }
 
-    private static void RecordFirstClaim(PlacementDraft draft, Shard shard, ulong claimantId)
+    private static void RecordClaimIfNone(PlacementDraft draft, Shard shard, ulong claimantId)
     {
         if (shard.ClaimedById is null)
         {
@@ -100,7 +102,8 @@ internal static class ReportedMembers
         }
     }
 
-    private static void RecordGroup(PlacementDraft draft, Shard shard, ulong leaderId, ShardMembershipReport report)
+    private static void RecordGroupAndSettleClaim(
+        PlacementDraft draft, Shard shard, ulong leaderId, ShardMembershipReport report)
     {
         var isOutdated = report.ConfigChangeId < shard.ConfigChangeId;
         if (isOutdated)
@@ -109,13 +112,15 @@ internal static class ReportedMembers
         }
 
         var group = new ReportedGroup(leaderId, report.Members);
-        var isRecorded = group.Equals(shard.Reported) && report.ConfigChangeId == shard.ConfigChangeId;
         if (IsClaimantAmongMembers(shard, report))
         {
             // The claimant belongs to the group after all, so its claim no longer blocks the end of the freeze.
             draft.Put(shard with { Reported = group, ConfigChangeId = report.ConfigChangeId, ClaimedById = null });
+            return;
         }
-        else if (!isRecorded)
+
+        var isRecorded = group.Equals(shard.Reported) && report.ConfigChangeId == shard.ConfigChangeId;
+        if (!isRecorded)
         {
             draft.Put(shard with { Reported = group, ConfigChangeId = report.ConfigChangeId });
         }

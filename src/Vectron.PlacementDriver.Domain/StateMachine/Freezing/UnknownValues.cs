@@ -18,7 +18,7 @@ internal readonly record struct UnknownValues(ulong WorkerId, ulong ShardId, ulo
     private const ulong MaxPlausibleEpoch = long.MaxValue;
 
     /// <summary>Whether the heartbeat has any value that the state has not issued.</summary>
-    public bool ShowsNewerState => WorkerId != None || ShardId != None || ShardEpoch != None;
+    public bool ShowsLaterState => WorkerId != None || ShardId != None || ShardEpoch != None;
 
     /// <summary>Compares a heartbeat with the state.</summary>
     public static UnknownValues Find(PlacementDraft draft, RecordHeartbeat heartbeat)
