@@ -26,13 +26,14 @@ public sealed record CommandOutcome
     public CodedMessage Message { get; }
 
     /// <summary>
-    /// The id that the command created or found, such as a worker id. For some commands, this is the new revision
-    /// instead. 0 when there is none.
+    /// The number that the command returns; 0 when there is none. Usually this is an id that the command created or
+    /// found, such as a worker id. But <c>UpdateSettings</c> returns a revision, for example, and <c>MarkCopies</c> a
+    /// count.
     /// </summary>
     public ulong Id { get; }
 
     /// <summary>
-    /// For a heartbeat that needed no log entry, the time at which the leader buffered it; otherwise null. The state
+    /// Set only for a steady heartbeat, which needs no log entry: the time at which the leader buffered it. The state
     /// does not show such a heartbeat yet.
     /// </summary>
     [SinceLevel(FeatureLevels.SuspectWorkers)]
@@ -50,9 +51,11 @@ public sealed record CommandOutcome
     public static CommandOutcome Rejected(RejectionReason reason, CodedMessage message) => new(message, id: 0, reason);
 
     /// <summary>Creates the outcome of a rejected command, with a plain text message.</summary>
-    public static CommandOutcome Rejected(RejectionReason reason, string message) => Rejected(reason, CodedMessage.FromText(message));
+    public static CommandOutcome Rejected(RejectionReason reason, string message) =>
+        Rejected(reason, CodedMessage.FromText(message));
 
     /// <summary>Converts the outcome to the form that is stored at the given feature level.</summary>
+    /// <remarks>Only the outcomes of log entries are stored, and those have no <see cref="HeartbeatUnixMs"/>.</remarks>
     internal CommandOutcome ToStoredForm(int featureLevel)
     {
         var storedMessage = Message.ToFeatureLevel(featureLevel);

@@ -130,13 +130,13 @@ public static class SettingCatalog
             settings => settings.NewcomerWaitMs ?? NewcomerWait.DefaultMs,
             (settings, value) => settings with { NewcomerWaitMs = NullIfDefault(value, NewcomerWait.DefaultMs) })
         { SinceFeatureLevel = FeatureLevels.PatientPlanning },
-        // This default depends on another setting, so only the special value FollowDefault is stored as null.
+        // This default depends on another setting, so only ResetToDerivedDefault is stored as null.
         // Any other value stays fixed, even if it equals the current default.
         new("suspect_after_ms", SettingUnit.Milliseconds, 1_000, 86_400_000,
             "Silence after which routes avoid a worker; by default 11 s or a third of unhealthy_after_ms, whichever is longer",
             settings => settings.GetSuspectAfterMs(),
             (settings, value) =>
-                settings with { SuspectAfterMs = NullIfDefault(value, SettingDefinition.FollowDefault) })
+                settings with { SuspectAfterMs = NullIfDefault(value, SettingDefinition.ResetToDerivedDefault) })
         { SinceFeatureLevel = FeatureLevels.SuspectWorkers, DerivedDefault = settings => settings.DefaultSuspectAfterMs },
         new("route_grace_ms", SettingUnit.Milliseconds, 0, 600_000,
             "How long a replica is out of the routes before a move removes it; keep it above the gateways' cache time",

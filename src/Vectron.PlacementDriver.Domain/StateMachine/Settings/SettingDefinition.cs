@@ -19,12 +19,6 @@ public sealed record SettingDefinition(
     Func<ClusterSettings, long> Read,
     Func<ClusterSettings, long, ClusterSettings> WithValue)
 {
-    /// <summary>
-    /// Some defaults are derived from other settings: <c>suspect_after_ms</c> grows with <c>unhealthy_after_ms</c>
-    /// until an operator sets it. This value, although outside the bounds, makes such a setting follow again.
-    /// </summary>
-    internal const long FollowDefault = 0;
-
     /// <summary>Whether only odd values are allowed.</summary>
     public bool OddOnly { get; init; }
 
@@ -34,8 +28,17 @@ public sealed record SettingDefinition(
     /// </summary>
     public int SinceFeatureLevel { get; init; } = FeatureLevels.First;
 
-    /// <summary>Computes the default from settings that come earlier in the catalog; null if the default is a constant.</summary>
+    /// <summary>
+    /// Computes the default from settings that come earlier in the catalog; null if the default is a constant. For
+    /// example, <c>suspect_after_ms</c> grows with <c>unhealthy_after_ms</c> until an operator sets it.
+    /// </summary>
     internal Func<ClusterSettings, long>? DerivedDefault { get; init; }
+
+    /// <summary>
+    /// The value that makes a setting follow its <see cref="DerivedDefault"/> again. It is outside the bounds, but
+    /// valid for such a setting.
+    /// </summary>
+    internal const long ResetToDerivedDefault = 0;
 
     /// <summary>The value that the setting has if nobody has changed it.</summary>
     public long GetDefault(ClusterSettings settings) =>
@@ -57,7 +60,7 @@ public sealed record SettingDefinition(
     /// <summary>Whether the setting is at its default, so that resetting it would change nothing.</summary>
     internal bool IsDefault(ClusterSettings settings)
     {
-        var valueThatResets = DerivedDefault is null ? GetDefault(settings) : FollowDefault;
+        var valueThatResets = DerivedDefault is null ? GetDefault(settings) : ResetToDerivedDefault;
         return !IsChangedBy(settings, valueThatResets);
     }
 }

@@ -41,7 +41,7 @@ public static class SettingsRule
             return $"setting {QuotedText.Of(name)} does not exist";
         }
 
-        var resetsToDefault = setting.DerivedDefault is not null && value == SettingDefinition.FollowDefault;
+        var resetsToDefault = setting.DerivedDefault is not null && value == SettingDefinition.ResetToDerivedDefault;
         return resetsToDefault ? null : ValidateBounds(setting, value);
     }
 

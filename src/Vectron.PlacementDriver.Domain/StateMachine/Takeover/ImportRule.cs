@@ -34,7 +34,8 @@ public static class ImportRule
         ValidateLists(part)
         ?? TextRule.ValidateHex("import_id", part.ImportId, digits: 32)
         ?? TextRule.ValidateRequired("source", part.Source)
-        ?? ValidatePartNumberAndSize(part)
+        ?? ValidatePartIndex(partIndex: part.Part, partCount: part.Parts)
+        ?? ValidateItemCount(part)
         ?? FindFirstError(part.Workers, ValidateWorker)
         ?? FindFirstError(part.Rerankers, ValidateReranker)
         ?? FindFirstError(part.Collections, ValidateCollection)
@@ -61,18 +62,23 @@ public static class ImportRule
         return null;
     }
 
-    private static string? ValidatePartNumberAndSize(ImportCluster part)
+    private static string? ValidatePartIndex(int partIndex, int partCount)
+    {
+        var isCountValid = partCount is >= 1 and <= MaxParts;
+        var isIndexValid = partIndex >= 0 && partIndex < partCount;
+        if (isCountValid && isIndexValid)
+        {
+            return null;
+        }
+
+        return InvariantText.Of(
+            $"part {partIndex} of {partCount} must be from 0 and below a number of parts from 1 to {MaxParts}");
+    }
+
+    private static string? ValidateItemCount(ImportCluster part)
     {
         var shardCount = part.Collections.Sum(CountShards);
         var itemCount = part.Workers.Length + part.Rerankers.Length + shardCount;
-        var isPartCountValid = part.Parts is >= 1 and <= MaxParts;
-        var isPartIndexValid = part.Part >= 0 && part.Part < part.Parts;
-        if (!isPartCountValid || !isPartIndexValid)
-        {
-            return InvariantText.Of(
-                $"part {part.Part} of {part.Parts} must be from 0 and below a number of parts from 1 to {MaxParts}");
-        }
-
         if (itemCount > MaxItemsPerPart)
         {
             return InvariantText.Of(

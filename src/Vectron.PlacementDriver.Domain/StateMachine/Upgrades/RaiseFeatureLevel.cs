@@ -44,26 +44,27 @@ public sealed record RaiseFeatureLevel(int Level) : Command
 
         if (IsNewlyReached(FeatureLevels.SearchCopies))
         {
+            // To level 4. This conversion runs at the previous level.
             SearchCopies.HandleUpgrade(draft);
         }
 
         if (IsNewlyReached(FeatureLevels.ProvenRemovals))
         {
-            // This conversion requires the draft to be at the level ProvenRemovals already.
+            // To level 4. This conversion updates the copies of level 3, and needs the draft at level 4 already.
             draft.RaiseFeatureLevel(FeatureLevels.ProvenRemovals);
             Level3Copies.HandleUpgrade(draft);
         }
 
         if (IsNewlyReached(FeatureLevels.CopyReasons))
         {
-            // This conversion reads the copies by the old rules, so it must precede the final raise.
+            // To level 5. This conversion reads the copies by the rules of level 4, so it must precede the final raise.
             Level4Upgrade.ConvertToReasons(draft);
         }
 
         draft.RaiseFeatureLevel(Level);
         if (IsNewlyReached(FeatureLevels.PromptDeletion))
         {
-            // This conversion applies the new level's rules, so it must follow the raise.
+            // To level 5. This conversion applies the new level's rules, so it must follow the raise.
             ShardRetirement.HandleUpgrade(draft);
         }
     }

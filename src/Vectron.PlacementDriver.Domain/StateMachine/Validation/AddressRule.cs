@@ -39,8 +39,11 @@ public static class AddressRule
         foreach (var character in host)
         {
             var isNameCharacter = char.IsAsciiLetterOrDigit(character) || character is '.' or '-' or '_';
-            var isIPv6Separator = isBracketed && character is ':' or '%';
-            if (!isNameCharacter && !isIPv6Separator)
+
+            // A percent sign starts the zone of an IPv6 address, as in [fe80::1%eth0].
+            var isIPv6Separator = character is ':' or '%';
+            var isAllowed = isNameCharacter || (isBracketed && isIPv6Separator);
+            if (!isAllowed)
             {
                 return false;
             }
