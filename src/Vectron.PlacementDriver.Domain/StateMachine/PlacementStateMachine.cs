@@ -45,7 +45,7 @@ public sealed class PlacementStateMachine
         }
 
         var after = draft.ToSnapshot(index);
-        LastChanges = draft.ToChanges(after);
+        LastChanges = draft.FindNonRoutineChanges(after);
         current = after;
         return outcomes.MoveToImmutable();
     }
@@ -74,10 +74,10 @@ public sealed class PlacementStateMachine
             return storedOutcome;
         }
 
-        // Execute validates every command. This extra check only keeps the rejection from being stored under the key,
-        // which is needless because every retry is invalid too. Older feature levels store it, and must keep doing so:
-        // stored outcomes are part of the state, which has to be the same on old and new nodes.
-        if (draft.FeatureLevel >= FeatureLevels.CodedMessages && proposal.Command.Validate() is { } commandError)
+        // Every retry of an invalid command is invalid too, so its rejection need not be stored. Earlier levels must
+        // still store it, because the stored outcomes have to be the same on old and new nodes.
+        if (draft.FeatureLevel >= FeatureLevels.UnstoredInvalidCommands
+            && proposal.Command.Validate() is { } commandError)
         {
             return CommandOutcome.Rejected(RejectionReason.InvalidArgument, commandError);
         }

@@ -58,8 +58,9 @@ public sealed record LeaveFreeze(bool Force) : Command
         // A restored state may show splits and merges as unfinished that the workers completed after the backup.
         // Find them now, because the evidence is in the reports that UpdateShards clears.
         var completedReshapes = CompletedReshapes.Find(draft, freeze);
-        draft.LeaveFreeze(
+        draft.RaiseCountersAfterFreeze(
             nextWorkerId + SafetyMargin, nextShardId + SafetyMargin, AssignmentsEpochMargin, discardsLostShards: Force);
+        draft.EndFreeze();
         UpdateShards(draft, freeze);
         foreach (var reshape in completedReshapes)
         {

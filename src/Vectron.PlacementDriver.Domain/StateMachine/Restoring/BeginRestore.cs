@@ -19,7 +19,7 @@ public sealed record BeginRestore(string Reason) : Command
 
     internal override CommandOutcome Apply(PlacementDraft draft)
     {
-        if (RestoreRule.FindObstacle(draft) is { } obstacle)
+        if (RestoreRule.FindObstacleToRealRestore(draft) is { } obstacle)
         {
             return CommandOutcome.Rejected(RejectionReason.FailedPrecondition, obstacle);
         }

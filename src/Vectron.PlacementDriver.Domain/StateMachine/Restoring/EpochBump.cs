@@ -4,9 +4,12 @@ using Vectron.PlacementDriver.Domain.Shards;
 namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>
-/// Raises every counter and epoch in a backup. The new values exceed any that the cluster may have reached since the
-/// backup was taken. This way no id is assigned twice, and new assignments do not look stale.
+/// Prepares a backup's state for a restore: raises every counter and epoch, and forgets what may no longer be true.
 /// </summary>
+/// <remarks>
+/// The new values exceed any that the cluster may have reached since the backup was taken. This way no id is assigned
+/// twice, and new assignments do not look stale.
+/// </remarks>
 internal static class EpochBump
 {
     /// <summary>The amount by which each counter and epoch is raised.</summary>
@@ -17,8 +20,7 @@ internal static class EpochBump
     private const ulong MaxCounterValue = long.MaxValue;
 
     /// <summary>
-    /// Returns the backup's state with its counters and epochs raised. If one of them would overflow, returns a message
-    /// that names it instead.
+    /// Returns the prepared state. If a counter or epoch would overflow, returns a message that names it instead.
     /// </summary>
     /// <param name="backup">The backup's state.</param>
     /// <param name="revision">
@@ -37,7 +39,14 @@ internal static class EpochBump
             return (State: null, overflow);
         }
 
-        return (RaiseCounters(backup, revision), Overflow: null);
+        var prepared = RaiseCounters(backup, revision) with
+        {
+            Shards = backup.Shards.SetItems(backup.Shards.Select(PrepareShard)),
+
+            // The backup may have been taken during another restore.
+            IncomingBackup = null,
+        };
+        return (prepared, Overflow: null);
     }
 
     /// <summary>Returns an error message if a counter is too high to be raised; otherwise null.</summary>
@@ -69,34 +78,31 @@ internal static class EpochBump
         NextRerankerId = backup.NextRerankerId + Increment,
         AssignmentsEpoch = backup.AssignmentsEpoch + Increment,
         SkippedShardIds = IdRange.Add(backup.SkippedShardIds, backup.NextShardId, backup.NextShardId + Increment),
-        Shards = backup.Shards.SetItems(backup.Shards.Select(RaiseEpochAndClearObservations)),
-        IncomingBackup = null,
     };
 
-    private static KeyValuePair<ulong, Shard> RaiseEpochAndClearObservations(KeyValuePair<ulong, Shard> entry)
+    private static KeyValuePair<ulong, Shard> PrepareShard(KeyValuePair<ulong, Shard> entry) =>
+        KeyValuePair.Create(entry.Key, ForgetObservations(RaiseEpoch(entry.Value)));
+
+    private static Shard RaiseEpoch(Shard shard) => shard with
     {
-        var (id, shard) = entry;
+        Epoch = shard.Epoch + Increment,
 
-        // Revision 0 means that no scrub has compared the copies.
-        var scrubWithoutComparison = shard.Scrub is { } scrub ? scrub with { ComparedRevision = 0 } : null;
-        return KeyValuePair.Create(id, shard with
-        {
-            Epoch = shard.Epoch + Increment,
+        // Drop the older membership that gateways get during a move, so that they get the raised epoch.
+        Published = null,
+    };
 
-            // Drop the older membership that gateways get during a move, so that they get the raised epoch.
-            Published = null,
+    private static Shard ForgetObservations(Shard shard) => shard with
+    {
+        // Forget the members and epochs that workers reported during an earlier freeze.
+        Reported = null,
+        ReportedEpochs = null,
 
-            // Forget the members and epochs that workers reported during an earlier freeze.
-            Reported = null,
-            ReportedEpochs = null,
+        // Workers may have restarted since the backup. A restart empties the copies on search-only workers, and makes
+        // a scrub's comparison outdated. Revision 0 means that no scrub has compared the copies.
+        SearchCopies = null,
+        Scrub = shard.Scrub is { } scrub ? scrub with { ComparedRevision = 0 } : null,
 
-            // Workers may have restarted since the backup. A restart empties the copies on search-only workers, and
-            // makes earlier scrub results outdated.
-            SearchCopies = null,
-            Scrub = scrubWithoutComparison,
-
-            // Forget the terms for removing surplus replicas, including an operator's waiver of the scrub.
-            Surplus = null,
-        });
-    }
+        // Forget the terms for removing surplus replicas, including an operator's waiver of the scrub.
+        Surplus = null,
+    };
 }

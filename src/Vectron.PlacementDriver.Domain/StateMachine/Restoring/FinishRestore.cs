@@ -9,9 +9,9 @@ namespace Vectron.PlacementDriver.Domain.Restoring;
 
 /// <summary>
 /// Completes a restore once all parts have arrived. The backup's state replaces this cluster's, with every counter and
-/// epoch raised (see <see cref="EpochBump"/>). The cluster keeps its identity, its nodes and the outcomes of its
-/// recent writes. It stays frozen until an operator ends the freeze. The command returns the cluster number that is
-/// stored in the backup.
+/// epoch raised (see <see cref="EpochBump"/>). The cluster keeps its identity, its nodes, its feature level and the
+/// outcomes of its recent writes. It stays frozen until an operator ends the freeze. The command returns the cluster
+/// number that is stored in the backup.
 /// </summary>
 /// <remarks>
 /// Rejected with <see cref="RejectionReason.FailedPrecondition"/> if the given restore is not in progress, parts are
@@ -66,7 +66,7 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
             return MessageCode.RestorePartsMissing.With(receivedParts, Parts);
         }
 
-        return RestoreRule.FindObstacle(draft);
+        return RestoreRule.FindObstacleToRealRestore(draft);
     }
 
     private static CommandOutcome RejectBackup(CodedMessage problem) =>
@@ -75,19 +75,21 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
     // The raised state becomes the cluster's state. The backup supplies the counters as they were before the raise.
     private static void Install(PlacementDraft draft, PlacementSnapshot raisedState, PlacementSnapshot backup)
     {
+        var clusterLevel = draft.FeatureLevel;
+
         // ReplaceWith overwrites the incoming backup, the freeze and the id counters, so read them first.
         var operatorReason = draft.IncomingBackup!.Reason;
         var previousFreeze = draft.Freeze;
-        var rerankersWithTakenIds =
-            backup.Rerankers.Values.Where(each => RestoreRule.IsRerankerIdTaken(draft, each.Id)).ToList();
+        var collidingRerankers =
+            backup.Rerankers.Values.Where(each => RerankerIdCollision.Exists(draft, each.Id)).ToList();
         draft.ReplaceWith(raisedState);
 
         // Rerankers may have registered here before the restore, and got ids that the backup uses too. The backup's
         // rerankers with those ids are dropped, and will register again.
-        rerankersWithTakenIds.ForEach(draft.RemoveReranker);
+        collidingRerankers.ForEach(draft.RemoveReranker);
 
         // A backup from an earlier feature level describes its copies in an older form.
-        if (backup.FeatureLevel < FeatureLevels.CopyReasons && draft.FeatureLevel >= FeatureLevels.CopyReasons)
+        if (backup.FeatureLevel < FeatureLevels.CopyReasons && clusterLevel >= FeatureLevels.CopyReasons)
         {
             Level4Upgrade.ConvertToReasons(draft);
         }
@@ -121,17 +123,20 @@ public sealed record FinishRestore(ulong RestoreId, int Parts, string Sha256) : 
             SeenShardId = KeepIfStillUnknown(seenShardId, backup.NextShardId),
             // Unlike an id, the epoch cannot be checked against the backup: the freeze does not record its shard.
             SeenShardEpoch = seenShardEpoch,
-            EpochsRaisedBy = GetTotalEpochIncrease(draft, backup),
+            EpochsRaisedBy = GetTotalEpochIncrease(draft.FeatureLevel, backup),
         };
     }
 
-    // An id that the backup has already issued was unknown only to the empty cluster.
-    private static ulong KeepIfStillUnknown(ulong seenId, ulong nextIdInBackup) =>
-        seenId >= nextIdInBackup ? seenId : 0;
-
-    private static ulong? GetTotalEpochIncrease(PlacementDraft draft, PlacementSnapshot backup)
+    // The empty cluster knew no ids at all. An id stays unknown only if the backup has not issued it either.
+    private static ulong KeepIfStillUnknown(ulong seenId, ulong nextIdInBackup)
     {
-        if (draft.FeatureLevel < FeatureLevels.RestoredRoutes)
+        var isKnownToBackup = seenId < nextIdInBackup;
+        return isKnownToBackup ? 0 : seenId;
+    }
+
+    private static ulong? GetTotalEpochIncrease(int clusterLevel, PlacementSnapshot backup)
+    {
+        if (clusterLevel < FeatureLevels.RestoredRoutes)
         {
             // A freeze of an earlier level does not store the increase.
             return null;

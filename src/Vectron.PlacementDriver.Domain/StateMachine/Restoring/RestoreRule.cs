@@ -35,42 +35,38 @@ public static class RestoreRule
     /// <summary>A restore is abandoned if its next part does not arrive within this time.</summary>
     public static readonly TimeSpan PartTimeout = TimeSpan.FromMinutes(10);
 
-    // The id counters start here, and stay raised after a removal.
-    private const ulong FirstId = 1;
-
-    /// <summary>Explains, for a dry run, that a cluster is not initialized or not new; otherwise null.</summary>
+    /// <summary>
+    /// Explains, for a dry run, that a cluster is not initialized or not new; otherwise null. A dry run does not check
+    /// for an import in progress.
+    /// </summary>
     public static CodedMessage? FindObstacle(PlacementSnapshot state) =>
         ExplainUnlessInitializedAndNew(state.Identity, state.FeatureLevel, NextIds.Of(state));
 
+    /// <summary>Explains why a real restore cannot begin or finish; null if it can.</summary>
+    internal static CodedMessage? FindObstacleToRealRestore(PlacementDraft draft)
+    {
+        if (draft.Freeze?.Import is not null)
+        {
+            // The freeze's reason says that an import is in progress.
+            return draft.Freeze.Reason;
+        }
+
+        return ExplainUnlessInitializedAndNew(draft.Identity, draft.FeatureLevel, NextIds.Of(draft));
+    }
+
     /// <summary>Whether a cluster has never had a worker or shard.</summary>
-    public static bool IsUnused(PlacementSnapshot state) => state is { NextWorkerId: FirstId, NextShardId: FirstId };
+    public static bool IsUnused(PlacementSnapshot state) => NextIds.Of(state).IsUnused;
 
-    /// <summary>Whether the cluster would be new but for its rerankers, and no import has begun.</summary>
-    public static bool IsBlockedByRerankers(PlacementSnapshot state) =>
-        IsUnused(state)
-        && state.Freeze?.Import is null
-        && HasBlockingRerankers(state.FeatureLevel, state.NextRerankerId);
-
-    /// <summary>
-    /// Explains why a real restore cannot begin or finish; null if it can. The obstacles are an import in progress,
-    /// and those of <see cref="FindObstacle(PlacementSnapshot)"/>.
-    /// </summary>
-    internal static CodedMessage? FindObstacle(PlacementDraft draft) => draft.Freeze?.Import is not null
-        ? draft.Freeze.Reason
-        : ExplainUnlessInitializedAndNew(draft.Identity, draft.FeatureLevel, NextIds.Of(draft));
+    /// <summary>Whether a cluster's rerankers are the only thing that prevents a restore or an import.</summary>
+    public static bool IsBlockedByRerankers(PlacementSnapshot state)
+    {
+        var nextIds = NextIds.Of(state);
+        var isImporting = state.Freeze?.Import is not null;
+        return nextIds.IsUnused && !isImporting && nextIds.HasBlockingRerankers(state.FeatureLevel);
+    }
 
     /// <summary>Whether a cluster is unused, and no reranker blocks it.</summary>
-    internal static bool IsNewCluster(PlacementDraft draft) => IsNewCluster(draft.FeatureLevel, NextIds.Of(draft));
-
-    /// <summary>Whether a restore or import must drop a reranker, because this cluster has given out its id.</summary>
-    /// <remarks>
-    /// At the levels where rerankers do not block a restore, their ids can collide with those in the backup.
-    /// For example, the backup has a reranker 1, and another reranker has registered here and also got id 1. Its
-    /// heartbeats would make the backup's reranker look healthy. So the restored state has no reranker 1: the
-    /// heartbeats of both are rejected, and both register again.
-    /// </remarks>
-    internal static bool IsRerankerIdTaken(PlacementDraft draft, ulong id) =>
-        draft.FeatureLevel >= FeatureLevels.EarlyRerankers && id < draft.NextRerankerId;
+    internal static bool IsNewCluster(PlacementDraft draft) => NextIds.Of(draft).IsNew(draft.FeatureLevel);
 
     /// <summary>Returns a rejection unless the id belongs to the restore in progress.</summary>
     internal static CommandOutcome? RejectUnlessInProgress(IncomingBackup? incoming, ulong restoreId)
@@ -95,25 +91,23 @@ public static class RestoreRule
             return MessageCode.ClusterNotBorn.With();
         }
 
-        return IsNewCluster(featureLevel, nextIds)
+        return nextIds.IsNew(featureLevel)
             ? null
             : MessageCode.ClusterNotNew.With(identity.Number, nextIds.Worker, nextIds.Shard, nextIds.Reranker);
     }
 
-    private static bool IsNewCluster(int featureLevel, NextIds nextIds)
-    {
-        var isUnused = nextIds is { Worker: FirstId, Shard: FirstId };
-        return isUnused && !HasBlockingRerankers(featureLevel, nextIds.Reranker);
-    }
-
-    private static bool HasBlockingRerankers(int featureLevel, ulong nextRerankerId)
-    {
-        var hasHadReranker = nextRerankerId != FirstId;
-        return featureLevel < FeatureLevels.EarlyRerankers && hasHadReranker;
-    }
-
+    // A cluster's id counters. They stay raised after a removal, so they show what the cluster has ever had.
     private readonly record struct NextIds(ulong Worker, ulong Shard, ulong Reranker)
     {
+        private const ulong FirstId = 1;
+
+        public bool IsUnused => Worker == FirstId && Shard == FirstId;
+
+        public bool HasBlockingRerankers(int featureLevel) =>
+            featureLevel < FeatureLevels.EarlyRerankers && Reranker != FirstId;
+
+        public bool IsNew(int featureLevel) => IsUnused && !HasBlockingRerankers(featureLevel);
+
         public static NextIds Of(PlacementSnapshot state) =>
             new(state.NextWorkerId, state.NextShardId, state.NextRerankerId);
 

@@ -5,8 +5,9 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain;
 
 /// <summary>
-/// Tracks which workers host which shards, and which shards need attention. It is updated whenever a shard changes,
-/// which avoids scanning all shards. A shard counts as active unless it is retiring.
+/// Keeps two things up to date whenever a shard changes, so that nobody has to scan all shards: its own sets of the
+/// shards that need attention, and what each worker in the draft stores about the shards that it hosts. A shard counts
+/// as active unless it is retiring.
 /// </summary>
 internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialState)
 {
@@ -27,7 +28,7 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
         shard is { Retiring: false } && shard.Replicas.Length != shard.ReplicationFactor;
 
     /// <summary>
-    /// Updates the index after a shard changed. <paramref name="before"/> is null for a new shard, and
+    /// Updates the sets and the hosts after a shard changed. <paramref name="before"/> is null for a new shard, and
     /// <paramref name="after"/> is null for a removed shard.
     /// </summary>
     public void Update(ulong shardId, Shard? before, Shard? after)
@@ -45,13 +46,13 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
             var isStillHost = after is not null && after.IsHost(hostId);
             if (!isStillHost)
             {
-                UpdateWorker(hostId, shardId, isHost: false, after);
+                RemoveFromWorker(hostId, shardId);
             }
         }
 
         foreach (var hostId in after?.Hosts ?? [])
         {
-            UpdateWorker(hostId, shardId, isHost: true, after);
+            AddToWorker(hostId, shardId, after!);
         }
     }
 
@@ -64,34 +65,43 @@ internal sealed class HostIndex(PlacementDraft draft, PlacementSnapshot initialS
         && before.Bootstrapped == after.Bootstrapped
         && before.IsMoving == after.IsMoving;
 
-    private void UpdateWorker(ulong workerId, ulong shardId, bool isHost, Shard? shard)
+    private void RemoveFromWorker(ulong workerId, ulong shardId)
     {
         if (draft.FindWorker(workerId) is not { } worker)
         {
             return;
         }
 
-        var hungShardIds = worker.GetHungShardIds();
-        if (!isHost)
+        var hungShardIds = worker.GetHungShardIds().Remove(shardId);
+        draft.Put(worker with
         {
-            hungShardIds = hungShardIds.Remove(shardId);
+            Shards = worker.Shards.Remove(shardId),
+            HungShards = hungShardIds.IsEmpty ? null : hungShardIds,
+            RetiringShards = worker.RetiringShards.Remove(shardId),
+            MovingShards = worker.MovingShards.Remove(shardId),
+        });
+    }
+
+    private void AddToWorker(ulong workerId, ulong shardId, Shard shard)
+    {
+        if (draft.FindWorker(workerId) is not { } worker)
+        {
+            return;
         }
 
         // LastShard is a deleted shard that keeps the worker's assignment list from being empty. Early feature levels
         // clear it as soon as the worker hosts another shard. Later levels leave that to ShardRetirement, because the
         // worker runs the deleted shard until it receives the new list.
-        var clearsLastShard = isHost && draft.FeatureLevel < FeatureLevels.PromptDeletion;
-        var hostsRetiringShard = isHost && shard is { Retiring: true };
-        var hostsMovingShard = isHost && shard is { IsMoving: true };
-        var updated = worker with
+        var clearsLastShard = draft.FeatureLevel < FeatureLevels.PromptDeletion;
+        var hungShardIds = worker.GetHungShardIds();
+        draft.Put(worker with
         {
-            Shards = AddOrRemove(worker.Shards, shardId, isHost),
+            Shards = worker.Shards.Add(shardId),
             LastShard = clearsLastShard ? null : worker.LastShard,
             HungShards = hungShardIds.IsEmpty ? null : hungShardIds,
-            RetiringShards = AddOrRemove(worker.RetiringShards, shardId, hostsRetiringShard),
-            MovingShards = AddOrRemove(worker.MovingShards, shardId, hostsMovingShard),
-        };
-        draft.Put(updated);
+            RetiringShards = AddOrRemove(worker.RetiringShards, shardId, shard.Retiring),
+            MovingShards = AddOrRemove(worker.MovingShards, shardId, shard.IsMoving),
+        });
     }
 
     private static ImmutableSortedSet<ulong> AddOrRemove(ImmutableSortedSet<ulong> set, ulong id, bool belongsInSet) =>

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Collections;
 using Vectron.PlacementDriver.Domain.Copies;
-using Vectron.PlacementDriver.Domain.Freezing;
 using Vectron.PlacementDriver.Domain.History;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Peers;
@@ -20,7 +19,7 @@ namespace Vectron.PlacementDriver.Domain;
 /// </summary>
 /// <remarks>
 /// This file reads and stores records, and notes what has changed. After each command, <see cref="EndCommand"/> in
-/// PlacementDraft.Publication.cs turns those notes into new revisions.
+/// PlacementDraft.Revisions.cs turns those notes into new revisions.
 /// </remarks>
 internal sealed partial class PlacementDraft : IPlacementState
 {
@@ -38,7 +37,7 @@ internal sealed partial class PlacementDraft : IPlacementState
     private HostIndex hostIndex;
     private HistoryLedger history;
 
-    // The collections that any command of the log entry stored or removed. ToChanges compares only these.
+    // The collections that any command of the log entry stored or removed. Only these are compared for changes.
     private readonly SortedSet<string> touchedCollections = new(StringComparer.Ordinal);
 
     // The workers whose assignment lists the current command changed. EndCommand gives those lists a new revision.
@@ -92,9 +91,6 @@ internal sealed partial class PlacementDraft : IPlacementState
 
     public ImmutableArray<SchedulingPause> Pauses { get; private set; }
 
-    /// <summary>Set while the cluster is frozen.</summary>
-    public ClusterFreeze? Freeze { get; private set; }
-
     public ImmutableSortedDictionary<ulong, ShardReshape> Reshapes { get; private set; }
 
     public HistoryLedger History => history;
@@ -119,10 +115,11 @@ internal sealed partial class PlacementDraft : IPlacementState
     /// <summary>The ids of the active shards that have never had a leader.</summary>
     public ImmutableSortedSet<ulong> NeverLedShards => hostIndex.NeverLedShards;
 
-    /// <summary>The revision that the current command gets if it changes something.</summary>
-    private long NextRevision => Revision + 1;
+    /// <summary>The revision of the last command that changed something.</summary>
+    public long CurrentRevision { get; private set; }
 
-    private long Revision { get; set; }
+    /// <summary>The revision that the current command gets if it changes something.</summary>
+    private long NextRevision => CurrentRevision + 1;
 
     private ulong AssignmentsEpoch { get; set; }
 
@@ -173,7 +170,8 @@ internal sealed partial class PlacementDraft : IPlacementState
     /// <returns>The revision of the change.</returns>
     public long ChangeSettings(ClusterSettings settings, ImmutableArray<SettingChange> changes, string changedBy)
     {
-        SetCluster(Identity, settings);
+        Settings = settings;
+        hasChanges = true;
         if (SettingsHistory.Count >= UpdateSettings.MaxHistoryEntries)
         {
             SettingsHistory = SettingsHistory.RemoveAt(0);
@@ -183,12 +181,21 @@ internal sealed partial class PlacementDraft : IPlacementState
         return NextRevision;
     }
 
+    /// <summary>Raises the feature level. This may change which replicas the search-only workers copy from.</summary>
+    public void RaiseFeatureLevel(int level)
+    {
+        FeatureLevel = level;
+        hasChanges = true;
+        shouldUpdateSearchOnlyWorkers = true;
+    }
+
     public void Put(Peer peer)
     {
         peers[peer.NodeId] = peer;
         hasChanges = true;
     }
 
+    /// <summary>Stores a listed worker whose id, addresses and capabilities are unchanged.</summary>
     public void Put(Worker worker)
     {
         workers[worker.Id] = worker;
@@ -301,17 +308,26 @@ internal sealed partial class PlacementDraft : IPlacementState
         var before = FindShard(shard.Id);
         shards[shard.Id] = shard;
         hasChanges = true;
-
-        // The assignment lists of search-only workers name the replica to copy from, which is usually the leader.
-        // A caller that changes the leader marks the lists as changed itself. Other changes of source are caught here.
-        if (before is not null && before.LeaderId == shard.LeaderId)
+        if (before is not null)
         {
-            var oldSourceId = SearchCopies.FindCopySource(this, before);
-            var newSourceId = SearchCopies.FindCopySource(this, shard);
-            shouldUpdateSearchOnlyWorkers |= oldSourceId != newSourceId;
+            NoteChangedCopySource(before, shard);
         }
 
         hostIndex.Update(shard.Id, before, shard);
+    }
+
+    // The lists of search-only workers name each shard's copy source: the replica to copy from, usually the leader.
+    private void NoteChangedCopySource(Shard before, Shard after)
+    {
+        if (before.LeaderId != after.LeaderId)
+        {
+            // A caller that changes the leader marks the lists as changed itself.
+            return;
+        }
+
+        var oldSourceId = SearchCopies.FindCopySource(this, before);
+        var newSourceId = SearchCopies.FindCopySource(this, after);
+        shouldUpdateSearchOnlyWorkers |= oldSourceId != newSourceId;
     }
 
     public void Put(ShardReshape reshape)

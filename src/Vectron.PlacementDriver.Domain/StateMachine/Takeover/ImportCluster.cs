@@ -85,7 +85,7 @@ public sealed record ImportCluster(
         if (Part == 0)
         {
             // Remove whatever an interrupted import has left, and any rerankers that registered before the import.
-            draft.Clear();
+            draft.ClearButKeepCounters();
         }
 
         foreach (var worker in Workers)
@@ -95,12 +95,13 @@ public sealed record ImportCluster(
 
         foreach (var reranker in Rerankers)
         {
-            // A reranker that registered here before the import may still send heartbeats with this id. They would make
-            // the imported reranker look healthy. So the id stays unused, and both rerankers register again.
-            if (!RestoreRule.IsRerankerIdTaken(draft, reranker.Id))
+            if (RerankerIdCollision.Exists(draft, reranker.Id))
             {
-                draft.Put(ToReranker(reranker, draft.ClockUnixMs));
+                // This cluster gave the same id to another reranker before the import. Both will register again.
+                continue;
             }
+
+            draft.Put(ToReranker(reranker, draft.ClockUnixMs));
         }
 
         foreach (var collection in Collections)
@@ -227,7 +228,8 @@ public sealed record ImportCluster(
 
     private void Finish(PlacementDraft draft)
     {
-        draft.RaiseCountersAfterImport(IdAndEpochMargin, AssignmentsEpochMargin); // This also ends the freeze.
+        draft.RaiseCountersAfterImport(IdAndEpochMargin, AssignmentsEpochMargin);
+        draft.EndFreeze();
         PauseAllScheduling(draft);
         draft.AddHistoryEntry(
             HistorySubject.Cluster,

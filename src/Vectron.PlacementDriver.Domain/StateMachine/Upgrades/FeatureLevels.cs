@@ -27,6 +27,9 @@ public static class FeatureLevels
     /// </summary>
     public const int CodedMessages = 2;
 
+    /// <summary>The rejection of an invalid command is not stored under its idempotency key.</summary>
+    internal const int UnstoredInvalidCommands = 2;
+
     /// <summary>
     /// A replica that may hold the only complete copy is replaced only by a replica that is proven complete.
     /// </summary>
