@@ -25,10 +25,12 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     private readonly ClusterClock clock;
     private readonly RaftNode node;
     private readonly StatusReporter statusReporter;
+    private readonly AvailabilityGuard availability;
     private readonly ProposalQueue queue;
     private readonly ProposalBatcher batcher;
     private readonly SteadyHeartbeatHandler heartbeats;
     private readonly ReadBarrier barrier;
+    private readonly NodeDescriber describer;
     private readonly MemberSurvey survey;
     private readonly MemberChangeRouter memberChanges;
     private readonly Quarantine quarantine;
@@ -39,8 +41,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     private readonly ReplicationGauges gauges;
     private readonly Action<string>? addOperatorNotice;
     private readonly TimeProvider time;
-    private readonly TimeSpan transferTimeout;
-    private readonly TimeSpan maxLeaderlessTime;
+    private readonly TimeSpan timeForOneElection;
     private bool isDisposed;
 
     private ReplicationHost(
@@ -52,14 +53,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         this.time = time;
         addOperatorNotice = options.AddOperatorNotice;
 
-        // At shutdown, wait for the leadership transfer only long enough for one election. If the whole cluster is
-        // stopping, no node will take over.
-        var timeForOneElection = options.Timings.ElectionTimeoutMax * 2;
-        transferTimeout = timeForOneElection;
-
-        // Once the node has had no leader for this long, new calls fail at once instead of waiting.
-        var leaderWaitTimeout = ProposalBatcher.LeaderWaitTimeout;
-        maxLeaderlessTime = timeForOneElection > leaderWaitTimeout ? timeForOneElection : leaderWaitTimeout;
+        timeForOneElection = options.Timings.ElectionTimeoutMax * 2;
 
         // These parts watch the node's health.
         leaderMonitor = new LeaderMonitor(time);
@@ -69,9 +63,11 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
             node, placement, digests, quarantine, options.NodeId, options.StateComparisonInterval, time, logger);
         unreachableLeader = new UnreachableLeaderMonitor(node, options.Timings, time, logger);
         statusReporter = new StatusReporter(node, quarantine, unreachableLeader, options.NodeId);
+        availability = new AvailabilityGuard(statusReporter, leaderMonitor, unreachableLeader, timeForOneElection);
 
         // These parts query and change the members.
-        survey = new MemberSurvey(node, statusReporter, unreachableLeader, options, time);
+        describer = new NodeDescriber(node, statusReporter, unreachableLeader, options, time);
+        survey = new MemberSurvey(node, describer, time);
         Members = new MemberAdministration(node, survey, options.InitialMembers, GetFeatureLevel);
         memberChanges = new MemberChangeRouter(node, Members);
         wipedMemberMonitor = new WipedMemberMonitor(node, survey, Members, time, logger);
@@ -85,10 +81,10 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         var committer = new BatchCommitter(node, clock, () => placement.Current, BufferedHeartbeats);
         var readIndexHandler = new ReadIndexHandler(node);
         var forwarder = new ProposalForwarder(node, leaderMonitor, GetFeatureLevel);
-        var router = new ProposalRouter(node, committer, forwarder, () => statusReporter.UnavailableReason);
+        var router = new ProposalRouter(node, committer, forwarder, () => statusReporter.MessageForFailedCall);
         queue = new ProposalQueue(options.MaxQueue, time);
         batcher = new ProposalBatcher(queue, router, leaderMonitor, time, logger);
-        barrier = new ReadBarrier(node, placement, leaderMonitor, () => statusReporter.UnavailableReason, time);
+        barrier = new ReadBarrier(node, placement, leaderMonitor, () => statusReporter.MessageForFailedCall, time);
 
         gauges = new ReplicationGauges(node, queue, options.DataDirectory);
         RegisterPeerHandlers(new ForwardedProposalHandler(committer, heartbeats), readIndexHandler);
@@ -171,7 +167,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     public async Task<CommittedCommand> ProposeAsync(
         Command command, IdempotencyKey? key, DateTime deadline, CancellationToken cancellationToken)
     {
-        ThrowIfUnavailable();
+        availability.ThrowIfUnavailable();
         var state = placement.Current;
         if (command.CheckFeatureLevel(state) is { } rejection)
         {
@@ -194,7 +190,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
     /// <inheritdoc/>
     public ValueTask<PlacementSnapshot> ReadAsync(DateTime deadline, CancellationToken cancellationToken)
     {
-        ThrowIfUnavailable();
+        availability.ThrowIfUnavailable();
         return barrier.ReadAsync(deadline, cancellationToken);
     }
 
@@ -233,7 +229,7 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         var handlers = node.PeerHandlers;
         handlers.Propose = (request, context) => proposalHandler.HandleAsync(request, context.CancellationToken);
         handlers.ChangeMembers = memberChanges.HandleForwardedAsync;
-        handlers.Describe = survey.DescribeThisNode;
+        handlers.Describe = describer.DescribeThisNode;
         handlers.CompareState = quarantine.HandleCompareStateAsync;
         handlers.ReadIndex = async (follower, context) =>
         {
@@ -242,35 +238,20 @@ public sealed class ReplicationHost : IReplicationHost, IAsyncDisposable
         };
     }
 
-    // A blocked node no longer takes part in the cluster, so its lost files are not written again.
-    private Task MonitorLostFilesAsync(CancellationToken stoppingToken) =>
-        node.Files.RunAsync(isTrusted: () => !statusReporter.IsBlocked, addOperatorNotice, stoppingToken);
-
-    private async Task TransferLeadershipBeforeShutdownAsync(CancellationToken cancellationToken)
+    // A node that needs an operator, for example in quarantine, no longer takes part in the cluster. So its lost files
+    // are not written again.
+    private Task MonitorLostFilesAsync(CancellationToken stoppingToken)
     {
-        using var timeout = new CancellationTokenSource(transferTimeout, time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        await node.LeadershipTransfer.TransferBeforeShutdownAsync(linked.Token);
+        var lostFileMonitor = node.Files;
+        return lostFileMonitor.RunAsync(
+            isTrusted: () => !statusReporter.NeedsOperator, addOperatorNotice, stoppingToken);
     }
 
-    // A worker that is starting has only 5 s to try all nodes, so an unavailable node must fail calls at once. The only
-    // exception is an election in progress, which is worth waiting for.
-    private void ThrowIfUnavailable()
+    // Waits only long enough for one election. If the whole cluster is stopping, no node will take over.
+    private async Task TransferLeadershipBeforeShutdownAsync(CancellationToken cancellationToken)
     {
-        if (statusReporter.BlockedReason is { Length: > 0 } blockedReason)
-        {
-            throw new ReplicationException(ReplicationFailure.Unavailable, blockedReason);
-        }
-
-        if (statusReporter.FirstStartProblem is { Length: > 0 } firstStartProblem)
-        {
-            throw new ReplicationException(ReplicationFailure.Unavailable, firstStartProblem);
-        }
-
-        var isElectionOverdue = leaderMonitor.IsLeaderlessFor(maxLeaderlessTime);
-        if (isElectionOverdue || unreachableLeader.HasProblem)
-        {
-            throw new ReplicationException(ReplicationFailure.Unavailable, statusReporter.UnavailableReason);
-        }
+        using var timeout = new CancellationTokenSource(timeForOneElection, time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        await node.LeadershipTransfer.TransferBeforeShutdownAsync(linked.Token);
     }
 }

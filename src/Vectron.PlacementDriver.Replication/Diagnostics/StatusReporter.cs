@@ -6,12 +6,11 @@ using Vectron.PlacementDriver.Replication.Storage;
 namespace Vectron.PlacementDriver.Replication.Diagnostics;
 
 /// <summary>Reports this node's role and why it is not serving, for operators and health checks.</summary>
+/// <remarks>A reason or a problem is the empty string if there is none.</remarks>
 internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, UnreachableLeaderMonitor unreachableLeader, ulong nodeId)
 {
-    /// <summary>
-    /// Why this node is blocked, which means that it cannot serve until an operator intervenes. Empty if it is not.
-    /// </summary>
-    public string BlockedReason
+    /// <summary>Why this node cannot serve until an operator intervenes.</summary>
+    public string NeedsOperatorReason
     {
         get
         {
@@ -25,7 +24,7 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
                 return quarantineReason;
             }
 
-            if (node.Local.CopiedDirectoryReason is { } copiedDirectoryReason)
+            if (node.Local.CopiedDirectoryReason is { Length: > 0 } copiedDirectoryReason)
             {
                 return copiedDirectoryReason;
             }
@@ -45,10 +44,10 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
     }
 
     /// <summary>Whether this node cannot serve until an operator intervenes.</summary>
-    public bool IsBlocked => BlockedReason.Length > 0;
+    public bool NeedsOperator => NeedsOperatorReason.Length > 0;
 
-    /// <summary>Why this node cannot serve now, including causes that pass by themselves; empty when it can.</summary>
-    public string NotServingReason
+    /// <summary>Why this node cannot serve now, including causes that pass by themselves.</summary>
+    private string NotServingReason
     {
         get
         {
@@ -57,13 +56,14 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
                 return "the log or the state machine failed; the process is stopping";
             }
 
-            if (BlockedReason is { Length: > 0 } blockedReason)
+            if (NeedsOperatorReason is { Length: > 0 } needsOperatorReason)
             {
-                return blockedReason;
+                return needsOperatorReason;
             }
 
             if (!node.Local.IsAdmitted)
             {
+                // This is the problem of the first start, or a general message while none is known.
                 return node.FirstStart.WaitReason;
             }
 
@@ -83,8 +83,12 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
                 return leaderProblem;
             }
 
-            // This text is empty unless the last snapshot could not be written.
-            return node.StateMachine.SnapshotProblem;
+            if (node.StateMachine.SnapshotProblem is { Length: > 0 } snapshotProblem)
+            {
+                return snapshotProblem;
+            }
+
+            return "";
         }
     }
 
@@ -95,7 +99,7 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
     public string FirstStartProblem => node.Local.IsAdmitted ? "" : node.FirstStart.Problem;
 
     /// <summary>The reason to give a caller whose request could not be served. It is never empty.</summary>
-    public string UnavailableReason => NotServingReason is { Length: > 0 } reason
+    public string MessageForFailedCall => NotServingReason is { Length: > 0 } reason
         ? reason
         : "the leader cannot be reached, or it cannot reach a majority of the nodes; try again, or try another node";
 
@@ -105,7 +109,7 @@ internal sealed class StatusReporter(RaftNode node, Quarantine quarantine, Unrea
         get
         {
             var hasFailed = node.Failure.IsCompleted;
-            if (hasFailed || IsBlocked || !node.Local.IsAdmitted)
+            if (hasFailed || NeedsOperator || !node.Local.IsAdmitted)
             {
                 return RaftRole.Stopped;
             }

@@ -80,9 +80,9 @@ public sealed class HeartbeatBuffer
     /// </summary>
     public ImmutableArray<SilentWorker> FilterStillSilent(
         PlacementSnapshot state, ImmutableArray<SilentWorker> candidates) =>
-        candidates.RemoveAll(silent => FindVersions(state, silent.WorkerId) is { HasHeartbeatToWrite: true });
+        candidates.RemoveAll(silent => FindPair(state, silent.WorkerId) is { HasLaterHeartbeatToWrite: true });
 
-    private WorkerVersions? FindVersions(PlacementSnapshot state, ulong workerId)
+    private StoredAndBufferedWorker? FindPair(PlacementSnapshot state, ulong workerId)
     {
         if (!buffered.TryGetValue(workerId, out var bufferedWorker))
         {
@@ -90,28 +90,30 @@ public sealed class HeartbeatBuffer
         }
 
         var stored = state.FindWorker(workerId);
-        return stored is null ? null : new WorkerVersions(stored, bufferedWorker);
+        return stored is null ? null : new StoredAndBufferedWorker(stored, bufferedWorker);
     }
 
     /// <summary>Replaces the time of a worker's last heartbeat if this buffer holds a later one.</summary>
     public SilentWorker WithLatestHeartbeat(SilentWorker silent)
     {
-        if (!buffered.TryGetValue(silent.WorkerId, out var worker))
+        if (!buffered.TryGetValue(silent.WorkerId, out var bufferedWorker))
         {
             return silent;
         }
 
-        var latestUnixMs = Math.Max(silent.LastHeartbeatUnixMs, worker.LastHeartbeatUnixMs);
+        var latestUnixMs = Math.Max(silent.LastHeartbeatUnixMs, bufferedWorker.LastHeartbeatUnixMs);
         return silent with { LastHeartbeatUnixMs = latestUnixMs };
     }
 
     /// <summary>
-    /// Corrects proposals just before they are appended, because the state machine cannot see this buffer. Also raises
-    /// <see cref="Received"/> for each heartbeat among the proposals.
+    /// Gives proposals what they need from this buffer just before they are appended, because the state machine cannot
+    /// see the buffer. A report of suspects loses the workers that have sent a heartbeat since. If a worker registers
+    /// again, a new first proposal writes its buffered data, because the state machine needs the progress that its
+    /// replicas last reported. Also raises <see cref="Received"/> for each heartbeat among the proposals.
     /// </summary>
     public ImmutableArray<Proposal> PrepareForLog(PlacementSnapshot state, ImmutableArray<Proposal> proposals, long unixMs)
     {
-        SortedDictionary<ulong, WorkerVersions>? reregisteringWorkers = null;
+        SortedDictionary<ulong, StoredAndBufferedWorker>? reregisteringWorkers = null;
         for (var i = 0; i < proposals.Length; i++)
         {
             switch (proposals[i].Command)
@@ -120,50 +122,50 @@ public sealed class HeartbeatBuffer
                     Received?.Invoke(heartbeat);
                     break;
                 case MarkWorkersSuspect report when !report.Workers.IsDefault:
-                    // The report names each worker's last heartbeat. Another may have arrived since it was proposed.
-                    var stillSilent = report.Workers.RemoveAll(HasSentHeartbeatSinceReport);
-                    var corrected = proposals[i] with { Command = new MarkWorkersSuspect(stillSilent) };
-                    proposals = proposals.SetItem(i, corrected);
+                    proposals = proposals.SetItem(i, proposals[i] with { Command = WithoutWorkersHeardSince(report) });
                     break;
                 case RegisterWorker registration:
-                    // When a worker registers again, the state machine needs the progress that its replicas last
-                    // reported. So what this buffer holds of the worker is written ahead of the proposals.
-                    if (FindWorkerWithUnwrittenData(state, registration.RaftAddress) is { } worker)
+                    if (FindWorkerWithUnwrittenData(state, registration.RaftAddress) is { } pair)
                     {
                         reregisteringWorkers ??= [];
-                        reregisteringWorkers[worker.Stored.Id] = worker;
+                        reregisteringWorkers[pair.Stored.Id] = pair;
                     }
 
                     break;
             }
         }
 
-        if (reregisteringWorkers is null)
-        {
-            return proposals;
-        }
-
-        var proposalId = Guid.CreateVersion7();
-        var command = commandBuilder.BuildWithAllData(reregisteringWorkers.Values, unixMs);
-        return proposals.Insert(0, new Proposal(proposalId, command));
+        return reregisteringWorkers is null ? proposals : PrependBufferedData(proposals, reregisteringWorkers, unixMs);
     }
+
+    // The report names each worker's last heartbeat. Another may have arrived since the report was proposed.
+    private MarkWorkersSuspect WithoutWorkersHeardSince(MarkWorkersSuspect report) =>
+        new(report.Workers.RemoveAll(HasSentHeartbeatSinceReport));
 
     private bool HasSentHeartbeatSinceReport(SilentWorker silent) =>
         WithLatestHeartbeat(silent).LastHeartbeatUnixMs > silent.LastHeartbeatUnixMs;
 
-    private WorkerVersions? FindWorkerWithUnwrittenData(PlacementSnapshot state, string raftAddress)
+    private StoredAndBufferedWorker? FindWorkerWithUnwrittenData(PlacementSnapshot state, string raftAddress)
     {
         if (!state.WorkerIdsByRaftAddress.TryGetValue(raftAddress, out var workerId))
         {
             return null;
         }
 
-        if (FindVersions(state, workerId) is not { } worker)
+        if (FindPair(state, workerId) is not { } pair)
         {
             return null;
         }
 
-        return worker.HasUnwrittenData ? worker : null;
+        return pair.HasAnyUnwrittenValue ? pair : null;
+    }
+
+    private ImmutableArray<Proposal> PrependBufferedData(
+        ImmutableArray<Proposal> proposals, SortedDictionary<ulong, StoredAndBufferedWorker> workers, long unixMs)
+    {
+        var proposalId = Guid.CreateVersion7();
+        var command = commandBuilder.BuildWithAllData(workers.Values, unixMs);
+        return proposals.Insert(0, new Proposal(proposalId, command));
     }
 
     /// <summary>
@@ -175,7 +177,7 @@ public sealed class HeartbeatBuffer
     public RecordSteadyBeats? BuildDueCommand(PlacementSnapshot state, long unixMs)
     {
         var intervalMs = GetWriteIntervalMs(state);
-        var due = new List<WorkerVersions>();
+        var due = new List<StoredAndBufferedWorker>();
         foreach (var (id, bufferedWorker) in buffered)
         {
             if (state.FindWorker(id) is not { } stored)
@@ -185,11 +187,11 @@ public sealed class HeartbeatBuffer
                 continue;
             }
 
-            var worker = new WorkerVersions(stored, bufferedWorker);
+            var pair = new StoredAndBufferedWorker(stored, bufferedWorker);
             var storedAgeMs = unixMs - stored.LastHeartbeatUnixMs;
-            if (storedAgeMs >= intervalMs && worker.HasHeartbeatToWrite)
+            if (storedAgeMs >= intervalMs && pair.HasLaterHeartbeatToWrite)
             {
-                due.Add(worker);
+                due.Add(pair);
             }
         }
 

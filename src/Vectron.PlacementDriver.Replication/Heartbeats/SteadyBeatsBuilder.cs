@@ -5,7 +5,11 @@ namespace Vectron.PlacementDriver.Replication.Heartbeats;
 
 /// <summary>Builds the commands that write buffered heartbeats to the log. This class is thread-safe.</summary>
 /// <remarks>
-/// A command has the time of each worker's heartbeat, and an update for each worker whose load has changed.
+/// <para>A command has the time of each worker's heartbeat, and an update for each worker whose load has changed.
+/// </para>
+/// <para>A change is <em>minor</em> if it is too small to affect a decision; see <see cref="WorkerLoadUpdate.Find"/>.
+/// Minor changes wait for several write intervals. Building a command that may include them restarts that wait, even if
+/// the worker has no change or the command is never proposed.</para>
 /// </remarks>
 internal sealed class SteadyBeatsBuilder
 {
@@ -25,8 +29,8 @@ internal sealed class SteadyBeatsBuilder
     /// </summary>
     private const int IntervalsPerMinorWrite = 3;
 
-    // When a command last included the minor changes of a worker's load, by worker id.
-    private readonly ConcurrentDictionary<ulong, long> lastMinorWriteUnixMs = new();
+    // When each worker's wait for the next write of minor changes began, by worker id.
+    private readonly ConcurrentDictionary<ulong, long> minorWaitStartUnixMs = new();
 
     /// <summary>Whether the command is full, in which case more heartbeats may be waiting to be written.</summary>
     public static bool IsFull(RecordSteadyBeats heartbeats)
@@ -41,14 +45,15 @@ internal sealed class SteadyBeatsBuilder
     }
 
     /// <summary>Forgets a worker that the state no longer has.</summary>
-    public void Forget(ulong workerId) => lastMinorWriteUnixMs.TryRemove(workerId, out _);
+    public void Forget(ulong workerId) => minorWaitStartUnixMs.TryRemove(workerId, out _);
 
     /// <summary>Builds a command with all data of all the workers, however large it gets.</summary>
-    public RecordSteadyBeats BuildWithAllData(IEnumerable<WorkerVersions> workers, long unixMs) =>
+    public RecordSteadyBeats BuildWithAllData(IEnumerable<StoredAndBufferedWorker> workers, long unixMs) =>
         Build(workers, unixMs, maxBytes: long.MaxValue, shouldIncludeMinorChanges: _ => true);
 
     /// <summary>Builds a command for as many workers as fit, starting with the oldest stored heartbeat.</summary>
-    public RecordSteadyBeats BuildWithinLimits(IEnumerable<WorkerVersions> workers, long unixMs, long writeIntervalMs)
+    public RecordSteadyBeats BuildWithinLimits(
+        IEnumerable<StoredAndBufferedWorker> workers, long unixMs, long writeIntervalMs)
     {
         var oldestFirst = workers.OrderBy(worker => worker.Stored.LastHeartbeatUnixMs).Take(MaxWorkersPerCommand);
         return Build(
@@ -60,13 +65,14 @@ internal sealed class SteadyBeatsBuilder
 
     private bool AreMinorChangesDue(ulong workerId, long unixMs, long writeIntervalMs)
     {
-        var sinceLastWriteMs = unixMs - lastMinorWriteUnixMs.GetValueOrDefault(workerId);
-        return sinceLastWriteMs >= writeIntervalMs * IntervalsPerMinorWrite;
+        var waitedMs = unixMs - minorWaitStartUnixMs.GetValueOrDefault(workerId);
+        return waitedMs >= writeIntervalMs * IntervalsPerMinorWrite;
     }
 
-    // Adds workers in the given order until the command is full.
+    // Adds workers in the given order until the command is full, and restarts the waits for minor changes.
     private RecordSteadyBeats Build(
-        IEnumerable<WorkerVersions> workers, long unixMs, long maxBytes, Func<ulong, bool> shouldIncludeMinorChanges)
+        IEnumerable<StoredAndBufferedWorker> workers, long unixMs, long maxBytes,
+        Func<ulong, bool> shouldIncludeMinorChanges)
     {
         var heartbeats = new SortedDictionary<ulong, (long AgeMs, WorkerLoadUpdate? Load)>();
         var loadBytes = 0L;
@@ -89,7 +95,7 @@ internal sealed class SteadyBeatsBuilder
 
             if (includesMinorChanges)
             {
-                lastMinorWriteUnixMs[workerId] = unixMs;
+                minorWaitStartUnixMs[workerId] = unixMs;
             }
         }
 

@@ -34,7 +34,7 @@ internal sealed class SteadyHeartbeatHandler
         this.clock = clock;
         this.buffer = buffer;
         leadershipChecks = new RequestCoalescer<PlacementSnapshot?>(
-            GetConfirmedStateAsync, GetPauseAfterCheck, time, callerThreshold: BusyCallerCount);
+            GetConfirmedStateAsync, GetPauseAfterCheck, time, callersThatEndPause: BusyCallerCount);
     }
 
     /// <summary>
@@ -86,11 +86,9 @@ internal sealed class SteadyHeartbeatHandler
             return null;
         }
 
-        var previousBufferedUnixMs = buffer.Record(heartbeat, worker);
-        if (WasSilentTooLong(confirmedState, worker.Id, previousBufferedUnixMs))
+        var mayAnswer = RecordAndCheckIfAnswerable(confirmedState, heartbeat, worker);
+        if (!mayAnswer)
         {
-            // An entry that marks the worker as unhealthy may already be pending. Only the log can put that entry and
-            // this heartbeat in a definite order.
             return null;
         }
 
@@ -99,11 +97,8 @@ internal sealed class SteadyHeartbeatHandler
     }
 
     /// <summary>Answers the steady heartbeats in a follower's batch.</summary>
-    /// <returns>
-    /// The outcomes, with null for each proposal that has to go through the log, and the log index that they are based
-    /// on. The whole result is null if a leadership check was made and failed.
-    /// </returns>
-    public async ValueTask<(CommandOutcome?[] Outcomes, long Index)?> AnswerBatchAsync(
+    /// <returns>Null if the leadership check failed, so that the caller must refuse the whole batch.</returns>
+    public async ValueTask<HeartbeatAnswers?> AnswerBatchAsync(
         ImmutableArray<Proposal> proposals, CancellationToken cancellationToken)
     {
         var localState = getState();
@@ -113,13 +108,13 @@ internal sealed class SteadyHeartbeatHandler
         if (!node.IsLeader)
         {
             // The caller passes the proposals to BatchCommitter, which refuses them unless this node leads by then.
-            return (outcomes, localState.AppliedIndex);
+            return new HeartbeatAnswers(outcomes, localState.AppliedIndex);
         }
 
         var steadyProposals = FindSteadyProposals(localState, proposals);
         if (steadyProposals.Count == 0)
         {
-            return (outcomes, localState.AppliedIndex);
+            return new HeartbeatAnswers(outcomes, localState.AppliedIndex);
         }
 
         // Only steady heartbeats can afford to wait for the next shared leadership check. A batch that contains any
@@ -142,8 +137,8 @@ internal sealed class SteadyHeartbeatHandler
         foreach (var (position, worker) in steadyProposals)
         {
             var heartbeat = (RecordHeartbeat)proposals[position].Command;
-            var previousBufferedUnixMs = buffer.Record(heartbeat, worker);
-            if (!WasSilentTooLong(confirmedState, worker.Id, previousBufferedUnixMs))
+            var mayAnswer = RecordAndCheckIfAnswerable(confirmedState, heartbeat, worker);
+            if (mayAnswer)
             {
                 outcomes[position] = SteadyHeartbeat.GetOutcome(confirmedState, worker);
             }
@@ -151,7 +146,7 @@ internal sealed class SteadyHeartbeatHandler
 
         var answeredCount = outcomes.Count(outcome => outcome is not null);
         ReplicationMetrics.SteadyHeartbeats.Add(answeredCount);
-        return (outcomes, confirmedState.AppliedIndex);
+        return new HeartbeatAnswers(outcomes, confirmedState.AppliedIndex);
     }
 
     private static TimeSpan GetPauseAfterCheck(int callerCount)
@@ -192,6 +187,15 @@ internal sealed class SteadyHeartbeatHandler
         }
 
         return found is null ? ArraySegment<SteadyProposal>.Empty : new ArraySegment<SteadyProposal>(found, 0, count);
+    }
+
+    // Records the heartbeat in any case. Returns false if it must also go through the log, because the worker was
+    // silent for too long. An entry that marks the worker as unhealthy may then be pending, and only the log can put
+    // that entry and this heartbeat in a definite order.
+    private bool RecordAndCheckIfAnswerable(PlacementSnapshot confirmedState, RecordHeartbeat heartbeat, Worker worker)
+    {
+        var previousBufferedUnixMs = buffer.Record(heartbeat, worker);
+        return !WasSilentTooLong(confirmedState, worker.Id, previousBufferedUnixMs);
     }
 
     private bool WasSilentTooLong(PlacementSnapshot confirmedState, ulong workerId, long? previousBufferedUnixMs)

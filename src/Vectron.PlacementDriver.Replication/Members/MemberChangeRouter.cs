@@ -11,7 +11,8 @@ namespace Vectron.PlacementDriver.Replication.Members;
 /// </summary>
 internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration administration)
 {
-    private static readonly MemberChangeResult NoLeader = new(MemberChangeOutcome.NotLeader, "no leader is known at the moment: try again");
+    private static readonly MemberChangeResult NotLeading =
+        new(MemberChangeOutcome.NotLeader, "no leader is known at the moment: try again");
 
     /// <summary>Carries out a request here or on the leader.</summary>
     public async Task<MemberChangeResult> ChangeAsync(ChangeMembersRequest request, CancellationToken cancellationToken)
@@ -19,7 +20,7 @@ internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration adm
         var leader = node.Leader;
         if (leader?.Channel is not { } channel)
         {
-            // There is nobody to forward to: either this node is the leader, or no leader is known.
+            // Either no leader is known, or this node is the leader and so has no channel to itself.
             return await ChangeIfLeaderAsync(request, cancellationToken);
         }
 
@@ -54,21 +55,20 @@ internal sealed class MemberChangeRouter(RaftNode node, MemberAdministration adm
         // no longer a member.
         var wasRefused = failure.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition;
         var isNothingChanged = wasRefused || PeerCallFailure.IsUnsent(failure);
-        if (isNothingChanged)
-        {
-            // This outcome redirects the client to the leader.
-            return new(MemberChangeOutcome.NotForwarded, $"node {leaderId} is the leader") { LeaderNodeId = leaderId };
-        }
-
-        // NotLeader also stands for a leader that was lost during the change. The client gets UNAVAILABLE and retries.
-        return new(
-            MemberChangeOutcome.NotLeader, $"the leader, node {leaderId}, did not answer, so the outcome is unknown");
+        return isNothingChanged ? RedirectToLeader(leaderId) : OutcomeUnknown(leaderId);
     }
+
+    private static MemberChangeResult RedirectToLeader(ulong leaderId) =>
+        new(MemberChangeOutcome.NotForwarded, $"node {leaderId} is the leader") { LeaderNodeId = leaderId };
+
+    // With this outcome, the client gets UNAVAILABLE and retries.
+    private static MemberChangeResult OutcomeUnknown(ulong leaderId) =>
+        new(MemberChangeOutcome.NotLeader, $"the leader, node {leaderId}, did not answer, so the outcome is unknown");
 
     private async Task<MemberChangeResult> ChangeIfLeaderAsync(
         ChangeMembersRequest request, CancellationToken cancellationToken)
     {
-        var result = node.IsLeader ? await DispatchAsync(request, cancellationToken) : NoLeader;
+        var result = node.IsLeader ? await DispatchAsync(request, cancellationToken) : NotLeading;
         var leaderIdOrZero = node.Leader?.Identity.NodeId ?? 0;
         return result with { LeaderNodeId = leaderIdOrZero };
     }

@@ -4,17 +4,16 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Diagnostics;
 using Vectron.PlacementDriver.Replication.Raft;
-using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Transport;
 
 namespace Vectron.PlacementDriver.Replication.Members;
 
-/// <summary>Queries the status of all members in parallel, and reports this node's status to other nodes.</summary>
-internal sealed class MemberSurvey(RaftNode node, StatusReporter status, UnreachableLeaderMonitor unreachableLeader, ReplicationOptions options, TimeProvider time)
+/// <summary>
+/// Queries the status of all members in parallel. It also opens the connection for votes to each member that answers.
+/// </summary>
+internal sealed class MemberSurvey(RaftNode node, NodeDescriber describer, TimeProvider time)
 {
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(1);
-
-    private readonly Volume disk = new(options.DataDirectory);
 
     /// <summary>Returns every member's report, ordered by node id; takes a second at most.</summary>
     public async Task<ImmutableArray<MemberReport>> QueryAllAsync(CancellationToken cancellationToken)
@@ -24,47 +23,13 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Unreach
         return [.. reports.OrderBy(report => report.NodeId)];
     }
 
-    /// <summary>Builds this node's status response.</summary>
-    public DescribeResponse DescribeThisNode()
-    {
-        var localStatus = status.GetStatus();
-        var response = new DescribeResponse
-        {
-            Version = options.Version,
-            Role = localStatus.Role.ToString(),
-            Term = localStatus.Term,
-            LeaderNodeId = localStatus.LeaderNodeId,
-            LastIndex = localStatus.LastIndex,
-            CommitIndex = localStatus.CommitIndex,
-            AppliedIndex = localStatus.AppliedIndex,
-            SnapshotIndex = node.SnapshotIndex,
-            WaitingFor = localStatus.WaitingFor,
-            UnixMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
-            DiskFreeBytes = disk.FreeBytes,
-            DiskTotalBytes = disk.TotalBytes,
-            MaxFeatureLevel = (uint)options.MaxFeatureLevel,
-            SlowDisk = node.Disk.SlowWritesMessage,
-            WantsNewLeader = unreachableLeader.WantsNewLeader,
-        };
-        if (options.GetCertificateExpiry is not null)
-        {
-            response.CertificateEndUnixMs = options.GetCertificateExpiry().ToUnixTimeMilliseconds();
-        }
-
-        if (options.GetOperatorNotices is not null)
-        {
-            response.Notices.AddRange(options.GetOperatorNotices());
-        }
-
-        return response;
-    }
-
     private async Task<MemberReport> QueryMemberAsync(PeerIdentity member, CancellationToken cancellationToken)
     {
         var report = new MemberReport(member.NodeId, member.Address.ToString(), member.Incarnation.ToString("N"));
         if (member.MemberId == node.Local.Identity.MemberId)
         {
-            return WithResponse(report, DescribeThisNode(), respondedAt: time.GetUtcNow(), roundTrip: TimeSpan.Zero);
+            var ownResponse = describer.DescribeThisNode();
+            return WithResponse(report, ownResponse, respondedAt: time.GetUtcNow(), roundTrip: TimeSpan.Zero);
         }
 
         var peer = node.Engine.Members.FirstOrDefault(known => known.Identity.MemberId == member.MemberId);
@@ -90,12 +55,12 @@ internal sealed class MemberSurvey(RaftNode node, StatusReporter status, Unreach
         catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return report with { Problem = Describe(failure), ProblemKind = GetProblemKind(failure) };
+            return report with { Problem = ExplainFailure(failure), ProblemKind = GetProblemKind(failure) };
         }
     }
 
     /// <summary>Explains why a member did not answer.</summary>
-    internal static string Describe(RpcException failure)
+    internal static string ExplainFailure(RpcException failure)
     {
         if (PeerCallFailure.IsUnknownHost(failure))
         {

@@ -82,11 +82,9 @@ internal sealed class MembershipChanges(
         e is NotLeaderException or OperationCanceledException or StaleTermException or ObjectDisposedException
             or QuorumUnreachableException;
 
-    private bool HasMoved(PeerIdentity listedMember)
-    {
-        var memberAtCurrentAddress = local.Locate(listedMember);
-        return memberAtCurrentAddress != listedMember;
-    }
+    private bool HasMoved(PeerIdentity listedMember) => WithCurrentAddress(listedMember) != listedMember;
+
+    private PeerIdentity WithCurrentAddress(PeerIdentity listedMember) => local.Locate(listedMember);
 
     private async Task PublishUnderLockAsync(CancellationToken cancellationToken)
     {
@@ -97,23 +95,22 @@ internal sealed class MembershipChanges(
             return;
         }
 
-        if (local.FormerAddress is { } listedAddress)
+        // If this node's configured address is not its listed address, it has moved or its configuration is wrong.
+        if (local.FormerAddress is { } listedAddress && await IsThisNodeAtAsync(listedAddress, cancellationToken))
         {
-            // This node's configured address differs from its listed address. Either the node has moved, or its
-            // configuration is wrong. To find out, it calls itself at the listed address.
-            var responder = await hello.FindMemberAsync(local.Identity, listedAddress, cancellationToken);
-            if (responder is not null)
-            {
-                // The node has not moved. The wrong address must not be sent to the other nodes.
-                ConsensusLog.NotMoved(logger, local.Identity.NodeId, listedAddress, local.Identity.Address);
-                return;
-            }
+            // The node has not moved. The wrong address must not be sent to the other nodes.
+            ConsensusLog.NotMoved(logger, local.Identity.NodeId, listedAddress, local.Identity.Address);
+            return;
         }
 
-        var membersAtCurrentAddresses = members.Current.SortedMembers.Select(local.Locate);
+        var membersAtCurrentAddresses = members.Current.SortedMembers.Select(WithCurrentAddress);
         var list = new MemberConfiguration(membersAtCurrentAddresses);
         await engine.ReplicateAsync(new MembersEntry(list, engine.LeadershipTerm), cancellationToken);
     }
+
+    // Calls the address, and returns whether the answer has this node's identity.
+    private async Task<bool> IsThisNodeAtAsync(PeerAddress address, CancellationToken cancellationToken) =>
+        await hello.FindMemberAsync(local.Identity, address, cancellationToken) is not null;
 
     private async Task<MemberChangeOutcome> ChangeAsync(Func<Task<MemberChangeOutcome>> change, CancellationToken cancellationToken)
     {

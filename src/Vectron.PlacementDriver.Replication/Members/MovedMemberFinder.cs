@@ -10,27 +10,22 @@ namespace Vectron.PlacementDriver.Replication.Members;
 /// new addresses could otherwise never elect a leader.
 /// </summary>
 /// <remarks>
-/// Raft is not affected: a member is its node id and incarnation, and every call checks both. Only the route to it changes.
+/// <para>Raft is not affected: a member is its node id and incarnation, and every call checks both. Only the route to
+/// it changes.</para>
+/// <para>This node may itself only seem to have moved, and really run on a copy of a running node's data directory. So
+/// each round also checks for that. On a copy it stops Raft, because the copy would vote as the original.</para>
 /// </remarks>
-internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions options, TimeProvider time, ILogger logger)
+internal sealed class MovedMemberFinder(
+    RaftNode node, CopiedDirectoryDetector copyDetector, ReplicationOptions options, TimeProvider time, ILogger logger)
 {
-    private readonly CopiedDirectoryDetector copyDetector = new(node, options, logger);
-
-    /// <summary>
-    /// Returns whether this node only seems to have moved: it runs on a copy of a data directory whose original still
-    /// runs. Such a node must stay out of Raft, because it would vote under the original's identity.
-    /// </summary>
-    public Task<bool> DetectCopiedDirectoryAsync(CancellationToken cancellationToken) =>
-        copyDetector.DetectAsync(cancellationToken);
-
-    /// <summary>Checks periodically until the node stops or turns out to be a copy.</summary>
+    /// <summary>Searches periodically until the node stops or turns out to be a copy.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(options.Timings.ElectionTimeoutMin, time);
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
             // The check for a copy runs in parallel with the search for the other members.
-            var isCopyTask = DetectCopiedDirectoryAsync(cancellationToken);
+            var isCopyTask = copyDetector.DetectAsync(cancellationToken);
             var hasAnyAddressChanged = await UpdateAllAddressesAsync(cancellationToken);
             if (await isCopyTask)
             {
@@ -53,7 +48,8 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
         return wasUpdated.Contains(true);
     }
 
-    // Returns whether the address at which this node calls the member has changed.
+    // Returns whether the address in use has changed. This node calls a member at its listed address, unless an earlier
+    // search found it at its initial address. So finding the member at its listed address can be a change too.
     private async Task<bool> TryUpdateAddressAsync(PeerIdentity member, CancellationToken cancellationToken)
     {
         var initialMember = options.InitialMembers.FirstOrDefault(initial => initial.NodeId == member.NodeId);
@@ -74,9 +70,8 @@ internal sealed class MovedMemberFinder(RaftNode node, ReplicationOptions option
             return false;
         }
 
-        // Locate includes the addresses that earlier searches found, which the member list may still lack.
-        var isAddressAlreadyKnown = found == node.Local.Locate(member);
-        if (isAddressAlreadyKnown)
+        var addressInUse = node.Local.Locate(member).Address;
+        if (found.Address == addressInUse)
         {
             return false;
         }

@@ -98,7 +98,7 @@ internal sealed class UnreachableLeaderMonitor(RaftNode node, RaftTimings timing
             reachableCount += answers.Length;
         }
 
-        var cause = MemberSurvey.Describe(failure);
+        var cause = MemberSurvey.ExplainFailure(failure);
         var problem = $"this node hears from the leader, node {leader.Identity.NodeId}, "
             + $"but cannot connect to it at {leader.Identity.Address}: {cause}";
         outage = new Outage(term, failures, problem, ReachesMajority: reachableCount >= Majority);

@@ -28,10 +28,10 @@ internal sealed class PendingProposal : IDisposable
     public int EstimatedBytes { get; }
 
     /// <summary>
-    /// Whether the proposal must be sent without delay. A heartbeat can wait, because the worker that sent it keeps
+    /// Whether the proposal is a worker's heartbeat. Only a heartbeat may be held back, because its worker keeps
     /// serving in the meantime.
     /// </summary>
-    public bool IsUrgent => Proposal.Command is not RecordHeartbeat;
+    public bool IsWorkerHeartbeat => Proposal.Command is RecordHeartbeat;
 
     /// <summary>When the proposal was queued, as a <see cref="TimeProvider"/> timestamp.</summary>
     public long EnqueuedTimestamp { get; }

@@ -9,6 +9,10 @@ namespace Vectron.PlacementDriver.Replication.Proposals;
 /// retries them during an election. A single write is sent immediately. Under load the batches get larger, because
 /// proposals accumulate while the maximum number of batches is in flight.
 /// </summary>
+/// <remarks>
+/// A follower forwards its batches to the leader. It keeps only one batch of workers' heartbeats in flight, because
+/// each batch costs the leader as much as several heartbeats.
+/// </remarks>
 internal sealed partial class ProposalBatcher(
     ProposalQueue queue, ProposalRouter router, LeaderMonitor leaderMonitor, TimeProvider time, ILogger logger) : IAsyncDisposable
 {
@@ -24,49 +28,16 @@ internal sealed partial class ProposalBatcher(
     /// </summary>
     private const long MaxBytesPerBatch = 4 << 20;
 
-    /// <summary>How long a call waits for a leader before it fails.</summary>
-    public static readonly TimeSpan LeaderWaitTimeout = TimeSpan.FromSeconds(5);
-
-    // A call stops waiting for a leader this long before the caller's deadline, so that the response arrives in time.
-    // Otherwise the caller would never learn why the call failed.
-    private static readonly TimeSpan ResponseMargin = TimeSpan.FromMilliseconds(250);
-
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan OverdueCheckInterval = TimeSpan.FromMilliseconds(20);
 
     // Each batch in flight holds one slot. The send loop takes the slot, and SendAndReleaseSlotAsync returns it.
     private readonly SemaphoreSlim slots = new(MaxBatchesInFlight);
     private readonly CancellationTokenSource stopSource = new();
     private Task sendLoop = Task.CompletedTask;
 
-    // The sending of the latest batch that held only heartbeats. Only the send loop uses this field.
+    // The sending of the latest batch that held only workers' heartbeats. Only the send loop uses this field.
     private Task heartbeatSendTask = Task.CompletedTask;
-
-    /// <summary>Whether a caller must give up waiting for a leader.</summary>
-    /// <remarks>
-    /// For example, a call with a timeout of 30 s gives up after 5 s, a call with 2 s after 1.75 s, and a call with
-    /// 200 ms after 100 ms.
-    /// </remarks>
-    /// <param name="startTimestamp">When the wait began, as a timestamp of <paramref name="time"/>.</param>
-    /// <param name="deadline">The UTC time at which the caller stops waiting.</param>
-    /// <param name="time">The clock.</param>
-    public static bool HasLeaderWaitExpired(long startTimestamp, DateTime deadline, TimeProvider time)
-    {
-        var waited = time.GetElapsedTime(startTimestamp);
-        if (waited > LeaderWaitTimeout)
-        {
-            return true;
-        }
-
-        var remaining = deadline - time.GetUtcNow().UtcDateTime;
-        if (remaining >= ResponseMargin)
-        {
-            return false;
-        }
-
-        // The margin must not use up a short timeout, so a caller waits for at least half of its timeout.
-        var hasUsedHalfOfTimeout = waited >= remaining;
-        return hasUsedHalfOfTimeout;
-    }
 
     public void Start() => sendLoop = Task.Run(() => RunAsync(stopSource.Token));
 
@@ -96,13 +67,10 @@ internal sealed partial class ProposalBatcher(
         {
             while (await queue.WaitAsync(cancellationToken))
             {
-                // A follower keeps only one batch of heartbeats in flight, because each batch costs the leader as much
-                // as several heartbeats. Any other proposal is urgent: it ends the wait, and the heartbeats go with it.
                 var isForwardingHeartbeats = !heartbeatSendTask.IsCompleted && !router.IsLeader;
                 if (isForwardingHeartbeats)
                 {
-                    var sentOrUrgent = Task.WhenAny(heartbeatSendTask, queue.WaitForUrgentAsync());
-                    await WaitWhileRefusingOverdueAsync(sentOrUrgent.WaitAsync(cancellationToken), cancellationToken);
+                    await HoldBackWorkerHeartbeatsAsync(cancellationToken);
                 }
 
                 await WaitWhileRefusingOverdueAsync(slots.WaitAsync(cancellationToken), cancellationToken);
@@ -123,13 +91,21 @@ internal sealed partial class ProposalBatcher(
         }
     }
 
+    // Waits until the previous batch of heartbeats is done. Any other kind of proposal ends the wait early, and the
+    // queued heartbeats then go with it.
+    private Task HoldBackWorkerHeartbeatsAsync(CancellationToken cancellationToken)
+    {
+        var doneOrOtherProposal = Task.WhenAny(heartbeatSendTask, queue.WaitForNonHeartbeatAsync());
+        return WaitWhileRefusingOverdueAsync(doneOrOtherProposal.WaitAsync(cancellationToken), cancellationToken);
+    }
+
     // Waits for a task, and meanwhile refuses proposals that have waited too long for a leader. The token must also
     // cancel the awaited task.
     private async Task WaitWhileRefusingOverdueAsync(Task task, CancellationToken cancellationToken)
     {
         while (!task.IsCompleted)
         {
-            await Task.WhenAny(task, Task.Delay(RetryDelay, time, cancellationToken));
+            await Task.WhenAny(task, Task.Delay(OverdueCheckInterval, time, cancellationToken));
             var hasNoLeader = !router.IsLeaderKnown;
             var overdue = queue.DequeueOverdue(pending => hasNoLeader && HasWaitedTooLong(pending));
             Refuse(overdue, router.UnavailableReason);
@@ -139,7 +115,7 @@ internal sealed partial class ProposalBatcher(
     }
 
     private bool HasWaitedTooLong(PendingProposal pending) =>
-        HasLeaderWaitExpired(pending.EnqueuedTimestamp, pending.Deadline, time);
+        LeaderWait.HasExpired(pending.EnqueuedTimestamp, pending.Deadline, time);
 
     // The send loop has already taken a slot for this batch.
     private void StartNextBatch(CancellationToken cancellationToken)
@@ -151,7 +127,7 @@ internal sealed partial class ProposalBatcher(
             return;
         }
 
-        var hasOnlyHeartbeats = batch.TrueForAll(static pending => !pending.IsUrgent);
+        var hasOnlyHeartbeats = batch.TrueForAll(static pending => pending.IsWorkerHeartbeat);
         var sendTask = SendAndReleaseSlotAsync(batch, cancellationToken);
         if (hasOnlyHeartbeats)
         {

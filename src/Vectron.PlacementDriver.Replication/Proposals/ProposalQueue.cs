@@ -13,15 +13,15 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
         new BoundedChannelOptions(capacity) { SingleReader = true, AllowSynchronousContinuations = true });
 
     // Low-priority commands, such as creating a collection, are refused once the queue is half full. That leaves room
-    // for heartbeats under overload. Priority decides what is accepted; urgency decides what is sent without delay.
+    // for heartbeats under overload.
     private readonly int lowPriorityCapacity = Math.Max(1, capacity / 2);
 
     // The totals of the queued proposals. Enqueue counts a proposal before it writes the proposal to the channel.
     private long queuedBytes;
-    private int urgentCount; // Every proposal except a heartbeat is urgent, whatever its priority.
+    private int nonHeartbeatCount;
 
-    // WaitForUrgentAsync replaces this source, and Enqueue completes it.
-    private TaskCompletionSource urgentArrived = new();
+    // WaitForNonHeartbeatAsync replaces this source, and Enqueue completes it.
+    private TaskCompletionSource nonHeartbeatArrived = new();
 
     private volatile bool isClosed;
 
@@ -66,9 +66,9 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
                 pending, $"the write queue is full (queued writes: {capacity}); try again later or raise -max-queue");
         }
 
-        if (pending.IsUrgent)
+        if (!pending.IsWorkerHeartbeat)
         {
-            _ = Volatile.Read(ref urgentArrived).TrySetResult();
+            _ = Volatile.Read(ref nonHeartbeatArrived).TrySetResult();
         }
 
         return pending;
@@ -115,15 +115,15 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
         channel.Reader.WaitToReadAsync(cancellationToken);
 
     /// <summary>
-    /// Waits until the queue contains an urgent proposal. Until then, a follower may hold back the queued heartbeats
-    /// while its previous batch is unanswered.
+    /// Waits until the queue contains a proposal other than a worker's heartbeat. Until then, a follower may hold back
+    /// the queued heartbeats while its previous batch is unanswered.
     /// </summary>
-    public Task WaitForUrgentAsync()
+    public Task WaitForNonHeartbeatAsync()
     {
         // Publish the source before reading the count, so that a proposal that arrives meanwhile is not missed.
         var source = new TaskCompletionSource();
-        Interlocked.Exchange(ref urgentArrived, source);
-        if (Volatile.Read(ref urgentCount) > 0)
+        Interlocked.Exchange(ref nonHeartbeatArrived, source);
+        if (Volatile.Read(ref nonHeartbeatCount) > 0)
         {
             _ = source.TrySetResult();
         }
@@ -172,6 +172,7 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
                 break;
             }
 
+            // Check again, because the caller may cancel at any moment. A cancelled proposal needs no refusal.
             if (!IsCancelled(head))
             {
                 overdue.Add(head);
@@ -198,9 +199,9 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     private long AddToTotals(PendingProposal pending)
     {
         var totalBytes = Interlocked.Add(ref queuedBytes, pending.EstimatedBytes);
-        if (pending.IsUrgent)
+        if (!pending.IsWorkerHeartbeat)
         {
-            Interlocked.Increment(ref urgentCount);
+            Interlocked.Increment(ref nonHeartbeatCount);
         }
 
         return totalBytes;
@@ -209,9 +210,9 @@ internal sealed class ProposalQueue(int capacity, TimeProvider time)
     private void SubtractFromTotals(PendingProposal pending)
     {
         Interlocked.Add(ref queuedBytes, -pending.EstimatedBytes);
-        if (pending.IsUrgent)
+        if (!pending.IsWorkerHeartbeat)
         {
-            Interlocked.Decrement(ref urgentCount);
+            Interlocked.Decrement(ref nonHeartbeatCount);
         }
     }
 }

@@ -4,7 +4,10 @@ using Vectron.PlacementDriver.Replication.Members;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>Log messages about consensus. Event ids: Transport 2000-2099, Storage 2100-2199, consensus 2200-2299.</summary>
-/// <remarks>A method's name is also its event's name, which must stay the same across releases.</remarks>
+/// <remarks>
+/// A method's name is also its event's name, which must stay the same across releases. Where a name misleads, a summary
+/// says what the method reports.
+/// </remarks>
 internal static partial class ConsensusLog
 {
     [LoggerMessage(2200, LogLevel.Information, "Node {NodeId} leads in term {Term}")]
@@ -41,6 +44,7 @@ internal static partial class ConsensusLog
     [LoggerMessage(2210, LogLevel.Warning, "{Member} restarted with an empty data directory; it will be readmitted unless its old directory is restored within {Seconds} s")]
     public static partial void MemberWiped(ILogger logger, PeerIdentity member, long seconds);
 
+    /// <summary>Reports the outcome of an attempt to readmit a member, which may have failed.</summary>
     [LoggerMessage(2211, LogLevel.Warning, "Readmission of a member that lost its data directory: {Outcome}, {Message}")]
     public static partial void WipedMemberReadmitted(ILogger logger, MemberChangeOutcome outcome, string message);
 

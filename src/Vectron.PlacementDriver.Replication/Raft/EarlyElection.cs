@@ -42,7 +42,7 @@ internal sealed class EarlyElection(
                 continue;
             }
 
-            var leaderMember = engine.CurrentLeader;
+            var leaderMember = engine.LeaderAtCurrentAddress;
             if (leaderMember is not { IsRemote: true })
             {
                 continue;

@@ -12,6 +12,8 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// election timer.</para>
 /// <para>DotNext starts an election only when that timer expires. So to stand at once, the node enters standby mode and
 /// leaves it again, which starts a new timer, while the election timeout is briefly shortened.</para>
+/// <para>DotNext refuses to vote for one election timeout after a contact with the leader. So to vote at once, a leader
+/// that has resigned shortens that timeout, and a follower forgets the contact.</para>
 /// </remarks>
 internal sealed class ElectionControl(RaftEngine engine) : IDisposable
 {
@@ -46,9 +48,9 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
                 return false;
             }
 
-            engine.RecordTransferRequest(term);
+            engine.RecordAskedToStand(term);
 
-            // Only the new timer gets the short timeout, so the election itself has the full time.
+            // The new timer gets the short timeout, so it starts the election at once. The election has the full time.
             using (ShortenTimeout(ImmediateTimeoutMs))
             {
                 // This fails if the node is excluded from elections, because it is then in standby mode already.
@@ -57,7 +59,7 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
                     return false;
                 }
 
-                return await engine.RevertToNormalModeAsync(engine.Lifetime);
+                return await LeaveStandbyAndStartTimerAsync();
             }
         }
         finally
@@ -101,14 +103,15 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
             // shortened timer would start an election even though this node has heard from a leader or a candidate.
             if (!isStillLeaderless())
             {
-                _ = await engine.RevertToNormalModeAsync(engine.Lifetime);
+                _ = await LeaveStandbyAndStartTimerAsync();
                 return false;
             }
 
+            // The new timer gets the short timeout, so it starts the election at once.
             lastEarlyTerm = term;
             using (ShortenTimeout(ImmediateTimeoutMs))
             {
-                return await engine.RevertToNormalModeAsync(engine.Lifetime);
+                return await LeaveStandbyAndStartTimerAsync();
             }
         }
         finally
@@ -169,8 +172,7 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
     /// until the returned object is disposed. A leader calls this method after resigning.
     /// </summary>
     /// <remarks>
-    /// DotNext refuses to vote for one election timeout after a leader contact, so this method shortens that timeout.
-    /// Call it only while the node is excluded from elections, and so has no timer that uses the same timeout.
+    /// Call it only while the node is excluded from elections, and so has no timer that uses the shortened timeout.
     /// </remarks>
     public IDisposable AllowImmediateVoting() => ShortenTimeout(NoWaitMs);
 
@@ -192,6 +194,8 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
 
     /// <inheritdoc/>
     public void Dispose() => stateLock.Dispose();
+
+    private ValueTask<bool> LeaveStandbyAndStartTimerAsync() => engine.RevertToNormalModeAsync(engine.Lifetime);
 
     // Retries, because DotNext ignores EnableStandbyModeAsync if the node's role changes while the call waits for
     // DotNext's lock, for example at the end of an election.
@@ -227,8 +231,8 @@ internal sealed class ElectionControl(RaftEngine engine) : IDisposable
         {
             // Two instances may overlap. The second has then saved the short timeout of the first, and must not
             // restore that value.
-            var hasSavedOriginalTimeout = previousTimeoutMs > ImmediateTimeoutMs;
-            if (hasSavedOriginalTimeout)
+            var wasAlreadyShortened = previousTimeoutMs is NoWaitMs or ImmediateTimeoutMs;
+            if (!wasAlreadyShortened)
             {
                 _ = ExchangeTimeout(previousTimeoutMs);
             }

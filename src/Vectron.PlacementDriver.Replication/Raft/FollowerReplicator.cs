@@ -35,10 +35,11 @@ internal sealed class FollowerReplicator : IDisposable
     // When the send loop last sent a request.
     private long lastSentTimestamp;
 
-    // The newest commit index that the send loop has held back, and since when.
-    private (long Index, long FirstSeenTimestamp) unsentCommit;
+    // A new commit index is held back briefly, so that the next entry can carry it. This is the newest such index.
+    private (long Index, long FirstSeenTimestamp) heldBackCommit;
 
-    // The index that the member is waiting to apply. SendCommitIndex writes it, and the send loop reads it.
+    // The index that the member is waiting to apply. While it waits, no commit index is held back. OnMemberAwaits
+    // writes this field, and the send loop reads it.
     private long awaitedIndex;
 
     // The send loop sets this flag when it starts the delay timer. The timer clears the flag when it fires.
@@ -82,10 +83,10 @@ internal sealed class FollowerReplicator : IDisposable
     }
 
     /// <summary>
-    /// Sends the commit index at once, because the member is waiting to apply the entry at <paramref name="index"/>.
-    /// Does nothing if the member has already been told that this entry is committed.
+    /// Records that the member is waiting to apply the entry at <paramref name="index"/>, and wakes the send loop to
+    /// send the commit index. Does nothing if the member has already been told that this entry is committed.
     /// </summary>
-    public void SendCommitIndex(long index)
+    public void OnMemberAwaits(long index)
     {
         var isAlreadySent = index <= Sender.SentCommitIndex;
         var isAlreadyAwaited = index <= Volatile.Read(ref awaitedIndex);
@@ -131,8 +132,8 @@ internal sealed class FollowerReplicator : IDisposable
         {
             while (true)
             {
-                var leadershipTerm = engine.LeadershipTerm;
-                var step = ChooseNextStep(leadershipTerm);
+                var lastLedTerm = engine.LeadershipTerm;
+                var step = ChooseNextStep(lastLedTerm);
                 if (step == NextStep.WaitForWakeup)
                 {
                     return;
@@ -145,7 +146,7 @@ internal sealed class FollowerReplicator : IDisposable
                 }
 
                 lastSentTimestamp = time.GetTimestamp();
-                await Sender.SendNextBatchAsync(engine, leadershipTerm, stopToken);
+                await Sender.SendNextBatchAsync(engine, lastLedTerm, stopToken);
             }
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
@@ -161,16 +162,17 @@ internal sealed class FollowerReplicator : IDisposable
         }
     }
 
-    private NextStep ChooseNextStep(long leadershipTerm)
+    private NextStep ChooseNextStep(long lastLedTerm)
     {
-        var isStillLeader = engine.Term == leadershipTerm && !engine.LeadershipToken.IsCancellationRequested;
+        // The engine's current term moves on as soon as this node learns of a later election.
+        var isStillLeader = engine.Term == lastLedTerm && !engine.LeadershipToken.IsCancellationRequested;
         if (!isStillLeader)
         {
             return NextStep.WaitForWakeup;
         }
 
         // The member has a sent index only while its log is known to match the leader's log.
-        if (Sender.GetSentIndex(leadershipTerm) is not { } sentIndex)
+        if (Sender.GetSentIndex(lastLedTerm) is not { } sentIndex)
         {
             return NextStep.WaitForWakeup;
         }
@@ -213,12 +215,12 @@ internal sealed class FollowerReplicator : IDisposable
         }
 
         // Each new commit index starts the delay again.
-        if (unsentCommit.Index != index)
+        if (heldBackCommit.Index != index)
         {
-            unsentCommit = (index, time.GetTimestamp());
+            heldBackCommit = (index, time.GetTimestamp());
         }
 
-        return ChooseStepByDelaySince(unsentCommit.FirstSeenTimestamp);
+        return ChooseStepByDelaySince(heldBackCommit.FirstSeenTimestamp);
     }
 
     private NextStep ChooseStepByDelaySince(long timestamp) =>

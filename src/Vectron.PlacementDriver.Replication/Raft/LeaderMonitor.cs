@@ -2,7 +2,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
 /// Signals leader changes, so that callers can stop waiting for the old leader and retry with the new leader. It also
-/// tracks how long there has been no leader, so that callers can fail fast.
+/// tracks how long there has been no leader, so that callers can fail fast. When the node stops, it ends the waits.
 /// </summary>
 internal sealed class LeaderMonitor : IDisposable
 {
@@ -24,7 +24,10 @@ internal sealed class LeaderMonitor : IDisposable
         leaderLostTimestamp = this.time.GetTimestamp();
     }
 
-    /// <summary>Cancelled at the next change of leader. Each change creates a new token.</summary>
+    /// <summary>
+    /// Cancelled at the next change of leader, or together with <see cref="StoppedToken"/>. Each change of leader
+    /// creates a new token.
+    /// </summary>
     public CancellationToken LeaderChangedToken => Volatile.Read(ref leaderChangedSource).Token;
 
     /// <summary>Cancelled when this node is stopping and no longer waits for anything that a leader must send.</summary>
@@ -34,15 +37,15 @@ internal sealed class LeaderMonitor : IDisposable
     public static ReplicationException CreateStoppedException() =>
         new(ReplicationFailure.Unavailable, "this node is stopping and does not hear from a leader; try another node");
 
-    /// <summary>
-    /// After a delay, cancels <see cref="StoppedToken"/>. It then also cancels <see cref="LeaderChangedToken"/>, to
-    /// wake the callers that are waiting for a leader.
-    /// </summary>
+    /// <summary>Cancels <see cref="StoppedToken"/> after a delay.</summary>
     public void StopAfter(TimeSpan delay)
     {
+        // The stop must also wake the callers that are waiting for a leader.
         _ = stopSource.Token.Register(CancelLeaderChangedToken);
         stopSource.CancelAfter(delay);
     }
+
+    private void CancelLeaderChangedToken() => _ = Volatile.Read(ref leaderChangedSource).CancelAsync();
 
     /// <summary>Whether no leader has been known for longer than the given time.</summary>
     public bool IsLeaderlessFor(TimeSpan duration)
@@ -76,22 +79,18 @@ internal sealed class LeaderMonitor : IDisposable
         _ = previous.CancelAsync();
     }
 
-    /// <inheritdoc/>
-    public void Dispose()
-    {
-        stopSource.Dispose();
-        leaderChangedSource.Dispose();
-    }
-
     /// <summary>
     /// Waits for a leader change, but only for a limited time, because the current leader may become reachable again.
     /// </summary>
+    /// <param name="timeout">The longest wait.</param>
+    /// <param name="callerClock">Measures the timeout. It differs from this monitor's clock only in tests.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="ReplicationException"><see cref="StoppedToken"/> is cancelled.</exception>
     public async Task WaitForChangeAsync(
-        TimeSpan timeout, TimeProvider timeoutClock, CancellationToken cancellationToken)
+        TimeSpan timeout, TimeProvider callerClock, CancellationToken cancellationToken)
     {
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(LeaderChangedToken, cancellationToken);
-        await Task.Delay(timeout, timeoutClock, linked.Token)
+        await Task.Delay(timeout, callerClock, linked.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
         if (stopSource.IsCancellationRequested)
@@ -100,5 +99,10 @@ internal sealed class LeaderMonitor : IDisposable
         }
     }
 
-    private void CancelLeaderChangedToken() => _ = Volatile.Read(ref leaderChangedSource).CancelAsync();
+    /// <inheritdoc/>
+    public void Dispose()
+    {
+        stopSource.Dispose();
+        leaderChangedSource.Dispose();
+    }
 }

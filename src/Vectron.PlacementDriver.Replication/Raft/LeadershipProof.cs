@@ -22,7 +22,8 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
     /// </summary>
     /// <param name="witness">
     /// The follower that asks for the read index, with the term from its request; <c>default</c> if there is none.
-    /// The witness is never asked for its term again, so pass it only if that term is this leader's.
+    /// The witness is never asked. If its term is this leader's, it confirms. Otherwise it is like a member that does
+    /// not answer, so a caller that sees another term should pass <c>default</c>.
     /// </param>
     /// <param name="cancellationToken">Cancels the operation.</param>
     public async ValueTask<long?> GetReadIndexAsync(TermWitness witness, CancellationToken cancellationToken)
@@ -35,6 +36,7 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
             return null;
         }
 
+        // The term to confirm is the one in which this node became leader.
         var term = engine.LeadershipTerm;
         var index = engine.CommitIndex;
         try
@@ -49,7 +51,7 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
             return null;
         }
 
-        // The majority counted this node without checking its term, so check that term now.
+        // The majority counted this node without checking its current term, so check that now.
         var isStillLeader = !leadershipToken.IsCancellationRequested && engine.Term == term;
         return isStillLeader ? index : null;
     }
@@ -67,7 +69,7 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
         }
 
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, leadershipToken);
-        var pendingRequests = RequestTermsOfOthers(members, witness);
+        var pendingRequests = AskAllButSelfAndWitness(members, witness);
         while (!IsMajority(confirmedCount, members) && pendingRequests.Count > 0)
         {
             var completedRequest = await Task.WhenAny(pendingRequests).WaitAsync(linked.Token);
@@ -89,7 +91,7 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
         var count = 0;
         foreach (var member in members)
         {
-            // The leader's term may have changed since the caller compared it with the witness's term.
+            // This node may have been elected again since the caller compared the terms.
             var isWitnessOfThisTerm = member.NodeId == witness.NodeId && witness.Term == term;
             if (member.NodeId == localNodeId || isWitnessOfThisTerm)
             {
@@ -105,7 +107,7 @@ internal sealed class LeadershipProof(IRaftEngine engine, ulong localNodeId, Tim
         return confirmedCount * 2 > members.Count;
     }
 
-    private static List<Task<long?>> RequestTermsOfOthers(
+    private static List<Task<long?>> AskAllButSelfAndWitness(
         IReadOnlyCollection<IVotingMember> members, TermWitness witness)
     {
         var requests = new List<Task<long?>>(members.Count);

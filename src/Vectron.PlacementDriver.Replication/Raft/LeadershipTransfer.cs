@@ -33,14 +33,14 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
     /// time, or on cancellation. Once this node has given up leadership, it stays out of elections.
     /// </summary>
     public Task<bool> TransferBeforeShutdownAsync(CancellationToken cancellationToken) =>
-        RunOrJoinTransferAsync(() => HandOverAndSuspendElectionsAsync(AnyNode, cancellationToken), cancellationToken);
+        RunOrJoinTransferAsync(() => HandOverAsync(AnyNode, cancellationToken), cancellationToken);
 
     /// <summary>Transfers leadership. This node continues as a follower and may be elected again later.</summary>
     public Task<bool> TransferAsync(CancellationToken cancellationToken) => TransferAsync(AnyNode, cancellationToken);
 
     /// <summary>Transfers leadership to a given node, or to any node for 0. Another node may still win the election.</summary>
     public Task<bool> TransferAsync(ulong targetId, CancellationToken cancellationToken) =>
-        RunOrJoinTransferAsync(() => HandOverAndResumeElectionsAsync(targetId, cancellationToken), cancellationToken);
+        RunOrJoinTransferAsync(() => HandOverThenResumeElectionsAsync(targetId, cancellationToken), cancellationToken);
 
     /// <summary>
     /// Returns the id of a node that could take over now. Returns 0 if this node is not the leader, or if no up-to-date
@@ -109,7 +109,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
         }
     }
 
-    private async Task<bool> HandOverAndResumeElectionsAsync(ulong targetId, CancellationToken cancellationToken)
+    private async Task<bool> HandOverThenResumeElectionsAsync(ulong targetId, CancellationToken cancellationToken)
     {
         // Only a leader's handover suspends elections, so on any other node there is nothing to undo.
         if (!IsLeader)
@@ -119,7 +119,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
 
         try
         {
-            return await HandOverAndSuspendElectionsAsync(targetId, cancellationToken);
+            return await HandOverAsync(targetId, cancellationToken);
         }
         finally
         {
@@ -127,7 +127,8 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
         }
     }
 
-    private async Task<bool> HandOverAndSuspendElectionsAsync(ulong targetId, CancellationToken cancellationToken)
+    // Once this node has resigned, it stays out of elections, even if the handover then fails.
+    private async Task<bool> HandOverAsync(ulong targetId, CancellationToken cancellationToken)
     {
         try
         {
@@ -142,9 +143,11 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
                 return false;
             }
 
-            // Hold back new entries, and let those in flight finish.
+            // Writes wait during the next two steps, so together they get only one election timeout.
             using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             timeout.CancelAfter(engine.ElectionTimeout);
+
+            // Hold back new entries, and let those in flight finish.
             await entryGate.CloseAsync().WaitAsync(timeout.Token);
 
             // Search again, because the successor must also have the entries that were still in flight.
@@ -154,7 +157,7 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
                 return false;
             }
 
-            return await ResignInFavourOfAsync(successor, cancellationToken);
+            return await ResignAndWaitForNewLeaderAsync(successor, cancellationToken);
         }
         catch (Exception e) when (e is OperationCanceledException or NotLeaderException or QuorumUnreachableException or TimeoutException)
         {
@@ -166,7 +169,8 @@ internal sealed class LeadershipTransfer(RaftEngine engine, LocalPeer local, Ele
         }
     }
 
-    private async Task<bool> ResignInFavourOfAsync(PeerMember successor, CancellationToken cancellationToken)
+    // Returns false if this node is no longer the leader. Throws TimeoutException if no leader is elected in time.
+    private async Task<bool> ResignAndWaitForNewLeaderAsync(PeerMember successor, CancellationToken cancellationToken)
     {
         var term = engine.LeadershipTerm;
         if (!await engine.GiveUpLeadershipAsync(cancellationToken))

@@ -2,7 +2,6 @@ using System.Threading.Channels;
 using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DotNext.Net.Cluster.Consensus.Raft.Membership;
-using Vectron.PlacementDriver.Protocol.Peer.V1;
 using Vectron.PlacementDriver.Replication.Members;
 using Vectron.PlacementDriver.Replication.Storage;
 using Vectron.PlacementDriver.Replication.Transport;
@@ -10,9 +9,13 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>Keeps DotNext's members in sync with the newest saved member list.</summary>
+/// <remarks>
+/// To <em>sync</em> is to make DotNext's members match the saved list. To <em>adopt</em> a list is to save it and then
+/// sync. The fields <see cref="savedMemberList"/>, <see cref="local"/> and <see cref="log"/> are in RaftEngine.cs.
+/// </remarks>
 internal sealed partial class RaftEngine
 {
-    // SyncMembersAsync adds requests. The loop, ProcessMemberChangesAsync, completes them one at a time.
+    // SyncMembersAsync adds requests. The loop completes them one at a time.
     private readonly Channel<TaskCompletionSource> memberSyncRequests = Channel.CreateUnbounded<TaskCompletionSource>();
     private Task memberSyncLoop = Task.CompletedTask;
 
@@ -27,7 +30,7 @@ internal sealed partial class RaftEngine
         get
         {
             var version = Volatile.Read(ref removedInVersion);
-            return version != MemberListStore.NoVersion && version == members.Current.Version;
+            return version != MemberListStore.NoVersion && version == savedMemberList.Current.Version;
         }
     }
 
@@ -50,7 +53,7 @@ internal sealed partial class RaftEngine
     /// </summary>
     public async Task AdoptNewerMemberListAsync(MemberConfiguration list, long version)
     {
-        var wasNewer = await members.SaveConfigurationAsync(list, version, LifecycleToken);
+        var wasNewer = await savedMemberList.SaveConfigurationAsync(list, version, LifecycleToken);
         if (wasNewer)
         {
             await SyncMembersAsync();
@@ -74,50 +77,56 @@ internal sealed partial class RaftEngine
         }
     }
 
-    private static bool HasMemberList(AppendEntriesRequest request)
-    {
-        for (var i = 0; i < request.Entries.Count; i++)
-        {
-            if (request.Entries[i].IsConfiguration)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
-    // Runs for an append that contains a new member list, whose arrival implies that the previous list is committed.
-    // This node must use that previous list for quorums before it acknowledges the append. So it adopts the list now,
-    // without waiting for the state machine to apply it.
-    private async ValueTask<Result<ReplicationStatus>> AdoptListsAfterAppendAsync(ValueTask<Result<ReplicationStatus>> appendTask)
+    // Runs for an append that carries a new member list. A leader writes a new list only once the previous list is
+    // committed. This node must use the previous list for quorums before it acknowledges the append, so it adopts the
+    // previous list without waiting for the state machine.
+    private async ValueTask<Result<ReplicationStatus>> AdoptPreviousListAfterAsync(
+        ValueTask<Result<ReplicationStatus>> appendTask)
     {
         var result = await appendTask;
-        await AdoptCommittedListsAsync(LifecycleToken);
+        await AdoptCommittedListAsync(LifecycleToken);
         return result;
     }
 
-    private async Task AdoptCommittedListsAsync(CancellationToken cancellationToken)
+    // Adopts the newest list among the unapplied entries that is known to be committed, if there is one.
+    private async Task AdoptCommittedListAsync(CancellationToken cancellationToken)
     {
-        await UnappliedMemberLists.SaveCommittedAsync(log, members, cancellationToken);
+        await UnappliedMemberLists.SaveCommittedAsync(log, savedMemberList, cancellationToken);
         await SyncMembersAsync();
+    }
+
+    // Syncs once, and from then on whenever a list is saved.
+    private async Task StartMemberSyncAsync(CancellationToken cancellationToken)
+    {
+        IRaftCluster.SetConfigurationStorage(AuditTrail, savedMemberList);
+        await SyncMembersNowAsync(savedMemberList.Current, cancellationToken);
+        savedMemberList.ConfigurationChanged += OnMemberListSavedAsync;
+        memberSyncLoop = RunMemberSyncLoopAsync();
+    }
+
+    // The loop ends once it has completed the requests that are already queued.
+    private void StopMemberSyncRequests()
+    {
+        savedMemberList.ConfigurationChanged -= OnMemberListSavedAsync;
+        _ = memberSyncRequests.Writer.TryComplete();
     }
 
     // Requests the sync without waiting for it, because this handler runs while the log applies entries. The sync needs
     // Raft's lock, and an append may hold that lock while it waits for the log, so waiting could deadlock.
-    private ValueTask OnMembersChangedAsync(IClusterConfiguration<PeerIdentity> configuration, CancellationToken cancellationToken)
+    private ValueTask OnMemberListSavedAsync(
+        IClusterConfiguration<PeerIdentity> configuration, CancellationToken cancellationToken)
     {
         _ = SyncMembersAsync();
         return ValueTask.CompletedTask;
     }
 
-    private async Task ProcessMemberChangesAsync()
+    private async Task RunMemberSyncLoopAsync()
     {
         await foreach (var completion in memberSyncRequests.Reader.ReadAllAsync())
         {
             try
             {
-                await ApplyMemberListAsync(members.Current, LifecycleToken);
+                await SyncMembersNowAsync(savedMemberList.Current, LifecycleToken);
                 _ = completion.TrySetResult();
             }
             catch (OperationCanceledException)
@@ -129,18 +138,18 @@ internal sealed partial class RaftEngine
 #pragma warning restore CA1031
             {
                 // Log that Raft could not apply the new member list.
-                ConsensusLog.MembersNotFollowed(Logger, failure, members.Current.Version);
+                ConsensusLog.MembersNotFollowed(Logger, failure, savedMemberList.Current.Version);
                 _ = completion.TrySetException(failure);
             }
         }
     }
 
-    private async Task ApplyMemberListAsync(MemberConfiguration list, CancellationToken cancellationToken)
+    private async Task SyncMembersNowAsync(MemberConfiguration list, CancellationToken cancellationToken)
     {
         // This node remembers the new address of a member that has moved, until the list changes for that member.
         local.ForgetOutdatedAddresses(list);
         var wasMember = TryGetMember(local.Identity.MemberId) is not null;
-        await UpdateRaftMembersAsync(list, cancellationToken);
+        await ReplaceDotNextMembersAsync(list, cancellationToken);
 
         var hasEvenSize = list.Count > 0 && list.Count % 2 == 0;
         if (hasEvenSize)
@@ -156,14 +165,14 @@ internal sealed partial class RaftEngine
         }
     }
 
-    private async Task UpdateRaftMembersAsync(MemberConfiguration list, CancellationToken cancellationToken)
+    private async Task ReplaceDotNextMembersAsync(MemberConfiguration list, CancellationToken cancellationToken)
     {
-        await using var scope = await ChangeConfigurationAsync(cancellationToken);
+        await using var dotNextChange = await ChangeConfigurationAsync(cancellationToken);
 
         // Locate gives each member the address at which it runs now.
         var listedMembers = list.SortedMembers.Select(local.Locate).ToDictionary(member => member.MemberId);
         var keptIds = new HashSet<ClusterMemberId>();
-        foreach (var (id, member) in scope.Members)
+        foreach (var (id, member) in dotNextChange.Members)
         {
             if (CanKeep(member, listedMembers.GetValueOrDefault(id)))
             {
@@ -173,14 +182,14 @@ internal sealed partial class RaftEngine
             {
                 // Tell both our own member object and DotNext.
                 member.MarkAsRemoved();
-                scope.MarkAsRemoved(member);
+                dotNextChange.MarkAsRemoved(member);
             }
         }
 
         var membersToAdd = listedMembers.Values.Where(identity => !keptIds.Contains(identity.MemberId));
         foreach (var identity in membersToAdd)
         {
-            scope.MarkAsAdded(createMember(this, identity));
+            dotNextChange.MarkAsAdded(createMember(this, identity));
         }
     }
 

@@ -11,16 +11,16 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 internal sealed partial class RaftEngine
 {
     // Far below every real term.
-    private const long NoTransferRequest = long.MinValue;
+    private const long NeverAsked = long.MinValue;
 
-    // The term in which a leader last asked this node to take over.
-    private long transferRequestTerm = NoTransferRequest;
+    // The term in which a leader last asked this node to stand, in order to transfer its leadership.
+    private long askedToStandTerm = NeverAsked;
 
     /// <summary>Decides how long this node waits for pre-votes and votes.</summary>
     public VoteRounds VoteRounds { get; }
 
-    /// <summary>Records that the leader of a term has resigned and asked this node to start an election.</summary>
-    public void RecordTransferRequest(long term) => Volatile.Write(ref transferRequestTerm, term);
+    /// <summary>Records that the leader of a term has resigned and asked this node to stand.</summary>
+    public void RecordAskedToStand(long term) => Volatile.Write(ref askedToStandTerm, term);
 
     /// <summary>
     /// Creates a candidate's request for a pre-vote or a vote. It includes the candidate's member list, for voters
@@ -28,14 +28,14 @@ internal sealed partial class RaftEngine
     /// </summary>
     public VoteRequest CreateVoteRequest(long term, long lastIndex, long lastTerm)
     {
-        var list = members.Current;
+        var list = savedMemberList.Current;
         var request = new VoteRequest
         {
             Term = term,
             LastIndex = lastIndex,
             LastTerm = lastTerm,
             // This lets a member vote although it has just heard from the old leader.
-            AskedToStand = FollowsTransferRequest(term),
+            AskedToStand = WasAskedToStand(term),
         };
 
         // Only a list from the log is sent. Version 0 is the initial list, and a negative version means no list.
@@ -48,15 +48,18 @@ internal sealed partial class RaftEngine
         return request;
     }
 
-    private bool FollowsTransferRequest(long requestTerm)
+    private bool WasAskedToStand(long requestTerm)
     {
         // A pre-vote carries the term of the leader that asked, and a vote carries the next term.
-        var leaderTerm = Volatile.Read(ref transferRequestTerm);
+        var leaderTerm = Volatile.Read(ref askedToStandTerm);
         return requestTerm == leaderTerm || requestTerm == leaderTerm + 1;
     }
 
-    /// <summary>Lets the legacy log keep a second copy of this node's stored vote for itself.</summary>
-    public void RecordSelfVote(long term) => log.OnVoted(term, local.Identity.MemberId);
+    /// <summary>Called after this node has voted for itself and stored that vote.</summary>
+    public void RecordSelfVote(long term) => CopyVoteToLegacyLog(term, local.Identity.MemberId);
+
+    // The legacy log keeps a second copy of each stored vote. The segment log needs none.
+    private void CopyVoteToLegacyLog(long term, ClusterMemberId candidate) => log.OnVoted(term, candidate);
 
     /// <summary>
     /// Adopts a member's newer term without voting, unless this node has recently heard from a leader.
@@ -104,8 +107,7 @@ internal sealed partial class RaftEngine
             var isGranted = vote.Value;
             if (isGranted)
             {
-                // The vote is already stored. The legacy log keeps a second copy of it.
-                log.OnVoted(request.Term, candidate.Id);
+                CopyVoteToLegacyLog(request.Term, candidate.Id);
             }
 
             return vote;

@@ -11,35 +11,36 @@ using Vectron.PlacementDriver.Replication.Transport;
 namespace Vectron.PlacementDriver.Replication.Raft;
 
 /// <summary>
-/// DotNext's Raft, connected to our transport. It passes calls from peers to DotNext's handlers, makes DotNext use the
-/// newest saved member list, and records the term in which this node becomes leader. Use it only inside this project:
-/// parts of the inherited API are unsafe, especially the read barrier.
+/// DotNext's Raft, connected to our transport. This file starts and stops it, and passes entries and snapshots to it.
+/// Use it only inside this project: parts of the inherited API are unsafe, especially the read barrier.
 /// </summary>
+/// <remarks>
+/// <para>RaftEngine.Members.cs has the <em>member sync</em>: a loop that makes DotNext's members follow the saved
+/// member list (<see cref="StartMemberSyncAsync"/>, <see cref="StopMemberSyncRequests"/>,
+/// <see cref="memberSyncLoop"/>). It also adopts committed lists that the log has not applied yet
+/// (<see cref="AdoptCommittedListAsync"/>, <see cref="AdoptPreviousListAfterAsync"/>).</para>
+/// <para>RaftEngine.Leader.cs follows the changes of leader (<see cref="OnLeaderChanged"/>).</para>
+/// <para>RaftEngine.Votes.cs handles elections (<see cref="VoteRounds"/>).</para>
+/// </remarks>
 internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
 {
     // The inherited property AuditTrail is this same log, seen through DotNext's interface.
     private readonly INodeLog log;
     private readonly LocalPeer local;
-
-    // The saved member list. The inherited property Members has DotNext's member objects, which follow this list.
-    private readonly MemberListStore members;
+    private readonly MemberListStore savedMemberList;
     private readonly Func<RaftEngine, PeerIdentity, PeerMember> createMember;
-    private long leadershipTerm;
     private long sequenceNumber;
-
-    // Every failed election reports again that there is no leader. OnLeaderChanged uses this flag to log that once.
-    private bool isLeaderLossLogged;
 
     /// <summary>Creates a node without starting it.</summary>
     [SetsRequiredMembers]
     public RaftEngine(
-        RaftTimings timings, INodeLog log, LocalPeer local, MemberListStore members,
+        RaftTimings timings, INodeLog log, LocalPeer local, MemberListStore savedMemberList,
         Func<RaftEngine, PeerIdentity, PeerMember> createMember, ILogger logger)
         : base(new RaftTimingsAdapter(timings))
     {
         this.log = log;
         this.local = local;
-        this.members = members;
+        this.savedMemberList = savedMemberList;
         this.createMember = createMember;
         Logger = new DotNextLogger(logger);
         AuditTrail = log;
@@ -49,18 +50,6 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         LeaderChanged += OnLeaderChanged;
     }
 
-    /// <summary>
-    /// Raised when the leader changes or is lost. Handlers run under Raft's own lock, so they must do nothing but wake
-    /// up other tasks.
-    /// </summary>
-    public event Action? LeadershipChanged;
-
-    /// <summary>
-    /// The leader with its current address; null if none is known. <see cref="RaftCluster{TMember}.Leader"/> may still
-    /// return a member object with the old address.
-    /// </summary>
-    public PeerMember? CurrentLeader => Leader is { } leader ? TryGetMember(leader.Id) : null;
-
     /// <summary>Tracks which of this leader's entries belong to a trace.</summary>
     public TracedEntries TracedEntries { get; }
 
@@ -69,19 +58,6 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
 
     /// <summary>Whether this node answers its peers.</summary>
     public bool IsServing { get; private set; }
-
-    /// <summary>
-    /// The term in which this node last became leader. Give new entries this term rather than the log's current term,
-    /// which may already belong to the next leader. Otherwise two different entries could get the same index and term,
-    /// and Raft would never reconcile them.
-    /// </summary>
-    public long LeadershipTerm => Volatile.Read(ref leadershipTerm);
-
-    /// <summary>
-    /// The log index at which a new leader's first replication round starts: DotNext's choice, which a follower may
-    /// reject, and the earlier index that <see cref="PeerMember"/> uses instead.
-    /// </summary>
-    public (long DotNextStartIndex, long StartIndex) FirstRound { get; private set; }
 
     /// <summary>Cancelled when the node stops.</summary>
     public CancellationToken Lifetime => LifecycleToken;
@@ -100,13 +76,11 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
     /// <summary>The sequence number of the next append request, counted across all members.</summary>
     public long GetNextSequenceNumber() => Interlocked.Increment(ref sequenceNumber);
 
-    /// <inheritdoc />
+    /// <summary>Applies the committed entries. Then this node answers its peers and takes part in elections.</summary>
     public override async Task StartAsync(CancellationToken cancellationToken = default)
     {
-        IRaftCluster.SetConfigurationStorage(AuditTrail, members);
-        await ApplyMemberListAsync(members.Current, cancellationToken);
-        members.ConfigurationChanged += OnMembersChangedAsync;
-        memberSyncLoop = ProcessMemberChangesAsync();
+        // DotNext needs its members before it starts, because they decide this node's first role.
+        await StartMemberSyncAsync(cancellationToken);
         if (Members.Count == 1 && !Members.Single().IsRemote)
         {
             // This node is the only member, so DotNext would let it resume its old term. Start a new term instead,
@@ -114,18 +88,23 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
             _ = await AuditTrail.IncrementTermAsync(local.Identity.MemberId, cancellationToken);
         }
 
+        // This applies the log up to the commit index that was stored.
         await base.StartAsync(cancellationToken);
-        await AdoptCommittedListsAsync(cancellationToken);
+
+        // After a crash, the entries that are still unapplied may hold a newer committed member list. This node must
+        // use that list before it answers a peer or stands for election.
+        await AdoptCommittedListAsync(cancellationToken);
         IsServing = true;
+
+        // This starts DotNext's election timer.
         StartFollowing();
     }
 
-    /// <inheritdoc />
+    /// <summary>Stops answering peers, stops DotNext, and waits for the member sync to end.</summary>
     public override async Task StopAsync(CancellationToken cancellationToken = default)
     {
         IsServing = false;
-        members.ConfigurationChanged -= OnMembersChangedAsync;
-        _ = memberSyncRequests.Writer.TryComplete();
+        StopMemberSyncRequests();
         await base.StopAsync(cancellationToken);
         await memberSyncLoop;
     }
@@ -135,11 +114,11 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
 
     /// <summary>Adds a member once it has caught up.</summary>
     public Task<bool> AddAsync(PeerMember member, int rounds, CancellationToken cancellationToken) =>
-        AddMemberAsync(member, rounds, members, added => added.Identity, cancellationToken);
+        AddMemberAsync(member, rounds, savedMemberList, added => added.Identity, cancellationToken);
 
     /// <summary>Removes a member.</summary>
     public Task<bool> RemoveAsync(PeerIdentity member, CancellationToken cancellationToken) =>
-        RemoveMemberAsync(member.MemberId, members, removed => removed.Identity, cancellationToken);
+        RemoveMemberAsync(member.MemberId, savedMemberList, removed => removed.Identity, cancellationToken);
 
     ValueTask IRaftEngine.ReplicateAsync(BinaryLogEntry entry, CancellationToken cancellationToken)
     {
@@ -148,43 +127,9 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
             return ReplicatePipelinedAsync(entry, cancellationToken);
         }
 
-        // Fall back to the method inherited from DotNext, which starts a replication round.
-        return ReplicateAsync(entry, cancellationToken);
+        // DotNext's method starts a replication round instead.
+        return base.ReplicateAsync(entry, cancellationToken);
     }
-
-    ValueTask<bool> IRaftEngine.ReadEntriesAsync(long firstIndex, long lastIndex, AppendEntriesRequest request, CancellationToken cancellationToken) =>
-        log.TryCopyEntriesAsync(firstIndex, lastIndex, request, cancellationToken);
-
-    async ValueTask IRaftEngine.CommitAsync(long index, CancellationToken cancellationToken) =>
-        _ = await AuditTrail.CommitAsync(index, cancellationToken);
-
-    ValueTask<long[]> IRaftEngine.ReadTermsAsync(long firstIndex, long lastIndex, CancellationToken cancellationToken) =>
-        AuditTrail.ReadAsync(TermsReader.Instance, firstIndex, lastIndex, cancellationToken);
-
-    /// <summary>Appends the request's entries that are not in the log yet. The caller cannot cancel it.</summary>
-    public ValueTask<Result<ReplicationStatus>> ReceiveEntriesAsync(PeerCaller caller, AppendEntriesRequest request, AppendOverlap overlap)
-    {
-        var newEntries = new WireEntryProducer(request.Entries, overlap.SkippedCount);
-        var appendTask = AppendEntriesAsync(
-            GetMemberId(caller), request.Term, newEntries,
-            overlap.PrevIndex, overlap.PrevTerm, request.CommitIndex, stateVersion: 0, LifecycleToken);
-        return HasMemberList(request) ? AdoptListsAfterAppendAsync(appendTask) : appendTask;
-    }
-
-    /// <summary>Installs a snapshot: first the member list, then the state.</summary>
-    public async ValueTask<Result<HeartbeatResult>> ReceiveSnapshotAsync(
-        PeerCaller caller, SnapshotHeader header, ReceivedSnapshot snapshot)
-    {
-        var configuration = MemberConfiguration.Decode(header.Configuration.Span, "the received member list");
-        _ = await InstallConfigurationAsync(header.Term, configuration, header.ConfigurationVersion, LifecycleToken);
-        return await InstallSnapshotAsync(GetMemberId(caller), header.Term, snapshot, header.SnapshotIndex, stateVersion: 0, LifecycleToken);
-    }
-
-    /// <summary>Returns the commit index, or null if this node is not the leader.</summary>
-    public ValueTask<long?> HandleSynchronizeAsync(long commitIndex, CancellationToken cancellationToken) => SynchronizeAsync(commitIndex, cancellationToken);
-
-    /// <summary>Steps down to follower; false when this node is not the leader.</summary>
-    public ValueTask<bool> GiveUpLeadershipAsync(CancellationToken cancellationToken) => ResignAsync(cancellationToken);
 
     // Like DotNext's ReplicateAsync, but uses the pipeline instead of starting a replication round.
     private async ValueTask ReplicatePipelinedAsync(BinaryLogEntry entry, CancellationToken cancellationToken)
@@ -208,50 +153,52 @@ internal sealed partial class RaftEngine : RaftCluster<PeerMember>, IRaftEngine
         }
     }
 
-    private static ClusterMemberId GetMemberId(PeerCaller caller) => PeerIdentity.ToMemberId(caller.FromNodeId, caller.FromIncarnation);
+    ValueTask<bool> IRaftEngine.ReadEntriesAsync(long firstIndex, long lastIndex, AppendEntriesRequest request, CancellationToken cancellationToken) =>
+        log.TryCopyEntriesAsync(firstIndex, lastIndex, request, cancellationToken);
 
-    private void OnLeaderChanged(RaftCluster<PeerMember> cluster, PeerMember? leader)
+    async ValueTask IRaftEngine.CommitAsync(long index, CancellationToken cancellationToken) =>
+        _ = await AuditTrail.CommitAsync(index, cancellationToken);
+
+    ValueTask<long[]> IRaftEngine.ReadTermsAsync(long firstIndex, long lastIndex, CancellationToken cancellationToken) =>
+        AuditTrail.ReadAsync(TermsReader.Instance, firstIndex, lastIndex, cancellationToken);
+
+    /// <summary>Appends the request's entries that are not in the log yet. The caller cannot cancel it.</summary>
+    public ValueTask<Result<ReplicationStatus>> ReceiveEntriesAsync(PeerCaller caller, AppendEntriesRequest request, AppendOverlap overlap)
     {
-        ReplicationMetrics.LeaderChanges.Add(1);
-        var localNodeId = local.Identity.NodeId;
-        if (leader is null)
+        var newEntries = new WireEntryProducer(request.Entries, overlap.SkippedCount);
+        var appendTask = AppendEntriesAsync(
+            GetMemberId(caller), request.Term, newEntries,
+            overlap.PrevIndex, overlap.PrevTerm, request.CommitIndex, stateVersion: 0, LifecycleToken);
+        return CarriesMemberList(request) ? AdoptPreviousListAfterAsync(appendTask) : appendTask;
+    }
+
+    private static bool CarriesMemberList(AppendEntriesRequest request)
+    {
+        for (var i = 0; i < request.Entries.Count; i++)
         {
-            if (!isLeaderLossLogged)
+            if (request.Entries[i].IsConfiguration)
             {
-                ConsensusLog.NoLeader(Logger, localNodeId, AuditTrail.Term);
+                return true;
             }
         }
-        else if (leader.IsRemote)
-        {
-            ConsensusLog.Follows(Logger, localNodeId, leader.Identity.NodeId, AuditTrail.Term);
-        }
-        else
-        {
-            PlanFirstRound();
-            Volatile.Write(ref leadershipTerm, AuditTrail.Term);
-            ReplicationMetrics.ElectionsWon.Add(1);
-            ConsensusLog.Leads(Logger, localNodeId, AuditTrail.Term);
-        }
 
-        if (leader is not null)
-        {
-            VoteRounds.ResetBackoff();
-        }
-
-        isLeaderLossLogged = leader is null;
-        LeadershipChanged?.Invoke();
+        return false;
     }
 
-    // DotNext has just appended an empty entry for the new term, and would start the round after that entry. We start
-    // at the uncommitted entries instead, because a follower that lacks them would reject the round.
-    private void PlanFirstRound()
+    /// <summary>Installs a snapshot: first the member list, then the state.</summary>
+    public async ValueTask<Result<HeartbeatResult>> ReceiveSnapshotAsync(
+        PeerCaller caller, SnapshotHeader header, ReceivedSnapshot snapshot)
     {
-        // The round goes back at most this far from the empty entry, even if older entries are uncommitted too.
-        const int MaxResentEntries = 16;
-
-        var lastIndex = AuditTrail.LastEntryIndex;
-        var firstUncommittedIndex = AuditTrail.LastCommittedEntryIndex + 1;
-        var startIndex = Math.Max(firstUncommittedIndex, lastIndex - MaxResentEntries);
-        FirstRound = (DotNextStartIndex: lastIndex + 1, StartIndex: startIndex);
+        var configuration = MemberConfiguration.Decode(header.Configuration.Span, "the received member list");
+        _ = await InstallConfigurationAsync(header.Term, configuration, header.ConfigurationVersion, LifecycleToken);
+        return await InstallSnapshotAsync(GetMemberId(caller), header.Term, snapshot, header.SnapshotIndex, stateVersion: 0, LifecycleToken);
     }
+
+    /// <summary>Returns the commit index, or null if this node is not the leader.</summary>
+    public ValueTask<long?> HandleSynchronizeAsync(long commitIndex, CancellationToken cancellationToken) => SynchronizeAsync(commitIndex, cancellationToken);
+
+    /// <summary>Steps down to follower; false when this node is not the leader.</summary>
+    public ValueTask<bool> GiveUpLeadershipAsync(CancellationToken cancellationToken) => ResignAsync(cancellationToken);
+
+    private static ClusterMemberId GetMemberId(PeerCaller caller) => PeerIdentity.ToMemberId(caller.FromNodeId, caller.FromIncarnation);
 }

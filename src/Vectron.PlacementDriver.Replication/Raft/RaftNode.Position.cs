@@ -5,6 +5,11 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// <summary>Exposes the current leader and this node's log indexes.</summary>
 internal sealed partial class RaftNode
 {
+    // Whether the current term differs from the term in which this node last became leader. DotNext steps down only
+    // after it has written a newer term to disk. If the disk hangs, it never steps down, so this class compares the
+    // terms itself.
+    private bool IsOutsideLastLedTerm => log.Term != Engine.LeadershipTerm;
+
     /// <summary>Whether this node is the leader and has committed an entry of its own term.</summary>
     public bool IsLeader => !LeadershipToken.IsCancellationRequested;
 
@@ -17,7 +22,7 @@ internal sealed partial class RaftNode
         get
         {
             var hasFailed = Failure.IsCompleted;
-            if (hasFailed || HasNewerTerm)
+            if (hasFailed || IsOutsideLastLedTerm)
             {
                 return new CancellationToken(canceled: true);
             }
@@ -35,13 +40,14 @@ internal sealed partial class RaftNode
         get
         {
             var leader = Engine.Leader;
-            var hasLostOwnLeadership = leader is { IsRemote: false } && HasNewerTerm;
+            var hasLostOwnLeadership = leader is { IsRemote: false } && IsOutsideLastLedTerm;
             return hasLostOwnLeadership ? null : leader;
         }
     }
 
     /// <inheritdoc />
-    public IPeerCalls? LeaderClient => Engine.CurrentLeader?.Channel;
+    /// <remarks>This node has no channel to itself, so it does not matter here whether it still leads.</remarks>
+    public IPeerCalls? LeaderClient => Engine.LeaderAtCurrentAddress?.Channel;
 
     /// <summary>This node's current term, which the log stores.</summary>
     public long Term => log.Term;
@@ -57,8 +63,4 @@ internal sealed partial class RaftNode
 
     /// <summary>The index of the newest snapshot; 0 when there is none.</summary>
     public long SnapshotIndex => Snapshots.Current?.Index ?? 0;
-
-    // DotNext steps down only after it has written the newer term to disk. If the disk hangs, it never steps down, so
-    // this class compares the terms itself.
-    private bool HasNewerTerm => log.Term != Engine.LeadershipTerm;
 }

@@ -25,7 +25,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
 {
     private readonly ReplicationOptions options;
     private readonly CancellationTokenSource lifetime = new();
-    private readonly MemberListStore members;
+    private readonly MemberListStore savedMemberList;
     private readonly INodeLog log;
     private readonly AppendGate appendGate;
     private readonly SnapshotReceiver snapshotReceiver;
@@ -33,7 +33,8 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
     private readonly EarlyElection earlyElection;
     private readonly FirstElection firstElection;
     private readonly RemovalCheck removalCheck;
-    private readonly MovedMemberFinder movedMembers;
+    private readonly CopiedDirectoryDetector copyDetector;
+    private readonly MovedMemberFinder movedMemberFinder;
     private readonly EntryWriter writer;
     private readonly LeadershipProof proof;
     private readonly Watchdog watchdog;
@@ -45,23 +46,19 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         this.options = options;
         var logger = loggerFactory.CreateLogger(ReplicationMetrics.MeterName);
         Directory = DataDirectory.Open(options.DataDirectory, options.ClusterNumber, options.NodeId);
-        if (Directory.UnusedSiblingNames.Length > 0)
-        {
-            StorageLog.NeighboursFound(logger, Directory.Path, Directory.UnusedSiblingNames);
-        }
+        LogUnusedSiblings(logger);
 
         HistoryConflict? conflict;
         try
         {
             conflict = LogHistoryGuard.ReadRecordedConflict(Directory);
-            members = new MemberListStore(Directory, logger);
+            savedMemberList = new MemberListStore(Directory, logger);
             Snapshots = new SnapshotStore(Directory.SnapshotPath, logger);
             new FreeSpaceGuard(Directory.Path).ThrowIfDiskFull();
-            StateMachine = new ReplicatedStateMachine(state, Snapshots, members, options.SnapshotInterval, time, logger);
+            StateMachine = new ReplicatedStateMachine(
+                state, Snapshots, savedMemberList, options.SnapshotInterval, time, logger);
             log = NodeLogFactory.Open(Directory, StateMachine, options, logger, beforeFlush, time);
-
-            // Record in the marker file that the log now exists. Passing false leaves its record of members unchanged.
-            Directory.UpdateMarker(hasMembers: false);
+            RecordLogInMarker();
         }
         catch (Exception e)
         {
@@ -69,10 +66,10 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
             throw DataDirectory.WrapDiskError(Directory.Path, e);
         }
 
-        Local = new LocalPeer(options, Directory, members);
+        Local = new LocalPeer(options, Directory, savedMemberList);
         PeerMember CreateMember(RaftEngine engine, PeerIdentity identity) =>
             new(identity, engine, Local, Snapshots, options.Timings, time, logger);
-        Engine = new RaftEngine(options.Timings, log, Local, members, CreateMember, logger);
+        Engine = new RaftEngine(options.Timings, log, Local, savedMemberList, CreateMember, logger);
 
         appendGate = new AppendGate(Engine, logger) { Conflict = conflict };
         snapshotReceiver = new SnapshotReceiver(Engine, appendGate, Snapshots, options.MaxSnapshotBytes, logger);
@@ -85,16 +82,17 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
             new UnknownCallerReporter(Local, time, logger), earlyElection);
 
         HelloClient = new PeerHelloClient(Local, options.Timings, time);
-        FirstStart = new FirstStart(options, Local, members, HelloClient, time, logger);
+        FirstStart = new FirstStart(options, Local, savedMemberList, HelloClient, time, logger);
         removalCheck = new RemovalCheck(Engine, Local, HelloClient, options.Timings, time);
-        movedMembers = new MovedMemberFinder(this, options, time, logger);
-        Membership = new MembershipChanges(Engine, Local, members, HelloClient, logger);
+        copyDetector = new CopiedDirectoryDetector(this, options, logger);
+        movedMemberFinder = new MovedMemberFinder(this, copyDetector, options, time, logger);
+        Membership = new MembershipChanges(Engine, Local, savedMemberList, HelloClient, logger);
 
         proof = new LeadershipProof(Engine, options.NodeId, time);
         writer = new EntryWriter(Engine);
         LeadershipTransfer = new LeadershipTransfer(Engine, Local, elections, writer.Gate, logger);
 
-        Files = new LostFileMonitor(Directory, log, members, time, logger);
+        Files = new LostFileMonitor(Directory, log, savedMemberList, time, logger);
         watchdog = new Watchdog(Engine, log, time, options.NodeId, logger);
         Loops = new NodeLoops(logger, lifetime.Token);
     }
@@ -167,25 +165,39 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
         return new RaftNode(options, state, loggerFactory, time, beforeFlush);
     }
 
+    private void LogUnusedSiblings(ILogger logger)
+    {
+        if (Directory.UnusedSiblingNames.Length > 0)
+        {
+            StorageLog.NeighboursFound(logger, Directory.Path, Directory.UnusedSiblingNames);
+        }
+    }
+
+    // Records in the marker file that the log exists. Passing false leaves its record of the member list unchanged.
+    private void RecordLogInMarker() => Directory.UpdateMarker(hasMembers: false);
+
     /// <summary>
     /// Verifies the log, applies the committed entries and joins the cluster. On the first start of a cluster, the node
     /// joins only after all initial members have answered. This method does not wait for that.
     /// </summary>
+    /// <remarks>
+    /// On a copy of a running node's data directory, this method starts nothing and returns normally. Otherwise the
+    /// copy and the original would vote as the same member.
+    /// </remarks>
     /// <exception cref="DataDirectoryException">The log is damaged.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        // A process that runs on a copy of a running node's data stays out of Raft, because both would vote as the same
-        // member.
-        if (await movedMembers.DetectCopiedDirectoryAsync(cancellationToken))
+        var isCopy = await copyDetector.DetectAsync(cancellationToken);
+        if (isCopy)
         {
             return;
         }
 
         FirstStart.WarnIfInitialMembersIgnored();
-        if (options.InitialMembers.Length == 1 && members.Current.Version == MemberListStore.NoVersion)
+        if (options.InitialMembers.Length == 1 && savedMemberList.Current.Version == MemberListStore.NoVersion)
         {
             // A single node forms the cluster by itself.
-            _ = await members.SaveInitialAsync(new MemberConfiguration([Local.Identity]), cancellationToken);
+            _ = await savedMemberList.SaveInitialAsync(new MemberConfiguration([Local.Identity]), cancellationToken);
         }
 
         // A leader that cannot write snapshots will soon run out of disk space, so try to transfer leadership. If there
@@ -221,7 +233,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
             await firstElection.RunAsync(stoppingToken);
         });
         Loops.Start(nameof(EarlyElection), earlyElection.RunAsync);
-        Loops.Start(nameof(MovedMemberFinder), movedMembers.RunAsync);
+        Loops.Start(nameof(MovedMemberFinder), movedMemberFinder.RunAsync);
         Loops.Start(nameof(RemovalCheck), removalCheck.RunAsync);
     }
 
@@ -327,7 +339,7 @@ internal sealed partial class RaftNode : IConsensus, IAsyncDisposable
             snapshotReceiver.Dispose();
             elections.Dispose();
             Membership.Dispose();
-            members.Dispose();
+            savedMemberList.Dispose();
             Directory.Dispose();
             lifetime.Dispose();
             await watchdog.CheckClosedLogAsync();

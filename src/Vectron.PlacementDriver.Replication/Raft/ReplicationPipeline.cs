@@ -60,23 +60,26 @@ internal sealed class ReplicationPipeline(IRaftEngine engine)
         {
             if (member.NodeId == nodeId)
             {
-                member.Replicator?.SendCommitIndex(index);
+                member.Replicator?.OnMemberAwaits(index);
             }
         }
     }
 
     /// <summary>Commits the entries that a majority has stored. Called whenever a member answers.</summary>
+    /// <remarks>
+    /// <para>As in DotNext, the leader counts its own copy of an entry even before the log is flushed to disk. The
+    /// entry is applied and acknowledged only after that flush.</para>
+    /// <para>The leader must not count its copy if it has already voted for a candidate that lacks the entry. A node
+    /// enters a newer term before it votes. So this method reads the last index first and the current term afterwards,
+    /// which reveals such a vote. A later vote is harmless, because it takes the entry into account.</para>
+    /// </remarks>
     public void AdvanceCommitIndex()
     {
+        // The term in which this node last became leader. It stays the same when the current term moves on.
         var term = engine.LeadershipTerm;
-
-        // As in DotNext, the leader counts its own copy of an entry even before the log is flushed to disk. The entry
-        // is applied and acknowledged only after that flush.
         var localIndex = engine.LastIndex;
 
-        // That copy must not count if this node has already voted for a candidate that lacks the entry. A node enters a
-        // newer term before it votes, so checking the term after reading the index reveals such a vote.
-        // A vote after the check is harmless, because it takes the entry into account.
+        // The barrier keeps the read of the last index ahead of the read of the current term, engine.Term.
         Interlocked.MemoryBarrier();
         var members = engine.VotingMembers;
         var hasNeverLed = term == 0;

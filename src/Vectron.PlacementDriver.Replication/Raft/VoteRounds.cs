@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Replication.Raft;
 /// </summary>
 internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
 {
-    // After this many doublings, the timeout has reached its maximum, however the timings are configured.
+    // After this many doublings, the timeout has reached MaxTimeout, however the timings are configured.
     private const int MaxBackoffExponent = 16;
 
     private readonly Lock sync = new();
@@ -18,8 +18,11 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
     // JoinOrStartRound reads and replaces the round under the lock.
     private Round? currentRound;
 
-    // How often the next round's timeout is doubled. IncreaseBackoff and ResetBackoff change it without the lock.
+    // The number of doublings of the next round's timeout. IncreaseBackoff and ResetBackoff change it without the lock.
     private int backoffExponent;
+
+    // Votes have the same limit as appends: the longest election timeout.
+    private TimeSpan MaxTimeout => timings.AppendTimeout;
 
     /// <summary>Resets the timeouts to their initial values. Called when a leader is elected.</summary>
     public void ResetBackoff() => Volatile.Write(ref backoffExponent, 0);
@@ -64,6 +67,8 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
         }
     }
 
+    // DotNext does not announce a new round. It asks each member once per round, so a second request to the same
+    // member belongs to a new round.
     private Round JoinOrStartRound(ClusterMemberId member, long term, bool isPreVote)
     {
         lock (sync)
@@ -84,9 +89,9 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
         var backoffFactor = 1 << exponent;
         var initialTimeout = isPreVote ? timings.PreVoteTimeout : timings.VoteTimeout;
         var timeout = initialTimeout * backoffFactor;
-        if (timeout > timings.AppendTimeout)
+        if (timeout > MaxTimeout)
         {
-            timeout = timings.AppendTimeout;
+            timeout = MaxTimeout;
         }
 
         return new Round(term, isPreVote, exponent, timeout);
@@ -123,8 +128,6 @@ internal sealed class VoteRounds(RaftTimings timings, Func<int> getMemberCount)
 
         public TaskCompletionSource MajorityReached { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        // DotNext does not announce a new round. It asks each member once per round, so a second request to the same
-        // member belongs to a new round.
         public bool CanInclude(ClusterMemberId member, long term, bool isPreVote)
         {
             var isSameBallot = term == Term && isPreVote == IsPreVote;

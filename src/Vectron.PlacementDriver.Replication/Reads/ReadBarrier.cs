@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
@@ -16,7 +17,7 @@ namespace Vectron.PlacementDriver.Replication.Reads;
 internal sealed class ReadBarrier
 {
     private const int MaxCallersWithoutPause = 256;
-    private const int UnsharedReadsPerSample = 64;
+    private const int SingleNodeReadsPerSample = 64;
 
     // Marks this node's own reads in the metrics, as opposed to read index requests from followers.
     private const string RequesterTag = "here";
@@ -34,7 +35,7 @@ internal sealed class ReadBarrier
 
     private readonly RequestCoalescer<RoundResult> rounds;
 
-    private uint unsharedReadCount;
+    private uint singleNodeReadCount;
 
     public ReadBarrier(
         IConsensus node, ReplicatedPlacement placement, LeaderMonitor leaderMonitor, Func<string> getUnavailableReason, TimeProvider time)
@@ -65,8 +66,8 @@ internal sealed class ReadBarrier
         // If it is not the leader yet, the read joins a round after all.
         if (node.HasOneMember && await ProveLeadershipAsync() is { } readIndex)
         {
-            RecordUnsharedRead(startTimestamp);
-            return await WaitForStateAsync(readIndex);
+            RecordSingleNodeRead(startTimestamp);
+            return await WaitForCaughtUpStateAsync(readIndex);
         }
 
         while (true)
@@ -74,14 +75,14 @@ internal sealed class ReadBarrier
             // Do not pass the caller's token. That would register a cancellation callback for each caller, and there
             // can be thousands of callers.
             var round = await rounds.JoinAsync(CancellationToken.None);
-            if (round.StateAtReadIndex is { } stateTask)
+            if (round.HasReadIndex)
             {
-                return await stateTask;
+                return await round.CaughtUpStateTask;
             }
 
             // The round got no read index, so wait for a leader and try again.
             cancellationToken.ThrowIfCancellationRequested();
-            if (ProposalBatcher.HasLeaderWaitExpired(startTimestamp, deadline, time))
+            if (LeaderWait.HasExpired(startTimestamp, deadline, time))
             {
                 throw new ReplicationException(ReplicationFailure.Unavailable, getUnavailableReason());
             }
@@ -99,12 +100,12 @@ internal sealed class ReadBarrier
 
     // Records the metrics of a read that joined no round. Only a sample of these reads is timed, because timing costs
     // more than the proof of leadership. The counter only picks the sample, so it need not be thread-safe.
-    private void RecordUnsharedRead(long startTimestamp)
+    private void RecordSingleNodeRead(long startTimestamp)
     {
         var tag = ReplicationMetrics.Tag("asked_by", RequesterTag);
         ReplicationMetrics.Reads.Add(1, tag);
-        var isSampled = unsharedReadCount % UnsharedReadsPerSample == 0;
-        unsharedReadCount++;
+        var isSampled = singleNodeReadCount % SingleNodeReadsPerSample == 0;
+        singleNodeReadCount++;
         if (isSampled)
         {
             ReplicationMetrics.ReadIndexTime.Record(time.GetElapsedTime(startTimestamp).TotalSeconds, tag);
@@ -116,11 +117,11 @@ internal sealed class ReadBarrier
         var readIndex = node.IsLeader ? await ProveLeadershipAsync() : await RequestReadIndexAsync();
         if (readIndex is null)
         {
-            return new RoundResult(StateAtReadIndex: null);
+            return new RoundResult(CaughtUpStateTask: null);
         }
 
         // Do not await this task, so that the next round can start while entries are being applied.
-        return new RoundResult(WaitForStateAsync(readIndex.Value));
+        return new RoundResult(WaitForCaughtUpStateAsync(readIndex.Value));
     }
 
     private async Task<long?> RequestReadIndexAsync()
@@ -144,7 +145,8 @@ internal sealed class ReadBarrier
         }
     }
 
-    private async Task<PlacementSnapshot> WaitForStateAsync(long index)
+    // Returns the current state once the index is applied. That state may contain later entries too.
+    private async Task<PlacementSnapshot> WaitForCaughtUpStateAsync(long index)
     {
         var applyTask = node.WaitForApplyAsync(index, node.Lifetime);
         if (!applyTask.IsCompletedSuccessfully)
@@ -166,6 +168,9 @@ internal sealed class ReadBarrier
         return placement.Current;
     }
 
-    // The task is null if the round got no read index.
-    private readonly record struct RoundResult(Task<PlacementSnapshot>? StateAtReadIndex);
+    private readonly record struct RoundResult(Task<PlacementSnapshot>? CaughtUpStateTask)
+    {
+        [MemberNotNullWhen(true, nameof(CaughtUpStateTask))]
+        public bool HasReadIndex => CaughtUpStateTask is not null;
+    }
 }

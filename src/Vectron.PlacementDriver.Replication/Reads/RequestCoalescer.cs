@@ -7,9 +7,10 @@ namespace Vectron.PlacementDriver.Replication.Reads;
 /// so a caller always joins the next round, never the running round.
 /// </summary>
 /// <remarks>
-/// Callers resume in batches, one batch per thread, because scheduling each caller separately would cost as much as
-/// serving it. An optional pause between rounds keeps a busy machine from running too many rounds. If the pause is
-/// over and no round is running, a new caller starts a round at once.
+/// <para>A few callers form a batch and await the same task. One work item of the thread pool completes that task and
+/// then runs those callers in turn, because scheduling each caller separately would cost as much as serving it.</para>
+/// <para>An optional pause between rounds keeps a busy machine from running too many rounds. If the pause is over and
+/// no round is running, a new caller starts a round at once.</para>
 /// </remarks>
 /// <typeparam name="T">The result of a round.</typeparam>
 /// <param name="runRound">
@@ -24,13 +25,13 @@ namespace Vectron.PlacementDriver.Replication.Reads;
 /// The value of the metrics tag asked_by: "here" for this node's own reads, or "followers" for requests from followers.
 /// If this parameter is null, no metrics are recorded.
 /// </param>
-/// <param name="callerThreshold">The number of waiting callers that ends a pause early.</param>
+/// <param name="callersThatEndPause">The number of waiting callers that ends a pause early.</param>
 internal sealed class RequestCoalescer<T>(
     Func<Task<T>> runRound,
     Func<int, TimeSpan>? getPause = null,
     TimeProvider? time = null,
     string? requesterTag = null,
-    int callerThreshold = int.MaxValue)
+    int callersThatEndPause = int.MaxValue)
 {
     /// <summary>The batch size. It is small, so that a slow caller delays only a few others.</summary>
     private const int CallersPerBatch = 16;
@@ -48,7 +49,7 @@ internal sealed class RequestCoalescer<T>(
     private int servedCallerCount;
 
     // PauseAsync creates this source, and JoinAsync completes it to end the pause early.
-    private TaskCompletionSource? thresholdReached;
+    private TaskCompletionSource? pauseEndedEarly;
 
     // Whether RunAsync is running. The first caller starts it, and it ends when no caller is waiting.
     private bool isRunning;
@@ -64,12 +65,13 @@ internal sealed class RequestCoalescer<T>(
             waitingCallerCount++;
             if (needsNewBatch)
             {
+                // Without RunContinuationsAsynchronously, the callers run on the thread that completes their task.
                 nextRoundBatches.Add(new TaskCompletionSource<T>());
             }
 
-            if (waitingCallerCount == callerThreshold)
+            if (waitingCallerCount == callersThatEndPause)
             {
-                _ = thresholdReached?.TrySetResult();
+                _ = pauseEndedEarly?.TrySetResult();
             }
 
             resultTask = nextRoundBatches[^1].Task;
@@ -94,17 +96,17 @@ internal sealed class RequestCoalescer<T>(
                 var startTimestamp = Stopwatch.GetTimestamp();
                 var result = await runRound();
                 RecordMetrics(startTimestamp);
-                Complete(batches, batch => batch.SetResult(result));
+                CompleteEachOnThreadPool(batches, batch => batch.SetResult(result));
             }
             catch (OperationCanceledException cancelled)
             {
-                Complete(batches, batch => batch.SetCanceled(cancelled.CancellationToken));
+                CompleteEachOnThreadPool(batches, batch => batch.SetCanceled(cancelled.CancellationToken));
             }
 #pragma warning disable CA1031 // Any failure of a round goes to the callers that wait for it.
             catch (Exception failure)
 #pragma warning restore CA1031
             {
-                Complete(batches, batch => batch.SetException(failure));
+                CompleteEachOnThreadPool(batches, batch => batch.SetException(failure));
             }
 
             var pauseLength = getPause?.Invoke(servedCallerCount) ?? TimeSpan.Zero;
@@ -119,14 +121,14 @@ internal sealed class RequestCoalescer<T>(
     {
         lock (sync)
         {
-            if (waitingCallerCount >= callerThreshold)
+            if (waitingCallerCount >= callersThatEndPause)
             {
                 return Task.CompletedTask;
             }
 
-            thresholdReached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            pauseEndedEarly = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             var clock = time ?? TimeProvider.System;
-            return Task.WhenAny(thresholdReached.Task, Task.Delay(pauseLength, clock));
+            return Task.WhenAny(pauseEndedEarly.Task, Task.Delay(pauseLength, clock));
         }
     }
 
@@ -139,7 +141,8 @@ internal sealed class RequestCoalescer<T>(
         }
     }
 
-    private static void Complete(List<TaskCompletionSource<T>> batches, Action<TaskCompletionSource<T>> complete)
+    private static void CompleteEachOnThreadPool(
+        List<TaskCompletionSource<T>> batches, Action<TaskCompletionSource<T>> complete)
     {
         foreach (var batch in batches)
         {

@@ -14,8 +14,8 @@ public sealed class MemberSurveyTests
         const string Reason = "node 3 was refused: the certificate 'CN=n3' (serial 01) is valid from 2025-01-01 to 2025-12-31 only";
         var wrapped = new HttpRequestException("An exception occurred while invoking the PlaintextStreamFilter.", new AuthenticationException(Reason));
 
-        MemberSurvey.Describe(CreateRpcException(StatusCode.Internal, wrapped)).Should().Be(Reason);
-        MemberSurvey.Describe(CreateRpcException(StatusCode.Unavailable, wrapped)).Should().Be(Reason);
+        MemberSurvey.ExplainFailure(CreateRpcException(StatusCode.Internal, wrapped)).Should().Be(Reason);
+        MemberSurvey.ExplainFailure(CreateRpcException(StatusCode.Unavailable, wrapped)).Should().Be(Reason);
     }
 
     [Theory]
@@ -26,16 +26,18 @@ public sealed class MemberSurveyTests
     {
         var failure = CreateRpcException(StatusCode.Unavailable, new HttpRequestException("Name or service not known", new SocketException((int)error)));
 
-        MemberSurvey.Describe(failure).Should().Be("its host name cannot be resolved");
+        MemberSurvey.ExplainFailure(failure).Should().Be("its host name cannot be resolved");
         PeerCallFailure.FindMisconfiguration(failure).Should().StartWith("its host name cannot be resolved: correct the name");
     }
 
     [Fact]
     public void Describe_OtherErrors_SaysThatTheNodeDoesNotAnswerOrReturnsTheStatusDetail()
     {
-        MemberSurvey.Describe(CreateRpcException(StatusCode.Unavailable, new HttpRequestException("refused"))).Should().Be("does not answer");
-        MemberSurvey.Describe(CreateRpcException(StatusCode.DeadlineExceeded, null)).Should().Be("does not answer");
-        MemberSurvey.Describe(CreateRpcException(StatusCode.FailedPrecondition, null)).Should().Be("detail");
+        MemberSurvey.ExplainFailure(CreateRpcException(StatusCode.Unavailable, new HttpRequestException("refused")))
+            .Should().Be("does not answer");
+        MemberSurvey.ExplainFailure(CreateRpcException(StatusCode.DeadlineExceeded, null))
+            .Should().Be("does not answer");
+        MemberSurvey.ExplainFailure(CreateRpcException(StatusCode.FailedPrecondition, null)).Should().Be("detail");
     }
 
     // Both texts are errors from the first release, in which node 1 refuses a call from node 2.

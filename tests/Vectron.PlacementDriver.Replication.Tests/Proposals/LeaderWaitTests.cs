@@ -37,7 +37,8 @@ public sealed class LeaderWaitTests : IDisposable
         var startTimestamp = clock.GetTimestamp();
         clock.Advance(TimeSpan.FromMilliseconds(waitedMs));
 
-        ProposalBatcher.HasLeaderWaitExpired(startTimestamp, clock.GetUtcNow().UtcDateTime.AddMilliseconds(msUntilDeadline), clock).Should().Be(isExpired);
+        LeaderWait.HasExpired(startTimestamp, clock.GetUtcNow().UtcDateTime.AddMilliseconds(msUntilDeadline), clock)
+            .Should().Be(isExpired);
     }
 
     [Fact]

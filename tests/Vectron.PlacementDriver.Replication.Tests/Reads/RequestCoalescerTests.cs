@@ -50,7 +50,9 @@ public sealed class RequestCoalescerTests
     public async Task Join_WhenEnoughCallersWait_EndsThePauseBetweenRoundsEarly()
     {
         var roundCount = 0;
-        var coalescer = new RequestCoalescer<int>(() => Task.FromResult(++roundCount), _ => TimeSpan.FromHours(1), new FakeTimeProvider(), callerThreshold: 3);
+        var coalescer = new RequestCoalescer<int>(
+            () => Task.FromResult(++roundCount), _ => TimeSpan.FromHours(1), new FakeTimeProvider(),
+            callersThatEndPause: 3);
         await coalescer.JoinAsync(CancellationToken.None).WaitAsync(WaitTimeout);
 
         var results = await Task.WhenAll(Enumerable.Range(0, 3).Select(_ => coalescer.JoinAsync(CancellationToken.None))).WaitAsync(WaitTimeout);

@@ -3,10 +3,10 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Replication.Heartbeats;
 
 /// <summary>One worker as the replicated state has it, and as the <see cref="HeartbeatBuffer"/> has it.</summary>
-internal readonly record struct WorkerVersions(Worker Stored, Worker Buffered)
+internal readonly record struct StoredAndBufferedWorker(Worker Stored, Worker Buffered)
 {
     /// <summary>Whether the buffer has a later heartbeat than the state, and the state would still take it.</summary>
-    public bool HasHeartbeatToWrite
+    public bool HasLaterHeartbeatToWrite
     {
         get
         {
@@ -21,5 +21,5 @@ internal readonly record struct WorkerVersions(Worker Stored, Worker Buffered)
     /// Whether the state lacks any of the buffered heartbeat's data. That can be so even after the heartbeat was
     /// written, because most writes leave out minor changes of the load and the applied indexes.
     /// </summary>
-    public bool HasUnwrittenData => Stored.WithHeartbeatDataOf(Buffered) != Stored;
+    public bool HasAnyUnwrittenValue => Stored.WithHeartbeatDataOf(Buffered) != Stored;
 }

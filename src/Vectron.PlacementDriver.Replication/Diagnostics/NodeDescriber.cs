@@ -1,0 +1,49 @@
+using Vectron.PlacementDriver.Protocol.Peer.V1;
+using Vectron.PlacementDriver.Replication.Members;
+using Vectron.PlacementDriver.Replication.Raft;
+using Vectron.PlacementDriver.Replication.Storage;
+
+namespace Vectron.PlacementDriver.Replication.Diagnostics;
+
+/// <summary>Gives this node's answer to the <see cref="MemberSurvey"/> of any node.</summary>
+internal sealed class NodeDescriber(
+    RaftNode node, StatusReporter status, UnreachableLeaderMonitor unreachableLeader, ReplicationOptions options,
+    TimeProvider time)
+{
+    private readonly Volume disk = new(options.DataDirectory);
+
+    /// <summary>Builds this node's status response.</summary>
+    public DescribeResponse DescribeThisNode()
+    {
+        var localStatus = status.GetStatus();
+        var response = new DescribeResponse
+        {
+            Version = options.Version,
+            Role = localStatus.Role.ToString(),
+            Term = localStatus.Term,
+            LeaderNodeId = localStatus.LeaderNodeId,
+            LastIndex = localStatus.LastIndex,
+            CommitIndex = localStatus.CommitIndex,
+            AppliedIndex = localStatus.AppliedIndex,
+            SnapshotIndex = node.SnapshotIndex,
+            WaitingFor = localStatus.WaitingFor,
+            UnixMs = time.GetUtcNow().ToUnixTimeMilliseconds(),
+            DiskFreeBytes = disk.FreeBytes,
+            DiskTotalBytes = disk.TotalBytes,
+            MaxFeatureLevel = (uint)options.MaxFeatureLevel,
+            SlowDisk = node.Disk.SlowWritesMessage,
+            WantsNewLeader = unreachableLeader.WantsNewLeader,
+        };
+        if (options.GetCertificateExpiry is not null)
+        {
+            response.CertificateEndUnixMs = options.GetCertificateExpiry().ToUnixTimeMilliseconds();
+        }
+
+        if (options.GetOperatorNotices is not null)
+        {
+            response.Notices.AddRange(options.GetOperatorNotices());
+        }
+
+        return response;
+    }
+}
