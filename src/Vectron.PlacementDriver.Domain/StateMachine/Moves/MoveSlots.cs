@@ -9,16 +9,20 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// </summary>
 /// <param name="state">The state, which has a setting for each limit.</param>
 /// <param name="running">The moves in progress.</param>
-/// <param name="bypassed">Those of them that are stalled, if the new move may bypass them; otherwise null.</param>
+/// <param name="stalledToBypass">The stalled moves that the new move may bypass; null if there are none.</param>
 /// <param name="isOptional">Whether the new move is only for balance or placement rules.</param>
 /// <param name="reservesRepairSlots">Whether optional moves must leave room for repairs and drains.</param>
 internal readonly struct MoveSlots(
-    IPlacementState state, MovesInFlight running, MovesInFlight? bypassed, bool isOptional, bool reservesRepairSlots)
+    IPlacementState state,
+    MovesInFlight running,
+    MovesInFlight? stalledToBypass,
+    bool isOptional,
+    bool reservesRepairSlots)
 {
     /// <summary>Finds a limit without a free slot; null if there is none. An id of 0 stands for no worker.</summary>
     public CodedMessage? FindReachedLimit(ulong leaderId, ulong sourceId, Worker? target)
     {
-        var totalLimit = GetUsualLimit(state.Settings.MaxMoves, bypassed?.Total);
+        var totalLimit = AdjustLimit(state.Settings.MaxMoves, stalledToBypass?.Total);
         if (running.Total >= totalLimit)
         {
             return MessageCode.TooManyMoves.With(totalLimit);
@@ -42,7 +46,7 @@ internal readonly struct MoveSlots(
         return CheckWorkerLimit(target.Id) ?? CheckZoneLimit(target.Location);
     }
 
-    private int GetUsualLimit(int setting, int? bypassedCount)
+    private int AdjustLimit(int setting, int? stalledCount)
     {
         if (isOptional && reservesRepairSlots)
         {
@@ -50,11 +54,11 @@ internal readonly struct MoveSlots(
             return Math.Max(setting * 3 / 4, 1);
         }
 
-        if (bypassedCount is { } stalledCount)
+        if (stalledCount is not null)
         {
             // If stalled moves hold all of 4 slots, the new move gets a fifth. If it stalls too, the next gets a sixth,
             // and so on up to 8.
-            return Math.Clamp(stalledCount + 1, min: setting, max: 2 * setting);
+            return Math.Clamp(stalledCount.Value + 1, min: setting, max: 2 * setting);
         }
 
         return setting;
@@ -62,14 +66,14 @@ internal readonly struct MoveSlots(
 
     private CodedMessage? CheckWorkerLimit(ulong workerId)
     {
-        var limit = GetUsualLimit(state.Settings.MaxMovesPerWorker, bypassed?.CountForWorker(workerId));
+        var limit = AdjustLimit(state.Settings.MaxMovesPerWorker, stalledToBypass?.CountForWorker(workerId));
         var isReached = running.CountForWorker(workerId) >= limit;
         return isReached ? MessageCode.TooManyMovesOfWorker.With(workerId, limit) : null;
     }
 
     private CodedMessage? CheckZoneLimit(WorkerLocation location)
     {
-        var limit = GetUsualLimit(state.Settings.MaxMovesPerZone, bypassed?.CountIntoZone(location));
+        var limit = AdjustLimit(state.Settings.MaxMovesPerZone, stalledToBypass?.CountIntoZone(location));
         var isReached = running.CountIntoZone(location) >= limit;
         return isReached ? MessageCode.TooManyMovesIntoZone.With(location.Zone, limit) : null;
     }
@@ -81,30 +85,36 @@ internal readonly struct MoveSlots(
         return isReached ? MessageCode.TooManyMovesOfLeader.With(leaderId, limit) : null;
     }
 
-    // The limit per leader has extra slots, because one worker often leads all shards of a collection, and a move
-    // spends most of its time waiting for reports.
     private int GetLeaderLimit(ulong leaderId)
     {
         var setting = state.Settings.MaxMovesPerLeader;
-        var usualLimit = GetUsualLimit(setting, bypassed?.CountForLeader(leaderId));
         if (state.FeatureLevel < FeatureLevels.ExtraLeaderSlots)
         {
-            return usualLimit;
+            return AdjustLimit(setting, stalledToBypass?.CountForLeader(leaderId));
         }
 
-        var optionalMoves = running.CountOptionalForLeader(leaderId);
-        if (isOptional)
-        {
-            // The usual cut to three quarters is not needed, because repairs and drains get their own slots below.
-            // Each optional move that has added its target and is not stalled makes room for another. With a setting
-            // of 4 and two such moves, the limit is 6. It never exceeds 8.
-            var extraSlots = Math.Min(optionalMoves.PastAdding, setting);
-            return setting + extraSlots;
-        }
+        // A leader gets extra slots, because one worker often leads all shards of a collection, and a move spends most
+        // of its time waiting for reports.
+        return isOptional
+            ? GetLeaderLimitForOptionalMove(setting, leaderId)
+            : GetLeaderLimitForRepairOrDrain(setting, leaderId);
+    }
 
-        // Repairs and drains get their quarter on top of the optional moves. With a setting of 4 and six optional
-        // moves, the limit is at least 6 + 1.
+    // With a setting of 4, the limit is 4 at first. It is 6 once two optional moves have added their targets, and it
+    // never exceeds 8. No slots are reserved here, because repairs and drains get theirs on top.
+    private int GetLeaderLimitForOptionalMove(int setting, ulong leaderId)
+    {
+        var extraSlots = running.CountOptionalForLeader(leaderId).CountPastAddingAndNotStalled;
+        return setting + Math.Min(extraSlots, setting);
+    }
+
+    // A quarter of the setting is always available on top of the optional moves. With a setting of 4 and six optional
+    // moves, the limit is at least 6 + 1.
+    private int GetLeaderLimitForRepairOrDrain(int setting, ulong leaderId)
+    {
+        var adjustedLimit = AdjustLimit(setting, stalledToBypass?.CountForLeader(leaderId));
+        var optionalCount = running.CountOptionalForLeader(leaderId).Count;
         var quarterRoundedUp = (setting + 3) / 4;
-        return Math.Max(usualLimit, optionalMoves.All + quarterRoundedUp);
+        return Math.Max(adjustedLimit, optionalCount + quarterRoundedUp);
     }
 }

@@ -10,6 +10,7 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// Counts the moves in progress by worker, leader and zone. <see cref="MoveSlots"/> compares these counts with the
 /// limits on concurrent moves. Not thread-safe.
 /// </summary>
+/// <remarks>A move is <em>optional</em> if it is only for balance or placement rules.</remarks>
 public sealed class MovesInFlight
 {
     private readonly IPlacementState state;
@@ -18,10 +19,12 @@ public sealed class MovesInFlight
     private readonly SortedDictionary<ulong, OptionalMoveCounts> optionalMovesByLeader = [];
     private readonly SortedDictionary<WorkerLocation, int> movesByTargetZone;
     private readonly SortedSet<ulong> slowTargetIds = [];
+
+    // Whether optional moves must leave room for repairs and drains. MoveSlots applies this.
     private readonly bool reservesRepairSlots;
 
     // The same counts for the stalled moves alone; null if no move is stalled.
-    private MovesInFlight? stalled;
+    private MovesInFlight? stalledMoves;
 
     private MovesInFlight(IPlacementState state, bool reservesRepairSlots)
     {
@@ -35,7 +38,7 @@ public sealed class MovesInFlight
 
     /// <summary>Counts the moves in progress in a state.</summary>
     /// <param name="state">The state.</param>
-    /// <param name="reservesRepairSlots">Whether moves for balance and rules must leave room for repairs and drains at every limit.</param>
+    /// <param name="reservesRepairSlots">Whether optional moves must leave room for repairs and drains.</param>
     public static MovesInFlight Of(IPlacementState state, bool reservesRepairSlots = false)
     {
         var moves = new MovesInFlight(state, reservesRepairSlots);
@@ -43,7 +46,7 @@ public sealed class MovesInFlight
         {
             if (state.FindShard(id) is { Move: { } move } shard)
             {
-                moves.AddRunning(shard, move);
+                moves.AddFromState(shard, move);
             }
         }
 
@@ -78,7 +81,7 @@ public sealed class MovesInFlight
     /// <summary>Whether a stalled move is waiting for this worker.</summary>
     internal bool IsSlowTarget(ulong workerId) => slowTargetIds.Contains(workerId);
 
-    /// <summary>Counts the moves for balance or placement rules among the shards that a worker leads.</summary>
+    /// <summary>Counts the optional moves among the shards that a worker leads.</summary>
     internal OptionalMoveCounts CountOptionalForLeader(ulong leaderId) =>
         optionalMovesByLeader.GetValueOrDefault(leaderId);
 
@@ -90,12 +93,12 @@ public sealed class MovesInFlight
     /// <returns>The limit that is reached; null if there is none.</returns>
     internal CodedMessage? FindReachedLimit(MoveKind? kind, ulong leaderId = 0, ulong sourceId = 0, Worker? target = null)
     {
-        var bypassed = MayBypassStalledMoves(kind, target) ? stalled : null;
-        var slots = new MoveSlots(state, running: this, bypassed, IsOptional(kind), reservesRepairSlots);
+        var stalledToBypass = MayBypassStalledMoves(kind, target) ? stalledMoves : null;
+        var slots = new MoveSlots(state, running: this, stalledToBypass, IsOptional(kind), reservesRepairSlots);
         return slots.FindReachedLimit(leaderId, sourceId, target);
     }
 
-    /// <summary>Counts the slots that a move holds, and assumes that its replicas have yet to move.</summary>
+    /// <summary>Counts a move that has just been planned or begun, so its replicas have yet to move.</summary>
     internal void Add(Shard shard, MoveKind kind, ulong sourceId, ulong targetId) =>
         AddToCounts(shard, kind, sourceId, targetId, isLeaving: sourceId != 0, isArriving: targetId != 0);
 
@@ -114,7 +117,7 @@ public sealed class MovesInFlight
         return target is null || !IsSlowTarget(target.Id);
     }
 
-    private void AddRunning(Shard shard, ShardMove move)
+    private void AddFromState(Shard shard, ShardMove move)
     {
         // A replica is leaving while the source's assignment list still has it, and arriving until the target's has it.
         var isLeaving = shard.IsHost(move.SourceId);
@@ -122,10 +125,8 @@ public sealed class MovesInFlight
         AddToCounts(shard, move.Kind, move.SourceId, move.TargetId, isLeaving, isArriving);
         if (state.FeatureLevel >= FeatureLevels.RepairsFirst && StalledMoves.IsStalled(state, move))
         {
-            // A stalled move is also counted in a second set, which tells MoveSlots how many slots such moves hold. Add
-            // may overstate the leaving and arriving replicas here, but MoveSlots does not read those counts.
-            stalled ??= new MovesInFlight(state, reservesRepairSlots: false);
-            stalled.Add(shard, move.Kind, move.SourceId, move.TargetId);
+            stalledMoves ??= new MovesInFlight(state, reservesRepairSlots: false);
+            stalledMoves.AddToCounts(shard, move.Kind, move.SourceId, move.TargetId, isLeaving, isArriving);
             if (StalledMoves.WaitsForTarget(state, shard))
             {
                 slowTargetIds.Add(move.TargetId);
@@ -156,16 +157,16 @@ public sealed class MovesInFlight
     private void AddOptionalMove(Shard shard)
     {
         var counts = CountOptionalForLeader(shard.LeaderId);
-        counts.All++;
-        if (IsProgressingPastAdding(shard.Move))
+        counts.Count++;
+        if (IsPastAddingAndNotStalled(shard.Move))
         {
-            counts.PastAdding++;
+            counts.CountPastAddingAndNotStalled++;
         }
 
         optionalMovesByLeader[shard.LeaderId] = counts;
     }
 
-    private bool IsProgressingPastAdding(ShardMove? move) => move switch
+    private bool IsPastAddingAndNotStalled(ShardMove? move) => move switch
     {
         null => false, // The move has not begun yet.
         { Phase: MovePhase.Starting or MovePhase.Adding } => false,
@@ -212,7 +213,7 @@ public sealed class MovesInFlight
     private record struct WorkerCounts(int Moves, int Leaving, int Arriving, ReplicaSize IncomingSize);
 
     /// <summary>The optional moves of one leader.</summary>
-    /// <param name="All">The number of these moves.</param>
-    /// <param name="PastAdding">How many of them have added their target and are not stalled.</param>
-    internal record struct OptionalMoveCounts(int All, int PastAdding);
+    /// <param name="Count">The number of these moves.</param>
+    /// <param name="CountPastAddingAndNotStalled">How many of them have added their target and are not stalled.</param>
+    internal record struct OptionalMoveCounts(int Count, int CountPastAddingAndNotStalled);
 }
