@@ -8,18 +8,18 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// </summary>
 internal static class EpochPublication
 {
-    // Shard.Published holds only an older membership. While it is null, gateways get the newest.
-    private const Membership? Newest = null;
-
-    /// <summary>Returns the shard with the membership to publish after a heartbeat of its leader.</summary>
-    public static Shard Update(Shard shard, ulong leaderId, ulong reportedEpoch)
+    /// <summary>
+    /// Returns the shard after a heartbeat of its leader. The result has the membership to publish, and notes that this
+    /// leader was sent the newest epoch.
+    /// </summary>
+    public static Shard AfterLeaderHeartbeat(Shard shard, ulong leaderId, ulong reportedEpoch)
     {
         var move = shard.Move!;
-        var wasNewestEpochSentToLeader = move.ServedLeaderId == leaderId;
-        if (!wasNewestEpochSentToLeader)
+        if (!move.WasNewestEpochSentTo(leaderId))
         {
             // The response to this heartbeat delivers the newest epoch, so gateways can have it at once.
-            return shard with { Published = Newest, Move = move with { ServedLeaderId = leaderId } };
+            var moveWithEpochSent = move with { ServedLeaderId = leaderId };
+            return shard with { Published = Shard.CurrentMembership, Move = moveWithEpochSent };
         }
 
         // A heartbeat without an epoch does not show whether the earlier response arrived.
@@ -34,11 +34,12 @@ internal static class EpochPublication
             return shard with { Published = FindMembership(move, reportedEpoch) };
         }
 
-        return shard with { Published = Newest };
+        return shard with { Published = Shard.CurrentMembership };
     }
 
     // The move's earlier memberships are sorted by epoch. Among the epochs 4 and 6, a search for 5 finds 4. A search
-    // for 3 falls back to the oldest, which is also 4. Without earlier memberships, the result is Newest.
+    // for 3 falls back to the oldest, which is also 4. Without earlier memberships, the result is null, which
+    // stands for the current membership.
     private static Membership? FindMembership(ShardMove move, ulong epoch)
     {
         var found = move.Earlier.FirstOrDefault();

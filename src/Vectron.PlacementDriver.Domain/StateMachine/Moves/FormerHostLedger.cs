@@ -4,15 +4,24 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>
-/// Records the workers that a move has taken a shard from. A former host that was a member of the group can never get
-/// the shard again. Any other is barred only for a cooldown.
+/// Records the workers that a move has taken a shard from. Each method marks the worker's assignment list as changed,
+/// and returns the shard with the worker as its newest former host.
 /// </summary>
 internal static class FormerHostLedger
 {
-    /// <summary>
-    /// Marks the worker's assignment list as changed, and returns the shard with the worker as its newest former host.
-    /// </summary>
-    public static Shard Add(PlacementDraft draft, Shard shard, ulong workerId, bool wasMember)
+    /// <summary>Records a worker that was a member of the group. It can never get the shard again.</summary>
+    public static Shard AddFormerMember(PlacementDraft draft, Shard shard, ulong workerId) =>
+        Add(draft, shard, workerId, wasMember: true, draft.ClockUnixMs);
+
+    /// <summary>Records a target that never joined the group. If it is barred, it must wait for a cooldown.</summary>
+    public static Shard AddFormerTarget(PlacementDraft draft, Shard shard, ulong workerId, bool isBarred)
+    {
+        // A cooldown that began at time 0 is already over.
+        var cooldownSinceUnixMs = isBarred ? draft.ClockUnixMs : 0;
+        return Add(draft, shard, workerId, wasMember: false, cooldownSinceUnixMs);
+    }
+
+    private static Shard Add(PlacementDraft draft, Shard shard, ulong workerId, bool wasMember, long unixMs)
     {
         draft.MarkListChanged(workerId);
         var address = draft.FindWorker(workerId)?.RaftAddress ?? "";
@@ -23,23 +32,6 @@ internal static class FormerHostLedger
             retainedHosts = retainedHosts.RemoveAll(host => host.WorkerId == workerId && !host.WasMember);
         }
 
-        return shard with
-        {
-            FormerHosts = retainedHosts.Add(new FormerHost(workerId, address, wasMember, draft.ClockUnixMs)),
-        };
-    }
-
-    /// <summary>Ends the cooldown of the shard's newest former host.</summary>
-    public static void UnbarNewest(PlacementDraft draft, ulong shardId)
-    {
-        if (draft.FindShard(shardId) is not { FormerHosts.IsEmpty: false } shard)
-        {
-            return;
-        }
-
-        // The cooldown counts from UnixMs, so a time of 0 ends it.
-        var lastPosition = shard.FormerHosts.Length - 1;
-        var unbarred = shard.FormerHosts[lastPosition] with { UnixMs = 0 };
-        draft.Put(shard with { FormerHosts = shard.FormerHosts.SetItem(lastPosition, unbarred) });
+        return shard with { FormerHosts = retainedHosts.Add(new FormerHost(workerId, address, wasMember, unixMs)) };
     }
 }

@@ -7,6 +7,10 @@ using Vectron.PlacementDriver.Domain.Upgrades;
 namespace Vectron.PlacementDriver.Domain.Moves;
 
 /// <summary>Checks whether the members of a shard's group are ready for a move to add or remove a member.</summary>
+/// <remarks>
+/// The checks ask three things about a member: whether it counts as live, whether it counts as taking part, and whether
+/// it has reported in the move's current phase.
+/// </remarks>
 internal static class GroupReadiness
 {
     /// <summary>Names a replica that is not ready for the target to be added; null if all are ready.</summary>
@@ -14,7 +18,7 @@ internal static class GroupReadiness
     {
         foreach (var replicaId in shard.Replicas)
         {
-            var isKnownToRun = IsLiveAndRecentlyHeard(state, shard, replicaId) && move.IsReportedRunningBy(replicaId);
+            var isKnownToRun = CountsAsLive(state, shard, replicaId) && move.IsReportedRunningBy(replicaId);
             if (!isKnownToRun)
             {
                 return MessageCode.ReplicaSilent.With(replicaId);
@@ -30,7 +34,7 @@ internal static class GroupReadiness
         return null;
     }
 
-    private static bool IsLiveAndRecentlyHeard(IPlacementState state, Shard shard, ulong workerId)
+    private static bool CountsAsLive(IPlacementState state, Shard shard, ulong workerId)
     {
         if (!state.IsLive(shard, workerId))
         {
@@ -73,7 +77,7 @@ internal static class GroupReadiness
         var count = 0;
         foreach (var id in shard.Replicas)
         {
-            if (id != sourceId && IsLiveAndRecentlyHeard(state, shard, id))
+            if (id != sourceId && CountsAsLive(state, shard, id))
             {
                 count++;
             }
@@ -105,7 +109,8 @@ internal static class GroupReadiness
         }
 
         var remainingCount = shard.Replicas.Length - 1;
-        var takingPartCount = state.GetReplicas(shard).Count(replica => replica.TakesPart, exceptId: move.SourceId);
+        var takingPartCount = state.GetReplicas(shard)
+            .Count(replica => CountsAsTakingPart(replica), exceptId: move.SourceId);
         return IsMajority(takingPartCount, remainingCount)
             ? null
             : MessageCode.TooFewTakePart.With(takingPartCount, remainingCount, move.SourceId);
@@ -122,15 +127,15 @@ internal static class GroupReadiness
         }
 
         var remainingCount = shard.Replicas.Length - 1;
-        var heardCount = state.GetReplicas(shard).Count(WasHeardInThisPhase, exceptId: move.SourceId);
+        var heardCount = state.GetReplicas(shard)
+            .Count(other => CountsAsTakingPart(other) && HasReportedInPhase(other, move), exceptId: move.SourceId);
         return IsMajority(heardCount, remainingCount)
             ? null
             : MessageCode.MembersNotHeardSinceMove.With(heardCount, remainingCount, move.SourceId);
-
-        bool WasHeardInThisPhase(Replica replica) => CountsAsTakingPart(replica)
-            && replica.Worker!.LastHeartbeatUnixMs >= move.PhaseSinceUnixMs
-            && move.IsReportedRunningBy(replica.WorkerId);
     }
+
+    private static bool HasReportedInPhase(in Replica replica, ShardMove move) =>
+        replica.Worker!.LastHeartbeatUnixMs >= move.PhaseSinceUnixMs && move.IsReportedRunningBy(replica.WorkerId);
 
     // The shard must keep as many live replicas as it had when the move began, up to its replication factor.
     private static CodedMessage? FindRedundancyObstacle(Shard shard, ShardMove move, int otherLiveCount)
@@ -157,9 +162,10 @@ internal static class GroupReadiness
             }
 
             var uptimeMs = state.ClockUnixMs - worker.RegisteredUnixMs;
-            if (uptimeMs < requiredUptimeMs && !move.HasReachedCatchUpGoal(id))
+            var hasStartedRecently = uptimeMs < requiredUptimeMs;
+            if (hasStartedRecently && !move.HasReachedCatchUpGoal(id))
             {
-                // This worker started recently, and has not yet shown that it has caught up.
+                // The message reads "worker 2 started 5 s ago and has yet to show that it has caught up".
                 return MessageCode.NewcomerUnproven.With(id, uptimeMs / 1000);
             }
         }

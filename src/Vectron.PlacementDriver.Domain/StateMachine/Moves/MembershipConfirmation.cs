@@ -18,8 +18,8 @@ internal static class MembershipConfirmation
         var confirmed = shard with { ConfigChangeId = membership.ConfigChangeId };
         if (move.Phase == MovePhase.Adding)
         {
-            // The leader has confirmed the current members, so the earlier memberships can be discarded.
-            MoveSteps.EnterPhase(draft, confirmed with { Move = move with { Earlier = [] } }, MovePhase.CatchingUp);
+            var updated = confirmed with { Move = move.WithoutEarlierMemberships() };
+            MoveSteps.EnterPhase(draft, updated, MovePhase.CatchingUp);
         }
         else if (move.Phase == MovePhase.Removing && ConfirmsSourceLeft(move, leaderId, membership))
         {
@@ -40,10 +40,10 @@ internal static class MembershipConfirmation
             return false;
         }
 
-        // A worker reads the member list before the epoch, so a heartbeat's list may be older than its epoch. Only an
-        // epoch from an earlier heartbeat counts. The move's evidence does not include this heartbeat yet.
-        var hasLeaderReportedCurrentEpoch = shard.Move!.GetEvidence(leaderId).ShownEpoch >= shard.Epoch;
-        if (!hasLeaderReportedCurrentEpoch)
+        // The move's evidence is still that of earlier heartbeats. The epoch in this heartbeat must not count: a worker
+        // reads its member list before its epoch, so the list may be older than that epoch.
+        var hadLeaderReportedEpochEarlier = shard.Move!.GetEvidence(leaderId).ShownEpoch >= shard.Epoch;
+        if (!hadLeaderReportedEpochEarlier)
         {
             return false;
         }

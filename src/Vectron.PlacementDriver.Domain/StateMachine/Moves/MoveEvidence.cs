@@ -1,3 +1,4 @@
+using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Messages;
 using Vectron.PlacementDriver.Domain.Shards;
@@ -39,8 +40,7 @@ internal static class MoveEvidence
 
             var noEvidence = new ReplicaEvidence(worker.Id, ShownEpoch: 0, AppliedIndex: 0, RunningSinceUnixMs: 0);
             var clearedMove = move.WithEvidence(noEvidence);
-            var wasNewestEpochSentToWorker = move.ServedLeaderId == worker.Id;
-            if (wasNewestEpochSentToWorker)
+            if (move.WasNewestEpochSentTo(worker.Id))
             {
                 // Only the worker's previous process got the epoch, so the epoch counts as unsent again.
                 clearedMove = clearedMove with { ServedLeaderId = 0 };
@@ -48,6 +48,27 @@ internal static class MoveEvidence
 
             draft.Put(shard with { Move = clearedMove });
         }
+    }
+
+    /// <summary>Returns a shard's move, if any, as it must be stored together with a new leader.</summary>
+    /// <remarks>
+    /// <see cref="ShardMove.SentVectors"/> says that every snapshot for the target has included the vectors. A new
+    /// leader may send another snapshot, so the flag stays true only if that leader can send all vectors too.
+    /// </remarks>
+    public static ShardMove? GetMoveUnderNewLeader(PlacementDraft draft, Shard shard, ulong newLeaderId)
+    {
+        if (shard.Move is not { SentVectors: true } move)
+        {
+            return shard.Move;
+        }
+
+        // A target that becomes the leader has caught up, and needs no further snapshot.
+        if (move.TargetId == newLeaderId)
+        {
+            return move;
+        }
+
+        return move with { SentVectors = CopyProof.CanSendAllVectors(draft, shard, newLeaderId) };
     }
 
     private static void ApplyReport(PlacementDraft draft, Shard shard, Worker worker, ShardReport report)
@@ -67,7 +88,7 @@ internal static class MoveEvidence
             TargetCatchUp.Track(draft, shard.Id, worker.Id);
         }
 
-        StartDueMembershipChange(draft, shard.Id, worker.Id, isLeader);
+        TakeDueStep(draft, shard.Id, worker.Id, isLeader);
     }
 
     private static void RecordEvidence(
@@ -82,7 +103,7 @@ internal static class MoveEvidence
         var updated = shard with { Move = move.WithEvidence(evidence) };
         if (isLeader)
         {
-            updated = EpochPublication.Update(updated, workerId, report.Progress.ShardEpoch);
+            updated = EpochPublication.AfterLeaderHeartbeat(updated, workerId, report.Progress.ShardEpoch);
         }
 
         draft.Put(updated);
@@ -90,7 +111,8 @@ internal static class MoveEvidence
 
     private static ReplicaEvidence MergeReport(ReplicaEvidence previous, ShardReport report, long nowUnixMs)
     {
-        var merged = previous with { ShownEpoch = Math.Max(previous.ShownEpoch, report.Progress.ShardEpoch) };
+        var highestEpoch = Math.Max(previous.ShownEpoch, report.Progress.ShardEpoch);
+        var merged = previous with { ShownEpoch = highestEpoch };
         var reportsIndex = report.Progress.AppliedIndex != 0;
         if (reportsIndex)
         {
@@ -106,20 +128,26 @@ internal static class MoveEvidence
         return wasRunning ? merged : merged with { RunningSinceUnixMs = nowUnixMs };
     }
 
-    private static void StartDueMembershipChange(PlacementDraft draft, ulong shardId, ulong workerId, bool isLeader)
+    private static void TakeDueStep(PlacementDraft draft, ulong shardId, ulong workerId, bool isLeader)
     {
         if (draft.FindShard(shardId) is not { Move: { } move } shard)
         {
             return;
         }
 
-        if (move.Phase == MovePhase.Starting && MayChangeMembership(draft, shard, isLeader))
+        switch (move.Phase)
         {
-            MoveSteps.AddTarget(draft, shard);
-        }
-        else if (move.Phase == MovePhase.RemovalDue)
-        {
-            AdvanceDueRemoval(draft, shard, workerId, isLeader);
+            case MovePhase.Starting when MayChangeMembership(draft, shard, isLeader):
+                MoveSteps.AddTarget(draft, shard);
+                break;
+            case MovePhase.RemovalDue when IsDeadSourceBack(draft, shard, move, workerId):
+                MoveSteps.End(draft, shard, isCompleted: false, MessageCode.ReplacedWorkerBack.With());
+                break;
+            case MovePhase.RemovalDue:
+                AdvanceDueRemoval(draft, shard, isLeader);
+                break;
+            default:
+                break;
         }
     }
 
@@ -128,19 +156,13 @@ internal static class MoveEvidence
     private static bool MayChangeMembership(PlacementDraft draft, Shard shard, bool isLeader) =>
         isLeader && MoveObstacle.Find(draft, shard) is null;
 
-    private static void AdvanceDueRemoval(PlacementDraft draft, Shard shard, ulong workerId, bool isLeader)
+    // A move that removes first assumes that its source is dead.
+    private static bool IsDeadSourceBack(PlacementDraft draft, Shard shard, ShardMove move, ulong reporterId) =>
+        move.RemovesFirst && reporterId == move.SourceId && draft.IsLive(shard, reporterId);
+
+    private static void AdvanceDueRemoval(PlacementDraft draft, Shard shard, bool isLeader)
     {
-        var move = shard.Move!;
-
-        // A move that removes first assumes that its source is dead. If the source reports and is live, the move ends.
-        var wasPresumedDead = move.RemovesFirst && workerId == move.SourceId;
-        if (wasPresumedDead && draft.IsLive(shard, workerId))
-        {
-            MoveSteps.End(draft, shard, isCompleted: false, MessageCode.ReplacedWorkerBack.With());
-            return;
-        }
-
-        var updated = RouteGrace.Update(draft, shard);
+        var updated = RouteGrace.UpdateAndPut(draft, shard);
         if (MayChangeMembership(draft, updated, isLeader))
         {
             MoveSteps.RemoveSource(draft, updated);

@@ -5,10 +5,10 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <summary>Readable names of moves.</summary>
 public static class MoveName
 {
-    /// <summary>The name of a move kind.</summary>
-    public static string Of(MoveKind kind) => ToMessageCode(kind).With();
+    /// <summary>The name of a move kind, as plain text.</summary>
+    public static string Of(MoveKind kind) => ToMessage(kind).ToString();
 
-    /// <summary>The name of a move phase.</summary>
+    /// <summary>The name of a move phase, as plain text.</summary>
     public static string Of(MovePhase phase) => phase switch
     {
         MovePhase.Starting => "starting",
@@ -24,7 +24,7 @@ public static class MoveName
     /// <summary>Names a move. A source or target id of 0 means that the move has no such worker.</summary>
     public static CodedMessage Of(ulong shardId, MoveKind kind, ulong sourceId, ulong targetId)
     {
-        var name = ToMessageCode(kind).With();
+        var name = ToMessage(kind);
         return (sourceId, targetId) switch
         {
             (0, 0) => MessageCode.MoveOfShard.With(name, shardId),
@@ -34,13 +34,13 @@ public static class MoveName
         };
     }
 
-    private static MessageCode ToMessageCode(MoveKind kind) => kind switch
+    private static CodedMessage ToMessage(MoveKind kind) => kind switch
     {
-        MoveKind.Repair => MessageCode.MoveKindRepair,
-        MoveKind.FillUp => MessageCode.MoveKindFillUp,
-        MoveKind.Drain => MessageCode.MoveKindDrain,
-        MoveKind.Rule => MessageCode.MoveKindRule,
-        MoveKind.Trim => MessageCode.MoveKindTrim,
-        _ => MessageCode.MoveKindRebalance,
+        MoveKind.Repair => MessageCode.MoveKindRepair.With(),
+        MoveKind.FillUp => MessageCode.MoveKindFillUp.With(),
+        MoveKind.Drain => MessageCode.MoveKindDrain.With(),
+        MoveKind.Rule => MessageCode.MoveKindRule.With(),
+        MoveKind.Trim => MessageCode.MoveKindTrim.With(),
+        _ => MessageCode.MoveKindRebalance.With(),
     };
 }

@@ -11,10 +11,11 @@ public static class MoveObstacle
 {
     /// <summary>Finds what blocks the next step of a move.</summary>
     /// <param name="state">The state.</param>
-    /// <param name="shard">A shard of that state with a move in progress.</param>
+    /// <param name="shard">A shard of that state.</param>
     /// <returns>
-    /// The reason; null if the next heartbeat from the shard's leader will trigger the step. In the Adding, CatchingUp
-    /// and Removing phases, the move is waiting for a worker's report, so there is always a reason.
+    /// The obstacle; null if the next heartbeat from the shard's leader will trigger the step. Only the phases Starting
+    /// and RemovalDue can give null. In the other phases, the move waits for a worker's report. For a shard without a
+    /// move, the message says so.
     /// </returns>
     public static CodedMessage? Find(IPlacementState state, Shard shard)
     {
@@ -28,7 +29,7 @@ public static class MoveObstacle
             MovePhase.Starting => ObsoleteMoves.FindReason(state, shard) ?? FindAddObstacle(state, shard, move),
             MovePhase.Adding => MessageCode.WaitsForMember.With(shard.LeaderId, move.TargetId, shard.Epoch),
             MovePhase.CatchingUp => DescribeCatchUp(move),
-            MovePhase.RemovalDue => FindRemovalRisk(state, shard, move)
+            MovePhase.RemovalDue => RemovalRisk.Find(state, shard, move)
                 ?? RouteGrace.FindObstacle(state, shard, move)
                 ?? FindLeaderObstacle(state, shard),
 
@@ -69,92 +70,6 @@ public static class MoveObstacle
 
         var targetIndex = move.GetEvidence(move.TargetId).AppliedIndex;
         return MessageCode.CatchUpProgress.With(move.TargetId, targetIndex, move.CatchUpGoal);
-    }
-
-    /// <summary>Explains why removing the source now could cost the shard its majority or its data; null if it is safe.</summary>
-    internal static CodedMessage? FindRemovalRisk(IPlacementState state, Shard shard, ShardMove move)
-    {
-        var replicas = shard.Replicas;
-        if (!replicas.Contains(move.SourceId) || replicas.Length == 1)
-        {
-            // The source has no replica of this shard, or has the only one.
-            return MessageCode.NoReplicaToSpare.With(move.SourceId);
-        }
-
-        var isSourceLive = state.IsLive(shard, move.SourceId);
-        return FindSourceObstacle(state, shard, move, isSourceLive)
-            ?? GroupReadiness.FindObstacleToRemoving(state, shard, move, isSourceLive);
-    }
-
-    private static CodedMessage? FindSourceObstacle(
-        IPlacementState state, Shard shard, ShardMove move, bool isSourceLive)
-    {
-        if (move.RemovesFirst && !state.IsDead(shard, move.SourceId))
-        {
-            // Only a dead source may be removed before its replacement is added.
-            return isSourceLive
-                ? MessageCode.SourceBack.With(move.SourceId)
-                : MessageCode.SourceNotDown.With(move.SourceId);
-        }
-
-        if (!isSourceLive)
-        {
-            var witnessId = FindLivenessWitness(state, move.SourceId);
-            if (witnessId != 0)
-            {
-                // Another worker still follows the source as a leader, so the source is only cut off from the driver.
-                return MessageCode.SourceCutOff.With(witnessId, move.SourceId);
-            }
-        }
-
-        return null;
-    }
-
-    /// <summary>
-    /// Checks whether a silent worker is still running, by looking for a witness. A witness is a live replica that
-    /// reports the silent worker as its shard's leader. If there is a witness, the silent worker has merely lost
-    /// contact with the driver. That worker still serves all its shards, including those that it does not lead.
-    /// </summary>
-    /// <returns>
-    /// The witness's worker id; 0 if there is no witness. Also 0 if the given worker is not silent or is retired.
-    /// </returns>
-    internal static ulong FindLivenessWitness(IPlacementState state, ulong workerId)
-    {
-        if (state.FindWorker(workerId) is not { Healthy: false, IsRetired: false } worker)
-        {
-            return 0;
-        }
-
-        foreach (var id in worker.Shards)
-        {
-            var shard = state.FindShard(id);
-            if (shard is null || shard.LeaderId != workerId)
-            {
-                continue;
-            }
-
-            var witnessId = FindWitnessInShard(state, shard, leaderId: workerId);
-            if (witnessId != 0)
-            {
-                return witnessId;
-            }
-        }
-
-        return 0;
-    }
-
-    private static ulong FindWitnessInShard(IPlacementState state, Shard shard, ulong leaderId)
-    {
-        foreach (var replica in state.GetReplicas(shard))
-        {
-            var isLiveFollower = replica.WorkerId != leaderId && replica.IsLive;
-            if (isLiveFollower && replica.LeaderView == leaderId)
-            {
-                return replica.WorkerId;
-            }
-        }
-
-        return 0;
     }
 
     // The shard's leader carries out a membership change, and learns of it from its assignment list.
@@ -201,5 +116,50 @@ public static class MoveObstacle
         }
 
         return count;
+    }
+
+    /// <summary>
+    /// Finds a live replica that still names a silent worker as its shard's leader. Such a follower shows that the
+    /// silent worker has merely lost contact with the driver. That worker still serves all its shards, including those
+    /// that it does not lead.
+    /// </summary>
+    /// <returns>The follower's worker id; 0 for none. Only a silent worker that is not retired can have one.</returns>
+    internal static ulong FindLivenessWitness(IPlacementState state, ulong workerId)
+    {
+        if (state.FindWorker(workerId) is not { Healthy: false, IsRetired: false } worker)
+        {
+            return 0;
+        }
+
+        foreach (var id in worker.Shards)
+        {
+            var shard = state.FindShard(id);
+            if (shard is null || shard.LeaderId != workerId)
+            {
+                continue;
+            }
+
+            var followerId = FindLiveFollower(state, shard, leaderId: workerId);
+            if (followerId != 0)
+            {
+                return followerId;
+            }
+        }
+
+        return 0;
+    }
+
+    private static ulong FindLiveFollower(IPlacementState state, Shard shard, ulong leaderId)
+    {
+        foreach (var replica in state.GetReplicas(shard))
+        {
+            var isLiveFollower = replica.WorkerId != leaderId && replica.IsLive;
+            if (isLiveFollower && replica.LeaderView == leaderId)
+            {
+                return replica.WorkerId;
+            }
+        }
+
+        return 0;
     }
 }

@@ -52,9 +52,8 @@ internal static class MoveSteps
     public static void AddTarget(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
-
-        // Like every replica, the target gets a view of the leader. Its copy starts out unproven.
-        var updated = ShardLeadership.AddView(shard).WithUnprovenCopy(draft, move.TargetId);
+        var updated = ShardLeadership.AddView(shard);
+        updated = updated.WithUnprovenCopy(draft, move.TargetId);
         if (draft.FeatureLevel >= FeatureLevels.CompleteCopies)
         {
             // SentVectors means that the target is certain to receive all vectors. This requires the target to
@@ -92,8 +91,9 @@ internal static class MoveSteps
     {
         var sourceId = shard.Move!.SourceId;
 
-        // Views are in the order of the replicas. The leaving source's view follows them, until ReleaseSource drops it.
-        var updated = ShardLeadership.MoveViewToEnd(shard, sourceId).WithoutCopy(sourceId);
+        // The source keeps its view until ReleaseSource. If B leaves [A, B, C], the views are those of [A, C, B].
+        var updated = ShardLeadership.MoveViewToEnd(shard, sourceId);
+        updated = updated.WithoutCopy(sourceId);
         ChangeMembership(draft, updated, shard.Replicas.Remove(sourceId), MovePhase.Removing);
     }
 
@@ -102,10 +102,10 @@ internal static class MoveSteps
     {
         var move = shard.Move!;
         var updated = ShardLeadership.RemoveLeavingView(shard);
-        updated = FormerHostLedger.Add(draft, updated, move.SourceId, wasMember: true);
+        updated = FormerHostLedger.AddFormerMember(draft, updated, move.SourceId);
 
-        // The shard's leader has confirmed the current members, so the move can forget the earlier memberships.
-        updated = updated with { Move = move with { Earlier = [] } };
+        // The shard's leader has confirmed the current members.
+        updated = updated with { Move = move.WithoutEarlierMemberships() };
 
         var isTargetYetToStart = move.RemovesFirst && move.HasTarget;
         if (!isTargetYetToStart)
@@ -125,18 +125,38 @@ internal static class MoveSteps
         draft.MarkListChanged(move.TargetId);
     }
 
-    /// <summary>
-    /// Ends a move. A target that is still starting loses the shard, and is barred from it for a while. If that target
-    /// does not run the shard, a failed start is also recorded against it.
-    /// </summary>
-    public static void End(PlacementDraft draft, Shard shard, bool isCompleted, CodedMessage reason)
+    /// <summary>Ends a move. A target that is still starting is barred from the shard for a while.</summary>
+    public static void End(PlacementDraft draft, Shard shard, bool isCompleted, CodedMessage reason) =>
+        Finish(draft, shard, isCompleted, reason, barsTarget: true);
+
+    /// <summary>Ends a move whose target has not joined the group and is not at fault.</summary>
+    /// <param name="draft">The state.</param>
+    /// <param name="shard">The shard.</param>
+    /// <param name="reason">Why the move ends.</param>
+    /// <param name="barsTarget">
+    /// Whether a starting target is barred from the shard, so that the same move is not planned again at once.
+    /// </param>
+    public static void Cancel(PlacementDraft draft, Shard shard, CodedMessage reason, bool barsTarget)
+    {
+        var targetBefore = draft.FindWorker(shard.Move!.TargetId);
+        Finish(draft, shard, isCompleted: false, reason, barsTarget);
+        if (targetBefore is not null)
+        {
+            // Finish may record a failed start, which must not count against this target.
+            var target = draft.FindWorker(targetBefore.Id)!;
+            draft.Put(target with { StartFailedUnixMs = targetBefore.StartFailedUnixMs });
+        }
+    }
+
+    private static void Finish(
+        PlacementDraft draft, Shard shard, bool isCompleted, CodedMessage reason, bool barsTarget)
     {
         var move = shard.Move!;
         var updated = shard;
-        var isTargetStillJoining = shard.JoiningWorkerId != 0;
-        if (isTargetStillJoining)
+        var hasStartingTarget = shard.JoiningWorkerId != 0;
+        if (hasStartingTarget)
         {
-            updated = FormerHostLedger.Add(draft, shard, move.TargetId, wasMember: false);
+            updated = FormerHostLedger.AddFormerTarget(draft, shard, move.TargetId, isBarred: barsTarget);
         }
 
         // Remember where an operator has put a replica, so that balancing does not move it away again.
@@ -147,38 +167,35 @@ internal static class MoveSteps
             placedByHand = ListReplicasPlacedByHand(shard, newlyPlacedId: move.TargetId);
         }
 
-        // During the move, gateways may have got an older membership (Published). Now they get the current one.
-        draft.Put(updated with { Move = null, Published = null, PlacedByHand = placedByHand });
+        draft.Put(updated with { Move = null, Published = Shard.CurrentMembership, PlacedByHand = placedByHand });
         RecordStartResult(draft, move, isCompleted);
         var seconds = (draft.ClockUnixMs - move.StartedUnixMs) / 1000;
         var code = isCompleted ? MessageCode.MoveCompleted : MessageCode.MoveGivenUp;
         AddHistoryEntry(draft, shard, code.With(MoveName.Of(shard.Id, move), seconds, reason));
     }
 
-    /// <summary>
-    /// Ends a move whose target has not joined the group and is not at fault. It calls <see cref="End"/>, and then
-    /// takes back any failed start that this has recorded against the target.
-    /// </summary>
-    /// <param name="draft">The state.</param>
-    /// <param name="shard">The shard.</param>
-    /// <param name="reason">Why the move ends.</param>
-    /// <param name="barsTarget">
-    /// Whether the target stays barred from this shard, so that the same move is not planned again at once.
-    /// </param>
-    public static void Cancel(PlacementDraft draft, Shard shard, CodedMessage reason, bool barsTarget)
+    private static ImmutableArray<ulong> ListReplicasPlacedByHand(Shard shard, ulong newlyPlacedId)
     {
-        var targetBefore = draft.FindWorker(shard.Move!.TargetId);
-        End(draft, shard, isCompleted: false, reason);
-        if (targetBefore is not null)
+        var placedEarlier = shard.PlacedByHand ?? [];
+        return [.. shard.Replicas.Where(id => id == newlyPlacedId || placedEarlier.Contains(id))];
+    }
+
+    private static void RecordStartResult(PlacementDraft draft, ShardMove move, bool isCompleted)
+    {
+        if (draft.FindWorker(move.TargetId) is not { } target)
         {
-            var target = draft.FindWorker(targetBefore.Id)!;
-            draft.Put(target with { StartFailedUnixMs = targetBefore.StartFailedUnixMs });
+            return;
         }
 
-        if (!barsTarget)
+        var hasFailedToStart = move.Phase == MovePhase.Starting && !move.IsReportedRunningBy(move.TargetId);
+        if (hasFailedToStart)
         {
-            // barsTarget is false only for a target that was still starting, which End has just barred.
-            FormerHostLedger.UnbarNewest(draft, shard.Id);
+            draft.Put(target with { StartFailedUnixMs = draft.ClockUnixMs });
+        }
+        else if (isCompleted)
+        {
+            // A completed move clears any earlier failure.
+            draft.Put(target with { StartFailedUnixMs = 0 });
         }
     }
 
@@ -264,36 +281,11 @@ internal static class MoveSteps
             Epoch = shard.Epoch + 1,
             PreferredLeaderId = 0,
             Replicas = replicas,
-            Published = null, // Gateways get the new epoch and replicas at once.
+            Published = Shard.CurrentMembership,
             Move = move,
         };
         draft.Put(changed);
         draft.MarkListsChanged(changed, requiresAction: true);
-    }
-
-    private static ImmutableArray<ulong> ListReplicasPlacedByHand(Shard shard, ulong newlyPlacedId)
-    {
-        var placedEarlier = shard.PlacedByHand ?? [];
-        return [.. shard.Replicas.Where(id => id == newlyPlacedId || placedEarlier.Contains(id))];
-    }
-
-    private static void RecordStartResult(PlacementDraft draft, ShardMove move, bool isCompleted)
-    {
-        if (draft.FindWorker(move.TargetId) is not { } target)
-        {
-            return;
-        }
-
-        var hasFailedToStart = move.Phase == MovePhase.Starting && !move.IsReportedRunningBy(move.TargetId);
-        if (hasFailedToStart)
-        {
-            draft.Put(target with { StartFailedUnixMs = draft.ClockUnixMs });
-        }
-        else if (isCompleted)
-        {
-            // A completed move clears any earlier failure.
-            draft.Put(target with { StartFailedUnixMs = 0 });
-        }
     }
 
     private static void AddHistoryEntry(PlacementDraft draft, Shard shard, CodedMessage text) =>

@@ -13,8 +13,8 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// <remarks>
 /// <list type="bullet">
 /// <item>Retry extends the deadline. It costs nothing, because every heartbeat's answer repeats the assignments.</item>
-/// <item>GiveUp ends a move that has added no replica, and may bar its target from the shard for a while.</item>
-/// <item>Cancel ends such a move without barring its target.</item>
+/// <item>GiveUp ends a move that has added no replica. A target that is starting is barred for a while.</item>
+/// <item>Cancel ends a move whose target is starting, without barring that target.</item>
 /// <item>RollBack removes the target. It is the last resort, because the target can never rejoin the group.</item>
 /// <item>RemoveInstead keeps the source, and removes another replica that has died.</item>
 /// </list>
@@ -165,9 +165,13 @@ public static class MoveTimeouts
             return new MoveVerdict(MoveAction.GiveUp, reason);
         }
 
-        if (ChooseDeadReplicaOverSource(state, shard, move) is { } verdict)
+        foreach (var replicaId in shard.Replicas)
         {
-            return verdict;
+            var isOtherDeadReplica = replicaId != move.SourceId && state.IsDead(shard, replicaId);
+            if (isOtherDeadReplica && EvaluateOtherDeadReplica(state, shard, move, replicaId) is { } verdict)
+            {
+                return verdict;
+            }
         }
 
         return IsOverdue(move, nowUnixMs)
@@ -175,48 +179,40 @@ public static class MoveTimeouts
             : new MoveVerdict(MoveAction.Wait);
     }
 
-    // If another replica has died during the move, try to remove that replica and keep the source.
+    // A replica other than the source has died during the move, so it may be better to remove that replica.
     // Returns null if the source remains the replica to remove.
-    private static MoveVerdict? ChooseDeadReplicaOverSource(IPlacementState state, Shard shard, ShardMove move)
+    private static MoveVerdict? EvaluateOtherDeadReplica(
+        IPlacementState state, Shard shard, ShardMove move, ulong deadId)
     {
-        foreach (var replicaId in shard.Replicas)
+        if (state.IsDead(shard, move.SourceId))
         {
-            var isOtherDeadReplica = replicaId != move.SourceId && state.IsDead(shard, replicaId);
-            if (!isOtherDeadReplica)
-            {
-                continue;
-            }
+            // The source is dead too, so keeping it would gain nothing.
+            return null;
+        }
 
-            if (state.IsDead(shard, move.SourceId))
-            {
-                // The source is dead too, so keeping it would gain nothing.
-                return null;
-            }
+        var isInGracePeriod = GracePeriod.FindEndUnixMs(state, shard, deadId) != 0;
+        if (isInGracePeriod)
+        {
+            // The dead replica may be about to return.
+            return null;
+        }
 
-            var isInGracePeriod = GracePeriod.FindEndUnixMs(state, shard, replicaId) != 0;
-            if (isInGracePeriod)
-            {
-                // The dead replica may be about to return.
-                continue;
-            }
+        if (deadId == move.TargetId)
+        {
+            return new MoveVerdict(MoveAction.RollBack, MessageCode.WorkerDied.With(deadId));
+        }
 
-            if (replicaId == move.TargetId)
-            {
-                return new MoveVerdict(MoveAction.RollBack, MessageCode.WorkerDied.With(replicaId));
-            }
-
-            var canSpareDeadCopy = CopyRule.MayReplace(state, shard, MoveKind.Repair, replicaId, target: null);
-            if (canSpareDeadCopy)
-            {
-                var reason = MessageCode.ReplicaDiedInstead.With(replicaId, move.SourceId);
-                return new MoveVerdict(MoveAction.RemoveInstead, reason, replicaId);
-            }
+        var mayRemoveDeadCopy = CopyRule.MayReplace(state, shard, MoveKind.Repair, deadId, target: null);
+        if (mayRemoveDeadCopy)
+        {
+            var reason = MessageCode.ReplicaDiedInstead.With(deadId, move.SourceId);
+            return new MoveVerdict(MoveAction.RemoveInstead, reason, deadId);
         }
 
         return null;
     }
 
-    // A final removal has no limit on attempts. A timeout aborts it only if the source's copy cannot be spared.
+    // A final removal has no limit on attempts. A timeout aborts it only if the source's copy is still needed.
     private static MoveVerdict EvaluateOverdueFinalRemoval(IPlacementState state, Shard shard, ShardMove move)
     {
         // Keep waiting if the target's copy is or may become proven, because a rollback would lose it for good. For a

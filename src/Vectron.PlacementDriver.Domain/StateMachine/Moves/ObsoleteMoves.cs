@@ -44,29 +44,16 @@ internal static class ObsoleteMoves
 
         if (state.FindWorker(move.SourceId) is not { } source)
         {
-            // A move without a source only adds a replica.
-            return FindReasonNotToAdd(shard, move);
+            // The move has no source, or its source is absent. Only its target can still be unneeded.
+            return ExplainWhyTargetIsUnneeded(shard, move);
         }
 
-        return FindReasonToKeepSource(state, shard, move, source, rules);
-    }
-
-    private static CodedMessage? FindReasonNotToAdd(Shard shard, ShardMove move)
-    {
-        var wasShortOfReplicas = FindOriginalCause(move) == MessageCode.PlanReplicasWanted;
-        var hasEnoughReplicas = shard.Replicas.Length >= shard.ReplicationFactor;
-        if (wasShortOfReplicas && hasEnoughReplicas)
-        {
-            // This message states the actual and the wanted count, so it is reused with the current numbers.
-            return MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor);
-        }
-
-        return null;
+        return ExplainWhySourceMayStay(state, shard, move, source, rules);
     }
 
     // A planner stores a PlanTarget message in the move. Its first argument is a nested message, whose code says why
     // the move was planned.
-    private static MessageCode? FindOriginalCause(ShardMove move)
+    private static MessageCode? FindCauseOfPlan(ShardMove move)
     {
         if (move.Reason is { Code: MessageCode.PlanTarget, Arguments: [var cause, ..] })
         {
@@ -76,7 +63,20 @@ internal static class ObsoleteMoves
         return null;
     }
 
-    private static CodedMessage? FindReasonToKeepSource(
+    private static CodedMessage? ExplainWhyTargetIsUnneeded(Shard shard, ShardMove move)
+    {
+        var wasShortOfReplicas = FindCauseOfPlan(move) == MessageCode.PlanReplicasWanted;
+        var hasEnoughReplicas = shard.Replicas.Length >= shard.ReplicationFactor;
+        if (wasShortOfReplicas && hasEnoughReplicas)
+        {
+            // This message only states the actual and the wanted count. The current counts show that none is missing.
+            return MessageCode.PlanReplicasWanted.With(shard.Id, shard.Replicas.Length, shard.ReplicationFactor);
+        }
+
+        return null;
+    }
+
+    private static CodedMessage? ExplainWhySourceMayStay(
         IPlacementState state, Shard shard, ShardMove move, Worker source, CollectionPlacement rules)
     {
         var mustSourceLeave = source.IsDraining || !rules.Allows(source) || move.IsByHand;
@@ -86,7 +86,7 @@ internal static class ObsoleteMoves
         }
 
         // The source is neither draining nor forbidden now, so a move that was planned for either cause is obsolete.
-        var cause = FindOriginalCause(move);
+        var cause = FindCauseOfPlan(move);
         var wasDraining = cause == MessageCode.DeciderDraining;
         if (wasDraining)
         {

@@ -10,13 +10,17 @@ namespace Vectron.PlacementDriver.Domain.Moves;
 /// rollbacks all ask this table. A <em>proven</em> replica is known to hold all vectors. <see cref="RemovalVerdict"/>
 /// describes each row, and DESIGN.md gives the reasons.
 /// </summary>
+/// <remarks>
+/// The removed replica may get a replacement. A <see cref="Replacement.Proven"/> one is proven and live before the
+/// removal. An <see cref="Replacement.Assured"/> one is added after the removal, but is certain to get all vectors.
+/// </remarks>
 internal static class RemovalTable
 {
     /// <summary>Finds the first row that applies. Only the verdicts named <c>Kept...</c> forbid removal.</summary>
     public static RemovalVerdict Decide(in Replica replica, Replacement replacement) => replica switch
     {
         { IsDiskLost: true } => RemovalVerdict.DiskLost,
-        _ when MayLeaveByRollBack(replica) => RemovalVerdict.RolledBack,
+        _ when IsDiscardableInRollBack(replica) => RemovalVerdict.RolledBack,
         _ when SurplusRule.IsLossAccepted(replica) => RemovalVerdict.LossAccepted,
         _ when IsKeptForMark(replica) => RemovalVerdict.KeptForMark,
         _ when replica.State.Settings.TrustsReplicas => RemovalVerdict.Trusted,
@@ -25,11 +29,7 @@ internal static class RemovalTable
         // From here on, a removal relies on other replicas that are proven and live.
         { IsNewcomer: true } when HasProvenOthers(replica, atLeast: 1) => RemovalVerdict.NeverProven,
         _ when HasProvenOthers(replica, atLeast: replica.Shard.ReplicationFactor) => RemovalVerdict.EnoughProven,
-
-        // Here the replacement itself is that other replica: it is proven and live by the time of the removal.
         _ when replacement == Replacement.Proven => RemovalVerdict.Replaced,
-
-        // An assured replacement is added only after the removal, but is certain to get all vectors.
         _ when replacement == Replacement.Assured && HasProvenOthers(replica, atLeast: 1) => RemovalVerdict.Replaceable,
         _ => RemovalVerdict.KeptAsUnproven,
     };
@@ -50,7 +50,7 @@ internal static class RemovalTable
         return replicas.Count(other => other.IsProven && other.IsLive, exceptId: replica.WorkerId);
     }
 
-    private static bool MayLeaveByRollBack(in Replica replica)
+    private static bool IsDiscardableInRollBack(in Replica replica)
     {
         // The source of a rollback is the replica that the move had added.
         var move = replica.Shard.Move;
@@ -94,9 +94,12 @@ internal static class RemovalTable
         return !isExpendable;
     }
 
-    // A surplus replica waits for a scrub, unless a proven replica takes its place.
     private static bool IsKeptForScrub(in Replica replica, Replacement replacement) =>
-        replacement != Replacement.Proven && SurplusRule.FindObstacle(replica) is not null;
+        replacement != Replacement.Proven && IsSurplusWithoutApprovingScrub(replica);
+
+    // A surplus replica needs a fresh scrub which shows that the remaining replicas hold all its vectors.
+    private static bool IsSurplusWithoutApprovingScrub(in Replica replica) =>
+        SurplusRule.FindObstacle(replica) is not null;
 
     private static bool HasProvenOthers(in Replica replica, int atLeast)
     {

@@ -20,10 +20,10 @@ internal static class RouteGrace
     /// if the removal becomes unsafe again.
     /// </summary>
     /// <returns>The shard as it is in the draft afterwards.</returns>
-    public static Shard Update(PlacementDraft draft, Shard shard)
+    public static Shard UpdateAndPut(PlacementDraft draft, Shard shard)
     {
         var move = shard.Move!;
-        var shouldBeUnrouted = IsNeeded(draft, shard, move) && MoveObstacle.FindRemovalRisk(draft, shard, move) is null;
+        var shouldBeUnrouted = IsNeeded(draft, shard, move) && RemovalRisk.Find(draft, shard, move) is null;
         var isUnrouted = move.UnroutedSinceUnixMs is not null;
         if (isUnrouted == shouldBeUnrouted)
         {

@@ -56,15 +56,15 @@ public sealed record ShardMove
     public int Attempts { get; init; }
 
     /// <summary>
-    /// The log index that the target must reach; 0 while no member has reported an index. Each heartbeat of the target
-    /// is checked against the goal, and then sets it to the other members' highest index. So if the others were at 100
-    /// at the target's previous heartbeat, a report of 100 is enough, even if they have moved on to 120.
+    /// The log index that the target must reach: the other members' highest index at the target's previous heartbeat.
+    /// If they were at 100 then, a report of 100 is enough, even if they are at 120 now. The goal is 0 while no member
+    /// has reported an index.
     /// </summary>
     public ulong CatchUpGoal { get; init; }
 
     /// <summary>
-    /// When a check of the target's progress last found that the other members' highest log index had grown, by the
-    /// cluster clock; 0 if no check has found that yet.
+    /// Since when the other members' highest log index has stood still, by the cluster clock; 0 until an index is seen.
+    /// A target that reports no index counts as caught up once the shard has been quiet for long enough.
     /// </summary>
     public long QuietSinceUnixMs { get; init; }
 
@@ -84,10 +84,13 @@ public sealed record ShardMove
     [SinceLevel(FeatureLevels.Participation)]
     public long? UnroutedSinceUnixMs { get; init; }
 
-    /// <summary>The shard leader to which the driver sent the newest epoch in a heartbeat response; 0 for none.</summary>
+    /// <summary>
+    /// The shard leader that was sent the newest epoch in a heartbeat response; 0 for none. Each membership change sets
+    /// this anew.
+    /// </summary>
     public ulong ServedLeaderId { get; init; }
 
-    /// <summary>Earlier memberships that the shard's leader may still consider current, in order of epoch.</summary>
+    /// <summary>The earlier memberships that the shard's leader may still consider current, by epoch.</summary>
     public ImmutableArray<Membership> Earlier { get; init; } = [];
 
     /// <summary>
@@ -121,6 +124,12 @@ public sealed record ShardMove
 
     /// <summary>Whether a worker's last heartbeat during this move reported the shard as running.</summary>
     internal bool IsReportedRunningBy(ulong workerId) => GetEvidence(workerId).RunningSinceUnixMs != 0;
+
+    /// <summary>Whether a worker was sent the shard's newest epoch as its leader.</summary>
+    internal bool WasNewestEpochSentTo(ulong workerId) => ServedLeaderId == workerId;
+
+    /// <summary>Returns a copy of the move that has forgotten the <see cref="Earlier"/> memberships.</summary>
+    internal ShardMove WithoutEarlierMemberships() => this with { Earlier = [] };
 
     /// <summary>Returns a copy of the move with new evidence about a worker.</summary>
     internal ShardMove WithEvidence(ReplicaEvidence evidence)

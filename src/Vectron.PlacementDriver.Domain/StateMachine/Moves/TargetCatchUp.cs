@@ -16,14 +16,15 @@ internal static class TargetCatchUp
             return;
         }
 
-        // The goal lags by one heartbeat of the target. If the members were at index 100 then and are at 120 now, the
-        // target must have reached 100, and 120 becomes the next goal.
-        var highestMemberIndex = move.GetHighestMemberIndex();
-        var hasNewWrites = highestMemberIndex > move.CatchUpGoal;
+        // The target must reach the index that the other members had at its previous heartbeat. If they were at 100
+        // then and are at 120 now, the goal is 100, and the next goal is 120.
+        var goal = move.CatchUpGoal;
+        var nextGoal = move.GetHighestMemberIndex();
+        var hasNewWrites = nextGoal > goal;
         var quietSinceUnixMs = hasNewWrites ? draft.ClockUnixMs : move.QuietSinceUnixMs;
-        var hasCaughtUp = HasTargetCaughtUp(draft, move, highestMemberIndex, quietSinceUnixMs);
+        var hasCaughtUp = HasTargetCaughtUp(draft, move, goal, doMembersReportIndex: nextGoal != 0, quietSinceUnixMs);
 
-        var moveWithNextGoal = move with { CatchUpGoal = highestMemberIndex, QuietSinceUnixMs = quietSinceUnixMs };
+        var moveWithNextGoal = move with { CatchUpGoal = nextGoal, QuietSinceUnixMs = quietSinceUnixMs };
         var updated = shard with { Move = moveWithNextGoal };
         if (hasCaughtUp)
         {
@@ -36,12 +37,12 @@ internal static class TargetCatchUp
     }
 
     private static bool HasTargetCaughtUp(
-        PlacementDraft draft, ShardMove move, ulong highestMemberIndex, long quietSinceUnixMs)
+        PlacementDraft draft, ShardMove move, ulong goal, bool doMembersReportIndex, long quietSinceUnixMs)
     {
         var target = move.GetEvidence(move.TargetId);
         var catchingUpSinceUnixMs = Math.Max(move.PhaseSinceUnixMs, target.RunningSinceUnixMs);
         var catchingUpMs = draft.ClockUnixMs - catchingUpSinceUnixMs;
-        if (highestMemberIndex == 0)
+        if (!doMembersReportIndex)
         {
             // No other member reports an index, so the target gets a fixed time.
             return catchingUpMs >= draft.Settings.CatchUpWaitMs;
@@ -54,6 +55,7 @@ internal static class TargetCatchUp
             return Math.Min(catchingUpMs, quietMs) >= draft.Settings.CatchUpIdleMs;
         }
 
-        return move.HasReachedCatchUpGoal(move.TargetId);
+        var hasGoal = goal > 0;
+        return hasGoal && target.AppliedIndex >= goal;
     }
 }

@@ -18,14 +18,20 @@ internal static class LastShardKeeper
             return;
         }
 
-        // Shards is not expected to be empty: it includes the leaving shard until that shard leaves the state.
-        var worker = draft.FindWorker(workerId);
-        if (worker is null || worker.Shards.IsEmpty)
+        if (draft.FindWorker(workerId) is not { } worker)
         {
             return;
         }
 
-        if (!ShardRetirement.HasListedShard(draft, worker, exceptShardId: shard.Id))
+        // This is not expected, because a worker hosts the leaving shard until that shard leaves the state.
+        var hostsNothing = worker.Shards.IsEmpty;
+        if (hostsNothing)
+        {
+            return;
+        }
+
+        var hasOtherShardInList = ShardRetirement.HasListedShard(draft, worker, exceptShardId: shard.Id);
+        if (!hasOtherShardInList)
         {
             draft.Put(worker with { LastShard = shard });
         }

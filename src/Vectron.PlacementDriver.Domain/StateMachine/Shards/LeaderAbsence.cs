@@ -19,6 +19,14 @@ internal static class LeaderAbsence
     /// <summary>A shard is <see cref="Shard.Leaderless"/> once none of its members has named a leader for this time.</summary>
     public const long LeaderlessAfterMs = 30_000;
 
+    /// <summary>Whether a member's view, which is 0 for no leader, calls for <see cref="ApplyReport"/>.</summary>
+    public static bool IsAffectedBy(Shard shard, ulong view)
+    {
+        // A view without a leader may start a record. Any view may update an existing record.
+        var hasRecordOfMissingLeader = shard.Outsiders is not null || shard.Leaderless is not null;
+        return view == 0 || hasRecordOfMissingLeader;
+    }
+
     /// <summary>Updates the shard after a member's report of its leader, or of no leader, was recorded.</summary>
     public static void ApplyReport(PlacementDraft draft, Shard shard, ulong reporterId)
     {
@@ -28,11 +36,12 @@ internal static class LeaderAbsence
         }
 
         var reporter = draft.GetReplica(shard, reporterId);
-        var updated = shard with { Outsiders = ComputeOutsiders(reporter) };
+        var reporterNamesLeader = NamesLeader(reporter);
+        var updated = shard with { Outsiders = ComputeOutsiders(reporter, reporterNamesLeader) };
 
         // Leaderless is stored in the shard instead of being computed from the clock, because cached routes are rebuilt
         // only when the shard changes. False is stored as null, which snapshots leave out.
-        var isLeaderless = IsLeaderless(draft, updated, reporter);
+        var isLeaderless = !reporterNamesLeader && HasLongBeenWithoutLeader(draft, updated);
         updated = updated with { Leaderless = isLeaderless ? true : null };
         if (updated != shard)
         {
@@ -41,12 +50,12 @@ internal static class LeaderAbsence
     }
 
     // Returns the shard's outsiders after the report; null if there are none.
-    private static ImmutableArray<Outsider>? ComputeOutsiders(Replica reporter)
+    private static ImmutableArray<Outsider>? ComputeOutsiders(Replica reporter, bool reporterNamesLeader)
     {
         var outsiders = reporter.Shard.Outsiders ?? [];
         outsiders = outsiders.RemoveAll(outsider => IsNoLongerOutsider(reporter.State, reporter.Shard, outsider));
 
-        var isNewOutsider = !NamesLeader(reporter) && reporter.OutsideSinceUnixMs is null;
+        var isNewOutsider = !reporterNamesLeader && !IsRecordedAsOutsider(reporter);
         if (isNewOutsider)
         {
             outsiders = outsiders.Add(new Outsider(reporter.WorkerId, reporter.State.ClockUnixMs));
@@ -63,13 +72,10 @@ internal static class LeaderAbsence
 
     private static bool NamesLeader(Replica replica) => replica.LeaderView != 0;
 
-    private static bool IsLeaderless(PlacementDraft draft, Shard shard, Replica reporter)
-    {
-        if (NamesLeader(reporter))
-        {
-            return false;
-        }
+    private static bool IsRecordedAsOutsider(Replica replica) => replica.OutsideSinceUnixMs is not null;
 
+    private static bool HasLongBeenWithoutLeader(PlacementDraft draft, Shard shard)
+    {
         // A shard stays leaderless until a report names a leader.
         if (shard.Leaderless == true)
         {

@@ -9,8 +9,12 @@ using Vectron.PlacementDriver.Routing;
 namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>One part of a collection's key space, held by a group of workers.</summary>
+/// <remarks>Snapshots store the properties in the order of their declaration, so that order cannot change.</remarks>
 public sealed record Shard
 {
+    /// <summary>The value of <see cref="Published"/> that gives gateways the current epoch and replicas.</summary>
+    internal const Membership? CurrentMembership = null;
+
     /// <summary>The shard's id, starting at 1. Ids are unique across collections and never reused.</summary>
     public required ulong Id { get; init; }
 
@@ -113,8 +117,8 @@ public sealed record Shard
     public ShardMove? Move { get; init; }
 
     /// <summary>
-    /// The older membership that gateways get until the leader has reported the newest epoch; null if gateways get the
-    /// current membership.
+    /// The membership that gateways get. Normally this is <see cref="CurrentMembership"/>, which is stored as null. It
+    /// is an older membership while the leader has yet to report the newest epoch.
     /// </summary>
     public Membership? Published { get; init; }
 
@@ -131,6 +135,8 @@ public sealed record Shard
     /// </summary>
     public ulong ConfigChangeId { get; init; }
 
+    // Copies and scrubs. The properties marked "Legacy" serve only clusters below the feature level CopyReasons.
+
     /// <summary>
     /// The copies that may not hold all vectors, each with the reason why, in order of worker id; null for none.
     /// </summary>
@@ -138,22 +144,21 @@ public sealed record Shard
     public ImmutableArray<Copies.CopyRecord>? CopyRecords { get; init; }
 
     /// <summary>
-    /// The conditions for removing a surplus replica: how recent a scrub must be to allow the removal, and whether an
-    /// operator has waived that scrub. If null, nothing is waived, and scrubs from any revision count.
+    /// The conditions for removing a surplus replica: how recent a scrub must be, and whether an operator has waived
+    /// that scrub. If null, nothing is waived, and scrubs from any revision count.
     /// </summary>
     [SinceLevel(FeatureLevels.CopyReasons)]
     public Copies.Surplus? Surplus { get; init; }
 
     /// <summary>
-    /// Feature levels 2 to 4 only: the replicas that probably hold all vectors, ascending. If null, these are the
-    /// initial members.
+    /// Legacy: the replicas that probably hold all vectors, ascending. If null, these are the initial members.
     /// </summary>
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public ImmutableArray<ulong>? CompleteCopies { get; init; }
 
     /// <summary>
-    /// Feature level 4 only: the <see cref="CompleteCopies"/> that are proven, ascending. If null, at most the
-    /// initial members are proven.
+    /// Legacy: the <see cref="CompleteCopies"/> that are proven, ascending. If null, at most the initial members are
+    /// proven.
     /// </summary>
     [SinceLevel(FeatureLevels.ProvenRemovals)]
     public ImmutableArray<ulong>? ProvenCopies { get; init; }
@@ -162,13 +167,11 @@ public sealed record Shard
     [SinceLevel(FeatureLevels.ProvenRemovals)]
     public ImmutableArray<ulong>? Newcomers { get; init; }
 
-    /// <summary>
-    /// Feature levels 3 and 4 only: the workers whose copies a scrub has marked, ascending; null for none.
-    /// </summary>
+    /// <summary>Legacy: the workers whose copies a scrub has marked, ascending; null for none.</summary>
     [SinceLevel(FeatureLevels.MarkedCopies)]
     public ImmutableArray<ulong>? MarkedCopies { get; init; }
 
-    /// <summary>At most one example of a missing vector for each marked copy; null for none.</summary>
+    /// <summary>At most one example of a missing vector for each copy that a scrub has marked; null for none.</summary>
     [SinceLevel(FeatureLevels.MarkedCopies)]
     public ImmutableArray<Copies.MissingVector>? MissingVectors { get; init; }
 
@@ -177,8 +180,8 @@ public sealed record Shard
     public ImmutableArray<ulong>? PoorIndexes { get; init; }
 
     /// <summary>
-    /// The shard's epoch when it last got the scrub that a restore, an import or the end of a freeze calls for; null if
-    /// it never got one. Routine scrubs leave it unchanged.
+    /// The shard's epoch at the last scrub that followed a restore, an import or the end of a freeze; null for none.
+    /// Routine scrubs leave it unchanged.
     /// </summary>
     [SinceLevel(FeatureLevels.ScrubRecords)]
     public ulong? ScrubbedEpoch { get; init; }
@@ -202,10 +205,9 @@ public sealed record Shard
     [SinceLevel(FeatureLevels.CompleteCopies)]
     public long? CopyFailedUnixMs { get; init; }
 
-    /// <summary>
-    /// The members that the shard's leader has reported since the cluster was frozen; null if there is no such report
-    /// or no freeze.
-    /// </summary>
+    // What workers report during a freeze.
+
+    /// <summary>During a freeze: the members that the shard's leader has reported; null before its report.</summary>
     public ReportedGroup? Reported { get; init; }
 
     /// <summary>
@@ -226,6 +228,8 @@ public sealed record Shard
     /// </summary>
     [SinceLevel(FeatureLevels.RestoredRoutes)]
     public ImmutableArray<ulong>? ReportedEpochs { get; init; }
+
+    // Everything below is computed, and is not stored.
 
     /// <summary>The epoch that gateways get: the newest one that the leader is believed to know.</summary>
     [JsonIgnore]
@@ -283,6 +287,9 @@ public sealed record Shard
         }
     }
 
+    /// <summary>Whether gateways still get an older epoch than <see cref="Epoch"/>.</summary>
+    internal bool HasUnpublishedEpoch => Published is not null;
+
     /// <summary>
     /// The index of a worker among the members, where a leaving member comes last; -1 if the worker is not a member.
     /// </summary>
@@ -330,9 +337,6 @@ public sealed record Shard
     /// <summary>Whether a worker was removed from the shard's group. A removed member can never rejoin.</summary>
     internal bool WasMember(ulong workerId) =>
         FormerHosts.Any(formerHost => formerHost.WasMember && formerHost.WorkerId == workerId);
-
-    /// <summary>Drops the older membership in <see cref="Published"/>, so that gateways get the current one.</summary>
-    internal Shard WithCurrentEpochPublished() => this with { Published = null };
 
     private bool IsLeaving(ulong workerId) => workerId != 0 && workerId == LeavingWorkerId;
 

@@ -7,7 +7,9 @@ using Vectron.PlacementDriver.Domain.Workers.Heartbeats;
 
 namespace Vectron.PlacementDriver.Domain.Shards;
 
-/// <summary>Finds new shards that can never elect their first leader.</summary>
+/// <summary>
+/// Records which initial members have started a new shard, and finds the shards that can never elect a first leader.
+/// </summary>
 /// <remarks>
 /// Such a shard cannot be repaired, only replaced by a shard with a new id. Its initial members must not change: two
 /// member sets could form two Raft groups, and a worker that has started the shard with one set never accepts another.
@@ -27,7 +29,8 @@ public static class ShardBootstrap
         var replaceable = ImmutableArray.CreateBuilder<ulong>();
         foreach (var id in snapshot.NeverLedShards)
         {
-            if (FindObstacle(snapshot, snapshot.Shards[id]) is null)
+            var obstacleToReplacing = FindObstacle(snapshot, snapshot.Shards[id]);
+            if (obstacleToReplacing is null)
             {
                 replaceable.Add(id);
             }
@@ -37,7 +40,7 @@ public static class ShardBootstrap
     }
 
     /// <summary>Explains why a shard may not be replaced by a new shard.</summary>
-    /// <returns>The reason; null if it may be replaced.</returns>
+    /// <returns>The reason; null only if the shard is stuck for good and holds no data.</returns>
     public static string? FindObstacle(IPlacementState state, Shard shard)
     {
         if (shard.Bootstrapped || shard.Retiring)

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Moves;
 
@@ -38,16 +37,12 @@ internal static class ShardLeadership
         var namesNewLeader = view != NoLeader && view != shard.LeaderId;
         if (namesNewLeader && ShouldAccept(draft, shard, view))
         {
-            AcceptLeader(draft, shard, view);
+            shard = AcceptLeader(draft, shard, view);
         }
 
-        // The shard also records how long members have been without a leader. A view without a leader may start such
-        // a record, and any view may update an existing record.
-        var hasRecordOfMissingLeader = shard.Outsiders is not null || shard.Leaderless is not null;
-        if (view == NoLeader || hasRecordOfMissingLeader)
+        if (LeaderAbsence.IsAffectedBy(shard, view))
         {
-            var currentShard = draft.FindShard(shard.Id)!; // AcceptLeader may have changed it.
-            LeaderAbsence.ApplyReport(draft, currentShard, reporterId);
+            LeaderAbsence.ApplyReport(draft, shard, reporterId);
         }
     }
 
@@ -122,32 +117,23 @@ internal static class ShardLeadership
     private static bool DoesLeaderUpholdClaim(PlacementDraft draft, Shard shard) =>
         draft.GetReplica(shard, shard.LeaderId) is { ClaimsToLead: true, Worker.Healthy: true };
 
-    private static void AcceptLeader(PlacementDraft draft, Shard shard, ulong leaderId)
+    // Returns the shard as it now is in the draft.
+    private static Shard AcceptLeader(PlacementDraft draft, Shard shard, ulong leaderId)
     {
-        var move = RecheckSentVectors(draft, shard, leaderId);
+        var updated = shard with
+        {
+            LeaderId = leaderId,
+            Bootstrapped = true,
 
-        // Any new leader ends a requested transfer, even if it is not the preferred one.
+            // Any new leader ends a requested transfer, even if it is not the preferred one.
+            PreferredLeaderId = NoLeader,
+            Move = MoveEvidence.GetMoveUnderNewLeader(draft, shard, leaderId),
+        };
+        draft.Put(updated);
+
         var endsBootstrap = !shard.Bootstrapped;
         var endsLeadershipTransfer = shard.PreferredLeaderId != NoLeader;
-        draft.Put(shard with { LeaderId = leaderId, Bootstrapped = true, PreferredLeaderId = NoLeader, Move = move });
         draft.MarkListsChanged(shard, requiresAction: endsBootstrap || endsLeadershipTransfer);
-    }
-
-    // SentVectors says that every snapshot for a move's target has included the vectors. A new leader may send another
-    // snapshot, so the flag stays true only if that leader can send all vectors too.
-    private static ShardMove? RecheckSentVectors(PlacementDraft draft, Shard shard, ulong newLeaderId)
-    {
-        if (shard.Move is not { SentVectors: true } move)
-        {
-            return shard.Move;
-        }
-
-        // A target that becomes the leader has caught up, and needs no further snapshot.
-        if (move.TargetId == newLeaderId)
-        {
-            return move;
-        }
-
-        return move with { SentVectors = CopyProof.CanSendAllVectors(draft, shard, newLeaderId) };
+        return updated;
     }
 }

@@ -31,7 +31,7 @@ internal static class ShardRetirement
         };
         draft.Put(retiring);
         draft.MarkListsChanged(retiring, requiresAction: true);
-        RemoveIfReleased(draft, retiring);
+        RemoveUnlessAwaitingRelease(draft, retiring);
     }
 
     /// <summary>Whether a shard appears in the assignment list of a worker, which must be one of its hosts.</summary>
@@ -128,6 +128,7 @@ internal static class ShardRetirement
     {
         if (worker.LastShard is not null)
         {
+            // This step stores the worker, so it must not lose what earlier steps of the heartbeat have changed.
             var currentWorker = draft.FindWorker(worker.Id)!;
             LastShardKeeper.ForgetIfReplaced(draft, currentWorker);
         }
@@ -148,7 +149,7 @@ internal static class ShardRetirement
         {
             if (draft.FindShard(id) is { } shard)
             {
-                RemoveIfReleased(draft, shard);
+                RemoveUnlessAwaitingRelease(draft, shard);
             }
         }
     }
@@ -183,10 +184,11 @@ internal static class ShardRetirement
                 continue;
             }
 
-            // A worker deletes only the folders of shards that it runs. Unless the worker is basic, its running shards
-            // were skipped above, so this shard's folder stays on disk.
-            if (!worker.IsBasic)
+            // A worker deletes only the folders of shards that it runs. Only a basic worker may still run this shard.
+            var isKnownNotToRun = !worker.IsBasic;
+            if (isKnownNotToRun)
             {
+                // Record skips the hosts that have released the shard, so it must come before the release.
                 LeftFolders.Record(draft, shard, [worker.Id]);
             }
 
@@ -218,10 +220,10 @@ internal static class ShardRetirement
             draft.MarkListChanged(workerId);
         }
 
-        RemoveIfReleased(draft, released);
+        RemoveUnlessAwaitingRelease(draft, released);
     }
 
-    private static void RemoveIfReleased(PlacementDraft draft, Shard shard)
+    private static void RemoveUnlessAwaitingRelease(PlacementDraft draft, Shard shard)
     {
         if (IsWaitingForHealthyHost(draft, shard))
         {

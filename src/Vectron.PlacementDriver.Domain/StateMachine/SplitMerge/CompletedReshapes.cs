@@ -10,7 +10,7 @@ namespace Vectron.PlacementDriver.Domain.SplitMerge;
 /// <summary>
 /// After a restore, finds the splits and merges that completed after the backup was taken. The restored state still
 /// shows them as in progress, but the workers have deleted the origins (the old shards), and the successors (the new
-/// shards) hold all the vectors.
+/// shards) hold all the vectors. This class also recognizes the successors of a reshape that may have been aborted.
 /// </summary>
 /// <remarks>
 /// Workers drop an origin only after the split or merge has completed. Also, a worker starts all its assigned shards
@@ -30,25 +30,28 @@ internal static class CompletedReshapes
     }
 
     /// <summary>
-    /// Whether a shard is an unfinished successor whose origins are still serving. If the workers no longer have such a
-    /// successor, the split or merge was aborted. No data is lost, because the origins still hold it.
+    /// Whether a shard is an unfinished successor whose origins still serve, as their leaders' reports show. If the
+    /// workers no longer have such a successor, the split or merge was aborted. No data is lost, because the origins
+    /// still hold it.
     /// </summary>
     public static bool IsRedundantSuccessor(IPlacementState state, Shard shard) =>
         state.FeatureLevel >= FeatureLevels.CompletedReshapes
         && shard.IsForming
-        && shard.Origins.All(id => HasLeaderReported(state, id));
+        && shard.Origins.All(id => HasLeaderReportedSinceFreeze(state, id));
 
     private static bool WasCompleted(IPlacementState state, ClusterFreeze freeze, ShardReshape reshape) =>
-        reshape.Successors.All(id => HasLeaderReported(state, id))
+        reshape.Successors.All(id => HasLeaderReportedSinceFreeze(state, id))
         && reshape.Origins.All(id => WasDroppedEverywhere(state, freeze, id));
 
-    // Shard.Reported is set if the shard's leader has reported its members since the cluster was frozen.
-    private static bool HasLeaderReported(IPlacementState state, ulong shardId) =>
-        state.FindShard(shardId) is { Reported: not null };
+    private static bool HasLeaderReportedSinceFreeze(IPlacementState state, ulong shardId) =>
+        state.FindShard(shardId) is { } shard && HasLeaderReportedSinceFreeze(shard);
+
+    private static bool HasLeaderReportedSinceFreeze(Shard shard) => shard.Reported is not null;
 
     private static bool WasDroppedEverywhere(IPlacementState state, ClusterFreeze freeze, ulong originId) =>
-        state.FindShard(originId) is { Reported: null } unreportedOrigin
-        && state.GetReplicas(unreportedOrigin).All(replica => WasDropped(replica, freeze));
+        state.FindShard(originId) is { } origin
+        && !HasLeaderReportedSinceFreeze(origin)
+        && state.GetReplicas(origin).All(replica => WasDropped(replica, freeze));
 
     private static bool WasDropped(in Replica replica, ClusterFreeze freeze)
     {

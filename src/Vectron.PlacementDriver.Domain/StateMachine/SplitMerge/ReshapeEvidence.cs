@@ -25,7 +25,7 @@ internal static class ReshapeEvidence
         foreach (var reshape in draft.Reshapes.Values)
         {
             PublishSealedEpoch(draft, reshape, worker, heartbeat);
-            ApplyReports(draft, reshape, worker, heartbeat.Origins);
+            ApplyReports(draft, reshape, worker, reports: heartbeat.Origins);
         }
     }
 
@@ -40,10 +40,9 @@ internal static class ReshapeEvidence
                 continue;
             }
 
-            var gatewaysGetOlderEpoch = origin.Published is not null;
-            if (gatewaysGetOlderEpoch && origin.LeaderId == worker.Id && ReportsCurrentEpoch(heartbeat, origin))
+            if (origin.HasUnpublishedEpoch && origin.LeaderId == worker.Id && ReportsCurrentEpoch(heartbeat, origin))
             {
-                draft.Put(origin.WithCurrentEpochPublished());
+                draft.Put(origin with { Published = Shard.CurrentMembership });
             }
         }
     }
@@ -80,22 +79,23 @@ internal static class ReshapeEvidence
         PlacementDraft draft, ShardReshape reshape, Worker worker, ImmutableArray<OriginReport> reports)
     {
         var readyIds = reshape.Ready;
-        foreach (var id in reshape.Successors)
+        foreach (var successorId in reshape.Successors)
         {
-            if (readyIds.Contains(id) || !IsLedBy(draft, id, worker))
+            if (readyIds.Contains(successorId) || !IsLedBy(draft, successorId, worker))
             {
                 continue;
             }
 
-            if (reshape.Origins.All(originId => IsReadyForOrigin(draft, reshape.Phase, reports, id, originId)))
+            if (reshape.Origins.All(originId => IsReadyForOrigin(draft, reshape.Phase, reports, successorId, originId)))
             {
-                readyIds = readyIds.Add(id);
+                readyIds = readyIds.Add(successorId);
             }
         }
 
         return readyIds;
     }
 
+    // The state and the worker itself must agree that the worker leads.
     private static bool IsLedBy(PlacementDraft draft, ulong shardId, Worker worker) =>
         draft.FindShard(shardId) is { } shard
         && shard.LeaderId == worker.Id

@@ -57,8 +57,8 @@ internal static class ReshapeSteps
             var origin = draft.FindShard(id)!;
 
             // Gateways keep getting the old epoch until the origin's leader has reported the new epoch.
-            var published = new Membership(origin.RouteEpoch, origin.RouteReplicas);
-            PutAndNotify(draft, origin with { Epoch = origin.Epoch + 1, Sealed = true, Published = published });
+            var oldMembership = new Membership(origin.RouteEpoch, origin.RouteReplicas);
+            PutAndNotify(draft, origin with { Epoch = origin.Epoch + 1, Sealed = true, Published = oldMembership });
         }
     }
 
@@ -87,32 +87,12 @@ internal static class ReshapeSteps
         draft.Put(collection with { Routes = routes });
         foreach (var id in reshape.Origins)
         {
-            var origin = draft.FindShard(id)!.WithCurrentEpochPublished();
-            ShardRetirement.Start(draft, origin with { ReshapeId = 0 });
+            var origin = draft.FindShard(id)!;
+            ShardRetirement.Start(draft, origin with { ReshapeId = 0, Published = Shard.CurrentMembership });
         }
 
         var elapsedSeconds = (draft.ClockUnixMs - reshape.StartedUnixMs) / 1_000;
         AddHistoryEntry(draft, reshape, MessageCode.ReshapeCompleted.With(ReshapeName.Of(reshape), elapsedSeconds));
-    }
-
-    /// <summary>Removes the reshape, retires the successors, and lets the origins continue as before.</summary>
-    public static void Abort(PlacementDraft draft, ShardReshape reshape, CodedMessage abortReason)
-    {
-        RetireSuccessors(draft, reshape);
-        foreach (var id in reshape.Origins)
-        {
-            var origin = draft.FindShard(id)!.WithCurrentEpochPublished();
-            PutAndNotify(draft, origin with
-            {
-                // Unsealing raises the epoch too. Unlike in Seal, gateways get the new epoch at once.
-                Epoch = origin.Sealed ? origin.Epoch + 1 : origin.Epoch,
-                Sealed = false,
-                ReshapeId = 0,
-                ReshapeFailedUnixMs = draft.ClockUnixMs,
-            });
-        }
-
-        AddHistoryEntry(draft, reshape, MessageCode.ReshapeGivenUp.With(ReshapeName.Of(reshape), abortReason));
     }
 
     /// <summary>
@@ -127,6 +107,27 @@ internal static class ReshapeSteps
             // The successor keeps its Origins, or a worker that starts it late would mistake it for an ordinary shard.
             ShardRetirement.Start(draft, draft.FindShard(id)! with { ReshapeId = 0 });
         }
+    }
+
+    /// <summary>Removes the reshape, retires the successors, and lets the origins continue as before.</summary>
+    public static void Abort(PlacementDraft draft, ShardReshape reshape, CodedMessage abortReason)
+    {
+        RetireSuccessors(draft, reshape);
+        foreach (var id in reshape.Origins)
+        {
+            var origin = draft.FindShard(id)!;
+            PutAndNotify(draft, origin with
+            {
+                // Unsealing raises the epoch too. Unlike in Seal, gateways get the new epoch at once.
+                Epoch = origin.Sealed ? origin.Epoch + 1 : origin.Epoch,
+                Published = Shard.CurrentMembership,
+                Sealed = false,
+                ReshapeId = 0,
+                ReshapeFailedUnixMs = draft.ClockUnixMs,
+            });
+        }
+
+        AddHistoryEntry(draft, reshape, MessageCode.ReshapeGivenUp.With(ReshapeName.Of(reshape), abortReason));
     }
 
     // Stores the successors, and returns their ids.
