@@ -24,7 +24,7 @@ internal static class BackupContent
     public static bool BelongsTo(string file, ClusterIdentity cluster) =>
         MatchTotals(file, totals => totals.GetProperty("identity").GetProperty("uid").ValueEquals(cluster.Uid));
 
-    /// <summary>Whether the backup has the state's newest worker and its present assignments.</summary>
+    /// <summary>Whether the backup has the same workers and assignments as the state, judged by two counters.</summary>
     public static bool HasPlacementOf(string file, PlacementSnapshot state) => MatchTotals(file, totals =>
         totals.GetProperty("nextWorkerId").GetUInt64() == state.NextWorkerId
         && totals.GetProperty("assignmentsEpoch").GetUInt64() == state.AssignmentsEpoch);

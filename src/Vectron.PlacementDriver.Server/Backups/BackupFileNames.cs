@@ -24,11 +24,11 @@ internal sealed partial class BackupFileNames(ClusterIdentity cluster, ulong nod
     public static bool IsExtra(string file) => file.EndsWith(ExtraSuffix, StringComparison.Ordinal);
 
     /// <summary>Returns the name of a finished backup.</summary>
-    public string GetName(DateTimeOffset now, long appliedIndex, bool isExtra)
+    public string GetName(DateTimeOffset now, long appliedIndex, BackupKind kind)
     {
         var time = now.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
         var index = appliedIndex.ToString(CultureInfo.InvariantCulture);
-        var suffix = isExtra ? ExtraSuffix : ".jsonl";
+        var suffix = kind == BackupKind.Extra ? ExtraSuffix : ".jsonl";
         return $"{time}-{Owner}-index-{index}{suffix}";
     }
 

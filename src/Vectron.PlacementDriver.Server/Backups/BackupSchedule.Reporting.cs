@@ -9,18 +9,19 @@ internal sealed partial class BackupSchedule
 
     private const int ShardsWrittenPerSecond = 5_000;
 
-    private static readonly TimeSpan MinHangTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MinHangTime = TimeSpan.FromSeconds(30);
 
-    private static TimeSpan GetHangTimeout(int shardCount) =>
-        MinHangTimeout + TimeSpan.FromSeconds(shardCount / ShardsWrittenPerSecond);
+    // A backup that runs for this long is reported as hanging. It is not aborted.
+    private static TimeSpan GetHangTime(int shardCount) =>
+        MinHangTime + TimeSpan.FromSeconds(shardCount / ShardsWrittenPerSecond);
 
     // A call to a lost network mount may never return and cannot be cancelled. It blocks only one thread, because no
     // other backup starts meanwhile.
-    private async Task RunAndReportHangAsync(Action useFolder, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task RunAndReportHangAsync(Action folderWork, TimeSpan hangTime, CancellationToken cancellationToken)
     {
-        using var timer = new PeriodicTimer(timeout, time);
+        using var timer = new PeriodicTimer(hangTime, time);
         var work = Task.Factory.StartNew(
-            useFolder, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            folderWork, cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         var hasLoggedHang = false;
         while (true)
         {
@@ -34,10 +35,11 @@ internal sealed partial class BackupSchedule
             cancellationToken.ThrowIfCancellationRequested();
             if (!hasLoggedHang)
             {
-                Log.Hangs(logger, options.BackupDirectory!, (long)timeout.TotalSeconds);
+                Log.Hangs(logger, options.BackupDirectory!, (long)hangTime.TotalSeconds);
                 hasLoggedHang = true;
             }
 
+            // A notice expires after an hour, so each tick renews it.
             _ = notices.Add(
                 $"a scheduled backup to {options.BackupDirectory} hung within the last hour; check the volume");
         }
@@ -45,10 +47,10 @@ internal sealed partial class BackupSchedule
         await work;
     }
 
-    private void ReportFailure(Exception failure, bool isExtra)
+    private void ReportFailure(Exception failure, BackupKind kind)
     {
         var advice = IsVolumeFull(failure) ? ". Enlarge the volume, or lower -backup-keep" : "";
-        if (isExtra)
+        if (kind == BackupKind.Extra)
         {
             Log.ExtraFailed(logger, options.BackupDirectory!, failure.Message + advice);
         }
@@ -57,8 +59,8 @@ internal sealed partial class BackupSchedule
             Log.Failed(logger, options.BackupDirectory!, failure.Message + advice);
         }
 
-        var kind = isExtra ? "an extra" : "a scheduled";
-        _ = notices.Add($"{kind} backup to {options.BackupDirectory} failed "
+        var kindText = kind == BackupKind.Extra ? "an extra" : "a scheduled";
+        _ = notices.Add($"{kindText} backup to {options.BackupDirectory} failed "
             + "within the last hour; see the node's log for the reason");
     }
 

@@ -33,7 +33,7 @@ internal sealed partial class BackupSchedule : BackgroundService
 
     // The time of the newest scheduled backup; null until one has been saved, or found in the folder.
     private DateTimeOffset? newestScheduledTime;
-    private (long Timestamp, bool WasExtra)? lastFailure;
+    private (long Timestamp, BackupKind Kind)? lastFailure;
 
     public BackupSchedule(
         PlacementDriverOptions options,
@@ -97,10 +97,7 @@ internal sealed partial class BackupSchedule : BackgroundService
         }
 
         // Decide from memory first. Only a backup that seems due needs an up-to-date state and a look at the folder.
-        var isScheduled = IsScheduledBackupDue();
-        var isExtra = !isScheduled && PollExtraTrigger(replication.Current);
-        var isDue = isScheduled || isExtra;
-        if (!isDue || HasFailedRecently(isExtra))
+        if (PollDueKind() is not { } kind || HasFailedRecently(kind))
         {
             return;
         }
@@ -108,8 +105,8 @@ internal sealed partial class BackupSchedule : BackgroundService
         try
         {
             var state = await replication.ReadAsync(deadline: DateTime.MaxValue, cancellationToken);
-            var timeout = GetHangTimeout(state.Shards.Count);
-            await RunAndReportHangAsync(() => SaveIfStillDue(folder, state, isExtra), timeout, cancellationToken);
+            var hangTime = GetHangTime(state.Shards.Count);
+            await RunAndReportHangAsync(() => ResumeThenSave(folder, state, kind), hangTime, cancellationToken);
         }
         catch (ReplicationException)
         {
@@ -125,15 +122,27 @@ internal sealed partial class BackupSchedule : BackgroundService
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            lastFailure = (time.GetTimestamp(), isExtra);
-            ReportFailure(failure, isExtra);
+            lastFailure = (time.GetTimestamp(), kind);
+            ReportFailure(failure, kind);
         }
+    }
+
+    // Returns null if no backup is due.
+    private BackupKind? PollDueKind()
+    {
+        if (IsScheduledBackupDue())
+        {
+            return BackupKind.Scheduled;
+        }
+
+        return PollExtraTrigger(replication.Current) ? BackupKind.Extra : null;
     }
 
     private bool IsScheduledBackupDue()
     {
         if (newestScheduledTime is not { } newest)
         {
+            // No backup is known. This is also so after a restart, until ResumeThenSave has looked at the folder.
             return true;
         }
 
@@ -149,7 +158,7 @@ internal sealed partial class BackupSchedule : BackgroundService
         return extraTrigger.IsDue();
     }
 
-    private bool HasFailedRecently(bool isExtra)
+    private bool HasFailedRecently(BackupKind kind)
     {
         if (lastFailure is not { } failure)
         {
@@ -157,11 +166,11 @@ internal sealed partial class BackupSchedule : BackgroundService
         }
 
         // Only a failure of the same kind counts, so that a failed extra backup does not delay a scheduled one.
-        var isSameKind = failure.WasExtra == isExtra;
+        var isSameKind = failure.Kind == kind;
         return isSameKind && time.GetElapsedTime(failure.Timestamp) < RetryDelay;
     }
 
-    private void SaveIfStillDue(BackupFolder backups, PlacementSnapshot state, bool isExtra)
+    private void ResumeThenSave(BackupFolder backups, PlacementSnapshot state, BackupKind kind)
     {
         var now = time.GetUtcNow();
         if (newestScheduledTime is null)
@@ -170,24 +179,16 @@ internal sealed partial class BackupSchedule : BackgroundService
             ResumeFromExistingFiles(backups, state, now);
         }
 
-        // Do not back up a frozen state, which is probably outdated. Its backup would replace better backups.
-        if (state.Freeze is not null)
-        {
-            return;
-        }
-
-        // A stopping node must not bring back a folder that an operator is deleting.
-        var isNodeStopping = gate.IsClosed;
-        if (isNodeStopping)
+        if (!MaySave(state))
         {
             return;
         }
 
         // Check again, because the folder may have turned out to hold a recent backup.
-        var isStillDue = isExtra ? PollExtraTrigger(state) : IsScheduledBackupDue();
+        var isStillDue = kind == BackupKind.Extra ? PollExtraTrigger(state) : IsScheduledBackupDue();
         if (isStillDue)
         {
-            SaveAndDeleteOldBackups(backups, state, now, isExtra);
+            SaveAndDeleteOldBackups(backups, state, now, kind);
         }
     }
 
@@ -207,12 +208,25 @@ internal sealed partial class BackupSchedule : BackgroundService
         extraTrigger.Reset(state, isSaved: backups.HasPlacementOf(state, now));
     }
 
-    private void SaveAndDeleteOldBackups(
-        BackupFolder backups, PlacementSnapshot state, DateTimeOffset now, bool isExtra)
+    private bool MaySave(PlacementSnapshot state)
     {
-        var file = SaveMakingRoom(backups, state, now, isExtra);
+        // A frozen state is probably outdated. Its backup would replace better backups.
+        if (state.Freeze is not null)
+        {
+            return false;
+        }
+
+        // A stopping node must not bring back a folder that an operator is deleting.
+        var isNodeStopping = gate.IsClosed;
+        return !isNodeStopping;
+    }
+
+    private void SaveAndDeleteOldBackups(
+        BackupFolder backups, PlacementSnapshot state, DateTimeOffset now, BackupKind kind)
+    {
+        var file = SaveMakingRoom(backups, state, now, kind);
         extraTrigger.Reset(state, isSaved: true);
-        if (isExtra)
+        if (kind == BackupKind.Extra)
         {
             Log.SavedExtra(logger, file, state.Revision);
         }
@@ -223,22 +237,24 @@ internal sealed partial class BackupSchedule : BackgroundService
             Log.Saved(logger, file, state.Revision);
         }
 
-        backups.DeleteOldBackups(state, now, file, options.BackupKeep);
+        BackupRetention.DeleteReplacedBackups(backups.ListFilesUpTo(state, now), file, options.BackupKeep);
     }
 
     // On a full volume, a scheduled backup deletes old files and tries again, until no more files may be deleted.
-    private string SaveMakingRoom(BackupFolder backups, PlacementSnapshot state, DateTimeOffset now, bool isExtra)
+    private string SaveMakingRoom(BackupFolder backups, PlacementSnapshot state, DateTimeOffset now, BackupKind kind)
     {
         while (true)
         {
             var startTimestamp = time.GetTimestamp();
             try
             {
-                return backups.Save(state, now, isExtra);
+                return backups.Save(state, now, kind);
             }
-            catch (IOException failure) when (!isExtra && IsVolumeFull(failure))
+            catch (IOException failure) when (kind == BackupKind.Scheduled && IsVolumeFull(failure))
             {
-                var deletedCount = backups.MakeRoom(state, now, options.BackupKeep);
+                var oldFiles = backups.ListFilesUpTo(state, now);
+                var freeBytes = backups.BytesWrittenByFailedSave;
+                var deletedCount = BackupRetention.MakeRoom(oldFiles, state, freeBytes, options.BackupKeep);
                 if (deletedCount == 0)
                 {
                     throw;
