@@ -32,14 +32,14 @@ internal sealed class AssignmentSession(
     {
         var sentRevision = afterRevision;
 
-        // A confirmation waits until a progress message is due, and then checks that this node's state is up to date.
-        // Its result is the duration of the check, or null if the check failed.
-        var confirmation = confirmer.ConfirmAsync(cancellationToken);
+        // A confirmation checks that this node has every acknowledged write.
+        var confirmation = confirmer.WaitThenConfirmAsync(cancellationToken);
         while (true)
         {
-            // Look at the confirmation before the feed, so that the feed has everything that was confirmed.
+            // Look at the confirmation before the feed. Otherwise a write could arrive between the two, and a progress
+            // message would call an outdated list current.
             var hasConfirmationEnded = confirmation.IsCompleted;
-            var (state, nextChange) = ReadFeed();
+            var (state, nextChange) = feed.GetLatestStateAndNextChange();
             var worker = state.Workers.GetValueOrDefault(workerId)
                 ?? throw RpcStatus.NotFound(WorkerRule.NotFound(workerId));
             if (sentRevision is null)
@@ -54,27 +54,20 @@ internal sealed class AssignmentSession(
             }
             else if (hasConfirmationEnded)
             {
-                var confirmationDuration = await confirmation;
-                if (confirmationDuration is { } duration)
+                var durationIfConfirmed = await confirmation;
+                if (durationIfConfirmed is { } duration)
                 {
                     await output.WriteAsync(CreateProgressResponse(state, duration), cancellationToken);
                     sentRevision = state.Revision;
                 }
 
-                confirmation = confirmer.ConfirmAsync(cancellationToken);
+                confirmation = confirmer.WaitThenConfirmAsync(cancellationToken);
             }
             else
             {
                 await Task.WhenAny(nextChange, confirmation).WaitAsync(cancellationToken);
             }
         }
-    }
-
-    private (PlacementSnapshot LatestState, Task NextChange) ReadFeed()
-    {
-        // The feed calls each change of the state a step. Past steps are skipped, because only the newest list matters.
-        var lookup = feed.FindStepsAfter(feed.LatestState.Revision);
-        return (lookup.LatestState, lookup.NextStep);
     }
 
     private WatchResponse CreateSnapshotResponse(PlacementSnapshot state, Worker worker)

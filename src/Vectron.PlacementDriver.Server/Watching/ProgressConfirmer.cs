@@ -7,7 +7,7 @@ internal sealed class ProgressConfirmer(IReplicationHost replication, TimeProvid
 {
     /// <summary>Waits for the interval, then performs a linearizable read. Concurrent callers share one read.</summary>
     /// <returns>How long the read took; null when it failed because there is no leader or no majority.</returns>
-    public async Task<TimeSpan?> ConfirmAsync(CancellationToken cancellationToken)
+    public async Task<TimeSpan?> WaitThenConfirmAsync(CancellationToken cancellationToken)
     {
         await Task.Delay(interval, time, cancellationToken);
         var startTimestamp = time.GetTimestamp();

@@ -4,17 +4,17 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>
-/// Estimates the memory that a node needs to keep earlier states. States share their unchanged parts, so an earlier
-/// state costs only the memory of the records that have been replaced since.
+/// Sets the budget for keeping earlier states in memory, and estimates what they cost. States share their unchanged
+/// parts, so an earlier state costs only the memory of the records that have been replaced since.
 /// </summary>
 internal static class RetainedMemory
 {
     private const long MinBudgetBytes = 4 * 1024 * 1024;
-    private const long BudgetBytesPerRecord = 128;
+    private const long BudgetBytesPerCurrentRecord = 128;
 
     // A record with its small arrays, and the tree nodes that lead to it.
-    private const long BytesPerRecord = 768;
-    private const long OverheadBytesPerState = BytesPerRecord;
+    private const long BytesPerReplacedRecord = 768;
+    private const long OverheadBytesPerState = BytesPerReplacedRecord;
 
     // Each version of a worker has its own arrays of indexes, loads and stopped shards.
     private const long BytesPerReplica = 48;
@@ -25,7 +25,7 @@ internal static class RetainedMemory
     public static long GetBudgetBytes(PlacementSnapshot state)
     {
         var recordCount = state.Workers.Count + state.Shards.Count;
-        return MinBudgetBytes + (BudgetBytesPerRecord * recordCount);
+        return MinBudgetBytes + (BudgetBytesPerCurrentRecord * recordCount);
     }
 
     /// <summary>The bytes of the records that a change has replaced.</summary>
@@ -40,9 +40,10 @@ internal static class RetainedMemory
         }
 
         var otherRecordCount = changes.Count - changes.Workers.Length;
-        return OverheadBytesPerState + workerBytes + (BytesPerRecord * otherRecordCount);
+        return OverheadBytesPerState + workerBytes + (BytesPerReplacedRecord * otherRecordCount);
     }
 
     /// <summary>The bytes of one version of a worker.</summary>
-    public static long EstimateWorker(Worker worker) => BytesPerRecord + (BytesPerReplica * worker.Shards.Count);
+    public static long EstimateWorker(Worker worker) =>
+        BytesPerReplacedRecord + (BytesPerReplica * worker.Shards.Count);
 }

@@ -18,7 +18,7 @@ internal sealed class WatchFeed
 
     // Guards the fields below. Watchers read them, and only Record and its helpers change them.
     private readonly Lock sync = new();
-    private readonly LinkedList<WatchedStep> steps = [];
+    private readonly LinkedList<FeedStep> steps = [];
     private PlacementSnapshot latestState = PlacementSnapshot.Empty;
 
     // Idle watchers wait for this signal. Each change of the steps completes the signal and installs a new signal.
@@ -49,6 +49,15 @@ internal sealed class WatchFeed
         }
     }
 
+    /// <summary>Returns the newest state, and a task that completes at the next change that watchers can see.</summary>
+    public (PlacementSnapshot LatestState, Task NextChange) GetLatestStateAndNextChange()
+    {
+        lock (sync)
+        {
+            return (latestState, changeSignal.Task);
+        }
+    }
+
     /// <summary>Returns the steps that follow a revision, up to <see cref="MaxStepsPerLookup"/> of them.</summary>
     /// <param name="revision">The last revision that the watcher has received.</param>
     public WatchLookup FindStepsAfter(long revision)
@@ -66,7 +75,7 @@ internal sealed class WatchFeed
     }
 
     // Searches backwards, because most watchers are near the end.
-    private LinkedListNode<WatchedStep>? FindFirstNodeAfter(long revision)
+    private LinkedListNode<FeedStep>? FindFirstNodeAfter(long revision)
     {
         for (var node = steps.Last; node is not null; node = node.Previous)
         {
@@ -79,7 +88,7 @@ internal sealed class WatchFeed
         return steps.First;
     }
 
-    private bool CanResumeFrom(long revision, LinkedListNode<WatchedStep>? nextNode)
+    private bool CanResumeFrom(long revision, LinkedListNode<FeedStep>? nextNode)
     {
         if (revision < oldestRevision || revision > latestState.Revision)
         {
@@ -91,9 +100,9 @@ internal sealed class WatchFeed
         return !isWithinEntry;
     }
 
-    private static ImmutableArray<WatchedStep> GetStepsFrom(LinkedListNode<WatchedStep>? node)
+    private static ImmutableArray<FeedStep> GetStepsFrom(LinkedListNode<FeedStep>? node)
     {
-        var found = ImmutableArray.CreateBuilder<WatchedStep>();
+        var found = ImmutableArray.CreateBuilder<FeedStep>();
         while (node is not null && found.Count < MaxStepsPerLookup)
         {
             found.Add(node.Value);
@@ -119,7 +128,7 @@ internal sealed class WatchFeed
         var isVisibleToWatchers = stateChanges.Count > 0 || !changedRoutes.IsEmpty;
         if (isVisibleToWatchers)
         {
-            AppendStep(new WatchedStep(stateChanges, changedRoutes), snapshot);
+            AppendStep(new FeedStep(stateChanges, changedRoutes), snapshot);
             return;
         }
 
@@ -145,7 +154,7 @@ internal sealed class WatchFeed
         awaitedSignal.SetResult();
     }
 
-    private void AppendStep(WatchedStep step, PlacementSnapshot snapshot)
+    private void AppendStep(FeedStep step, PlacementSnapshot snapshot)
     {
         TaskCompletionSource awaitedSignal;
         lock (sync)

@@ -11,4 +11,4 @@ namespace Vectron.PlacementDriver.Server.Watching;
 /// <param name="LatestState">The newest state, which a watcher reaches after receiving all steps.</param>
 /// <param name="NextStep">Completes when the feed has a new step.</param>
 internal readonly record struct WatchLookup(
-    bool NeedsSnapshot, ImmutableArray<WatchedStep> Steps, PlacementSnapshot LatestState, Task NextStep);
+    bool NeedsSnapshot, ImmutableArray<FeedStep> Steps, PlacementSnapshot LatestState, Task NextStep);

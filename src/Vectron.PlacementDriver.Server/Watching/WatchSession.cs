@@ -2,13 +2,14 @@ using System.Collections.Immutable;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
+using MessageKind = Vectron.PlacementDriver.Protocol.Admin.V1.WatchStep;
 
 namespace Vectron.PlacementDriver.Server.Watching;
 
 /// <summary>
 /// Serves one watcher, which reads the feed at its own pace. Each step in the feed holds the changes of one log entry.
-/// The watcher gets three kinds of message (<see cref="WatchStep"/>): Picture is a part of a full snapshot, Changes
-/// carries one step, and Progress confirms that the watcher is up to date.
+/// The watcher gets three kinds of message: Picture is a part of a full snapshot, Changes carries one step, and
+/// Progress confirms that the watcher is up to date.
 /// </summary>
 internal sealed class WatchSession(
     WatchFeed feed, WatchView view, ProgressConfirmer confirmer, ulong nodeId, IServerStreamWriter<WatchResponse> output)
@@ -31,9 +32,8 @@ internal sealed class WatchSession(
         readRevision = afterRevision ?? NoRevision;
         sentRevision = readRevision;
 
-        // Each confirmation waits for an interval, and then checks that this node has every acknowledged write.
-        // It returns how long the check took, or null if the check failed.
-        var confirmation = confirmer.ConfirmAsync(cancellationToken);
+        // A confirmation checks that this node has every acknowledged write.
+        var confirmation = confirmer.WaitThenConfirmAsync(cancellationToken);
         while (true)
         {
             // Look at the confirmation before the feed. In the other order, this could happen: the feed has no new
@@ -51,13 +51,13 @@ internal sealed class WatchSession(
             }
             else if (hasConfirmationEnded)
             {
-                var confirmationDuration = await confirmation;
-                if (confirmationDuration is { } duration)
+                var durationIfConfirmed = await confirmation;
+                if (durationIfConfirmed is { } duration)
                 {
                     await SendProgressAsync(lookup.LatestState, duration, cancellationToken);
                 }
 
-                confirmation = confirmer.ConfirmAsync(cancellationToken);
+                confirmation = confirmer.WaitThenConfirmAsync(cancellationToken);
             }
             else
             {
@@ -80,7 +80,7 @@ internal sealed class WatchSession(
 
             heldPart = new WatchResponse
             {
-                Step = WatchStep.Picture,
+                Step = MessageKind.Picture,
                 Revision = snapshot.Revision,
                 First = isFirst,
                 ClusterUid = GetClusterUid(snapshot),
@@ -97,7 +97,7 @@ internal sealed class WatchSession(
         sentRevision = snapshot.Revision;
     }
 
-    private async Task SendChangesAsync(ImmutableArray<WatchedStep> steps, CancellationToken cancellationToken)
+    private async Task SendChangesAsync(ImmutableArray<FeedStep> steps, CancellationToken cancellationToken)
     {
         foreach (var step in steps)
         {
@@ -109,7 +109,7 @@ internal sealed class WatchSession(
 
             var response = new WatchResponse
             {
-                Step = WatchStep.Changes,
+                Step = MessageKind.Changes,
                 FromRevision = sentRevision,
                 Revision = step.Changes.Revision,
                 ClusterUid = GetClusterUid(feed.LatestState),
@@ -126,7 +126,7 @@ internal sealed class WatchSession(
     {
         var response = new WatchResponse
         {
-            Step = WatchStep.Progress,
+            Step = MessageKind.Progress,
             Revision = snapshot.Revision,
             ClusterUid = GetClusterUid(snapshot),
             NodeId = nodeId,

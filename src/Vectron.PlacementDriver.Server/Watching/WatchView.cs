@@ -63,7 +63,7 @@ internal sealed record WatchView(WatchKind Kind, string Collection = "", ulong W
     }
 
     /// <summary>Returns a log entry's changes that are visible in this view; null if there are none.</summary>
-    public StateView? GetChanges(WatchedStep step)
+    public StateView? GetChanges(FeedStep step)
     {
         var changes = step.Changes;
         var view = new StateView();

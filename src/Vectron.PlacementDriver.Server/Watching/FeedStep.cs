@@ -8,7 +8,7 @@ namespace Vectron.PlacementDriver.Server.Watching;
 /// <summary>
 /// The changes made by one log entry. Their protobuf messages are created once and shared by all unfiltered watchers.
 /// </summary>
-internal sealed class WatchedStep
+internal sealed class FeedStep
 {
     private const long BytesPerRoute = 256;
 
@@ -17,7 +17,7 @@ internal sealed class WatchedStep
 
     /// <param name="changes">What the entry changed.</param>
     /// <param name="changedRoutes">The routes that the entry changed, see <see cref="RouteChanges"/>.</param>
-    public WatchedStep(StateChanges changes, ImmutableArray<EntityChange<ShardStatus>> changedRoutes)
+    public FeedStep(StateChanges changes, ImmutableArray<EntityChange<ShardStatus>> changedRoutes)
     {
         Changes = changes;
         ChangedRoutes = changedRoutes;
