@@ -17,7 +17,7 @@ internal sealed partial class BackupService
     public override async Task<BeginRestoreResponse> BeginRestore(BeginRestoreRequest request, ServerCallContext context)
     {
         var command = new RequestValidator().EnsureValid(new BeginRestore(request.Reason));
-        var snapshot = await unusedCluster.PrepareAsync(request.Version, request.DryRun, context);
+        var snapshot = await levelRaiser.RaiseIfNeededAsync(request.Version, request.DryRun, context);
         if (request.DryRun)
         {
             if (RestoreRule.FindObstacle(snapshot) is { } obstacle)
@@ -29,7 +29,7 @@ internal sealed partial class BackupService
             return ToResponse(snapshot, restoreId: 0);
         }
 
-        var committed = await calls.ExecuteCommandAsync(command, request, context);
+        var committed = await calls.ProposeOrThrowAsync(command, request, context);
         return ToResponse(committed.Snapshot, committed.Outcome.Id);
     }
 
@@ -38,7 +38,7 @@ internal sealed partial class BackupService
     {
         var command = new RequestValidator().EnsureValid(
             new AddRestorePart(request.RestoreId, request.Number, ImmutableArray.Create(request.Data.Span)));
-        await calls.ExecuteCommandAsync(command, request, context);
+        await calls.ProposeOrThrowAsync(command, request, context);
         return new AddRestorePartResponse();
     }
 
@@ -46,7 +46,7 @@ internal sealed partial class BackupService
     public override async Task<FinishRestoreResponse> FinishRestore(FinishRestoreRequest request, ServerCallContext context)
     {
         var command = new RequestValidator().EnsureValid(new FinishRestore(request.RestoreId, request.Parts, request.Sha256));
-        var committed = await calls.ExecuteCommandAsync(command, request, context);
+        var committed = await calls.ProposeOrThrowAsync(command, request, context);
         var state = committed.Snapshot;
         return new FinishRestoreResponse
         {
@@ -67,7 +67,7 @@ internal sealed partial class BackupService
         var snapshot = await calls.ReadAsync(context);
         var partCount = snapshot.IncomingBackup?.Parts.Length ?? 0;
         var command = new RequestValidator().EnsureValid(new AbandonRestore(request.RestoreId, partCount, request.Reason));
-        await calls.ExecuteCommandAsync(command, request, context);
+        await calls.ProposeOrThrowAsync(command, request, context);
         return new AbandonRestoreResponse();
     }
 

@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.Server.Backups;
 /// the caller, and BackupService.Restore.cs has the calls of a restore.
 /// </summary>
 internal sealed partial class BackupService(
-    ReplicationCalls calls, UnusedCluster unusedCluster, ILogger<BackupService> logger)
+    ReplicationCalls calls, RestoreLevelRaiser levelRaiser, ILogger<BackupService> logger)
     : Protocol.Admin.V1.BackupService.BackupServiceBase
 {
     private const int PartBytes = 256 * 1024;

@@ -46,32 +46,33 @@ internal sealed partial class PlacementService
             throw RpcStatus.FailedPrecondition("rebalancing is paused: resume it first");
         }
 
-        // The command is null if it would change nothing.
-        var (command, message) = await calls.ForecastAsync(
+        var plan = await calls.RunPlannerAsync(
             snapshot, question: request, context, token => PlanRebalance(snapshot, token));
-        if (command is not null)
+        if (plan.Command is { } command)
         {
-            // Automatic balancing may hold back from a new worker for a while, in case it is meant to replace an old
-            // worker. The command ends that wait, so it is proposed even if it has no moves.
             _ = await calls.ProposeAsync(command, request, context);
         }
 
         // Rebalancing counts as started even if the state machine refuses some moves, because those moves were valid
         // when they were planned.
-        var hasMoves = command is { Moves.IsEmpty: false };
-        return new RebalanceResponse { Started = hasMoves, Message = message };
+        return new RebalanceResponse { Started = plan.HasMoves, Message = plan.Message };
     }
 
-    private static (StartMoves? Command, string Message) PlanRebalance(
-        PlacementSnapshot snapshot, CancellationToken cancellationToken)
+    private static RebalancePlan PlanRebalance(PlacementSnapshot snapshot, CancellationToken cancellationToken)
     {
+        // Automatic balancing may hold back from a new worker for a while, in case it is meant to replace an old
+        // worker. The command ends that wait, so there can be a command without moves.
         var command = MovePlanner.CreateRebalanceCommand(snapshot, cancellationToken);
         if (command is null || command.Moves.IsEmpty)
         {
-            return (command, BalanceExplainer.Explain(snapshot));
+            var whyNothingMoves = BalanceExplainer.Explain(snapshot);
+            return new RebalancePlan(command, HasMoves: false, whyNothingMoves);
         }
 
         var warning = SpareWorkerWarnings.DescribeAfterMoves(snapshot, command.Moves) ?? "";
-        return (command, warning);
+        return new RebalancePlan(command, HasMoves: true, warning);
     }
+
+    // Command is null if there is nothing to propose.
+    private sealed record RebalancePlan(StartMoves? Command, bool HasMoves, string Message);
 }

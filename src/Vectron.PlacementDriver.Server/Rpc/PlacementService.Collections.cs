@@ -11,7 +11,7 @@ internal sealed partial class PlacementService
         CreateCollectionRequest request, ServerCallContext context)
     {
         var command = CollectionRequests.ToCommand(request);
-        await CollectionRequests.CreateAsync(calls, command, request, context);
+        await collectionCreator.CreateAsync(command, request, context);
         return new CreateCollectionResponse { Success = true };
     }
 
@@ -26,7 +26,7 @@ internal sealed partial class PlacementService
         DeleteCollectionRequest request, ServerCallContext context)
     {
         var command = CollectionRequests.ToCommand(request);
-        await calls.ExecuteCommandAsync(command, request, context);
+        await calls.ProposeOrThrowAsync(command, request, context);
         return new DeleteCollectionResponse { Success = true };
     }
 
@@ -35,6 +35,6 @@ internal sealed partial class PlacementService
         GetCollectionStatusRequest request, ServerCallContext context)
     {
         var name = CollectionRequests.RequireValidName(request.Name);
-        return calls.ReadRoutesAsync(context, name, statusCache.GetStatus);
+        return calls.ReadCollectionRoutesAsync(context, name, statusCache.GetStatus);
     }
 }

@@ -13,7 +13,7 @@ internal sealed partial class PlacementService
         RegisterRerankerRequest request, ServerCallContext context)
     {
         var command = RerankerRequests.ToCommand(request);
-        var committed = await calls.ExecuteCommandAsync(command, request, context);
+        var committed = await calls.ProposeOrThrowAsync(command, request, context);
         return new RegisterRerankerResponse
         {
             RerankerId = committed.Outcome.Id.ToString(CultureInfo.InvariantCulture),
@@ -26,7 +26,7 @@ internal sealed partial class PlacementService
         RerankerHeartbeatRequest request, ServerCallContext context)
     {
         var command = RerankerRequests.ToCommand(request);
-        await calls.ExecuteCommandAsync(command, request, context);
+        await calls.ProposeOrThrowAsync(command, request, context);
         return new RerankerHeartbeatResponse { Ok = true };
     }
 

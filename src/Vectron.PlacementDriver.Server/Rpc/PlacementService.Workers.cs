@@ -16,7 +16,7 @@ internal sealed partial class PlacementService
         RegisterWorkerRequest request, ServerCallContext context)
     {
         var command = addressChecker.CheckAndNormalize(replication.Current, WorkerRequests.ToCommand(request));
-        var committed = await calls.ExecuteCommandAsync(command, request, context);
+        var committed = await calls.ProposeOrThrowAsync(command, request, context);
         return new RegisterWorkerResponse
         {
             WorkerId = committed.Outcome.Id.ToString(CultureInfo.InvariantCulture),
@@ -50,28 +50,24 @@ internal sealed partial class PlacementService
 
         // Remember which worker uses this connection, so that the worker can become suspect if the connection closes.
         var connection = context.GetHttpContext().Features.Get<HeartbeatConnection>();
-        connection?.RecordAnswer(worker.Id, heartbeatUnixMs);
+        connection?.RecordAccepted(worker.Id, heartbeatUnixMs);
         return AnswerHeartbeat(worker, snapshot);
     }
 
     private HeartbeatResponse AnswerHeartbeat(Worker worker, PlacementSnapshot snapshot)
     {
-        if (snapshot.Freeze is not null)
+        var isFrozen = snapshot.Freeze is not null;
+        var showsLaterState = worker.ShowsLaterState == true;
+        if (showsLaterState && !isFrozen)
         {
-            // A frozen state may be outdated, so workers are not checked against it. They all get empty lists.
-            return AcceptHeartbeat(worker, snapshot);
-        }
-
-        if (worker.ShowsLaterState == true)
-        {
-            // The worker reports ids or epochs newer than the driver's. It may be right, so it gets an empty list
-            // instead of a refusal, even if it runs a strange shard.
             Log.LaterState(logger, worker.Id, worker.RaftAddress);
-            return AcceptHeartbeat(worker, snapshot);
         }
 
+        // If the driver's state is outdated, a strange shard may really belong to the worker. So the worker is not
+        // refused. It keeps all its shards, because AssignmentList writes an empty list in both of these cases.
+        var mayDriverBeOutdated = isFrozen || showsLaterState;
         var runsStrangeShard = worker.StrangeShardId != 0;
-        if (runsStrangeShard)
+        if (runsStrangeShard && !mayDriverBeOutdated)
         {
             Log.StrangeShard(logger, worker.Id, worker.RaftAddress, worker.StrangeShardId);
             var reason = $"worker '{worker.Id}' runs shard {worker.StrangeShardId}, which was never assigned to it: "
@@ -79,15 +75,13 @@ internal sealed partial class PlacementService
             return RefuseHeartbeat(reason, snapshot);
         }
 
-        return AcceptHeartbeat(worker, snapshot);
+        return new HeartbeatResponse
+        {
+            Ok = true,
+            Message = assignmentCache.GetAssignmentsJson(snapshot, worker),
+            AssignmentsEpoch = snapshot.AssignmentsEpoch,
+        };
     }
-
-    private HeartbeatResponse AcceptHeartbeat(Worker worker, PlacementSnapshot snapshot) => new()
-    {
-        Ok = true,
-        Message = assignmentCache.GetAssignmentsJson(snapshot, worker),
-        AssignmentsEpoch = snapshot.AssignmentsEpoch,
-    };
 
     // The Message field normally holds the assignment list, but here it holds the reason for the refusal. This is safe:
     // when Ok is false, a worker does nothing with the field except log it.
@@ -106,7 +100,7 @@ internal sealed partial class PlacementService
     {
         var validator = new RequestValidator();
         var command = validator.EnsureValid(new DrainWorker(validator.ParseWorkerId(request.WorkerId)));
-        await calls.ExecuteCommandAsync(command, request, context);
+        await calls.ProposeOrThrowAsync(command, request, context);
         return new DrainWorkerResponse { Success = true };
     }
 
@@ -115,7 +109,7 @@ internal sealed partial class PlacementService
     {
         var validator = new RequestValidator();
         var command = validator.EnsureValid(new RemoveWorker(validator.ParseWorkerId(request.WorkerId)));
-        await calls.ExecuteCommandAsync(command, request, context);
+        await calls.ProposeOrThrowAsync(command, request, context);
         return new RemoveWorkerResponse { Success = true };
     }
 

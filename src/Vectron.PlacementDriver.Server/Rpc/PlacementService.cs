@@ -12,6 +12,7 @@ namespace Vectron.PlacementDriver.Server.Rpc;
 /// proposes a command through the replication layer, and builds the response. The class has one file per topic.
 /// </summary>
 internal sealed partial class PlacementService(
-    ReplicationCalls calls, IReplicationHost replication, AssignmentCache assignmentCache, CollectionStatusCache statusCache,
-    RerankerRoundRobin rerankerPicker, WorkerAddressChecker addressChecker, TimeProvider time, ILogger<PlacementService> logger)
+    ReplicationCalls calls, IReplicationHost replication, AssignmentCache assignmentCache,
+    CollectionStatusCache statusCache, CollectionCreator collectionCreator, RerankerRoundRobin rerankerPicker,
+    WorkerAddressChecker addressChecker, TimeProvider time, ILogger<PlacementService> logger)
     : Contract.PlacementService.PlacementServiceBase;

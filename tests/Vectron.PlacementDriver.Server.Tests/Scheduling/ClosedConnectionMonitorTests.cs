@@ -115,8 +115,8 @@ public sealed class ClosedConnectionMonitorTests
         {
             await ServeAsync(connection =>
             {
-                connection.Features.Get<HeartbeatConnection>()!.RecordAnswer(worker.Id, worker.LastHeartbeatUnixMs);
-                connection.Features.Get<HeartbeatConnection>()!.RecordAnswer(worker.Id, worker.LastHeartbeatUnixMs);
+                connection.Features.Get<HeartbeatConnection>()!.RecordAccepted(worker.Id, worker.LastHeartbeatUnixMs);
+                connection.Features.Get<HeartbeatConnection>()!.RecordAccepted(worker.Id, worker.LastHeartbeatUnixMs);
                 return Task.CompletedTask;
             });
         }
@@ -165,7 +165,7 @@ public sealed class ClosedConnectionMonitorTests
             time.Advance(TimeSpan.FromSeconds(1));
             await StartHeartbeatAsync(connection);
             replication.Apply(CreateHeartbeat(id));
-            connection.Features.Get<HeartbeatConnection>()!.RecordAnswer(id, replication.NowUnixMs);
+            connection.Features.Get<HeartbeatConnection>()!.RecordAccepted(id, replication.NowUnixMs);
         }
     }
 

@@ -63,13 +63,7 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
     /// <param name="call">The call.</param>
     public void Record(Command command, ImmutableArray<string> forecast, PlacementSnapshot after, ServerCallContext call)
     {
-        var warnings = forecast;
-        if (ShouldCheckAfterwards(command, call))
-        {
-            // Such a command has no forecast. Its checks never read the earlier state, so the later state stands in.
-            warnings = ChangeWarnings.Of(command, before: after, after: after);
-        }
-
+        var warnings = NeedsForecast(command) ? forecast : CheckAfterwards(command, after, call);
         if (warnings.IsEmpty)
         {
             return;
@@ -85,18 +79,24 @@ internal sealed partial class CallWarnings(ForecastRunner forecasts, TimeProvide
         }
     }
 
-    private bool ShouldCheckAfterwards(Command command, ServerCallContext call) => command switch
+    private ImmutableArray<string> CheckAfterwards(Command command, PlacementSnapshot state, ServerCallContext call)
     {
-        DeclareDiskLost => true,
-
-        // A creation with options comes from an operator, not from a gateway.
-        CreateCollection { Options: not null } => true,
-        CreateCollection when DryRunContext.IsDryRun(call) => true,
-
         // Gateways create collections in bulk, and their response has no field for warnings. So only log a sample.
-        CreateCollection => TryTakeCreationSample(),
-        _ => false,
-    };
+        // Unlike an operator's creation, a gateway's has no options.
+        var isGatewayCreation = command is CreateCollection { Options: null } && !DryRunContext.IsDryRun(call);
+        if (isGatewayCreation && !TryTakeCreationSample())
+        {
+            return [];
+        }
+
+        if (command is CreateCollection or DeclareDiskLost)
+        {
+            // The checks of these commands never read the earlier state, so one state serves for both parameters.
+            return ChangeWarnings.Of(command, before: state, after: state);
+        }
+
+        return [];
+    }
 
     private bool TryTakeCreationSample()
     {

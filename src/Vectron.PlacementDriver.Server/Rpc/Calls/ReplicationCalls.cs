@@ -17,7 +17,8 @@ namespace Vectron.PlacementDriver.Server.Rpc.Calls;
 /// the applied index in a response trailer.
 /// </summary>
 internal sealed class ReplicationCalls(
-    IReplicationHost replication, StaleReads staleReads, FirstRoutes firstRoutes, ForecastRunner forecasts, TimeProvider time, ILogger<ReplicationCalls> logger)
+    IReplicationHost replication, StaleReads staleReads, FirstRoutes firstRoutes, ForecastRunner forecasts,
+    TimeProvider time, ILogger<ReplicationCalls> logger)
 {
     private readonly SharedDeadline sharedDeadline = new(DefaultDeadline, time);
     private readonly CallWarnings warnings = new(forecasts, time, logger);
@@ -37,11 +38,11 @@ internal sealed class ReplicationCalls(
     }
 
     /// <summary>Answers a request for a collection's routes, or refuses it if the collection does not exist.</summary>
-    public Task<TResponse> ReadRoutesAsync<TResponse>(
+    public Task<TResponse> ReadCollectionRoutesAsync<TResponse>(
         ServerCallContext call, string name, Func<PlacementSnapshot, Collection, TResponse> answer)
         where TResponse : class, new()
     {
-        return ReadRoutesAsync(call, AnswerOrRefuse, collection: name);
+        return ReadRoutesAsync(call, AnswerOrRefuse, awaitedCollection: name);
 
         TResponse AnswerOrRefuse(PlacementSnapshot snapshot)
         {
@@ -60,30 +61,22 @@ internal sealed class ReplicationCalls(
     /// </summary>
     /// <param name="call">The call.</param>
     /// <param name="answer">Builds the response from a state, or <see cref="RpcStatus.Refuse">refuses</see> the call.</param>
-    /// <param name="collection">
+    /// <param name="awaitedCollection">
     /// If this collection is new, a linearizable read waits for the workers to start its shards. Null for no such wait.
     /// </param>
     public async Task<TResponse> ReadRoutesAsync<TResponse>(
-        ServerCallContext call, Func<PlacementSnapshot, TResponse> answer, string? collection = null)
+        ServerCallContext call, Func<PlacementSnapshot, TResponse> answer, string? awaitedCollection = null)
         where TResponse : class
     {
-        PlacementSnapshot snapshot;
+        PlacementSnapshot? snapshot = null;
         var canFallBackToStale = staleReads.IsEnabled && !RpcMetadata.HasConsistency(call);
         if (canFallBackToStale)
         {
-            // First try a linearizable read that does not wait for an election.
-            if (await staleReads.TryConfirmAsync(GetDeadlineToken(call)) is { } confirmedState)
-            {
-                snapshot = confirmedState;
-            }
-            else if (staleReads.TryAnswer(call, answer) is { } staleResponse)
+            // Try a linearizable read that does not wait for an election, and then this node's own state.
+            snapshot = await staleReads.TryConfirmAsync(GetDeadlineToken(call));
+            if (snapshot is null && staleReads.TryAnswer(call, answer) is { } staleResponse)
             {
                 return staleResponse;
-            }
-            else
-            {
-                // This node's state cannot answer either, for example because it is too old. Wait for a leader.
-                snapshot = await replication.ReadAsync(call.Deadline, GetDeadlineToken(call));
             }
         }
         else if (RpcMetadata.IsLocalReadRequested(call))
@@ -92,14 +85,12 @@ internal sealed class ReplicationCalls(
             AppliedIndexTrailer.Set(call, localState);
             return answer(localState);
         }
-        else
-        {
-            snapshot = await replication.ReadAsync(call.Deadline, GetDeadlineToken(call));
-        }
 
-        if (collection is not null)
+        // From here on, the answer is linearizable. If the call has no state yet, it waits for a leader.
+        snapshot ??= await replication.ReadAsync(call.Deadline, GetDeadlineToken(call));
+        if (awaitedCollection is not null)
         {
-            snapshot = await firstRoutes.WaitAsync(snapshot, collection, call);
+            snapshot = await firstRoutes.WaitAsync(snapshot, awaitedCollection, call);
         }
 
         AppliedIndexTrailer.Set(call, snapshot);
@@ -120,7 +111,7 @@ internal sealed class ReplicationCalls(
         }
 
         // Writes ignore the consistency header, but an invalid value is still an error.
-        _ = RpcMetadata.IsLocalReadRequested(call);
+        RpcMetadata.ValidateConsistency(call);
         var key = CreateIdempotencyKey(request, call);
         var committed = await replication.ProposeAsync(command, key, call.Deadline, GetDeadlineToken(call));
         AppliedIndexTrailer.Set(call, committed.Snapshot);
@@ -130,7 +121,8 @@ internal sealed class ReplicationCalls(
     /// <summary>
     /// Proposes a command and records its <see cref="CallWarnings"/>. Throws if the command is rejected.
     /// </summary>
-    public async ValueTask<CommittedCommand> ExecuteCommandAsync(Command command, IMessage request, ServerCallContext call)
+    public async ValueTask<CommittedCommand> ProposeOrThrowAsync(
+        Command command, IMessage request, ServerCallContext call)
     {
         ImmutableArray<string> forecastWarnings = [];
         if (CallWarnings.NeedsForecast(command))
@@ -151,22 +143,11 @@ internal sealed class ReplicationCalls(
     }
 
     /// <summary>
-    /// Creates a collection. If workers still run a deleted collection of the same name, the answer is delayed (see
-    /// <see cref="FirstRoutes.PauseCreationAsync"/>). Dry runs and retries of a committed call are not delayed.
+    /// Runs a computation that plans moves. That is expensive, so the call waits for its turn, and shares the result
+    /// with calls that ask an equal question. See <see cref="ForecastRunner"/>.
     /// </summary>
-    public async Task CreateCollectionAsync(CreateCollection command, IMessage request, ServerCallContext call)
-    {
-        // Check before the command runs. Afterwards its idempotency key is stored, so a first call looks like a retry.
-        var mayPause = !DryRunContext.IsDryRun(call) && !IsRetryOfCommittedCall(call);
-        await ExecuteCommandAsync(command, request, call);
-        if (mayPause)
-        {
-            await firstRoutes.PauseCreationAsync(command.Name, call);
-        }
-    }
-
-    /// <summary>Computes an answer that plans moves, or shares an earlier one. See <see cref="ForecastRunner"/>.</summary>
-    public Task<T> ForecastAsync<T>(PlacementSnapshot state, object question, ServerCallContext call, Func<CancellationToken, T> compute)
+    public Task<T> RunPlannerAsync<T>(
+        PlacementSnapshot state, object question, ServerCallContext call, Func<CancellationToken, T> compute)
         where T : notnull => forecasts.ShareAsync(state, question, compute, call.CancellationToken);
 
     /// <summary>
@@ -203,12 +184,6 @@ internal sealed class ReplicationCalls(
         }
 
         return replication.Current;
-    }
-
-    private bool IsRetryOfCommittedCall(ServerCallContext call)
-    {
-        var key = RpcMetadata.GetIdempotencyKey(call);
-        return key is not null && replication.Current.Idempotency.ByKey.ContainsKey(key);
     }
 
     private static IdempotencyKey? CreateIdempotencyKey(IMessage request, ServerCallContext call)

@@ -28,11 +28,12 @@ internal sealed partial class RpcInterceptor(
         where TRequest : class
         where TResponse : class
     {
-        // Calls are only counted here. LoadSheddingMiddleware refuses them under overload.
+        // Here the limiter only counts the calls in flight. LoadSheddingMiddleware uses the count to refuse calls.
         var limiter = limiters.FindRule(method.FullName)?.Limiter;
 
-        // A failed call must return a response too. CompleteCall keeps this placeholder from being sent.
-        var emptyResponse = method.ResponseMarshaller.ContextualDeserializer(new EmptyPayload());
+        // The gRPC library needs a response unless the method throws, and an exception would cost more than the whole
+        // call. So a failed call returns this placeholder, and DiscardResponse keeps it from being sent.
+        var placeholderResponse = method.ResponseMarshaller.ContextualDeserializer(new EmptyPayload());
         return async (request, context) =>
         {
             var startTimestamp = time.GetTimestamp();
@@ -52,7 +53,7 @@ internal sealed partial class RpcInterceptor(
 #pragma warning restore CA1031
             {
                 SetStatus(method.Name, context, exception);
-                return emptyResponse;
+                return placeholderResponse;
             }
             finally
             {
@@ -90,7 +91,7 @@ internal sealed partial class RpcInterceptor(
 #pragma warning restore CA1031
         {
             SetStatus(method.Name, context, exception);
-            LogRefusal(method.Name, context);
+            LogFailure(method.Name, context);
         }
     };
 
@@ -125,17 +126,17 @@ internal sealed partial class RpcInterceptor(
 
         if (status != StatusCode.OK)
         {
-            // Discard the placeholder response of a failed call, so that the caller gets a Trailers-Only response,
-            // which proxies and clients may retry. The gRPC library omits the response only if the method throws, and
-            // an exception would cost more than the whole call.
-            httpContext.Response.Body = Stream.Null;
-            LogRefusal(method, context);
+            DiscardResponse(httpContext);
+            LogFailure(method, context);
         }
         else if (latency > SlowCallThreshold)
         {
             Log.SlowCall(logger, method, context.Peer, (long)latency.TotalMilliseconds);
         }
     }
+
+    // Without a body, the caller gets a Trailers-Only response, which proxies and clients may retry.
+    private static void DiscardResponse(HttpContext httpContext) => httpContext.Response.Body = Stream.Null;
 
     // The wait for the first routes of a new collection does not count as the node's latency.
     private static TimeSpan GetLatency(ServerCallContext context, TimeSpan elapsed)
@@ -148,7 +149,7 @@ internal sealed partial class RpcInterceptor(
     private bool HasDeadlinePassed(ServerCallContext context) =>
         context.Deadline != DateTime.MaxValue && time.GetUtcNow().UtcDateTime >= context.Deadline;
 
-    private void LogRefusal(string method, ServerCallContext context)
+    private void LogFailure(string method, ServerCallContext context)
     {
         // SetStatus has already logged an internal error.
         if (logger.IsEnabled(LogLevel.Debug) && context.Status.StatusCode != StatusCode.Internal)

@@ -51,6 +51,9 @@ internal static class RpcMetadata
             $"metadata {Consistency} is {QuotedText.Of(other)}: must be {Local} or {Linearizable}"),
     };
 
+    /// <summary>Throws INVALID_ARGUMENT if the consistency header is repeated or has an unknown value.</summary>
+    public static void ValidateConsistency(ServerCallContext call) => _ = IsLocalReadRequested(call);
+
     /// <summary>Whether the caller named a consistency, instead of leaving the choice to the node.</summary>
     public static bool HasConsistency(ServerCallContext call) => GetSingleHeader(call, Consistency) is not null;
 

@@ -76,25 +76,24 @@ internal sealed class StaleReads : BackgroundService
 
     /// <summary>Answers a call from this node's own state, and marks the answer as stale.</summary>
     /// <param name="call">The call.</param>
-    /// <param name="answer">Builds the response, or <see cref="RpcStatus.Refuse">refuses</see> the call.</param>
-    /// <returns>
-    /// Null if the state is too old or cannot be trusted. Also null if the answer is a refusal, because the missing
-    /// collection or replica may exist in a newer state.
-    /// </returns>
+    /// <param name="answer">Builds the response. To refuse the call, it sets the call's status.</param>
+    /// <returns>Null if this node's state gives no answer, so that the call must wait for a leader.</returns>
     public TResponse? TryAnswer<TResponse>(ServerCallContext call, Func<PlacementSnapshot, TResponse> answer)
         where TResponse : class
     {
         var age = Age;
-        if (age > maxAge || replication.Role == RaftRole.Stopped)
+        var isStateUsable = age <= maxAge && replication.Role != RaftRole.Stopped;
+        if (!isStateUsable)
         {
             return null;
         }
 
         var snapshot = replication.Current;
         var response = answer(snapshot);
-        if (call.Status.StatusCode != StatusCode.OK)
+        var hasAnswerRefusedCall = call.Status.StatusCode != StatusCode.OK;
+        if (hasAnswerRefusedCall)
         {
-            // The answer was a refusal. Undo the refusal, so that the call can go on to a normal read.
+            // Undo the refusal, because the missing collection or replica may exist in a newer state.
             call.Status = Status.DefaultSuccess;
             return null;
         }

@@ -57,7 +57,7 @@ internal sealed class ClusterService(IReplicationHost replication, ReplicationCa
             return SettingDescription.CreateUpdateResponse(snapshot.Revision, changes);
         }
 
-        var committed = await calls.ExecuteCommandAsync(command, request, context);
+        var committed = await calls.ProposeOrThrowAsync(command, request, context);
 
         // For this command, Outcome.Id is the revision of the change, or 0 if no setting changed.
         var revision = (long)committed.Outcome.Id;

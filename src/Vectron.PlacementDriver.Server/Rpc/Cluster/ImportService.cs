@@ -10,7 +10,7 @@ using Wire = Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 
 /// <summary>Imports a cluster's state from another placement driver, so that this driver can take over.</summary>
-internal sealed class ImportService(ReplicationCalls calls, UnusedCluster unusedCluster)
+internal sealed class ImportService(ReplicationCalls calls, RestoreLevelRaiser levelRaiser)
     : Protocol.Admin.V1.ImportService.ImportServiceBase
 {
     // Unlike the restore of a backup, an import demands no minimum feature level.
@@ -25,11 +25,11 @@ internal sealed class ImportService(ReplicationCalls calls, UnusedCluster unused
         // run raises the level only in the returned snapshot.
         var isFirstPart = request.Part == 0;
         var snapshot = isFirstPart
-            ? await unusedCluster.PrepareAsync(NoMinimumLevel, request.DryRun, context)
+            ? await levelRaiser.RaiseIfNeededAsync(NoMinimumLevel, request.DryRun, context)
             : await calls.ReadAsync(context);
         if (!request.DryRun)
         {
-            var committed = await calls.ExecuteCommandAsync(command, request, context);
+            var committed = await calls.ProposeOrThrowAsync(command, request, context);
             return new ImportClusterResponse { Revision = committed.Snapshot.Revision };
         }
 

@@ -35,7 +35,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         var snapshot = asksForCurrentState ? current : GetArchivedState(current, request.Revision);
         var shard = GetShard(snapshot, request.ShardId);
         var worker = workerId is null ? null : GetWorker(snapshot, workerId.Value);
-        return await calls.ForecastAsync(snapshot, question: request, context, token =>
+        return await calls.RunPlannerAsync(snapshot, question: request, context, token =>
         {
             var explanation = ShardExplainer.Explain(snapshot, shard, worker, token);
             return OperationsResponses.Of(explanation);
@@ -51,7 +51,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         validator.EnsureValid();
         var snapshot = await calls.ReadAsync(context);
         EnsureWorkersExist(snapshot, drainingIds.Union(downIds));
-        return await calls.ForecastAsync(snapshot, question: request, context, token =>
+        return await calls.RunPlannerAsync(snapshot, question: request, context, token =>
         {
             var isHypothetical = drainingIds.Count > 0 || downIds.Count > 0;
             if (isHypothetical)
@@ -85,7 +85,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         var snapshot = await calls.ReadAsync(context);
 
         // The plan does not depend on the request, so all ApplyPlan calls share it under one key, typeof(MovePlan).
-        var plan = await calls.ForecastAsync(
+        var plan = await calls.RunPlannerAsync(
             snapshot, question: typeof(MovePlan), context, token => MovePlan.CreateForNextMoves(snapshot, token));
         if (plan.Hash != request.Hash)
         {
@@ -101,7 +101,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
 
         // A shard may still change after the hash check above. Each move therefore includes the shard epoch that it was
         // planned for, and is skipped if that epoch has changed.
-        var committed = await calls.ExecuteCommandAsync(new StartMoves(plan.Moves), request, context);
+        var committed = await calls.ProposeOrThrowAsync(new StartMoves(plan.Moves), request, context);
 
         // For this command, Outcome.Id is the number of moves that were started.
         return new ApplyPlanResponse { Begun = (int)committed.Outcome.Id };
@@ -114,7 +114,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
         var sourceId = validator.ParseWorkerId(request.SourceWorkerId);
         var targetId = validator.ParseWorkerId(request.TargetWorkerId);
         var command = validator.EnsureValid(new MoveReplica(request.ShardId, sourceId, targetId));
-        var committed = await calls.ExecuteCommandAsync(command, request, context);
+        var committed = await calls.ProposeOrThrowAsync(command, request, context);
         var shard = committed.Snapshot.FindShard(request.ShardId);
         var warning = shard is null ? null : SpareWorkerWarnings.DescribeShard(committed.Snapshot, shard);
         if (warning is null)
@@ -129,7 +129,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     /// <inheritdoc/>
     public override async Task<CancelMoveResponse> CancelMove(CancelMoveRequest request, ServerCallContext context)
     {
-        var committed = await calls.ExecuteCommandAsync(new CancelMove(request.ShardId), request, context);
+        var committed = await calls.ProposeOrThrowAsync(new CancelMove(request.ShardId), request, context);
 
         // For this command, Outcome.Id is the move's target if that worker has already joined the shard, or else 0.
         var joinedWorkerId = committed.Outcome.Id;
@@ -162,7 +162,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
             throw RpcStatus.InvalidArgument("worker_ids or zone is required");
         }
 
-        return await calls.ForecastAsync(snapshot, question: request, context, token =>
+        return await calls.RunPlannerAsync(snapshot, question: request, context, token =>
         {
             var forecast = StopForecaster.Forecast(snapshot, allWorkerIds, token);
             return OperationsResponses.Of(forecast, snapshot.Revision);
@@ -173,7 +173,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     public override async Task<GetProgressResponse> GetProgress(GetProgressRequest request, ServerCallContext context)
     {
         var snapshot = await calls.ReadAsync(context);
-        return await calls.ForecastAsync(snapshot, question: request, context, token =>
+        return await calls.RunPlannerAsync(snapshot, question: request, context, token =>
         {
             var progress = MoveProgress.Of(snapshot, token);
             return OperationsResponses.Of(progress, snapshot);
@@ -194,7 +194,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     {
         var kind = ParseSchedulingKind(request.Kind);
         var command = new RequestValidator().EnsureValid(new PauseScheduling(kind, request.Reason));
-        await calls.ExecuteCommandAsync(command, request, context);
+        await calls.ProposeOrThrowAsync(command, request, context);
         return new PauseSchedulingResponse();
     }
 
@@ -204,7 +204,7 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     {
         var kind = ParseSchedulingKind(request.Kind);
         var command = new RequestValidator().EnsureValid(new ResumeScheduling(kind));
-        await calls.ExecuteCommandAsync(command, request, context);
+        await calls.ProposeOrThrowAsync(command, request, context);
         return new ResumeSchedulingResponse();
     }
 
@@ -220,14 +220,14 @@ internal sealed class OperationsService(ReplicationCalls calls, StateArchive arc
     {
         // The operator declares that the driver was restored to an older state, which freezes the cluster.
         var command = new RequestValidator().EnsureValid(new DeclareRestore(request.Reason));
-        await calls.ExecuteCommandAsync(command, request, context);
+        await calls.ProposeOrThrowAsync(command, request, context);
         return new DeclareRestoreResponse();
     }
 
     /// <inheritdoc/>
     public override async Task<LeaveFreezeResponse> LeaveFreeze(LeaveFreezeRequest request, ServerCallContext context)
     {
-        await calls.ExecuteCommandAsync(new LeaveFreeze(request.Force), request, context);
+        await calls.ProposeOrThrowAsync(new LeaveFreeze(request.Force), request, context);
         return new LeaveFreezeResponse();
     }
 

@@ -39,7 +39,10 @@ internal static class CollectionDescription
             LeaderGrpcAddress = status.Leader?.GrpcAddress ?? "",
         };
         message.Replicas.AddRange(shard.RouteReplicas);
-        message.ReplicaGrpcAddresses.AddRange(status.Targets.Select(worker => worker.GrpcAddress));
+
+        // The addresses do not line up with the replicas: they may omit some, and include search-only workers.
+        var workersToSearch = status.Targets;
+        message.ReplicaGrpcAddresses.AddRange(workersToSearch.Select(worker => worker.GrpcAddress));
         return message;
     }
 }

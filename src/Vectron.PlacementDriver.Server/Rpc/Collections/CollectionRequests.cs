@@ -1,10 +1,7 @@
-using Google.Protobuf;
 using Grpc.Core;
 using Vectron.PlacementDriver.Domain.Collections;
-using Vectron.PlacementDriver.Domain.Validation;
 using Vectron.PlacementDriver.Protocol.V1;
 using Vectron.PlacementDriver.Server.Rpc.Calls;
-using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 
@@ -27,28 +24,6 @@ internal static class CollectionRequests
     public static string RequireValidName(string name) => CollectionRule.ValidateCollectionName(name) is { } error
         ? throw RpcStatus.InvalidArgument(error)
         : name;
-
-    /// <summary>
-    /// Creates a collection, unless its name contains characters that would garble logs and tables. The command itself
-    /// must accept such names, because existing Raft logs contain them.
-    /// </summary>
-    public static async Task CreateAsync(ReplicationCalls calls, CreateCollection command, IMessage request, ServerCallContext context)
-    {
-        if (VisibleText.ContainsSeparatorOrBidiControl(command.Name))
-        {
-            var snapshot = await calls.ReadAsync(context);
-
-            // The name of an existing collection passes, so that the client gets ALREADY_EXISTS from the command.
-            if (!snapshot.Collections.ContainsKey(command.Name))
-            {
-                var name = VisibleText.Of(QuotedText.Of(command.Name));
-                throw RpcStatus.InvalidArgument(
-                    $"collection name {name} contains a line separator or a text direction mark");
-            }
-        }
-
-        await calls.CreateCollectionAsync(command, request, context);
-    }
 
     /// <summary>Creates the error for a collection that does not exist.</summary>
     public static RpcException CreateNotFoundError(string name) => RpcStatus.NotFound(CollectionRule.CreateNotFoundMessage(name));

@@ -8,7 +8,8 @@ using Vectron.PlacementDriver.Server.Rpc.Calls;
 namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 
 /// <summary>Handles operator calls for individual collections.</summary>
-internal sealed class CollectionService(ReplicationCalls calls) : Protocol.Admin.V1.CollectionService.CollectionServiceBase
+internal sealed class CollectionService(ReplicationCalls calls, CollectionCreator collectionCreator)
+    : Protocol.Admin.V1.CollectionService.CollectionServiceBase
 {
     /// <inheritdoc/>
     public override async Task<PlacementRules> GetPlacement(GetPlacementRequest request, ServerCallContext context)
@@ -37,7 +38,7 @@ internal sealed class CollectionService(ReplicationCalls calls) : Protocol.Admin
             EnsureEnoughWorkers(snapshot, command);
         }
 
-        var committed = await calls.ExecuteCommandAsync(command, request, context);
+        var committed = await calls.ProposeOrThrowAsync(command, request, context);
         return new SetPlacementResponse { Revision = committed.Snapshot.Revision, Warnings = { CallWarnings.Of(context) } };
     }
 
@@ -51,7 +52,7 @@ internal sealed class CollectionService(ReplicationCalls calls) : Protocol.Admin
             request.Shards, rules.ReplicationFactor, ToPlacement(rules), request.DeleteProtected, request.Force);
         var command = new CreateCollection(request.Name, request.Dimension, distance) { Options = options };
         validator.EnsureValid(command);
-        await CollectionRequests.CreateAsync(calls, command, request, context);
+        await collectionCreator.CreateAsync(command, request, context);
         return new CreateCustomCollectionResponse { Warnings = { CallWarnings.Of(context) } };
     }
 
@@ -60,7 +61,7 @@ internal sealed class CollectionService(ReplicationCalls calls) : Protocol.Admin
     {
         var command = new SetDeleteProtection(request.Collection, request.DeleteProtected);
         new RequestValidator().EnsureValid(command);
-        await calls.ExecuteCommandAsync(command, request, context);
+        await calls.ProposeOrThrowAsync(command, request, context);
         return new SetDeleteProtectionResponse();
     }
 

@@ -52,10 +52,7 @@ internal sealed class CollectionStatusCache
         }
 
         var response = CollectionDescription.Of(snapshot, collection);
-
-        // Do not cache a response if a shard's LeaderId names a worker that is no longer its replica. The response
-        // depends on that worker, but a change of a worker invalidates only the responses for the shards that it hosts.
-        if (collection.Routes.ShardIds.Any(id => HasLeaderLeft(snapshot.Shards[id])))
+        if (WouldMissInvalidation(snapshot, collection))
         {
             return response;
         }
@@ -66,6 +63,11 @@ internal sealed class CollectionStatusCache
         Store(snapshot, collection.Name, new CachedResponse(serialized, snapshot.AppliedIndex, bytes));
         return serialized;
     }
+
+    // When a worker changes, the cache removes the collections that have a shard on that worker. That is not enough if
+    // a shard still names a former replica as its leader: the response then depends on a worker without the shard.
+    private static bool WouldMissInvalidation(PlacementSnapshot snapshot, Collection collection) =>
+        collection.Routes.ShardIds.Any(id => HasLeaderLeft(snapshot.Shards[id]));
 
     private static bool HasLeaderLeft(Shard shard)
     {

@@ -19,7 +19,8 @@ namespace Vectron.PlacementDriver.Server.Rpc.Collections;
 /// <remarks>
 /// A <see cref="RouteHold"/> says why the routes are held back: workers are starting the shards, or still run the
 /// shards of a deleted collection with the same name. If the hold lasts until a call's deadline is near, the call gets
-/// the routes with a warning in the first case, and UNAVAILABLE in the second.
+/// the routes with a warning in the first case, and UNAVAILABLE in the second. The second hold can outlast a call, so
+/// the call that creates the collection waits through a part of it.
 /// </remarks>
 internal sealed class FirstRoutes
 {
@@ -36,10 +37,7 @@ internal sealed class FirstRoutes
     // last poll and a late timer.
     private static readonly TimeSpan DeadlineMargin = TimeSpan.FromMilliseconds(400);
 
-    // If a collection reuses a deleted collection's name, its routes are held back for up to 12 s. Vectron's clients
-    // allow a call only 10 s, so the first 3 s of the wait are spent in CreateCollection. At most 9 s then remain for
-    // the request for routes.
-    private static readonly TimeSpan CreationPause = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MaxCreationPause = TimeSpan.FromSeconds(3);
 
     private readonly NewCollections newCollections;
     private readonly IReplicationHost replication;
@@ -47,11 +45,7 @@ internal sealed class FirstRoutes
     private readonly CallGate gate;
     private readonly TimeProvider time;
     private readonly int maxWaitingPerConnection;
-
-    // The numbers of waiting calls, by connection and in total. AddWaiter and RemoveWaiter change both under the lock.
-    private readonly Lock sync = new();
-    private readonly Dictionary<string, int> waitingByConnection = [];
-    private int waitingCount;
+    private readonly WaitingCallCounter waitingCalls = new();
 
     public FirstRoutes(
         NewCollections newCollections, IReplicationHost replication, AdmissionLimiters limiters, CallGate gate,
@@ -74,7 +68,7 @@ internal sealed class FirstRoutes
     }
 
     /// <summary>The number of calls that are waiting.</summary>
-    public int WaitingCount => Volatile.Read(ref waitingCount);
+    public int WaitingCount => waitingCalls.Total;
 
     /// <summary>Returns how long a call has waited here. That time is not the node's latency.</summary>
     public static TimeSpan GetWaitedTime(ServerCallContext call)
@@ -97,26 +91,24 @@ internal sealed class FirstRoutes
     /// Delays the answer to a committed creation while workers still run a deleted collection of the same name. This
     /// shortens the wait of the next request for routes. The pause never fails the call.
     /// </summary>
+    /// <remarks>
+    /// By default, <see cref="NewCollections"/> holds such routes back for up to 12 s, but Vectron's clients allow a
+    /// call only 10 s. After a pause of 3 s here, at most 9 s remain for the request for routes.
+    /// </remarks>
     public async Task PauseCreationAsync(string name, ServerCallContext call)
     {
         if (PollRoutes(name).Hold == RouteHold.DeletedShards)
         {
-            await PollWhileAsync(name, hold => hold == RouteHold.DeletedShards, CreationPause, call);
+            await TryWaitWhileAsync(name, hold => hold == RouteHold.DeletedShards, MaxCreationPause, call);
         }
     }
 
     private async ValueTask<PlacementSnapshot> WaitForRoutesAsync(string name, ServerCallContext call)
     {
-        var result = await PollWhileAsync(name, hold => hold != RouteHold.None, maxWait: TimeSpan.MaxValue, call);
+        var result = await TryWaitWhileAsync(name, hold => hold != RouteHold.None, maxWait: TimeSpan.MaxValue, call);
         if (result is not { } lastPoll)
         {
-            // The caller has cancelled, the node is stopping, or too many calls wait.
-            call.CancellationToken.ThrowIfCancellationRequested();
-            if (gate.IsClosed)
-            {
-                throw CallGate.CreateStoppingException();
-            }
-
+            ThrowIfInterrupted(call);
             throw CreateRetryError(name, "is not ready, and too many calls are waiting for routes");
         }
 
@@ -136,12 +128,9 @@ internal sealed class FirstRoutes
         return lastPoll.Snapshot;
     }
 
-    private static RpcException CreateRetryError(string name, string problem) =>
-        RpcStatus.Unavailable($"collection {QuotedText.Of(name)} {problem}; try again in a few seconds");
-
     /// <summary>Polls a collection's routes until there is no need to wait, or the time is up.</summary>
-    /// <returns>The last poll. Null if too many calls wait, the caller cancels, or the node stops.</returns>
-    private async Task<Poll?> PollWhileAsync(
+    /// <returns>The last poll; null if the wait was refused or interrupted.</returns>
+    private async Task<Poll?> TryWaitWhileAsync(
         string name, Func<RouteHold, bool> shouldWait, TimeSpan maxWait, ServerCallContext call)
     {
         var startTimestamp = time.GetTimestamp();
@@ -154,7 +143,7 @@ internal sealed class FirstRoutes
         using var cancellation =
             CancellationTokenSource.CreateLinkedTokenSource(call.CancellationToken, gate.ClosingToken);
         var connectionId = call.GetHttpContext().Connection.Id ?? "";
-        var waiters = AddWaiter(connectionId);
+        var waiters = waitingCalls.Add(connectionId);
         try
         {
             var areTooManyWaiting = waiters.OnNode > MaxWaitingCalls || waiters.OnConnection > maxWaitingPerConnection;
@@ -174,12 +163,13 @@ internal sealed class FirstRoutes
         }
         catch (OperationCanceledException)
         {
+            // The caller has cancelled, or the node is stopping.
             return null;
         }
         finally
         {
-            RemoveWaiter(connectionId);
-            limiter?.Enter(); // Ends the suspension.
+            waitingCalls.Remove(connectionId);
+            limiter?.Enter(); // Counts the call as in flight again.
             call.GetHttpContext().Features.Set(new WaitedFeature(time.GetElapsedTime(startTimestamp)));
         }
     }
@@ -190,30 +180,17 @@ internal sealed class FirstRoutes
         return new Poll(snapshot, newCollections.FindHold(snapshot, name));
     }
 
-    // Returns the numbers of waiting calls, including the new call.
-    private (int OnNode, int OnConnection) AddWaiter(string connectionId)
+    private void ThrowIfInterrupted(ServerCallContext call)
     {
-        lock (sync)
+        call.CancellationToken.ThrowIfCancellationRequested();
+        if (gate.IsClosed)
         {
-            waitingCount++;
-            var waitingOnConnection = waitingByConnection.GetValueOrDefault(connectionId) + 1;
-            waitingByConnection[connectionId] = waitingOnConnection;
-            return (waitingCount, waitingOnConnection);
+            throw CallGate.CreateStoppingException();
         }
     }
 
-    private void RemoveWaiter(string connectionId)
-    {
-        lock (sync)
-        {
-            waitingCount--;
-            waitingByConnection[connectionId]--;
-            if (waitingByConnection[connectionId] == 0)
-            {
-                waitingByConnection.Remove(connectionId);
-            }
-        }
-    }
+    private static RpcException CreateRetryError(string name, string problem) =>
+        RpcStatus.Unavailable($"collection {QuotedText.Of(name)} {problem}; try again in a few seconds");
 
     private readonly record struct Poll(PlacementSnapshot Snapshot, RouteHold Hold);
 

@@ -21,8 +21,10 @@ internal sealed class NewCollections
 
     // The key is the collection's lowest shard id, because a later collection can reuse the name.
     private readonly ConcurrentDictionary<ulong, RouteHoldTracker> trackers = [];
-    private readonly RunningClusterClock clock;
     private readonly long maxStartingHoldMs;
+
+    // A snapshot's ClockUnixMs stands still between log entries. This clock keeps running, so it decides about holds.
+    private readonly RunningClusterClock runningClock;
 
     // From this time on, no collection is new. OnStateChanged postpones it when collections change, and calls read it.
     private long allHoldsEndUnixMs;
@@ -32,7 +34,7 @@ internal sealed class NewCollections
     /// <summary>Subscribes to this node's state changes, unless the wait is turned off.</summary>
     public NewCollections(IReplicationHost replication, PlacementDriverOptions options, TimeProvider time)
     {
-        clock = new RunningClusterClock(time);
+        runningClock = new RunningClusterClock(time);
         maxStartingHoldMs = (long)options.FirstRoutesWait.TotalMilliseconds;
         if (maxStartingHoldMs > 0)
         {
@@ -53,30 +55,30 @@ internal sealed class NewCollections
 
         if (snapshot.FindCollection(name) is { } collection && IsNew(collection))
         {
-            return GetOrAddTracker(collection).FindHold(snapshot, collection);
+            return GetOrAddTracker(collection).UpdateHold(snapshot, collection);
         }
 
         return RouteHold.None;
     }
 
-    // Only a shortcut. The snapshot's clock stands still between log entries, so IsNew decides by the running clock.
+    // The snapshot's clock may lag, so this shortcut may stay true for too long. That only costs a call of IsNew.
     private bool MayHaveNewCollections(PlacementSnapshot snapshot) =>
         snapshot.ClockUnixMs < Volatile.Read(ref allHoldsEndUnixMs);
 
-    private bool IsNew(Collection collection) => clock.NowUnixMs < collection.CreatedUnixMs + MaxAgeMs;
+    private bool IsNew(Collection collection) => runningClock.NowUnixMs < collection.CreatedUnixMs + MaxAgeMs;
 
     private RouteHoldTracker GetOrAddTracker(Collection collection)
     {
         var key = collection.Routes.LowestShardId;
         return trackers.TryGetValue(key, out var tracker)
             ? tracker
-            : trackers.GetOrAdd(key, new RouteHoldTracker(clock, collection.CreatedUnixMs, maxStartingHoldMs));
+            : trackers.GetOrAdd(key, new RouteHoldTracker(runningClock, collection.CreatedUnixMs, maxStartingHoldMs));
     }
 
     // The changes are null if the whole state was replaced.
     private void OnStateChanged(PlacementSnapshot state, StateChanges? changes)
     {
-        clock.Set(state.ClockUnixMs);
+        runningClock.Set(state.ClockUnixMs);
         var mayHaveAddedCollection = changes is null || !changes.Collections.IsEmpty;
         if (mayHaveAddedCollection)
         {
@@ -85,7 +87,7 @@ internal sealed class NewCollections
 
         if (MayHaveNewCollections(state) && changes is not null)
         {
-            RecordDrops(state, changes);
+            RecordDropsOfDeletedNamesakes(state, changes);
         }
 
         if (state.ClockUnixMs >= nextPruningUnixMs)
@@ -95,14 +97,15 @@ internal sealed class NewCollections
         }
     }
 
-    // A tracker must know when a deleted shard was dropped from a worker's list, and the state does not keep that time.
-    private void RecordDrops(PlacementSnapshot state, StateChanges changes)
+    // Example: "docs" is deleted and created again. The routes of the new "docs" wait until shortly after the last
+    // shard of the old "docs" was dropped from a worker's list. The state lacks that time, so the tracker keeps it.
+    private void RecordDropsOfDeletedNamesakes(PlacementSnapshot state, StateChanges changes)
     {
         foreach (var name in CollectionStart.FindNamesWithDroppedShards(state, changes))
         {
-            if (state.FindCollection(name) is { } collection && IsNew(collection))
+            if (state.FindCollection(name) is { } newCollection && IsNew(newCollection))
             {
-                GetOrAddTracker(collection).RecordDrop(state.ClockUnixMs);
+                GetOrAddTracker(newCollection).RecordDrop(state.ClockUnixMs);
             }
         }
     }

@@ -20,18 +20,18 @@ internal sealed class RouteHoldTracker(RunningClusterClock clock, long createdUn
 
     private const long NoRevision = -1;
 
-    private readonly Lock sync = new();
+    // When a deleted shard was last dropped from a worker's assignment list; 0 for never. Only the observer of state
+    // changes writes this field, and it takes no lock.
+    private long lastDropUnixMs;
 
+    // Guards the fields below. UpdateHold also reads hasHoldEnded without the lock, as a shortcut.
+    private readonly Lock sync = new();
+    private bool hasHoldEnded;
     private long examinedRevision = NoRevision;
     private bool workersHaveDeletedShards;
 
-    // When a deleted shard was last dropped from a worker's assignment list; 0 for never.
-    private long lastDropUnixMs;
-
     // When the last worker got the new shards in the answer to a heartbeat; null while a worker has not got them.
-    private long? shardsDeliveredUnixMs;
-
-    private bool hasHoldEnded;
+    private long? lastAnswerUnixMs;
 
     /// <summary>When the collection was created.</summary>
     public long CreatedUnixMs => createdUnixMs;
@@ -39,8 +39,8 @@ internal sealed class RouteHoldTracker(RunningClusterClock clock, long createdUn
     /// <summary>Records that a deleted shard was dropped from a worker's assignment list.</summary>
     public void RecordDrop(long unixMs) => lastDropUnixMs = unixMs;
 
-    /// <summary>Finds why the routes must wait now.</summary>
-    public RouteHold FindHold(PlacementSnapshot snapshot, Collection collection)
+    /// <summary>Returns why the routes must wait now. Once they need not wait, the hold has ended for good.</summary>
+    public RouteHold UpdateHold(PlacementSnapshot snapshot, Collection collection)
     {
         if (hasHoldEnded)
         {
@@ -68,13 +68,14 @@ internal sealed class RouteHoldTracker(RunningClusterClock clock, long createdUn
         if (CollectionStart.FindLastAnswerUnixMs(snapshot, collection) is not { } estimateUnixMs)
         {
             // Some worker does not have the new shards yet.
-            shardsDeliveredUnixMs = null;
+            lastAnswerUnixMs = null;
             return;
         }
 
-        // A state may give only an upper bound for the time of the delivery, so keep the earliest estimate.
-        var previousEstimateUnixMs = shardsDeliveredUnixMs ?? long.MaxValue;
-        shardsDeliveredUnixMs = Math.Min(estimateUnixMs, previousEstimateUnixMs);
+        // The state does not record answers. Each state only shows by when the answer must have been sent, so the
+        // earliest estimate is the best.
+        var previousEstimateUnixMs = lastAnswerUnixMs ?? long.MaxValue;
+        lastAnswerUnixMs = Math.Min(estimateUnixMs, previousEstimateUnixMs);
     }
 
     private RouteHold DecideHold(long nowUnixMs)
@@ -88,7 +89,7 @@ internal sealed class RouteHoldTracker(RunningClusterClock clock, long createdUn
         }
 
         // Until the new shards have elected leaders, writes would fail.
-        var hadTimeToElect = shardsDeliveredUnixMs is { } deliveredUnixMs && nowUnixMs >= deliveredUnixMs + ElectionMs;
+        var hadTimeToElect = lastAnswerUnixMs is { } answerUnixMs && nowUnixMs >= answerUnixMs + ElectionMs;
         var isOutOfTime = nowUnixMs >= createdUnixMs + maxStartingHoldMs;
         return hadTimeToElect || isOutOfTime ? RouteHold.None : RouteHold.Starting;
     }

@@ -17,15 +17,17 @@ internal sealed class HeartbeatConnection
 
     private readonly Lock sync = new();
 
-    // The sender and time of the last accepted heartbeat, in the form in which a lost worker is reported.
-    private SilentWorker lastHeartbeat;
+    // These fields describe the accepted heartbeats.
+    private ulong lastWorkerId;
+    private long lastHeartbeatUnixMs;
     private long heartbeatCount;
 
     // Set for good once the end of the connection can say nothing about a worker.
     private bool isDisregarded;
 
-    // NoteHeartbeatAsync clears this flag without the lock when a heartbeat arrives, and RecordAnswer sets it.
-    private volatile bool isLastHeartbeatAnswered;
+    // After a failed heartbeat, a worker closes the connection itself to try another node, which is no crash. Each
+    // heartbeat clears this flag when it arrives, without the lock. The flag is set again if the heartbeat is accepted.
+    private volatile bool wasLastHeartbeatAccepted;
 
     /// <summary>
     /// Middleware that notes the start of each heartbeat. It must run before anything that can refuse the call.
@@ -35,7 +37,7 @@ internal sealed class HeartbeatConnection
         var isHeartbeat = context.Request.Path.Value == HeartbeatPath;
         if (isHeartbeat && context.Features.Get<HeartbeatConnection>() is { } connection)
         {
-            connection.isLastHeartbeatAnswered = false;
+            connection.wasLastHeartbeatAccepted = false;
         }
 
         return next(context);
@@ -44,21 +46,21 @@ internal sealed class HeartbeatConnection
     /// <summary>Records a heartbeat that the cluster has accepted.</summary>
     /// <param name="workerId">The sender.</param>
     /// <param name="unixMs">The time that the leader gave the heartbeat.</param>
-    public void RecordAnswer(ulong workerId, long unixMs)
+    public void RecordAccepted(ulong workerId, long unixMs)
     {
         lock (sync)
         {
-            var hasSenderChanged = heartbeatCount > 0 && workerId != lastHeartbeat.WorkerId;
+            var hasSenderChanged = heartbeatCount > 0 && workerId != lastWorkerId;
             if (hasSenderChanged)
             {
                 // A connection that several workers share belongs to a proxy.
                 isDisregarded = true;
             }
 
-            var latestUnixMs = Math.Max(unixMs, lastHeartbeat.LastHeartbeatUnixMs);
-            lastHeartbeat = new SilentWorker(workerId, latestUnixMs);
+            lastWorkerId = workerId;
+            lastHeartbeatUnixMs = Math.Max(unixMs, lastHeartbeatUnixMs);
             heartbeatCount++;
-            isLastHeartbeatAnswered = true;
+            wasLastHeartbeatAccepted = true;
         }
     }
 
@@ -71,16 +73,13 @@ internal sealed class HeartbeatConnection
         }
     }
 
-    /// <summary>
-    /// Returns the worker that may have crashed now that the connection has ended; null for none. The result is also
-    /// null if the last heartbeat failed, because a worker then closes the connection itself to try another node.
-    /// </summary>
+    /// <summary>Returns the worker that may have crashed now that the connection has ended; null for none.</summary>
     public SilentWorker? FindLostWorker()
     {
         lock (sync)
         {
-            var suggestsCrash = heartbeatCount >= MinHeartbeats && isLastHeartbeatAnswered && !isDisregarded;
-            return suggestsCrash ? lastHeartbeat : null;
+            var suggestsCrash = heartbeatCount >= MinHeartbeats && wasLastHeartbeatAccepted && !isDisregarded;
+            return suggestsCrash ? new SilentWorker(lastWorkerId, lastHeartbeatUnixMs) : null;
         }
     }
 }

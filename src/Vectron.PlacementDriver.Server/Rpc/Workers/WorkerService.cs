@@ -15,7 +15,7 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
     {
         var validator = new RequestValidator();
         var command = validator.EnsureValid(new UndrainWorker(validator.ParseWorkerId(request.WorkerId)));
-        await calls.ExecuteCommandAsync(command, request, context);
+        await calls.ProposeOrThrowAsync(command, request, context);
         return new UndrainWorkerResponse { Warnings = { CallWarnings.Of(context) } };
     }
 
@@ -25,7 +25,7 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
         var validator = new RequestValidator();
         var workerId = validator.ParseWorkerId(request.WorkerId);
         var command = validator.EnsureValid(new SetWorkerMaintenance(workerId, request.UntilUnixMs));
-        await calls.ExecuteCommandAsync(command, request, context);
+        await calls.ProposeOrThrowAsync(command, request, context);
         return new SetMaintenanceResponse();
     }
 
@@ -35,7 +35,7 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
     {
         var validator = new RequestValidator();
         var command = validator.EnsureValid(new DeclareDiskLost(validator.ParseWorkerId(request.WorkerId)));
-        await calls.ExecuteCommandAsync(command, request, context);
+        await calls.ProposeOrThrowAsync(command, request, context);
         return new DeclareDiskLostResponse();
     }
 
@@ -61,7 +61,7 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
         DescribeCopiesRequest request, ServerCallContext context)
     {
         var snapshot = await calls.ReadAsync(context);
-        return CopyDescriptions.BuildPage(snapshot, request, replication.NowUnixMs);
+        return CopyDescriptions.BuildResponse(snapshot, request, replication.NowUnixMs);
     }
 
     /// <inheritdoc/>
@@ -71,7 +71,7 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
         var workerId = validator.ParseWorkerId(request.WorkerId);
         ImmutableArray<string>? vectorIds = request.VectorIds.Count == 0 ? null : [.. request.VectorIds];
         var command = validator.EnsureValid(new Domain.Copies.MarkCopies(workerId, [.. request.ShardIds], vectorIds));
-        var committed = await calls.ExecuteCommandAsync(command, request, context);
+        var committed = await calls.ProposeOrThrowAsync(command, request, context);
 
         // For this command, Outcome.Id is the number of copies that were marked.
         return new MarkCopiesResponse { Marked = (int)committed.Outcome.Id };
@@ -81,21 +81,13 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
     public override async Task<RecordScrubResponse> RecordScrub(RecordScrubRequest request, ServerCallContext context)
     {
         var snapshot = await calls.ReadAsync(context);
-        var sent = new RequestValidator().EnsureValid(ScrubRequests.ToCommand(request, snapshot.FeatureLevel));
+        var reported = new RequestValidator().EnsureValid(ScrubRequests.ToCommand(request, snapshot.FeatureLevel));
 
-        // If an operator confirmed a worker's copies after the scrub began, the scrub's results for that worker are
+        // If an operator confirmed a worker's copies after the scrub began, the scrub's readings of that worker are
         // outdated. They are dropped here, because the state machine drops them only from feature level 6 on.
-        var kept = sent.WithoutOutdatedReadings(snapshot.History);
-        await calls.ExecuteCommandAsync(kept, request, context);
-
-        // The workers whose results were dropped are the workers that an operator confirmed.
-        var confirmedWorkerIds = new List<ulong>();
-        foreach (var (sentShard, keptShard) in sent.Shards.Zip(kept.Shards))
-        {
-            confirmedWorkerIds.AddRange(sentShard.CheckedWorkerIds.Except(keptShard.CheckedWorkerIds));
-        }
-
-        return new RecordScrubResponse { ConfirmedWorkerIds = { confirmedWorkerIds.Distinct() } };
+        var current = reported.WithoutOutdatedReadings(snapshot.History);
+        await calls.ProposeOrThrowAsync(current, request, context);
+        return new RecordScrubResponse { ConfirmedWorkerIds = { FindDroppedWorkerIds(reported, current) } };
     }
 
     /// <inheritdoc/>
@@ -105,9 +97,22 @@ internal sealed class WorkerService(ReplicationCalls calls, IReplicationHost rep
         var workerId = validator.ParseWorkerId(request.WorkerId);
         var shards = request.Shards.Select(shard => new Domain.Copies.CheckedShard(shard.ShardId, shard.Epoch));
         var command = validator.EnsureValid(new Domain.Copies.ConfirmCopies(workerId, request.Revision, [.. shards]));
-        var committed = await calls.ExecuteCommandAsync(command, request, context);
+        var committed = await calls.ProposeOrThrowAsync(command, request, context);
 
         // For this command, Outcome.Id is the number of copies that were confirmed.
         return new ConfirmCopiesResponse { Confirmed = (int)committed.Outcome.Id };
+    }
+
+    // Both commands have the same shards in the same order. They differ only in the workers that each shard lists.
+    private static IEnumerable<ulong> FindDroppedWorkerIds(
+        Domain.Copies.RecordScrub reported, Domain.Copies.RecordScrub current)
+    {
+        var droppedWorkerIds = new List<ulong>();
+        foreach (var (reportedShard, currentShard) in reported.Shards.Zip(current.Shards))
+        {
+            droppedWorkerIds.AddRange(reportedShard.CheckedWorkerIds.Except(currentShard.CheckedWorkerIds));
+        }
+
+        return droppedWorkerIds.Distinct();
     }
 }

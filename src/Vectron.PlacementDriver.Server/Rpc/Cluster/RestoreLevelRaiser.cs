@@ -15,7 +15,7 @@ namespace Vectron.PlacementDriver.Server.Rpc.Cluster;
 /// Without this step, an early restore or import would run by the rules of the first level.
 /// </summary>
 /// <remarks>This class checks only the level. The restore or import itself refuses a used cluster.</remarks>
-internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost replication)
+internal sealed class RestoreLevelRaiser(ReplicationCalls calls, IReplicationHost replication)
 {
     /// <summary>
     /// Raises the feature level to the highest that all members support, if the cluster is unused or the backup needs a
@@ -25,8 +25,8 @@ internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost rep
     /// <param name="isDryRun">Whether to leave the cluster as it is.</param>
     /// <param name="context">The call.</param>
     /// <returns>A state at the resulting level, against which a dry run can be checked.</returns>
-    /// <exception cref="RpcException">The level is too low for the backup, or for the cluster's rerankers.</exception>
-    public async Task<PlacementSnapshot> PrepareAsync(uint backupLevel, bool isDryRun, ServerCallContext context)
+    /// <exception cref="RpcException">The resulting level is too low for the restore or import.</exception>
+    public async Task<PlacementSnapshot> RaiseIfNeededAsync(uint backupLevel, bool isDryRun, ServerCallContext context)
     {
         var state = await calls.ReadAsync(context);
         var isUnusedAtOldLevel = RestoreRule.IsUnused(state) && state.FeatureLevel < FeatureLevels.Newest;
@@ -41,9 +41,9 @@ internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost rep
 
         // A member that did not answer has level 0, which prevents a raise.
         var commonLevel = members.IsEmpty ? 0 : members.Min(member => member.MaxFeatureLevel);
-        var raisedState = state with { FeatureLevel = Math.Max(state.FeatureLevel, commonLevel) };
-        RequireLevelForBackup(raisedState.FeatureLevel, backupLevel, members);
-        RequireLevelForRerankers(raisedState, members);
+        var resultingState = state with { FeatureLevel = Math.Max(state.FeatureLevel, commonLevel) };
+        RequireLevelForBackup(resultingState.FeatureLevel, backupLevel, members);
+        RequireLevelForRerankers(resultingState, members);
         if (!isDryRun && commonLevel > state.FeatureLevel)
         {
             // Do not pass the call's idempotency key: it belongs to the restore or import.
@@ -51,26 +51,26 @@ internal sealed class UnusedCluster(ReplicationCalls calls, IReplicationHost rep
                 new RaiseFeatureLevel(commonLevel), key: null, context.Deadline, calls.GetDeadlineToken(context));
         }
 
-        return raisedState;
+        return resultingState;
     }
 
-    private static void RequireLevelForBackup(int raisedLevel, uint backupLevel, ImmutableArray<MemberReport> members)
+    private static void RequireLevelForBackup(int level, uint backupLevel, ImmutableArray<MemberReport> members)
     {
-        if (backupLevel > raisedLevel)
+        if (backupLevel > level)
         {
             throw RpcStatus.FailedPrecondition(string.Create(
                 CultureInfo.InvariantCulture,
                 $"the backup was made at feature level {backupLevel}, and this cluster is at level "
-                + $"{raisedLevel}. {DescribeNodesBelow(backupLevel, members)}. "
+                + $"{level}. {DescribeNodesBelow(backupLevel, members)}. "
                 + $"Run a version that supports it on every node, without -max-feature-level, and restore again"));
         }
     }
 
-    // Below the level EarlyRerankers, being unused is not enough: the cluster must never have had a reranker either.
-    // The state machine checks that too, but cannot give this advice, because its messages at level 1 must not change.
-    private static void RequireLevelForRerankers(PlacementSnapshot raisedState, ImmutableArray<MemberReport> members)
+    // Below the level EarlyRerankers, the state machine refuses a restore or import if a reranker has ever registered.
+    // The texts of its refusals at level 1 are fixed, so this earlier check gives the advice.
+    private static void RequireLevelForRerankers(PlacementSnapshot state, ImmutableArray<MemberReport> members)
     {
-        if (RestoreRule.IsBlockedByRerankers(raisedState))
+        if (RestoreRule.IsBlockedByRerankers(state))
         {
             throw RpcStatus.FailedPrecondition(string.Create(
                 CultureInfo.InvariantCulture,
