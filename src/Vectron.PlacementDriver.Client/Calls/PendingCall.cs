@@ -9,7 +9,7 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
     // The nodes with a permanent fault: a TLS configuration error, which no retry on that node can fix.
     private readonly HashSet<string> unusableAddresses = [];
 
-    private readonly ReportedFailure reported = new();
+    private ReportedFailure? reported;
 
     // The node of the latest attempt.
     private DriverNode? lastNode;
@@ -21,6 +21,9 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
 
     /// <summary>The leader's address if the last attempt was redirected; otherwise null.</summary>
     public string? RedirectAddress { get; private set; }
+
+    // Created on first use, because a call that succeeds at once never needs it.
+    private ReportedFailure Reported => reported ??= new ReportedFailure();
 
     public void BeginAttempt(DriverNode node)
     {
@@ -36,7 +39,7 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
     public void RecordFailure(RpcException failure, out bool isNodeFailure)
     {
         RedirectAddress = CallMetadata.GetLeaderAddress(failure.Trailers);
-        reported.KeepIfInformative(failure, lastNode?.Address);
+        Reported.KeepIfInformative(failure, lastNode?.Address);
 
         isNodeFailure = IsNodeFailure(failure);
         if (!isNodeFailure)
@@ -90,7 +93,7 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
 
     public PlacementDriverException ToException()
     {
-        var wasRefused = reported.Exception is { } failure && !IsNodeFailure(failure);
+        var wasRefused = Reported.Exception is { } failure && !IsNodeFailure(failure);
         var summary = wasRefused
             ? $"{method} was refused by {lastNode?.Address}"
             : $"{method} failed at {lastNode?.Address} and cannot be retried";
@@ -102,9 +105,9 @@ internal sealed class PendingCall(string method, CallKind kind, string idempoten
 
     private PlacementDriverException CreateException(string summary)
     {
-        var (status, detail) = reported.Describe();
+        var (status, detail) = Reported.Describe();
         var message = PlacementDriverException.FormatMessage(summary, status, detail);
-        return new PlacementDriverException(message, status, detail, reported.Exception)
+        return new PlacementDriverException(message, status, detail, Reported.Exception)
         {
             Node = lastNode?.Address ?? "",
             Attempts = Attempts,
