@@ -13,6 +13,10 @@ namespace Vectron.PlacementDriver.Shared;
 /// A suspicious answer opens a second connection pool, the replacement, and a probe tests it in the background. The
 /// replacement takes over only if it passes and the current pool's latest answer is still suspicious. So no working
 /// connection is lost while DNS is down or a certificate has expired. Calls in flight finish on the old pool.
+/// <para>
+/// If a call still awaits its answer when the probe passes, that answer may show that the current pool works again.
+/// The replacement then waits, and the end of the next call decides whether it is adopted or dropped.
+/// </para>
 /// </remarks>
 internal sealed class ReconnectingHandler : HttpMessageHandler
 {
@@ -150,7 +154,7 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
             }
             else if (replacement is { HasPassedProbe: true })
             {
-                // The replacement has waited for a call to end, which may show that the current pool works again.
+                // The probe passed while a call was pending, so the decision was put off until now.
                 AdoptOrDropReplacement(replacement);
             }
             else if (answer == AnswerKind.Suspicious && MayOpenReplacement())
@@ -249,6 +253,7 @@ internal sealed class ReconnectingHandler : HttpMessageHandler
 
         public bool IsLatestAnswerSuspicious { get; set; }
 
+        // False during the probe. A replacement that fails its probe is dropped at once.
         public bool HasPassedProbe { get; set; }
 
         // Disposing of a handler fails the calls that still wait for a connection. Calls with response headers go on.

@@ -72,13 +72,16 @@ public sealed partial class PlacementDriverClient
 
     /// <summary>
     /// Watches the cluster, and keeps trying if a node later refuses the watch. See
-    /// <see cref="WatchStream.OnRefused"/>.
+    /// <see cref="WatchStream.OnRefusedAndRetrying"/>.
     /// </summary>
     internal IAsyncEnumerable<WatchResponse> KeepWatchingAsync(
         WatchRequest request,
-        Action<PlacementDriverException> onRefused,
+        Action<PlacementDriverException> onRefusedAndRetrying,
         Action<PlacementDriverException>? onNodeFailed,
         CancellationToken cancellationToken) =>
-        new WatchStream(runner.Nodes, options, Time) { OnRefused = onRefused, OnNodeFailed = onNodeFailed }
-            .RunAsync(request, cancellationToken);
+        new WatchStream(runner.Nodes, options, Time)
+        {
+            OnRefusedAndRetrying = onRefusedAndRetrying,
+            OnNodeFailed = onNodeFailed,
+        }.RunAsync(request, cancellationToken);
 }

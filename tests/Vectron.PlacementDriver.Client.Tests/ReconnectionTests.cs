@@ -159,7 +159,8 @@ public sealed class ReconnectionTests
             },
         },
         status => status == StatusCode.Unavailable,
-        (client, cancellationToken) => DriverNode.AnswersAsync(client, new Uri($"http://{server.Address}"), cancellationToken),
+        (client, cancellationToken) =>
+            DriverNode.ProbeAsync(client, new Uri($"http://{server.Address}"), cancellationToken),
         TimeSpan.FromSeconds(1),
         time);
 

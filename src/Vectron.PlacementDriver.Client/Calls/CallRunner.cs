@@ -40,7 +40,7 @@ internal sealed class CallRunner : IDisposable
     }
 
     public delegate AsyncUnaryCall<TResponse> Rpc<TRequest, TResponse>(
-        DriverNode node, TRequest request, CallOptions call);
+        DriverNode node, TRequest request, CallOptions rpcOptions);
 
     /// <summary>The driver's nodes. Each call tries the current node first.</summary>
     public NodeRing Nodes => nodes;
@@ -120,11 +120,11 @@ internal sealed class CallRunner : IDisposable
         {
             while (true)
             {
-                var requestDeadline = time.GetUtcNow() + input.AttemptTimeout;
+                var requestDeadline = time.GetUtcNow() + input.RequestTimeout;
                 var rpcOptions = input.CreateCallOptions(requestDeadline, context.CancellationToken);
-                using var call = input.Send(node, input.Request, rpcOptions);
-                var response = await call.ResponseAsync.ConfigureAwait(false);
-                var trailers = call.GetTrailers();
+                using var rpcCall = input.Send(node, input.Request, rpcOptions);
+                var response = await rpcCall.ResponseAsync.ConfigureAwait(false);
+                var trailers = rpcCall.GetTrailers();
                 if (CallMetadata.IsStarting(trailers) && HasTimeToAskAgain(requestDeadline, input.CallDeadline))
                 {
                     await Task.Delay(options.InitialBackoff, time, context.CancellationToken).ConfigureAwait(false);
@@ -146,8 +146,8 @@ internal sealed class CallRunner : IDisposable
         }
     }
 
-    // While a collection starts, a node holds back its answer, at most until the request's deadline. The pause before
-    // the next request must fit into the call even in that worst case.
+    // While a collection starts, a node holds back its answer, at most until the request's deadline. This test assumes
+    // that the answer came that late, and asks whether the call then still has time for the pause.
     private bool HasTimeToAskAgain(DateTimeOffset lastRequestDeadline, DateTimeOffset callDeadline) =>
         lastRequestDeadline + options.InitialBackoff < callDeadline;
 
@@ -163,12 +163,13 @@ internal sealed class CallRunner : IDisposable
     }
 
     /// <summary>What all attempts of one call share.</summary>
+    /// <remarks>The request timeout is the option AttemptTimeout, which starts anew with each request.</remarks>
     private readonly record struct AttemptInput<TRequest, TResponse>(
         Rpc<TRequest, TResponse> Send,
         TRequest Request,
         PendingCall Pending,
         Metadata Headers,
-        TimeSpan AttemptTimeout,
+        TimeSpan RequestTimeout,
         DateTimeOffset CallDeadline)
     {
         /// <summary>Creates the options of one request, which must not outlast the call.</summary>

@@ -28,7 +28,7 @@ internal sealed class DriverNode : IDisposable
         Handler = new ReconnectingHandler(
             createHandler: () => CreateHandler(options, security),
             isSuspicious: MayBeFromWrongServer,
-            probe: (client, token) => AnswersAsync(client, uri, token),
+            probe: (client, token) => ProbeAsync(client, uri, token),
             MinReconnectInterval,
             time);
         channel = GrpcChannel.ForAddress(uri, new GrpcChannelOptions
@@ -90,9 +90,10 @@ internal sealed class DriverNode : IDisposable
         _ => false,
     };
 
-    /// <summary>Tests a connection. Returns true after any answer, and throws if no answer arrives.</summary>
-    /// <remarks>A node answers with 404, without checking or logging the caller.</remarks>
-    public static async Task<bool> AnswersAsync(HttpClient client, Uri uri, CancellationToken cancellationToken)
+    /// <summary>Tests a connection with a HEAD request. Any answer passes; without one, this method throws.</summary>
+    /// <remarks>A node answers this request with 404, without checking or logging the caller.</remarks>
+    /// <returns>Always true, which tells <see cref="ReconnectingHandler"/> that the probe has passed.</returns>
+    public static async Task<bool> ProbeAsync(HttpClient client, Uri uri, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Head, uri)
         {

@@ -26,8 +26,8 @@ public sealed class RouteCache : IAsyncDisposable
     // Null until the first table arrives.
     private volatile RoutingTable? currentTable;
 
-    // Why the watch was refused or has ended. The next update clears it.
-    private volatile ExceptionDispatchInfo? watchFailure;
+    // What a waiting caller must throw: either a refusal, which the next update clears, or what ended the watch.
+    private volatile ExceptionDispatchInfo? refusalOrEnd;
 
     // Why the watch last had to move to another node. The next update clears it.
     private volatile PlacementDriverException? lastNodeFailure;
@@ -75,7 +75,7 @@ public sealed class RouteCache : IAsyncDisposable
             }
 
             throw new StaleRoutesException(
-                Staleness, options.MaxStaleness, watchFailure?.SourceException, lastNodeFailure);
+                Staleness, options.MaxStaleness, refusalOrEnd?.SourceException, lastNodeFailure);
         }
     }
 
@@ -102,7 +102,7 @@ public sealed class RouteCache : IAsyncDisposable
     {
         while (!HasReachedRevision(revision))
         {
-            watchFailure?.Throw();
+            refusalOrEnd?.Throw();
             await Task.Delay(RevisionPollInterval, client.Time, cancellationToken).ConfigureAwait(false);
         }
     }
@@ -130,15 +130,16 @@ public sealed class RouteCache : IAsyncDisposable
         };
         try
         {
+            // A refusal before the first table is thrown. A later refusal is only passed to the callback.
             var responses = client.KeepWatchingAsync(
                 request,
-                onRefused: refusal => watchFailure = ExceptionDispatchInfo.Capture(refusal),
+                onRefusedAndRetrying: refusal => refusalOrEnd = ExceptionDispatchInfo.Capture(refusal),
                 onNodeFailed: failure => lastNodeFailure = failure,
                 stopSource.Token);
             var updates = PictureUpdate.FromResponsesAsync(responses, stopSource.Token);
             await foreach (var update in updates.ConfigureAwait(false))
             {
-                watchFailure = null;
+                refusalOrEnd = null;
                 lastNodeFailure = null;
                 currentTable = builder.Apply(update);
 
@@ -154,14 +155,14 @@ public sealed class RouteCache : IAsyncDisposable
         }
         catch (OperationCanceledException exception)
         {
-            watchFailure = ExceptionDispatchInfo.Capture(exception);
+            refusalOrEnd = ExceptionDispatchInfo.Capture(exception);
             ready.TrySetCanceled();
         }
 #pragma warning disable CA1031 // The watch has failed. Waiting callers get the exception, and the routes go stale.
         catch (Exception exception)
 #pragma warning restore CA1031
         {
-            watchFailure = ExceptionDispatchInfo.Capture(exception);
+            refusalOrEnd = ExceptionDispatchInfo.Capture(exception);
             ready.TrySetException(exception);
         }
     }

@@ -5,8 +5,9 @@ namespace Vectron.PlacementDriver.Client.Watching;
 /// <summary>Tracks the position of a watch, so that it can resume on another node, and detects gaps between messages.</summary>
 internal sealed class WatchPosition(WatchRequest initialRequest)
 {
-    // A full snapshot arrives in one or more Picture messages. This is true while its last message is still to come.
-    private bool isInPartialSnapshot;
+    // A full snapshot arrives in one or more messages with the step Picture. While its last message is still to come,
+    // this is the snapshot's revision; otherwise it is null.
+    private long? partialSnapshotRevision;
 
     /// <summary>The request that resumes the watch from the current position.</summary>
     public WatchRequest Request { get; private set; } = initialRequest.Clone();
@@ -17,25 +18,31 @@ internal sealed class WatchPosition(WatchRequest initialRequest)
     /// </summary>
     public bool TryAdvance(WatchResponse response)
     {
-        var isContiguous = FollowsPreviousMessage(response);
-        isInPartialSnapshot = response.Step == WatchStep.Picture && !response.Last;
-        if (!isContiguous)
+        if (!FollowsPreviousMessage(response))
         {
             ResumeWithFullSnapshot();
             return false;
         }
 
-        ResumeAfter(response.Revision, response.ClusterUid);
+        var isPartialSnapshot = response.Step == WatchStep.Picture && !response.Last;
+        if (isPartialSnapshot)
+        {
+            partialSnapshotRevision = response.Revision;
+        }
+        else
+        {
+            ResumeAfter(response.Revision, response.ClusterUid);
+        }
+
         return true;
     }
 
     /// <summary>Discards an incomplete snapshot after the stream ended.</summary>
     public void DiscardPartialSnapshot()
     {
-        if (isInPartialSnapshot)
+        if (partialSnapshotRevision is not null)
         {
             ResumeWithFullSnapshot();
-            isInPartialSnapshot = false;
         }
     }
 
@@ -43,12 +50,12 @@ internal sealed class WatchPosition(WatchRequest initialRequest)
     {
         if (response.Step == WatchStep.Picture)
         {
-            var continuesSnapshot = isInPartialSnapshot && response.Revision == Request.AfterRevision;
+            var continuesSnapshot = response.Revision == partialSnapshotRevision;
             return response.First || continuesSnapshot;
         }
 
         // No other kind of message may interrupt a snapshot.
-        if (isInPartialSnapshot)
+        if (partialSnapshotRevision is not null)
         {
             return false;
         }
@@ -72,6 +79,7 @@ internal sealed class WatchPosition(WatchRequest initialRequest)
 
     private void ResumeAfter(long revision, string clusterUid)
     {
+        partialSnapshotRevision = null;
         Request = Request.Clone();
         Request.AfterRevision = revision;
         Request.ClusterUid = clusterUid;

@@ -27,7 +27,9 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
     // Whether the caller has received a whole update. The first parts of a snapshot do not count.
     private bool hasDeliveredUpdate;
 
-    /// <summary>Called with the reason each time a node fails, before the next node is tried; may be null.</summary>
+    /// <summary>
+    /// Called with the reason each time the watch leaves a node, even if that node only refused it; may be null.
+    /// </summary>
     public Action<PlacementDriverException>? OnNodeFailed { get; init; }
 
     /// <summary>
@@ -35,7 +37,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
     /// this callback is null, the watch throws instead. Such refusals are usually temporary: nodes and clients do not
     /// get new credentials at the same moment.
     /// </summary>
-    public Action<PlacementDriverException>? OnRefused { get; init; }
+    public Action<PlacementDriverException>? OnRefusedAndRetrying { get; init; }
 
     /// <summary>Watches until cancelled.</summary>
     public async IAsyncEnumerable<WatchResponse> RunAsync(
@@ -55,7 +57,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
             {
                 if (!position.TryAdvance(response))
                 {
-                    // The message does not follow the previous one, so the next node is asked for a full snapshot.
+                    // The message does not follow the previous one. The position now asks for a full snapshot.
                     break;
                 }
 
@@ -84,7 +86,8 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         return options.AttemptTimeout + (MaxMissedProgressReports * progressInterval);
     }
 
-    // Returns the next message, or null if the watch must continue on another node.
+    // Returns the next message, or null if the watch must continue on another node. If the node gave a reason, it is
+    // kept in lastFailure for the exception that OnNodeFailed receives.
     private async Task<WatchResponse?> ReadNextAsync(
         AsyncServerStreamingCall<WatchResponse> call,
         CancellationTokenSource silenceTimeout,
@@ -104,7 +107,7 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            // The node was silent for too long.
+            // The node was silent for too long. gRPC reports that either here or as the status CANCELLED above.
             return null;
         }
         catch (RpcException refusal)
@@ -142,12 +145,12 @@ internal sealed class WatchStream(NodeRing nodes, PlacementDriverClientOptions o
         lastFailure = refusal;
         lastFailureDetail = refusal.Status.Detail;
         var exception = CreateException($"Watch was refused by {lastNodeAddress}");
-        if (OnRefused is null || !hasDeliveredUpdate)
+        if (OnRefusedAndRetrying is null || !hasDeliveredUpdate)
         {
             throw exception;
         }
 
-        OnRefused(exception);
+        OnRefusedAndRetrying(exception);
     }
 
     private void RecordDelivery(WatchResponse response)

@@ -131,10 +131,11 @@ public sealed class PlacementWorker
 
         newestEpoch = response.AssignmentsEpoch;
 
-        // In a successful response, Message is the assignment list as JSON.
-        if (response.Message != appliedAssignmentsJson)
+        // Only a refusal has an error text in Message. A successful response has the assignment list there.
+        var assignmentsJson = response.Message;
+        if (assignmentsJson != appliedAssignmentsJson)
         {
-            await ApplyAsync(response.Message, cancellationToken).ConfigureAwait(false);
+            await ApplyAsync(assignmentsJson, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -185,7 +186,7 @@ public sealed class PlacementWorker
 
             // Refusals are ignored here, because the heartbeats already report refused credentials.
             var responses = client.KeepWatchingAsync(
-                request, onRefused: _ => { }, onNodeFailed: null, cancellationToken);
+                request, onRefusedAndRetrying: _ => { }, onNodeFailed: null, cancellationToken);
             await foreach (var response in responses.ConfigureAwait(false))
             {
                 var isAlreadySignalled = assignmentsChanged.CurrentCount > 0;
