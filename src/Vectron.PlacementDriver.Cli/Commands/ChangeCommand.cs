@@ -45,8 +45,10 @@ internal sealed record ChangeCommand
     /// <summary>Returns notes that only <c>--dry-run</c> shows, such as steps that could not be simulated.</summary>
     public Func<Session, CancellationToken, Task<ImmutableArray<string>>>? GetDryRunNotes { get; init; }
 
-    /// <summary>Whether to print the driver's own warnings before each request. They need no confirmation.</summary>
-    public bool ShouldShowWarnings { get; init; }
+    /// <summary>
+    /// Whether each real request is preceded by a dry run, whose warnings are printed. They need no confirmation.
+    /// </summary>
+    public bool DryRunsFirstForWarnings { get; init; }
 
     /// <summary>
     /// Whether the change continues after the driver has responded. If so, the command accepts <c>--wait</c>.
@@ -89,8 +91,8 @@ internal sealed record ChangeCommand
         return response.Value;
     }
 
-    /// <summary>Prints the warnings of a dry run, because most responses have no field for them.</summary>
-    public static async Task ShowWarningsAsync(
+    /// <summary>Prints the driver's warnings. That takes a dry run, as most responses have no field for them.</summary>
+    public static async Task DryRunAndShowWarningsAsync(
         Session session, DryRunRequest request, CancellationToken cancellationToken)
     {
         try
@@ -107,7 +109,12 @@ internal sealed record ChangeCommand
             CommandOutput.WriteError("warning: the check for risks timed out, so the change is sent unchecked; "
                 + "run 'vectron-pd doctor' afterwards");
         }
-        catch (PlacementDriverException refusal) when (refusal.StatusCode != StatusCode.Unavailable)
+        catch (PlacementDriverException outage) when (outage.StatusCode == StatusCode.Unavailable)
+        {
+            // No node serves, so the real call would only wait for a second timeout.
+            throw;
+        }
+        catch (PlacementDriverException)
         {
             // Ignore the refusal, because the real call reports its own errors. That call may even succeed: a gateway
             // is allowed to create collections, but not to request dry runs.
@@ -195,14 +202,13 @@ internal sealed record ChangeCommand
     private async Task<(ExitCode Code, string Message)> ExecuteOneAsync(
         Session session, DryRunRequest request, CancellationToken cancellationToken)
     {
-        if (ShouldShowWarnings)
+        if (DryRunsFirstForWarnings)
         {
-            await ShowWarningsAsync(session, request, cancellationToken);
+            await DryRunAndShowWarningsAsync(session, request, cancellationToken);
         }
 
         var result = await Execute(session, request, cancellationToken);
-        var canWait = result.CountRemaining is not null || result.Poll is not null;
-        if (canWait && session.Get(ChangeWaiter.WaitOption))
+        if (result.CanWait && session.Get(ChangeWaiter.WaitOption))
         {
             return await ChangeWaiter.WaitForCompletionAsync(session, result, cancellationToken);
         }
@@ -211,10 +217,14 @@ internal sealed record ChangeCommand
     }
 
     /// <summary>The result of executing one request, and how to wait for the change to finish.</summary>
-    /// <param name="Message">The message to print.</param>
+    /// <remarks>
+    /// A change has at most one way to wait. Either it sets <see cref="Poll"/>, which does the whole wait. Or it sets
+    /// <see cref="CountRemaining"/>, and <see cref="ChangeWaiter"/> watches the cluster. Only that watch uses
+    /// <see cref="FinalMessage"/> and the other functions.
+    /// </remarks>
+    /// <param name="Message">The message to print if the command does not wait, or stops waiting early.</param>
     /// <param name="ProgressLabel">The label of the progress display, for example "replicas on worker 3".</param>
-    /// <param name="CountRemaining">Counts the remaining items in a cluster state; null if the change completes
-    /// immediately, or uses <see cref="Poll"/>.</param>
+    /// <param name="CountRemaining">Counts the remaining items in a cluster state.</param>
     /// <param name="FinalMessage">The message to print when no items remain.</param>
     internal sealed record Result(
         string Message,
@@ -237,9 +247,15 @@ internal sealed record ChangeCommand
         public Func<CancellationToken, Task<IEnumerable<string>>>? ExplainStall { get; init; }
 
         /// <summary>
-        /// A wait that polls the driver instead of watching cluster states. If it is set, the functions above are not
-        /// used. Its first argument is a callback that receives the number of remaining items.
+        /// Polls the driver until the change is complete. Its first argument receives the number of remaining items.
         /// </summary>
         public Func<Action<int>, CancellationToken, Task<(ExitCode Code, string Message)>>? Poll { get; init; }
+
+        /// <summary>Whether there is anything for <c>--wait</c> to do.</summary>
+        public bool CanWait => CountRemaining is not null || Poll is not null;
+
+        /// <summary>Creates a result whose wait fails at once. Only a wait can set the exit code.</summary>
+        public static Result FailedWait(string reason) =>
+            new(reason) { Poll = (_, _) => Task.FromResult((ExitCode.No, reason)) };
     }
 }

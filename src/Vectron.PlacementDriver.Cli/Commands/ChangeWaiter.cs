@@ -33,23 +33,17 @@ internal static class ChangeWaiter
 
         // The last count is kept for the message after a timeout or an interrupt.
         int? lastRemaining = null;
-        Task<(ExitCode Code, string Message)> WaitWithProgressAsync(Action<int> showRemaining)
-        {
-            void RememberAndShow(int remaining)
-            {
-                lastRemaining = remaining;
-                showRemaining(remaining);
-            }
-
-            // A change either polls the driver itself, or counts its remaining work in each state that a watch sends.
-            return change.Poll is null
-                ? WatchAsync(session, change, RememberAndShow, timeoutSource.Token)
-                : change.Poll(RememberAndShow, timeoutSource.Token);
-        }
-
         try
         {
-            return await ProgressDisplay.RunAsync(change.ProgressLabel, WaitWithProgressAsync);
+            return await ProgressDisplay.RunAsync(change.ProgressLabel, showRemaining => PollOrWatchAsync(
+                session,
+                change,
+                reportRemaining: remaining =>
+                {
+                    lastRemaining = remaining;
+                    showRemaining(remaining);
+                },
+                timeoutSource.Token));
         }
         catch (OperationCanceledException)
         {
@@ -65,6 +59,15 @@ internal static class ChangeWaiter
         }
     }
 
+    private static Task<(ExitCode Code, string Message)> PollOrWatchAsync(
+        Session session, ChangeCommand.Result change, Action<int> reportRemaining, CancellationToken cancellationToken)
+    {
+        return change.Poll is { } poll
+            ? poll(reportRemaining, cancellationToken)
+            : WatchAsync(session, change, reportRemaining, cancellationToken);
+    }
+
+    // A change without a poll has CountRemaining, which is applied to each state that the watch sends.
     private static async Task<(ExitCode Code, string Message)> WatchAsync(
         Session session, ChangeCommand.Result change, Action<int> reportRemaining, CancellationToken cancellationToken)
     {
@@ -75,7 +78,9 @@ internal static class ChangeWaiter
         {
             var remaining = change.CountRemaining!(update.Picture);
             reportRemaining(remaining);
-            if (remaining == 0 && !await HasMoreWorkAsync(change, cancellationToken))
+
+            // The count can be 0 between two steps of a change, while the next step is only planned.
+            if (remaining == 0 && !await IsMoreWorkPlannedAsync(change, cancellationToken))
             {
                 return (ExitCode.Done, change.FinalMessage);
             }
@@ -98,7 +103,7 @@ internal static class ChangeWaiter
         throw new OperationCanceledException(cancellationToken);
     }
 
-    private static async Task<bool> HasMoreWorkAsync(
+    private static async Task<bool> IsMoreWorkPlannedAsync(
         ChangeCommand.Result change, CancellationToken cancellationToken) =>
         change.HasMoreWork is not null && await change.HasMoreWork(cancellationToken);
 

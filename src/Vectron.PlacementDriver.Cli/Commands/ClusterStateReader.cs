@@ -20,10 +20,10 @@ internal static class ClusterStateReader
     {
         var request = new WatchRequest { ShardHealth = true };
         var picture = await session.Client.GetPictureAsync(request, null, cancellationToken);
-        if (BasicHealth.IsMissing(picture))
+        if (DerivedHealth.IsNeeded(picture))
         {
             CommandOutput.WriteError($"warning: {ReportedHealth.OldVersionProblem}: {ReportedHealth.OldVersionRemedy}");
-            BasicHealth.Fill(picture);
+            DerivedHealth.Fill(picture);
         }
 
         return picture;

@@ -65,7 +65,7 @@ internal static class CommandTree
             HistoryCommand.Build(),
             WorkerCommand.Build(),
             SchedulingCommand.Build(),
-            SchedulingCommand.BuildFreeze(),
+            FreezeCommand.Build(),
             RebalanceCommand.Build(),
             WatchCommand.Build(),
             BackupCommand.Build(),

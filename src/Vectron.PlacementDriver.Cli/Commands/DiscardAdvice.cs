@@ -18,7 +18,7 @@ internal static class DiscardAdvice
         + "Upgrade it and run 'vectron-pd scrub' first";
 
     /// <summary>Lists shards with their copies; null if the driver is too old for that.</summary>
-    public static async Task<ImmutableArray<ShardCopies>?> TryListCopiesAsync(
+    public static async Task<ImmutableArray<ShardCopies>?> ListCopiesIfSupportedAsync(
         Session session, DescribeCopiesRequest request, CancellationToken cancellationToken)
     {
         try
@@ -32,7 +32,7 @@ internal static class DiscardAdvice
     }
 
     /// <summary>Says which collections to scrub; null if all the shards are known to be complete.</summary>
-    public static string? AskForScrubUnlessComplete(IEnumerable<ShardCopies> shards)
+    public static string? FindWarningForIncompleteCopies(IEnumerable<ShardCopies> shards)
     {
         var collections = shards
             .Where(shard => !shard.KnownComplete)

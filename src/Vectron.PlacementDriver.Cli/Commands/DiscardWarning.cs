@@ -17,7 +17,7 @@ internal static class DiscardWarning
     /// <param name="change">A drain or a manual move.</param>
     /// <param name="cancellationToken">Cancels the calls.</param>
     /// <returns>The warning; null if there is no risk, or if the change is refused or was already made.</returns>
-    public static async Task<string?> DescribeMoveAsync(
+    public static async Task<string?> DescribeDrainOrMoveAsync(
         Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
         try
@@ -61,7 +61,7 @@ internal static class DiscardWarning
     {
         var sourceId = change.DrainWorker?.WorkerId ?? change.MoveReplica.SourceWorkerId;
         var request = new DescribeCopiesRequest { WorkerId = sourceId };
-        if (await DiscardAdvice.TryListCopiesAsync(session, request, cancellationToken) is not { } shards)
+        if (await DiscardAdvice.ListCopiesIfSupportedAsync(session, request, cancellationToken) is not { } shards)
         {
             return DiscardAdvice.ForOldDriver;
         }
@@ -72,7 +72,7 @@ internal static class DiscardWarning
             movedShards = movedShards.Where(shard => shard.ShardId == move.ShardId);
         }
 
-        return DiscardAdvice.AskForScrubUnlessComplete(movedShards);
+        return DiscardAdvice.FindWarningForIncompleteCopies(movedShards);
     }
 
     private static bool HasReplicaOn(ShardCopies shard, string typedWorkerId)

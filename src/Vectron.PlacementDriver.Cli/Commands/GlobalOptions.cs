@@ -11,11 +11,12 @@ internal static class GlobalOptions
     /// <summary>The environment variable that provides the default for <c>--address</c>.</summary>
     public const string AddressVariable = "VECTRON_PD_ADDRESS";
 
-    // The driver's nodes read their own settings from the same environment variables.
+    // The driver's nodes read their own settings from these four environment variables too.
     private const string CaVariable = "VECTRON_PD_TLS_CA";
     private const string CertVariable = "VECTRON_PD_TLS_CERT";
     private const string KeyVariable = "VECTRON_PD_TLS_KEY";
     private const string TokenFileVariable = "VECTRON_PD_TOKEN_FILE";
+
     private const string DefaultAddress = "localhost:6001";
     private const string JsonFormat = "json";
 
@@ -48,6 +49,7 @@ internal static class GlobalOptions
         Description = "Output format: table for people, json for scripts",
         DefaultValueFactory = _ => "table",
         CustomParser = result => Choices.Parse(result, "--output", "table", JsonFormat)[0],
+        CompletionSources = { { "table", JsonFormat } },
         Recursive = true,
     };
 
@@ -57,11 +59,12 @@ internal static class GlobalOptions
         Description = "Time limit of a call, retries included, for example 500ms, 5s, 2m",
         DefaultValueFactory = _ => "10s",
         HelpName = "time",
+        Validators = { result => Durations.Validate("--timeout", result) },
         Recursive = true,
     };
 
     /// <summary>All global options.</summary>
-    public static ImmutableArray<Option> All { get; } = ConfigureOptions();
+    public static ImmutableArray<Option> All { get; } = [Address, Ca, Cert, Key, TokenFile, Output, Timeout];
 
     /// <summary>The driver's addresses, from the command line, the environment or the default.</summary>
     public static ImmutableArray<string> GetAddresses(ParseResult parsed)
@@ -134,12 +137,5 @@ internal static class GlobalOptions
         }
 
         return GetFilePath(parsed, TokenFile, TokenFileVariable);
-    }
-
-    private static ImmutableArray<Option> ConfigureOptions()
-    {
-        Output.CompletionSources.Add("table", JsonFormat);
-        Timeout.Validators.Add(result => Durations.Validate("--timeout", result));
-        return [Address, Ca, Cert, Key, TokenFile, Output, Timeout];
     }
 }

@@ -10,7 +10,7 @@ internal static class LowerFactorWarning
         Session session, SetPlacementRequest change, CancellationToken cancellationToken)
     {
         var request = new DescribeCopiesRequest { Collection = change.Collection };
-        if (await DiscardAdvice.TryListCopiesAsync(session, request, cancellationToken) is not { } shards)
+        if (await DiscardAdvice.ListCopiesIfSupportedAsync(session, request, cancellationToken) is not { } shards)
         {
             return Format(change, deletedCopies: "copies", DiscardAdvice.ForOldDriver);
         }
@@ -49,7 +49,7 @@ internal static class LowerFactorWarning
         var driverWaitsForScrub = shards[0].ScrubStart is not null;
         if (!driverWaitsForScrub)
         {
-            return DiscardAdvice.AskForScrubUnlessComplete(shards);
+            return DiscardAdvice.FindWarningForIncompleteCopies(shards);
         }
 
         if (shards.All(shard => shard.KnownComplete))

@@ -6,9 +6,11 @@ namespace Vectron.PlacementDriver.Cli.Commands;
 internal static class Synonyms
 {
     private const string Show = "(?:get|list|ls|show|describe)";
+    private const string Verbs = $"{Show}|create|delete|remove|rm|add|set|drain|undrain|uncordon";
     private const string Subjects = "(?:member|node|worker|collection|shard|move|setting|backup)s?|leader|placement|scheduling|history|status|plan";
 
-    // Each pattern matches the first words of a command line. Each rule applies to the result of the previous rule.
+    // A pattern matches only at the start of the command line. Each rule applies to the result of the previous rule,
+    // so the order matters: "get nodes" becomes "nodes get", then "members get", and at last "members".
     private static readonly (string Pattern, string Replacement)[] Rules =
     [
         ("help( .+)?", "$1 --help"),
@@ -19,7 +21,9 @@ internal static class Synonyms
         ("(drain|undrain|uncordon) nodes?", "$1"),
 
         // Put the subject before the verb: "get workers" becomes "workers get".
-        ($"({Show}|create|delete|remove|rm|add|set|drain|undrain|uncordon) ({Subjects})", "$2 $1"),
+        ($"(?<verb>{Verbs}) (?<subject>{Subjects})", "${subject} ${verb}"),
+
+        // If one of these verbs is still first, it had no subject: "drain 3" becomes "worker drain 3".
         ("(drain|undrain|uncordon)", "worker $1"),
 
         // Use this program's names for subjects and for etcdctl's commands.
@@ -39,6 +43,8 @@ internal static class Synonyms
         ($"settings {Show}", "settings get"),
         ($"placement {Show}", "placement show"),
         ($"(members|shards|moves|leader|scheduling|history|status|plan) {Show}", "$1"),
+
+        // With a name or id, "collections get docs" becomes "shards docs". Without one, it only lists the collections.
         (@"collections (?:get|show|describe|info) (\S+)", "shards $1"),
         (@"workers? (?:get|show|describe|info) (\S+)", "shards --worker $1"),
         ($"workers? {Show}", "workers"),
@@ -57,10 +63,10 @@ internal static class Synonyms
     public static string[]? Translate(string[] args)
     {
         // The rules match only command words. So collect the global options separately, and append them afterwards.
-        var (words, options, remainder) = Split(args);
+        var (words, options, remainder) = SplitAndTranslateWide(args);
         var typed = string.Join(' ', words);
         var meant = ApplyRules(typed);
-        var hasTranslatedOption = options.Contains("--wide"); // Split turns kubectl's "-o wide" into "--wide".
+        var hasTranslatedOption = options.Contains("--wide");
         var hasSynonym = meant != typed || hasTranslatedOption;
         if (!hasSynonym)
         {
@@ -77,7 +83,7 @@ internal static class Synonyms
     }
 
     // The remainder begins at the first argument that is neither a word nor a global option.
-    private static (List<string> Words, List<string> Options, string[] Remainder) Split(string[] args)
+    private static (List<string> Words, List<string> Options, string[] Remainder) SplitAndTranslateWide(string[] args)
     {
         var words = new List<string>();
         var options = new List<string>();

@@ -24,7 +24,7 @@ internal static class BasicChecks
         ClusterPicture picture, GetSchedulingResponse scheduling, ClusterCounts counts)
     {
         // These nodes report no health, so derive the Health of each worker and shard first.
-        BasicHealth.Fill(picture);
+        DerivedHealth.Fill(picture);
         var isFrozen = scheduling.Freeze is not null;
         var results = CheckScheduling(scheduling, counts)
             .Concat(CheckShards(picture))
@@ -98,10 +98,11 @@ internal static class BasicChecks
         }
     }
 
-    private static bool LacksMajority(ShardView shard) => shard.Health.CountedReplicas < BasicHealth.GetMajority(shard);
+    private static bool LacksMajority(ShardView shard) =>
+        shard.Health.CountedReplicas < DerivedHealth.GetMajority(shard);
 
     private static bool HasBareMajority(ShardView shard) =>
-        shard.Replicas.Count > 1 && shard.Health.CountedReplicas == BasicHealth.GetMajority(shard);
+        shard.Replicas.Count > 1 && shard.Health.CountedReplicas == DerivedHealth.GetMajority(shard);
 
     private static bool IsUnderReplicated(ShardView shard) => shard.Health.UnderReplicated;
 

@@ -38,76 +38,63 @@ internal static class ReportedHealth
         Everything,
     }
 
-    /// <summary>Completes the response of a linearizable read.</summary>
-    /// <param name="session">The session.</param>
+    /// <summary>Runs the checks that the node lacks, and adds their findings to the node's response.</summary>
     /// <param name="status">The response.</param>
+    /// <param name="picture">The cluster state; null to skip the basic checks and the check of addresses.</param>
+    /// <param name="scheduling">The state of scheduling; null to skip the basic checks.</param>
+    public static void AddMissingFindings(
+        GetClusterStatusResponse status, ClusterPicture? picture, GetSchedulingResponse? scheduling)
+    {
+        var coverage = GetCoverage(status);
+        if (coverage == Coverage.WorkersAndShards)
+        {
+            AddNodeFindingsAndOverallStatus(status, picture);
+        }
+        else if (coverage == Coverage.Nothing)
+        {
+            status.Health = RunBasicChecks(picture, scheduling, status.Counts);
+            AddNodeFindingsAndOverallStatus(status, picture);
+
+            // The basic checks are too few to show that a cluster is healthy.
+            if (status.Health.Status == ClusterVerdict.Healthy)
+            {
+                status.Health.Status = UnknownStatus;
+            }
+        }
+    }
+
+    /// <summary>Fetches what the missing checks need from the cluster, and then adds their findings.</summary>
+    /// <param name="session">The session.</param>
+    /// <param name="status">The response of a linearizable read.</param>
     /// <param name="isThorough">
     /// Whether to check the workers' addresses if the node lacks that check. This needs the whole state, which is slow
     /// to fetch in a large cluster.
     /// </param>
     /// <param name="cancellationToken">Cancels the calls.</param>
-    public static async Task<GetClusterStatusResponse> CompleteAsync(
+    public static async Task FetchAndAddMissingFindingsAsync(
         Session session, GetClusterStatusResponse status, bool isThorough, CancellationToken cancellationToken)
     {
         var coverage = GetCoverage(status);
-        if (coverage == Coverage.Nothing)
-        {
-            var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
-            var scheduling = await session.FetchSchedulingAsync(cancellationToken);
-            return Complete(status, picture, scheduling);
-        }
+        var needsBasicChecks = coverage == Coverage.Nothing;
+        var needsAddressCheck = coverage == Coverage.WorkersAndShards && isThorough;
+        var needsPicture = needsBasicChecks || needsAddressCheck;
 
-        if (coverage == Coverage.WorkersAndShards && isThorough)
-        {
-            var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
-            return Complete(status, picture, scheduling: null);
-        }
-
-        return Complete(status, picture: null, scheduling: null);
+        var picture = needsPicture ? await ClusterStateReader.FetchAsync(session, cancellationToken) : null;
+        var scheduling = needsBasicChecks ? await session.FetchSchedulingAsync(cancellationToken) : null;
+        AddMissingFindings(status, picture, scheduling);
     }
 
-    /// <summary>Completes the response of a local read, which is all there is while the cluster is unavailable.</summary>
-    /// <param name="status">The response.</param>
+    /// <summary>Adds the findings that need no call to the cluster, and marks the cluster as unavailable.</summary>
+    /// <param name="status">The response of a local read, which is all there is while the cluster is down.</param>
     /// <param name="readFailure">Why the linearizable read failed; null if none was tried.</param>
-    public static GetClusterStatusResponse CompleteLocal(GetClusterStatusResponse status, string? readFailure)
+    public static void AddFindingsAndMarkUnavailable(GetClusterStatusResponse status, string? readFailure)
     {
-        Complete(status, picture: null, scheduling: null);
+        AddMissingFindings(status, picture: null, scheduling: null);
         ClusterVerdict.MarkUnavailable(status.Health);
         if (readFailure is not null)
         {
             status.Health.NodeFindings.Insert(0, CreateNoAnswerFinding(readFailure));
         }
-
-        return status;
-    }
-
-    /// <summary>
-    /// Adds what an earlier release left out to <paramref name="status"/>, and returns that same object. If the picture
-    /// or the scheduling is null, the checks that need it are skipped.
-    /// </summary>
-    public static GetClusterStatusResponse Complete(
-        GetClusterStatusResponse status, ClusterPicture? picture, GetSchedulingResponse? scheduling)
-    {
-        var coverage = GetCoverage(status);
-        if (coverage == Coverage.Everything)
-        {
-            return status;
-        }
-
-        if (coverage == Coverage.Nothing)
-        {
-            status.Health = RunBasicChecks(picture, scheduling, status.Counts);
-        }
-
-        AddNodeFindingsAndOverallStatus(status, picture);
-
-        // The basic checks are too few to show that a cluster is healthy.
-        if (coverage == Coverage.Nothing && status.Health.Status == ClusterVerdict.Healthy)
-        {
-            status.Health.Status = UnknownStatus;
-        }
-
-        return status;
     }
 
     private static Coverage GetCoverage(GetClusterStatusResponse status) => status.Health switch
@@ -116,17 +103,6 @@ internal static class ReportedHealth
         { Status: "" } => Coverage.WorkersAndShards,
         _ => Coverage.Everything,
     };
-
-    private static HealthFinding CreateNoAnswerFinding(string readFailure)
-    {
-        var reason = readFailure.Length > 0 ? readFailure : "the read timed out";
-        var finding = Findings.Error(
-            problem: "the cluster is not responding, so this report shows the local state of one node, "
-                + $"which may be outdated: {reason}",
-            advice: "check that a majority of the nodes are running, and that --address lists all of them");
-        finding.Check = NoAnswerCheck;
-        return finding;
-    }
 
     private static ClusterHealth RunBasicChecks(
         ClusterPicture? picture, GetSchedulingResponse? scheduling, ClusterCounts counts)
@@ -154,10 +130,21 @@ internal static class ReportedHealth
         var workers = picture?.Workers.Values ?? [];
         var addressFindings = AddressCheckers.CheckWorkers(workers.Select(GetAddresses).ToArray());
 
-        // If the node does not serve, CompleteLocal overwrites the overall status afterwards.
+        // Only the caller knows whether the node serves. AddFindingsAndMarkUnavailable handles a node that does not.
         ClusterVerdict.Complete(status, addressFindings, isServing: true);
     }
 
     private static WorkerAddresses GetAddresses(WorkerView worker) =>
         new(worker.WorkerId, worker.GrpcAddress, worker.RaftAddress, IsRetired: worker.State == "retired");
+
+    private static HealthFinding CreateNoAnswerFinding(string readFailure)
+    {
+        var reason = readFailure.Length > 0 ? readFailure : "the read timed out";
+        var finding = Findings.Error(
+            problem: "the cluster is not responding, so this report shows the local state of one node, "
+                + $"which may be outdated: {reason}",
+            advice: "check that a majority of the nodes are running, and that --address lists all of them");
+        finding.Check = NoAnswerCheck;
+        return finding;
+    }
 }

@@ -20,9 +20,9 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
         var table = new TextTable(
             "node#", "clients", "nodes", "role", "term#", "index#", "lag#", "clock#", "disk free#", "version",
             "level#", "");
-        foreach (var node in Nodes)
+        foreach (var row in Nodes)
         {
-            table.AddTextRow(FormatCells(node));
+            table.AddTextRow(FormatCells(row));
         }
 
         Display.WriteTable(console, table);
@@ -30,6 +30,7 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
 
     private static NodeRow CreateRow(NodeStatus node, GetClusterStatusResponse status)
     {
+        // The status has a Problem only if the node did not respond. A row's Problem also says why it does not serve.
         var hasResponded = node.Problem.Length == 0;
         var problem = hasResponded ? node.WaitingFor : node.Problem;
         long? lag = hasResponded ? status.GetLag(node) : null;
@@ -60,28 +61,26 @@ internal sealed record MembersReport(ulong LeaderNodeId, ImmutableArray<MembersR
             maxFeatureLevel);
     }
 
-    private static string[] FormatCells(NodeRow node)
+    private static string[] FormatCells(NodeRow row)
     {
-        string[] identity = [Display.Format(node.NodeId), node.GrpcAddress, node.RaftAddress];
-        if (node.Lag is not { } lag)
-        {
-            // The lag is null only if the node did not respond. Its other figures are then unknown too.
-            return [.. identity, "-", "-", "-", "-", "-", "-", node.Version, "-", node.Problem];
-        }
+        const string Unknown = "-";
 
-        var maxFeatureLevel = node.MaxFeatureLevel is { } level ? Display.Format(level) : "-";
+        // The lag is null only if the node did not respond. Its other figures are then unknown too.
+        var hasResponded = row.Lag is not null;
         return
         [
-            .. identity,
-            node.Role,
-            Display.Format(node.Term),
-            Display.Format(node.Index),
-            Display.Format(lag),
-            $"{node.ClockOffsetMs} ms",
-            Display.FormatBytes(node.DiskFreeBytes),
-            node.Version,
-            maxFeatureLevel,
-            node.Problem,
+            Display.Format(row.NodeId),
+            row.GrpcAddress,
+            row.RaftAddress,
+            hasResponded ? row.Role : Unknown,
+            hasResponded ? Display.Format(row.Term) : Unknown,
+            hasResponded ? Display.Format(row.Index) : Unknown,
+            row.Lag is { } lag ? Display.Format(lag) : Unknown,
+            hasResponded ? $"{row.ClockOffsetMs} ms" : Unknown,
+            hasResponded ? Display.FormatBytes(row.DiskFreeBytes) : Unknown,
+            row.Version,
+            hasResponded && row.MaxFeatureLevel is { } level ? Display.Format(level) : Unknown,
+            row.Problem,
         ];
     }
 

@@ -36,12 +36,12 @@ internal sealed record PlacementReport(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? StopReason { get; init; }
 
-    /// <summary>Sets the read-only <see cref="ExitCode"/>: how the scrub and the wait for removals ended.</summary>
-    internal ExitCode ResultCode { get; init; }
+    /// <summary>How the scrub and the wait for removals ended; Done if there was neither.</summary>
+    internal ExitCode ScrubAndWaitExitCode { get; init; }
 
     /// <inheritdoc/>
     [JsonIgnore]
-    public override ExitCode ExitCode => ResultCode;
+    public override ExitCode ExitCode => ScrubAndWaitExitCode;
 
     /// <summary>Creates the report from a collection's rules.</summary>
     public static PlacementReport Of(string collection, string changeSummary, PlacementRules rules) => new(

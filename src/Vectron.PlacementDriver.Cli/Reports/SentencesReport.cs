@@ -31,10 +31,6 @@ internal sealed record SentencesReport(ImmutableArray<string> Sentences, object 
     /// </summary>
     public static SentencesReport Of(CanStopResponse response)
     {
-        // If no quorum is lost, the response's LosingQuorum names the shards that lose their last complete copy.
-        // Those shards lose no quorum, so they do not belong in the JSON's list.
-        var isAnyQuorumLost = response.ShardsLosingQuorum > 0;
-        ImmutableArray<ulong> idsLosingQuorum = isAnyQuorumLost ? [.. response.LosingQuorum] : [];
         var answer = new CanStopResult(
             response.CanStop,
             [.. response.WorkerIds],
@@ -43,7 +39,7 @@ internal sealed record SentencesReport(ImmutableArray<string> Sentences, object 
             response.ShardsLosingRedundancy,
             response.ShardsWithoutQuorumAlready,
             response.ShardsWithoutRefill,
-            idsLosingQuorum,
+            GetIdsLosingQuorum(response),
             response.Revision,
             response.ShardsLosingLastCopy);
         var exitCode = response.CanStop ? ExitCode.Done : ExitCode.No;
@@ -57,6 +53,14 @@ internal sealed record SentencesReport(ImmutableArray<string> Sentences, object 
         {
             console.WriteLine(line);
         }
+    }
+
+    private static ImmutableArray<ulong> GetIdsLosingQuorum(CanStopResponse response)
+    {
+        // The driver uses the list LosingQuorum for two purposes. If no shard loses its quorum, the list names the
+        // shards that lose their last complete copy instead.
+        var countLosingQuorum = response.ShardsLosingQuorum;
+        return countLosingQuorum > 0 ? [.. response.LosingQuorum] : [];
     }
 
     /// <summary>The JSON data of the <c>explain</c> command.</summary>

@@ -9,6 +9,9 @@ using Vectron.PlacementDriver.Shared.Health;
 namespace Vectron.PlacementDriver.Cli.Reports;
 
 /// <summary>A summary of the cluster, as shown by the <c>status</c> command.</summary>
+/// <remarks>
+/// <see cref="Problems"/> is only for JSON. It has the texts of those <see cref="Findings"/> that degrade the cluster.
+/// </remarks>
 internal sealed record StatusReport(
     ulong ClusterNumber,
     string ClusterUid,
@@ -45,20 +48,24 @@ internal sealed record StatusReport(
     /// </summary>
     public ImmutableArray<StatusCount> ShardHealth { get; init; } = [];
 
-    /// <summary>Whether the cluster has shards, but none of them has a live replica. Its health is then "degraded".</summary>
+    /// <summary>
+    /// Whether the cluster has shards, but none of them has a live replica. JSON then has the health "degraded", while
+    /// the text for people calls it an outage.
+    /// </summary>
     public bool ServesNoShard { get; init; }
 
     /// <inheritdoc/>
     [JsonIgnore]
     public override ExitCode ExitCode => Health == ClusterVerdict.Unavailable ? ExitCode.Unreachable : ExitCode.Done;
 
-    private string HealthMarkup => ServesNoShard ? $"[red]{ClusterVerdict.Outage}[/]" : $"[{HealthColor}]{Health}[/]";
+    private string HealthShownInText =>
+        ServesNoShard ? $"[red]{ClusterVerdict.Outage}[/]" : $"[{HealthColor}]{Health}[/]";
 
     private string HealthColor => Health == ClusterVerdict.Healthy ? "green" : "yellow";
 
     private string LeaderText => LeaderNodeId == 0 ? "no leader" : $"node {LeaderNodeId} leads in term {Term}";
 
-    /// <summary>Creates the report from a response that <see cref="ReportedHealth"/> has completed.</summary>
+    /// <summary>Creates the report from a response to which <see cref="ReportedHealth"/> has added findings.</summary>
     public static StatusReport Of(GetClusterStatusResponse status)
     {
         var members = status.GetMembers();
@@ -102,7 +109,7 @@ internal sealed record StatusReport(
     public override void Render(IAnsiConsole console)
     {
         console.MarkupLineInterpolated($"cluster      {ClusterNumber} ({ClusterUid})");
-        console.MarkupLine($"health       {HealthMarkup}");
+        console.MarkupLine($"health       {HealthShownInText}");
         console.MarkupLineInterpolated($"nodes        {NodesAnswering} of {Nodes} answer, {LeaderText}");
         console.MarkupLineInterpolated($"workers      {DescribeWorkers()}");
         console.MarkupLineInterpolated($"collections  {Collections}");

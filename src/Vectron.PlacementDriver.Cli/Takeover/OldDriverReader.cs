@@ -34,14 +34,15 @@ internal static class OldDriverReader
             rerankers = [];
         }
 
-        var liveNames = FindLiveCollections(workers, collections);
-        var addresses = await ReadAddressesIfSupportedAsync(client, names, liveNames, cancellationToken);
-        if (addresses is null)
+        var workerAddressesByCollection =
+            await ReadWorkerAddressesIfSupportedAsync(client, names, workers, collections, cancellationToken);
+        if (workerAddressesByCollection is null)
         {
             unsupportedCalls.Add("ListWorkersForCollection");
         }
 
-        return new OldClusterState(workers, rerankers.Value, names, collections, addresses, [.. unsupportedCalls]);
+        return new OldClusterState(
+            workers, rerankers.Value, names, collections, workerAddressesByCollection, [.. unsupportedCalls]);
     }
 
     /// <summary>
@@ -110,30 +111,15 @@ internal static class OldDriverReader
         }
     }
 
-    private static HashSet<string> FindLiveCollections(
-        ImmutableArray<WorkerInfo> workers, ImmutableArray<GetCollectionStatusResponse> collections)
-    {
-        var healthyWorkerIds = new HashSet<ulong>();
-        foreach (var worker in workers.Where(worker => worker.Healthy))
-        {
-            if (ImportRequestBuilder.ParseId(worker.WorkerId) is { } id)
-            {
-                healthyWorkerIds.Add(id);
-            }
-        }
-
-        return [.. collections.Where(HasLiveReplica).Select(collection => collection.Name)];
-
-        bool HasLiveReplica(GetCollectionStatusResponse collection) =>
-            collection.Shards.Any(shard => healthyWorkerIds.Overlaps(shard.Replicas));
-    }
-
-    private static async Task<ImmutableArray<ImmutableArray<string>>?> ReadAddressesIfSupportedAsync(
+    // Returns the gRPC addresses of each collection's workers, in the order of the names.
+    private static async Task<ImmutableArray<ImmutableArray<string>>?> ReadWorkerAddressesIfSupportedAsync(
         PlacementDriverClient client,
         ImmutableArray<string> names,
-        HashSet<string> liveNames,
+        ImmutableArray<WorkerInfo> workers,
+        ImmutableArray<GetCollectionStatusResponse> collections,
         CancellationToken cancellationToken)
     {
+        var liveNames = FindLiveCollections(workers, collections);
         try
         {
             return await CallForEachCollectionAsync(names, ReadAddressesAsync, cancellationToken);
@@ -155,6 +141,24 @@ internal static class OldDriverReader
             var answer = await client.ListWorkersForCollectionAsync(request, call: null, cancellationToken);
             return [.. answer.Value.GrpcAddresses.Order(StringComparer.Ordinal)];
         }
+    }
+
+    private static HashSet<string> FindLiveCollections(
+        ImmutableArray<WorkerInfo> workers, ImmutableArray<GetCollectionStatusResponse> collections)
+    {
+        var healthyWorkerIds = new HashSet<ulong>();
+        foreach (var worker in workers.Where(worker => worker.Healthy))
+        {
+            if (ImportRequestBuilder.ParseId(worker.WorkerId) is { } id)
+            {
+                healthyWorkerIds.Add(id);
+            }
+        }
+
+        return [.. collections.Where(HasLiveReplica).Select(collection => collection.Name)];
+
+        bool HasLiveReplica(GetCollectionStatusResponse collection) =>
+            collection.Shards.Any(shard => healthyWorkerIds.Overlaps(shard.Replicas));
     }
 
     private static async Task<ImmutableArray<T>> CallForEachCollectionAsync<T>(

@@ -85,7 +85,7 @@ public sealed class LowerFactorCommandTests
         await fixture.Client.Admin.SetPlacementAsync(
             new SetPlacementRequest { Collection = "docs", Rules = new() { ReplicationFactor = 1 } });
         var scrub = new RemovalScrub(fixture.Client, "docs", LiveWorkersFixture.QuickScrub, new HurriedClock());
-        await scrub.RunAsync(wait: null, CancellationToken.None);
+        await scrub.ScrubOnceAsync(CancellationToken.None);
         await Eventually.ResultAsync(fixture.GetShardsAsync, shards => shards.All(shard => shard.SurplusCheck == SurplusCheck.Done));
 
         // Removals wait until the workers have run for five minutes. By then the first scrub has long expired.
@@ -158,7 +158,8 @@ public sealed class LowerFactorCommandTests
         await LowerAsync(fixture);
         var scrub = new RemovalScrub(fixture.Client, "docs", LiveWorkersFixture.QuickScrub, new HurriedClock());
 
-        var code = await scrub.RunAsync(() => scrub.FollowAsync(_ => { }, default), CancellationToken.None);
+        var code = await scrub.ScrubUntilRemovedAsync(
+            removals => removals.Poll!(_ => { }, default), CancellationToken.None);
 
         code.Should().Be(ExitCode.No);
         scrub.Warnings.Should().ContainMatch("the removal waits in 2 shards*");

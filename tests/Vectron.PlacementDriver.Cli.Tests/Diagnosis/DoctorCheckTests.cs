@@ -175,7 +175,8 @@ public sealed class DoctorCheckTests
     {
         var status = CreateClusterStatus();
         status.Health = new ClusterHealth();
-        return ReportedHealth.Complete(status, picture, scheduling: null).Health.NodeFindings.Select(DoctorFinding.Of);
+        ReportedHealth.AddMissingFindings(status, picture, scheduling: null);
+        return status.Health.NodeFindings.Select(DoctorFinding.Of);
     }
 
     private static void ShouldHaveFinding(IEnumerable<DoctorFinding> findings, string check, string severity, string expectedProblem, string expectedRemedy)

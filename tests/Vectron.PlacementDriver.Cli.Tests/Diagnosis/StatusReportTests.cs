@@ -64,8 +64,10 @@ public sealed class StatusReportTests
     public void Report_FromAFrozenClusterWithoutAnyCheckers_IsDegraded()
     {
         var scheduling = new GetSchedulingResponse { Freeze = new ClusterFreeze { Reason = "it was restored from a backup" } };
+        var status = CreateClusterStatus();
 
-        var report = StatusReport.Of(ReportedHealth.Complete(CreateClusterStatus(), CreateClusterPicture(), scheduling));
+        ReportedHealth.AddMissingFindings(status, CreateClusterPicture(), scheduling);
+        var report = StatusReport.Of(status);
 
         report.Health.Should().Be("degraded");
         report.Problems.Should().ContainSingle().Which.Should().Contain("frozen").And.Contain("it was restored from a backup");
@@ -74,7 +76,10 @@ public sealed class StatusReportTests
     [Fact]
     public void Report_FromTheLocalStateOfOneNode_WarnsThatStateMayBeOutdated()
     {
-        var report = StatusReport.Of(ReportedHealth.CompleteLocal(CreateClusterStatus(), readFailure: "no leader is known"));
+        var status = CreateClusterStatus();
+
+        ReportedHealth.AddFindingsAndMarkUnavailable(status, readFailure: "no leader is known");
+        var report = StatusReport.Of(status);
 
         (report.Health, report.ExitCode).Should().Be(("unavailable", ExitCode.Unreachable));
         report.Problems[0].Should().Contain("may be outdated").And.EndWith("no leader is known");
@@ -115,6 +120,7 @@ public sealed class StatusReportTests
     {
         var status = CreateClusterStatus(variant);
         status.Health = health;
-        return StatusReport.Of(ReportedHealth.Complete(status, CreateClusterPicture(), new GetSchedulingResponse()));
+        ReportedHealth.AddMissingFindings(status, CreateClusterPicture(), new GetSchedulingResponse());
+        return StatusReport.Of(status);
     }
 }

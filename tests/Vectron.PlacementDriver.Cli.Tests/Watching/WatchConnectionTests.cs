@@ -15,7 +15,7 @@ public sealed class WatchConnectionTests
         clock.Seconds = 10;
         connection.ReportOutageOrGiveUp().Should().BeTrue();
 
-        connection.RecordUpdate();
+        connection.RecordMessage();
 
         connection.Problem.Should().Be("no node has answered for 10 s");
     }
@@ -25,7 +25,7 @@ public sealed class WatchConnectionTests
     {
         var (clock, notes) = (new ManualClock(), new List<string>());
         var connection = new WatchConnection(TimeSpan.FromSeconds(10), clock, notes.Add);
-        connection.RecordUpdate();
+        connection.RecordMessage();
         connection.RecordFailure(new PlacementDriverException("", StatusCode.Unavailable, "no leader is known"));
 
         foreach (var seconds in (long[])[9, 10, 11])
@@ -35,7 +35,7 @@ public sealed class WatchConnectionTests
         }
 
         connection.Problem.Should().NotBeNull();
-        connection.RecordUpdate();
+        connection.RecordMessage();
         connection.Problem.Should().BeNull();
         notes.Should().Equal("no node has answered for 10 s: no leader is known; still trying", "a node answers again");
     }

@@ -35,21 +35,26 @@ internal static class DoctorCommand
         // Without a leader a linearizable read would only time out, but the nodes still report their own status.
         var localStatus = await session.FetchLocalStatusAsync(cancellationToken);
         var answeringNodeKnowsLeader = localStatus.LeaderNodeId != 0;
+
+        // The answering node may be cut off from the leader, so also look for a member that calls itself the leader.
         var hasLeader = answeringNodeKnowsLeader || localStatus.FindLeader() is not null;
         if (!hasLeader)
         {
-            return ReportedHealth.CompleteLocal(localStatus, readFailure: null);
+            ReportedHealth.AddFindingsAndMarkUnavailable(localStatus, readFailure: null);
+            return localStatus;
         }
 
         try
         {
             var status = await session.FetchStatusAsync(cancellationToken);
-            return await ReportedHealth.CompleteAsync(session, status, isThorough: true, cancellationToken);
+            await ReportedHealth.FetchAndAddMissingFindingsAsync(session, status, isThorough: true, cancellationToken);
+            return status;
         }
         catch (PlacementDriverException failure)
             when (failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
         {
-            return ReportedHealth.CompleteLocal(localStatus, failure.Detail);
+            ReportedHealth.AddFindingsAndMarkUnavailable(localStatus, failure.Detail);
+            return localStatus;
         }
     }
 }

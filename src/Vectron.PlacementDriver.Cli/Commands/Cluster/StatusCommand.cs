@@ -52,13 +52,13 @@ internal static class StatusCommand
         try
         {
             var status = (await linearizableRead).Value;
-            var fullStatus = await ReportedHealth.CompleteAsync(session, status, isThorough: false, cancellationToken);
-            return StatusReport.Of(fullStatus);
+            await ReportedHealth.FetchAndAddMissingFindingsAsync(session, status, isThorough: false, cancellationToken);
+            return StatusReport.Of(status);
         }
         catch (PlacementDriverException failure)
             when (failure.StatusCode is StatusCode.Unavailable or StatusCode.DeadlineExceeded)
         {
-            // CompleteAsync may call the cluster too. If it failed after a quick read, no fallback has started yet.
+            // If the read was quick and only the fetch after it failed, no fallback has started yet.
             fallback ??= TryReadNewestLocalStatusAsync(session, fallbackTimeout, cancellationToken);
             var localStatus = await fallback;
             if (localStatus is null)
@@ -66,7 +66,8 @@ internal static class StatusCommand
                 throw;
             }
 
-            return StatusReport.Of(ReportedHealth.CompleteLocal(localStatus, failure.Detail));
+            ReportedHealth.AddFindingsAndMarkUnavailable(localStatus, failure.Detail);
+            return StatusReport.Of(localStatus);
         }
     }
 

@@ -27,16 +27,17 @@ internal static class VerifyCommand
         var status = await session.FetchStatusAsync(cancellationToken);
         var members = status.Nodes.Where(node => node.Member).ToArray();
         var (states, fetchFailures) = await FetchAllAsync(session, members, cancellationToken);
-        DoctorFinding[] skipReasons = [.. fetchFailures, .. CheckMembersWithoutAddress(members)];
+        DoctorFinding[] notComparedFindings = [.. fetchFailures, .. CheckMembersWithoutAddress(members)];
         if (states.Count == 0)
         {
-            var reasons = string.Join("; ", skipReasons.Select(finding => finding.What));
+            var reasons = string.Join("; ", notComparedFindings.Select(finding => finding.What));
             throw new InvalidDataException(
                 $"no node can be reached at the address that it advertises to clients: {reasons}");
         }
 
         var newest = states.Select(state => state.Picture).MaxBy(picture => picture.Revision)!;
-        DoctorFinding[] findings = [.. skipReasons, .. CompareWithFirstNode(states), .. InvariantChecks.Run(newest)];
+        DoctorFinding[] findings =
+            [.. notComparedFindings, .. CompareWithFirstNode(states), .. InvariantChecks.Run(newest)];
         var comparedIds = states.Select(state => state.Node.NodeId).ToArray();
         var skippedIds = members.Select(member => member.NodeId).Where(id => !comparedIds.Contains(id));
         return new VerifyReport(
@@ -120,18 +121,23 @@ internal static class VerifyCommand
             var detailWithoutAddress = failure.Detail.Replace($"{node.GrpcAddress}: ", "", StringComparison.Ordinal);
             var reason = failure.Detail.Length > 0 ? detailWithoutAddress : "it did not answer in time";
             var problem = $"{DescribeNode(node)} was not compared: {reason}";
-            return (node, Picture: null, CreateSilentNodeFinding(node, problem, GetAdviceForSilentNode(node)));
+            return (node, Picture: null, CreateNotComparedFinding(node, problem, GetAdviceAfterFailedFetch(node)));
         }
     }
 
-    private static DoctorFinding CreateSilentNodeFinding(NodeStatus node, string problem, string advice)
+    // Problem says why a node did not answer when the driver collected the status.
+    private static bool IsDown(NodeStatus node) => node.Problem.Length > 0;
+
+    private static bool IsWaitingToServe(NodeStatus node) => node.WaitingFor.Length > 0;
+
+    private static DoctorFinding CreateNotComparedFinding(NodeStatus node, string problem, string advice)
     {
         // A node that is down cannot serve a wrong state, but a running node can.
         var severity = IsDown(node) ? DoctorSeverity.Warning : DoctorSeverity.Error;
         return new DoctorFinding(severity, "node-silent", problem, advice);
     }
 
-    private static string GetAdviceForSilentNode(NodeStatus node)
+    private static string GetAdviceAfterFailedFetch(NodeStatus node)
     {
         if (IsDown(node))
         {
@@ -147,21 +153,20 @@ internal static class VerifyCommand
             + "for example from a container; see also 'vectron-pd doctor'";
     }
 
-    // Problem says why a node did not answer when the driver collected the status.
-    private static bool IsDown(NodeStatus node) => node.Problem.Length > 0;
-
-    private static bool IsWaitingToServe(NodeStatus node) => node.WaitingFor.Length > 0;
-
     private static IEnumerable<DoctorFinding> CheckMembersWithoutAddress(NodeStatus[] members)
     {
         foreach (var node in members.Where(member => !HasGrpcAddress(member)))
         {
-            if (IsDown(node) || IsWaitingToServe(node))
+            var hasKnownReason = IsDown(node) || IsWaitingToServe(node);
+            if (!hasKnownReason)
             {
-                var reason = IsDown(node) ? node.Problem : node.WaitingFor;
-                var problem = $"node {node.NodeId} at {node.RaftAddress} was not compared: {reason}";
-                yield return CreateSilentNodeFinding(node, problem, "see its log, and run 'vectron-pd doctor'");
+                // The report lists this node as skipped, but there is nothing more to say about it.
+                continue;
             }
+
+            var reason = IsDown(node) ? node.Problem : node.WaitingFor;
+            var problem = $"node {node.NodeId} at {node.RaftAddress} was not compared: {reason}";
+            yield return CreateNotComparedFinding(node, problem, "see its log, and run 'vectron-pd doctor'");
         }
     }
 

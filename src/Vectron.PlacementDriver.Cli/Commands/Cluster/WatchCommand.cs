@@ -100,7 +100,7 @@ internal static class WatchCommand
         ClusterPicture? previousPicture = null;
         await foreach (var update in updates)
         {
-            connection.RecordUpdate();
+            connection.RecordMessage();
             Show(update, previousPicture, session);
             previousPicture = update.Picture;
         }

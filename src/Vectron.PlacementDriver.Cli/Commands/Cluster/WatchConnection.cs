@@ -12,7 +12,7 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
     private readonly Lock sync = new();
 
     // When the last message arrived. Before the first message, when the watch began.
-    private long lastUpdateTimestamp = time.GetTimestamp();
+    private long lastMessageTimestamp = time.GetTimestamp();
 
     private State state = State.AwaitingFirstMessage;
     private string lastFailureDetail = "";
@@ -47,13 +47,13 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
                 }
 
                 var cause = lastFailureDetail.Length > 0 ? $": {lastFailureDetail}" : "";
-                return $"no node has answered for {time.GetElapsedTime(lastUpdateTimestamp).TotalSeconds:0} s{cause}";
+                return $"no node has answered for {time.GetElapsedTime(lastMessageTimestamp).TotalSeconds:0} s{cause}";
             }
         }
     }
 
     /// <summary>Records a message from a node.</summary>
-    public void RecordUpdate()
+    public void RecordMessage()
     {
         lock (sync)
         {
@@ -68,7 +68,7 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
                 writeNote("a node answers again");
             }
 
-            lastUpdateTimestamp = time.GetTimestamp();
+            lastMessageTimestamp = time.GetTimestamp();
             state = State.Connected;
         }
     }
@@ -87,14 +87,15 @@ internal sealed class WatchConnection(TimeSpan timeout, TimeProvider time, Actio
     }
 
     /// <summary>
-    /// Returns true if the timeout has passed and no node has ever answered. A watch that has received a message never
-    /// gives up: this method then only tells the operator about the outage, once.
+    /// Acts once the timeout has passed. If no node has ever answered, the watch gives up. If the watch was only
+    /// interrupted, this method tells the operator once, and the watch goes on.
     /// </summary>
+    /// <returns>Whether the watch has given up.</returns>
     public bool ReportOutageOrGiveUp()
     {
         lock (sync)
         {
-            var hasTimedOut = time.GetElapsedTime(lastUpdateTimestamp) >= timeout;
+            var hasTimedOut = time.GetElapsedTime(lastMessageTimestamp) >= timeout;
             if (hasTimedOut && state == State.AwaitingFirstMessage)
             {
                 state = State.GivenUp;

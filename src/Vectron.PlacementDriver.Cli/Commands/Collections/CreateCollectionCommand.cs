@@ -72,7 +72,7 @@ internal static class CreateCollectionCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
             Execute = ExecuteAsync,
-            ShouldShowWarnings = true,
+            DryRunsFirstForWarnings = true,
             IsLongRunning = true,
         }.AttachTo(command);
     }

@@ -93,7 +93,7 @@ internal static class PlacementCommand
         var lowersFactor = request.Rules.ReplicationFactor < oldRules.ReplicationFactor;
         if (lowersFactor || request.AcceptLoss)
         {
-            await WarnAboutDiscardedCopiesAsync(session, request, cancellationToken);
+            await ConfirmDiscardingCopiesAsync(session, request, cancellationToken);
         }
 
         if (session.Get(ChangeCommand.DryRun))
@@ -112,7 +112,8 @@ internal static class PlacementCommand
         return response.Value.Clone();
     }
 
-    private static async Task WarnAboutDiscardedCopiesAsync(
+    // Throws NotConfirmedException if the operator does not agree. A script or a dry run only gets a warning.
+    private static async Task ConfirmDiscardingCopiesAsync(
         Session session, SetPlacementRequest request, CancellationToken cancellationToken)
     {
         var risk = await DiscardWarning.DescribeLowerFactorAsync(session, request, cancellationToken);
@@ -141,7 +142,7 @@ internal static class PlacementCommand
         // The summary says if this request ends a waiver, which can only be seen before the request is sent.
         var endsWaiver = !request.AcceptLoss && await removalScrub.IsWaivedAsync(cancellationToken);
         var response = (await session.Admin.SetPlacementAsync(request, null, cancellationToken)).Value;
-        var code = await ScrubIfNeededAsync(session, removalScrub, oldRules.ReplicationFactor, cancellationToken);
+        var code = await ScrubAndWaitAsync(session, removalScrub, oldRules.ReplicationFactor, cancellationToken);
 
         var summary = DescribeChange(request, oldRules, endsWaiver);
         if (session.Get(Wait) && code == ExitCode.Done)
@@ -151,31 +152,28 @@ internal static class PlacementCommand
 
         return PlacementReport.Of(request.Collection, summary, request.Rules) with
         {
-            ResultCode = code,
+            ScrubAndWaitExitCode = code,
             Scrub = removalScrub.Summary,
             StopReason = removalScrub.StopReason,
             Warnings = [.. response.Warnings, .. removalScrub.Warnings],
         };
     }
 
-    private static async Task<ExitCode> ScrubIfNeededAsync(
+    // Only --wait waits for the removals. Without that option, there is one scrub at most.
+    private static async Task<ExitCode> ScrubAndWaitAsync(
         Session session, RemovalScrub removalScrub, int oldFactor, CancellationToken cancellationToken)
     {
         if (session.Get(Wait))
         {
-            var removals = new ChangeCommand.Result("the rules are set", ProgressLabel: "shards with surplus replicas")
-            {
-                Poll = removalScrub.FollowAsync,
-            };
-            return await removalScrub.RunAsync(
-                wait: () => ChangeWaiter.WaitForCompletionAsync(session, removals, cancellationToken),
+            return await removalScrub.ScrubUntilRemovedAsync(
+                waitFor: removals => ChangeWaiter.WaitForCompletionAsync(session, removals, cancellationToken),
                 cancellationToken);
         }
 
         // Scrub for an unchanged factor too, so that an operator can retry a failed scrub with the same command.
         if (session.Get(PlacementRuleOptions.ReplicationFactor) is { } newFactor && newFactor <= oldFactor)
         {
-            return await removalScrub.RunAsync(wait: null, cancellationToken);
+            return await removalScrub.ScrubOnceAsync(cancellationToken);
         }
 
         return ExitCode.Done;

@@ -13,8 +13,9 @@ namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 /// new scrub for each removal.
 /// </summary>
 /// <remarks>
-/// <c>placement set</c> changes the rules and then calls <see cref="RunAsync"/>, which scrubs once. With <c>--wait</c>,
-/// <see cref="FollowAsync"/> then keeps scrubbing until the surplus replicas are gone.
+/// <c>placement set</c> changes the rules and then calls <see cref="ScrubOnceAsync"/>, or with <c>--wait</c>
+/// <see cref="ScrubUntilRemovedAsync"/>. A scrub stops early if one of its searches may have crashed a worker. No
+/// further scrub runs after that, because it could crash a second worker.
 /// </remarks>
 internal sealed class RemovalScrub(
     PlacementDriverClient client, string collection, ScrubOptions options, TimeProvider time)
@@ -38,8 +39,10 @@ internal sealed class RemovalScrub(
     public IEnumerable<string> Warnings =>
         problems.DistinctBy(copy => copy.WorkerId).Select(copy => copy.Describe()).Concat(warnings);
 
-    /// <summary>Why the scrubs stopped early; null if they did not.</summary>
+    /// <summary>Describes the search that may have crashed a worker; null if no scrub stopped early.</summary>
     public string? StopReason { get; private set; }
+
+    private bool MayHaveCrashedWorker => StopReason is not null;
 
     /// <summary>Whether an earlier <c>--accept-loss</c> still allows removals without a scrub.</summary>
     public async Task<bool> IsWaivedAsync(CancellationToken cancellationToken)
@@ -57,44 +60,58 @@ internal sealed class RemovalScrub(
     }
 
     /// <summary>Scrubs the shards with surplus replicas once, and warns about removals that still wait.</summary>
-    /// <param name="wait">Runs <see cref="FollowAsync"/> and shows its progress; null without <c>--wait</c>.</param>
-    /// <param name="cancellationToken">Stops the scrub.</param>
-    /// <returns>Done, unless the scrubs stopped early or a requested wait did not succeed.</returns>
-    public async Task<ExitCode> RunAsync(
-        Func<Task<(ExitCode Code, string Message)>>? wait, CancellationToken cancellationToken)
+    /// <returns>Done, unless the scrub stopped early.</returns>
+    public async Task<ExitCode> ScrubOnceAsync(CancellationToken cancellationToken)
     {
-        ExitCode? waitCode = null;
         try
         {
-            await RunFirstScrubAsync(cancellationToken);
-            if (wait is not null && StopReason is null)
-            {
-                waitCode = WarnIfFailed(await wait());
-            }
-
+            StopReason = await RunFirstScrubAsync(cancellationToken);
             await WarnAboutWaitingRemovalsAsync(cancellationToken);
         }
-        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented && wait is null)
+        catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented)
         {
             // A driver that is too old to list copies removes replicas without a scrub.
         }
         catch (PlacementDriverException failure)
         {
-            warnings.Add($"the change is accepted, but removals may wait; see 'vectron-pd doctor': {failure.Message}");
+            WarnAboutFailedCall(failure);
         }
 
-        if (StopReason is not null)
+        return MayHaveCrashedWorker ? ExitCode.No : ExitCode.Done;
+    }
+
+    /// <summary>Scrubs the shards with surplus replicas, and keeps doing so until those replicas are gone.</summary>
+    /// <param name="waitFor">Runs a change's poll with a progress display and a time limit.</param>
+    /// <param name="cancellationToken">Stops the scrub.</param>
+    /// <returns>Done if the surplus replicas are gone, and no scrub stopped early.</returns>
+    public async Task<ExitCode> ScrubUntilRemovedAsync(
+        Func<ChangeCommand.Result, Task<(ExitCode Code, string Message)>> waitFor, CancellationToken cancellationToken)
+    {
+        var removals = new ChangeCommand.Result("the rules are set", ProgressLabel: "shards with surplus replicas")
         {
-            return ExitCode.No;
-        }
-
-        if (wait is null)
+            Poll = FollowAsync,
+        };
+        var code = ExitCode.No;
+        try
         {
-            return ExitCode.Done;
+            StopReason = await RunFirstScrubAsync(cancellationToken);
+            if (!MayHaveCrashedWorker)
+            {
+                (code, var message) = await waitFor(removals);
+                if (code != ExitCode.Done)
+                {
+                    warnings.Add(message);
+                }
+            }
+
+            await WarnAboutWaitingRemovalsAsync(cancellationToken);
+        }
+        catch (PlacementDriverException failure)
+        {
+            WarnAboutFailedCall(failure);
         }
 
-        // The wait has no exit code if a call to the driver failed before the wait was over.
-        return waitCode ?? ExitCode.No;
+        return MayHaveCrashedWorker ? ExitCode.No : code;
     }
 
     /// <summary>Waits until the surplus replicas are gone, and repeats the scrubs that expire meanwhile.</summary>
@@ -112,41 +129,30 @@ internal sealed class RemovalScrub(
 
             reportRemaining(shards.Length);
             blockedRounds = shards.All(IsRemovalBlocked) ? blockedRounds + 1 : 0;
-            var haveScrubsStopped = StopReason is not null;
             var isBlockedTooLong = blockedRounds > MaxBlockedRounds;
-            if (haveScrubsStopped || isBlockedTooLong || await AreRemovalsPausedAsync(cancellationToken))
+            if (MayHaveCrashedWorker || isBlockedTooLong || await AreRemovalsPausedAsync(cancellationToken))
             {
                 return (ExitCode.No, "the rules are set, but the removals cannot go on now");
             }
 
-            await RepeatDueScrubsAsync(shards, cancellationToken);
+            StopReason = await RepeatDueScrubsAsync(shards, cancellationToken);
             await Task.Delay(RoundPause, time, cancellationToken);
         }
     }
 
-    private ExitCode WarnIfFailed((ExitCode Code, string Message) outcome)
-    {
-        if (outcome.Code != ExitCode.Done)
-        {
-            warnings.Add(outcome.Message);
-        }
-
-        return outcome.Code;
-    }
-
     private static bool IsRemovalBlocked(ShardCopies shard) => shard.RemovalObstacle.Length > 0;
 
-    private async Task RunFirstScrubAsync(CancellationToken cancellationToken)
+    // Returns why the scrub stopped early; null if it did not.
+    private async Task<string?> RunFirstScrubAsync(CancellationToken cancellationToken)
     {
         var shards = (await ListSurplusAsync(cancellationToken)).Where(NeedsFirstScrub).ToImmutableArray();
         if (shards.IsEmpty)
         {
-            return;
+            return null;
         }
 
         var report = await scrubber.RunWithProgressAsync(shards, cancellationToken);
         Summary = $"A scrub compared {report.DescribeSample()}. A sample can miss a small loss.";
-        StopReason = report.StopReason;
         problems.AddRange(report.GetProblems());
         if (!report.EmptyShardIds.IsEmpty)
         {
@@ -157,6 +163,8 @@ internal sealed class RemovalScrub(
         {
             warnings.Add($"the driver could not record the scrub: {report.RecordFailure}");
         }
+
+        return report.StopReason;
     }
 
     private static bool NeedsFirstScrub(ShardCopies shard)
@@ -172,24 +180,26 @@ internal sealed class RemovalScrub(
         return !shard.KnownComplete || IsRemovalBlocked(shard);
     }
 
-    private async Task RepeatDueScrubsAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken)
+    // Returns why the scrub stopped early; null if it did not.
+    private async Task<string?> RepeatDueScrubsAsync(
+        ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken)
     {
         var dueShards = shards.Where(shard => shard.SurplusCheck == SurplusCheck.Due).ToImmutableArray();
         if (dueShards.IsEmpty)
         {
-            return;
+            return null;
         }
 
         var report = await scrubber.RunAsync(dueShards, reportRemaining: _ => { }, cancellationToken);
 
         // Unchecked copies are expected here, because each removal makes copies unreadable for a moment.
         problems.AddRange(report.GetProblems().Where(copy => copy.Status != CopyStatus.Unchecked));
-        StopReason = report.StopReason;
+        return report.StopReason;
     }
 
     private async Task WarnAboutWaitingRemovalsAsync(CancellationToken cancellationToken)
     {
-        if (StopReason is not null)
+        if (MayHaveCrashedWorker)
         {
             warnings.Add("removals wait for a scrub, but another scrub may crash another worker");
             return;
@@ -220,6 +230,9 @@ internal sealed class RemovalScrub(
                 + "or a running scrubber ('vectron-pd scrub --all --follow')");
         }
     }
+
+    private void WarnAboutFailedCall(PlacementDriverException failure) =>
+        warnings.Add($"the change is accepted, but removals may wait; see 'vectron-pd doctor': {failure.Message}");
 
     private async Task<bool> AreRemovalsPausedAsync(CancellationToken cancellationToken)
     {

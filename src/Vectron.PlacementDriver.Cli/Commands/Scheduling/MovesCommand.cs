@@ -47,7 +47,7 @@ internal static class MovesCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
             DescribeRisk = (session, cancellationToken) =>
-                DiscardWarning.DescribeMoveAsync(session, BuildRequest(session), cancellationToken),
+                DiscardWarning.DescribeDrainOrMoveAsync(session, BuildRequest(session), cancellationToken),
             Execute = (session, change, cancellationToken) =>
                 StartAsync(session, change.MoveReplica, session.Get(from), session.Get(to), cancellationToken),
             IsLongRunning = true,

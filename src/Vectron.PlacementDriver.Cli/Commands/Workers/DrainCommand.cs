@@ -13,25 +13,25 @@ internal static class DrainCommand
     /// <summary>Builds the command.</summary>
     public static Command Build()
     {
-        var worker = WorkerReference.CreateArgument();
+        var workerArgument = WorkerReference.CreateArgument();
         DryRunRequest BuildRequest(Session session) => new()
         {
-            DrainWorker = new DrainWorkerRequest { WorkerId = session.GetRequired(worker) },
+            DrainWorker = new DrainWorkerRequest { WorkerId = session.GetRequired(workerArgument) },
         };
         var command = new Command(
             "drain",
             "Moves every replica off a worker, which keeps serving until the moves finish. "
             + "Once the worker has left a shard, it can never rejoin that shard under its current id")
         {
-            worker,
+            workerArgument,
         };
         return new ChangeCommand
         {
             BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
             DescribeRisk = (session, cancellationToken) =>
-                DiscardWarning.DescribeMoveAsync(session, BuildRequest(session), cancellationToken),
+                DiscardWarning.DescribeDrainOrMoveAsync(session, BuildRequest(session), cancellationToken),
             Execute = ExecuteAsync,
-            ShouldShowWarnings = true,
+            DryRunsFirstForWarnings = true,
             IsLongRunning = true,
         }.AttachTo(command);
     }
@@ -40,25 +40,36 @@ internal static class DrainCommand
         Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
         var idText = change.DrainWorker.WorkerId;
-        await session.Client.DrainWorkerAsync(change.DrainWorker, null, cancellationToken);
+        await session.Client.DrainWorkerAsync(change.DrainWorker, call: null, cancellationToken);
         var initialPicture = await ClusterStateReader.FetchAsync(session, cancellationToken);
-        var replicaCount = CountReplicasToMove(initialPicture, idText);
+        var workerId = ulong.Parse(idText, CultureInfo.InvariantCulture);
+        var replicasToMove = CountReplicasToMove(initialPicture, workerId);
         if (session.Get(ChangeWaiter.WaitOption))
         {
             await WarnIfDrainPausedAsync(session, cancellationToken);
         }
 
-        var workerId = ulong.Parse(idText, CultureInfo.InvariantCulture);
         return new ChangeCommand.Result(
-            Message: $"worker {idText} is draining (replicas to move: {replicaCount})",
+            Message: $"worker {idText} is draining (replicas to move: {replicasToMove})",
             ProgressLabel: $"replicas on worker {idText}",
             CountRemaining: picture => CountHeldReplicas(picture, workerId),
             FinalMessage: $"worker {idText} no longer holds replicas: it may be stopped and removed")
         {
             FindAbortReason = CreateUndrainDetector(workerId),
-            ExplainStall = new DrainStallExplainer(session, workerId).ExplainAsync,
+            ExplainStall = new DrainStallExplainer(session, workerId).PollAsync,
         };
     }
+
+    /// <summary>Counts the replicas of a current or former worker, excluding those of retiring shards.</summary>
+    public static int CountReplicasToMove(ClusterPicture picture, ulong workerId) =>
+        picture.Shards.Values.Count(shard => !shard.Retiring && shard.Replicas.Contains(workerId));
+
+    /// <summary>
+    /// Counts the replicas that a worker must drop before it can be removed. This includes replicas of shards that no
+    /// longer list the worker as a member, so the wait uses this count.
+    /// </summary>
+    internal static int CountHeldReplicas(ClusterPicture picture, ulong workerId) =>
+        picture.Workers.TryGetValue(workerId, out var worker) ? worker.Replicas : 0;
 
     private static async Task WarnIfDrainPausedAsync(Session session, CancellationToken cancellationToken)
     {
@@ -79,26 +90,26 @@ internal static class DrainCommand
     /// Creates a function that checks whether the drain was cancelled. The function returns a message if so, and null
     /// otherwise.
     /// </summary>
-    internal static Func<ClusterPicture, string?> CreateUndrainDetector(ulong worker)
+    internal static Func<ClusterPicture, string?> CreateUndrainDetector(ulong workerId)
     {
         // The first pictures may be from before the drain, so it counts as cancelled only after it was seen running.
         var wasDraining = false;
         return picture =>
         {
-            if (!picture.Workers.TryGetValue(worker, out var view))
+            if (!picture.Workers.TryGetValue(workerId, out var worker))
             {
                 return null;
             }
 
-            if (IsKnownToDrain(view))
+            if (IsKnownToDrain(worker))
             {
                 wasDraining = true;
             }
 
-            if (wasDraining && IsKnownNotToDrain(view))
+            if (wasDraining && IsKnownNotToDrain(worker))
             {
-                return $"worker {worker} is no longer draining: "
-                    + $"the drain was cancelled (remaining replicas: {view.Replicas})";
+                return $"worker {workerId} is no longer draining: "
+                    + $"the drain was cancelled (remaining replicas: {worker.Replicas})";
             }
 
             return null;
@@ -118,21 +129,5 @@ internal static class DrainCommand
         }
 
         return worker.State is "ready" or "joining";
-    }
-
-    /// <summary>
-    /// Counts the replicas that a worker must drop before it can be removed. This includes replicas of shards that no
-    /// longer list the worker as a member.
-    /// </summary>
-    internal static int CountHeldReplicas(ClusterPicture picture, ulong worker) =>
-        picture.Workers.TryGetValue(worker, out var view) ? view.Replicas : 0;
-
-    /// <summary>Counts a worker's replicas, excluding the replicas of retiring shards.</summary>
-    /// <param name="picture">The cluster state.</param>
-    /// <param name="worker">The id of a current or former worker.</param>
-    public static int CountReplicasToMove(ClusterPicture picture, string worker)
-    {
-        var id = ulong.Parse(worker, CultureInfo.InvariantCulture);
-        return picture.Shards.Values.Count(shard => !shard.Retiring && shard.Replicas.Contains(id));
     }
 }

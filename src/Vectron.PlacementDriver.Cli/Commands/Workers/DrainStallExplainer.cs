@@ -3,15 +3,18 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 
 /// <summary>Asks the driver why the drain of a worker makes no progress.</summary>
+/// <remarks>
+/// The explainer is polled repeatedly. A move counts as waiting once two polls have found it in the same phase.
+/// </remarks>
 internal sealed class DrainStallExplainer(Session session, ulong workerId)
 {
     private const int MaxExplainedMoves = 3;
 
-    // The phases in which earlier calls found the worker's moves. A move that is still in such a phase is waiting.
+    // The phases in which earlier polls found the worker's moves.
     private readonly HashSet<(ulong ShardId, long SinceUnixMs)> seenPhases = [];
 
-    /// <summary>Returns what the worker's moves wait for, or why the worker has no moves.</summary>
-    public async Task<IEnumerable<string>> ExplainAsync(CancellationToken cancellationToken)
+    /// <summary>Remembers the moves' phases. Returns what the waiting moves wait for, or why no move runs.</summary>
+    public async Task<IEnumerable<string>> PollAsync(CancellationToken cancellationToken)
     {
         var progress = (await session.Admin.GetProgressAsync(new GetProgressRequest(), null, cancellationToken)).Value;
         var moves = progress.Moves.Where(move => move.SourceWorkerId == workerId).ToArray();

@@ -17,6 +17,9 @@ internal static class MaintenanceCommand
     private static readonly TimeSpan MinRestartTime = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxDuration = TimeSpan.FromDays(7);
 
+    // A request stays a little below MaxDuration if padding would take it beyond that limit.
+    private static readonly TimeSpan DurationBelowLimit = MaxDuration - RoundingMargin;
+
     private static readonly Argument<string> Worker = WorkerReference.CreateArgument();
 
     private static readonly Argument<string> Duration = new("time")
@@ -83,9 +86,7 @@ internal static class MaintenanceCommand
         // Add almost a second. The driver applies the request a moment later and rounds the remaining time down, so
         // 10m would otherwise show as 599 s.
         var padded = duration + RoundingMargin;
-
-        // If the padding would exceed the longest allowed maintenance, stay just below that limit instead.
-        var requested = padded > MaxDuration ? MaxDuration - RoundingMargin : padded;
+        var requested = padded > MaxDuration ? DurationBelowLimit : padded;
         return (TimeProvider.System.GetUtcNow() + requested).ToUnixTimeMilliseconds();
     }
 
@@ -114,13 +115,13 @@ internal static class MaintenanceCommand
     private static async Task<ChangeCommand.Result> StartAsync(
         Session session, SetMaintenanceRequest request, MaintenanceWaiter waiter, CancellationToken cancellationToken)
     {
+        // With --wait, the operator asks whether the worker may stop. If it must not, no maintenance begins.
         if (session.Get(ChangeWaiter.WaitOption))
         {
-            var refusal = await waiter.FindRefusalAsync(cancellationToken);
+            var refusal = await waiter.FindReasonNotToStopAsync(cancellationToken);
             if (refusal is not null)
             {
-                // A result has no exit code of its own, so report the refusal as a wait that fails at once.
-                return new ChangeCommand.Result(refusal) { Poll = (_, _) => Task.FromResult((ExitCode.No, refusal)) };
+                return ChangeCommand.Result.FailedWait(refusal);
             }
         }
 
@@ -142,6 +143,6 @@ internal static class MaintenanceCommand
             return [];
         }
 
-        return await WorkerCommand.DescribeStopImpactAsync(session, session.GetRequired(Worker), cancellationToken);
+        return await StopImpactNotes.FetchAsync(session, session.GetRequired(Worker), cancellationToken);
     }
 }

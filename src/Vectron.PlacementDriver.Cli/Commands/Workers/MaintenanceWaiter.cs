@@ -18,7 +18,7 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
 
     /// <summary>Asks the driver whether the worker must not stop, before its maintenance begins.</summary>
     /// <returns>The refusal; null if the maintenance may begin.</returns>
-    public async Task<string?> FindRefusalAsync(CancellationToken cancellationToken)
+    public async Task<string?> FindReasonNotToStopAsync(CancellationToken cancellationToken)
     {
         var stopImpact = await ForecastStopAsync(cancellationToken);
         if (FindLastingObstacle(stopImpact) is not { } obstacle)
@@ -52,29 +52,29 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
                 return (ExitCode.Refused, $"worker {workerId} is in maintenance, but this version of the driver keeps it in the routes: upgrade the driver. {HowToEnd}");
             }
 
-            TimeSpan remaining;
+            TimeSpan timeUntilDecision;
             if (stopImpact.ShardsRouted > 0)
             {
                 // The worker is still in a route, perhaps until another worker has finished its restart. Give up
                 // once the whole wait has lasted for routeTtl. The route is then an obstacle.
                 leftRoutesTimestamp = null;
-                remaining = routeTtl - time.GetElapsedTime(startTimestamp);
+                timeUntilDecision = routeTtl - time.GetElapsedTime(startTimestamp);
             }
             else
             {
                 // The worker has left all routes. From that moment, gateways may use a cached route for routeTtl.
                 leftRoutesTimestamp ??= time.GetTimestamp();
-                remaining = routeTtl - time.GetElapsedTime(leftRoutesTimestamp.Value);
+                timeUntilDecision = routeTtl - time.GetElapsedTime(leftRoutesTimestamp.Value);
             }
 
-            if (remaining <= TimeSpan.Zero)
+            if (timeUntilDecision <= TimeSpan.Zero)
             {
                 reportProgress(0);
                 return DecideWhetherToStop(stopImpact, untilUnixMs);
             }
 
-            reportProgress((int)Math.Ceiling(remaining.TotalSeconds));
-            var delay = remaining < PollInterval ? remaining : PollInterval;
+            reportProgress((int)Math.Ceiling(timeUntilDecision.TotalSeconds));
+            var delay = timeUntilDecision < PollInterval ? timeUntilDecision : PollInterval;
             await Task.Delay(delay, time, cancellationToken);
         }
     }
@@ -147,8 +147,9 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
             return $"it holds the last complete copy of shard {stopImpact.LosingQuorum[0]}";
         }
 
-        // A majority depends on another worker whose maintenance has not been ended.
-        if (stopImpact.ConflictingWorkerIds.Count > 0)
+        // ConflictingWorkerIds lists only workers whose maintenance has not been ended.
+        var dependsOnWorkerInMaintenance = stopImpact.ConflictingWorkerIds.Count > 0;
+        if (dependsOnWorkerInMaintenance)
         {
             var shards = Plural.Of(stopImpact.ShardsLosingQuorumWithMaintenance, "shard");
             var otherWorkerId = stopImpact.ConflictingWorkerIds[0];
@@ -161,8 +162,10 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
     // Assumes that there is no lasting obstacle. These obstacles usually pass, so they count only after the wait.
     private static string? FindTransientObstacle(CanStopResponse stopImpact)
     {
-        // A majority depends on another worker whose maintenance has ended, but which has sent no heartbeat since.
-        if (stopImpact.ShardsLosingQuorumWithMaintenance > 0)
+        // The other worker's maintenance has ended, or the obstacle would be lasting. But the driver counts that
+        // worker as in maintenance until its next heartbeat.
+        var dependsOnWorkerNotYetBack = stopImpact.ShardsLosingQuorumWithMaintenance > 0;
+        if (dependsOnWorkerNotYetBack)
         {
             return $"{Plural.Of(stopImpact.ShardsLosingQuorumWithMaintenance, "shard")} would have no majority, "
                 + "because another worker is in maintenance too";

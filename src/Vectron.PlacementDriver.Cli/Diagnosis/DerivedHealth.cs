@@ -8,10 +8,10 @@ namespace Vectron.PlacementDriver.Cli.Diagnosis;
 /// Those releases show which workers serve, but not whether a replica runs or holds all vectors. So a shard without a
 /// visible problem gets the status "unknown" instead of "full".
 /// </summary>
-internal static class BasicHealth
+internal static class DerivedHealth
 {
     /// <summary>Whether the state came from a node that reports no health.</summary>
-    public static bool IsMissing(ClusterPicture picture) => picture.Workers.Values.FirstOrDefault() is { Health: "" };
+    public static bool IsNeeded(ClusterPicture picture) => picture.Workers.Values.FirstOrDefault() is { Health: "" };
 
     /// <summary>Fills in the health of every worker and shard.</summary>
     public static void Fill(ClusterPicture picture)
@@ -37,7 +37,10 @@ internal static class BasicHealth
         { State: "retired" or "down" } => worker.State,
         { Healthy: false } => "silent",
         { Serving: false } => "joining",
-        { ShowsLaterState: true } or { StrangeShardId: not 0 } or { HungShards.Count: > 0 } => "impaired",
+
+        // The worker has reported a worker, shard or epoch that the driver's state has not reached.
+        { ShowsLaterState: true } => "impaired",
+        { StrangeShardId: not 0 } or { HungShards.Count: > 0 } => "impaired",
         _ => "up",
     };
 

@@ -1,0 +1,103 @@
+using System.CommandLine;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Scheduling;
+
+/// <summary><c>freeze declare|leave</c>: starts and ends a freeze, which stops all changes.</summary>
+internal static class FreezeCommand
+{
+    /// <summary>Builds the command and its subcommands.</summary>
+    public static Command Build() => new("freeze", "Controls the freeze that protects workers from an outdated state")
+    {
+        BuildDeclare(), BuildLeave(),
+    };
+
+    private static Command BuildDeclare()
+    {
+        var reason = SchedulingCommand.CreateReasonOption();
+        var command = new Command(
+            "declare",
+            "Declares that this driver was restored from a backup: workers get empty assignment "
+            + "lists until the freeze ends")
+        {
+            reason,
+        };
+        return new ChangeCommand
+        {
+            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest
+            {
+                DeclareRestore = new DeclareRestoreRequest { Reason = session.Get(reason) ?? "" },
+            }),
+            Execute = async (session, change, cancellationToken) =>
+            {
+                await session.Admin.DeclareRestoreAsync(change.DeclareRestore, null, cancellationToken);
+                return new ChangeCommand.Result("the cluster is frozen");
+            },
+        }.AttachTo(command);
+    }
+
+    private static Command BuildLeave()
+    {
+        var force = new Option<bool>("--force")
+        {
+            Description =
+                "End the freeze even if safety checks fail; data held only by lost or unknown members may be deleted",
+        };
+        var command = new Command(
+            "leave", "Ends a freeze; new ids and epochs start above the highest values that workers have reported")
+        {
+            force,
+        };
+        return new ChangeCommand
+        {
+            BuildRequests = ChangeCommand.SingleRequest(session => new DryRunRequest
+            {
+                LeaveFreeze = new LeaveFreezeRequest { Force = session.Get(force) },
+            }),
+            DescribeIrreversibleEffects = (session, cancellationToken) =>
+                DescribeLeavingIfAllowedAsync(session, session.Get(force), cancellationToken),
+            GetDryRunNotes = async (session, cancellationToken) =>
+            {
+                var consequences = await DescribeLeavingIfAllowedAsync(session, session.Get(force), cancellationToken);
+                return consequences is null ? [] : [consequences];
+            },
+            Execute = async (session, change, cancellationToken) =>
+            {
+                await session.Admin.LeaveFreezeAsync(change.LeaveFreeze, null, cancellationToken);
+                return new ChangeCommand.Result("the cluster is no longer frozen");
+            },
+        }.AttachTo(command);
+    }
+
+    // Returns null if the driver will refuse the request anyway, so that the operator is not asked to confirm.
+    private static async Task<string?> DescribeLeavingIfAllowedAsync(
+        Session session, bool isForced, CancellationToken cancellationToken)
+    {
+        var freeze = (await session.FetchSchedulingAsync(cancellationToken)).Freeze;
+        if (freeze is null)
+        {
+            return null;
+        }
+
+        var mayLeave = freeze.Obstacles.Count == 0 || isForced;
+        return mayLeave ? FormatConsequences(freeze) : null;
+    }
+
+    private static string FormatConsequences(ClusterFreeze freeze)
+    {
+        var text = "Workers will follow their assignment lists again, and delete the shards that are not listed.";
+        var divergingCount = freeze.DivergingShardIds.Count;
+        if (divergingCount > 0)
+        {
+            text += $" Number of shards that will adopt the member list reported by their leader: {divergingCount}.";
+        }
+
+        if (freeze.Obstacles.Count > 0)
+        {
+            var obstacles = string.Join("; ", freeze.Obstacles);
+            text += $" Data held only by lost or unknown members may be deleted: {obstacles}.";
+        }
+
+        return text;
+    }
+}

@@ -1,0 +1,79 @@
+using System.CommandLine;
+using System.Globalization;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Workers;
+
+/// <summary><c>worker disk-lost ID</c>: retires a worker whose disk is lost, and replaces its replicas.</summary>
+internal static class DiskLostCommand
+{
+    // A retired worker needs a new id. It cannot start with a new id until its old data has been deleted.
+    private const string RestartAdvice = "start it with an empty data directory to get a new id";
+
+    /// <summary>Builds the command.</summary>
+    public static Command Build()
+    {
+        var id = WorkerReference.CreateArgument();
+        DryRunRequest BuildRequest(Session session) =>
+            new() { DeclareDiskLost = new DeclareDiskLostRequest { WorkerId = session.GetRequired(id) } };
+        var command = new Command(
+            "disk-lost", "Declares that a worker's data disk is permanently lost: its replicas are replaced")
+        {
+            id,
+        };
+        return new ChangeCommand
+        {
+            BuildRequests = ChangeCommand.SingleRequest(BuildRequest),
+            DescribeIrreversibleEffects = async (session, cancellationToken) =>
+            {
+                var worker = session.GetRequired(id);
+                var heartbeat = await DescribeHeartbeatIfHealthyAsync(session, worker, cancellationToken);
+
+                // The operator must see the driver's warnings before the prompt. DryRunsFirstForWarnings would print
+                // them only after it.
+                await ChangeCommand.DryRunAndShowWarningsAsync(session, BuildRequest(session), cancellationToken);
+                return $"This retires worker {worker} permanently, "
+                    + $"and any data that exists only on its disk is lost.{heartbeat}";
+            },
+            Execute = DeclareDiskLostAsync,
+            GetDryRunNotes = (session, cancellationToken) =>
+                StopImpactNotes.FetchAsync(session, session.GetRequired(id), cancellationToken),
+            IsLongRunning = true,
+        }.AttachTo(command);
+    }
+
+    private static async Task<ChangeCommand.Result> DeclareDiskLostAsync(
+        Session session, DryRunRequest change, CancellationToken cancellationToken)
+    {
+        var worker = change.DeclareDiskLost.WorkerId;
+        await session.Admin.DeclareDiskLostAsync(change.DeclareDiskLost, call: null, cancellationToken);
+        return new ChangeCommand.Result(
+            Message: $"worker {worker} is retired; {RestartAdvice}",
+            ProgressLabel: $"replicas on worker {worker}",
+            CountRemaining: picture =>
+                DrainCommand.CountReplicasToMove(picture, ulong.Parse(worker, CultureInfo.InvariantCulture)),
+            FinalMessage: $"worker {worker} is retired and its replicas are replaced; {RestartAdvice}");
+    }
+
+    // A worker usually stops sending heartbeats when it loses its disk. So if this worker is still healthy, the
+    // operator may have given the wrong id.
+    private static async Task<string> DescribeHeartbeatIfHealthyAsync(
+        Session session, string id, CancellationToken cancellationToken)
+    {
+        var picture = await ClusterStateReader.FetchAsync(session, cancellationToken);
+        if (!ulong.TryParse(id, NumberStyles.None, CultureInfo.InvariantCulture, out var workerId))
+        {
+            return "";
+        }
+
+        if (!picture.Workers.TryGetValue(workerId, out var worker) || !worker.Healthy)
+        {
+            return "";
+        }
+
+        var seconds = Math.Max(0, picture.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000.0;
+        var age = seconds.ToString("0.0", CultureInfo.InvariantCulture);
+        return $" The worker is running at {worker.GrpcAddress} and sent a heartbeat {age} s ago: "
+            + "check that this is the right worker.";
+    }
+}

@@ -1,0 +1,226 @@
+using Spectre.Console;
+using Vectron.PlacementDriver.Cli.Output;
+using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Shared;
+
+namespace Vectron.PlacementDriver.Cli.Reports;
+
+/// <summary>Writes a <see cref="ScrubReport"/> as text for people.</summary>
+internal sealed class ScrubReportText(ScrubReport report)
+{
+    private const int MaxFindingsShown = 10;
+
+    /// <summary>Writes a table of the workers, and then the findings and the advice.</summary>
+    public void Write(IAnsiConsole console)
+    {
+        if (report.StopReason is not null)
+        {
+            console.WriteLine($"The scrub stopped: {report.StopReason}. Another scrub may crash another worker.");
+        }
+
+        if (report.SkippedShards > 0)
+        {
+            var skippedShards = Plural.Of(report.SkippedShards, "shard");
+            console.WriteLine($"Skipped {skippedShards}: deleted or replaced during the scrub.");
+        }
+
+        if (report.Shards == 0)
+        {
+            var explanation = report.SkippedShards > 0
+                ? "Nothing is left to compare."
+                : "No shard has more than one copy, so there is nothing to compare.";
+            console.WriteLine(explanation);
+            return;
+        }
+
+        Display.WriteTable(console, CreateWorkerTable());
+        var lines = DescribeProblems()
+            .Concat(DescribeVerdicts())
+            .Concat(GetRepairAdvice())
+            .Concat(GetIndexAdvice())
+            .Concat(DescribeRecordFailure())
+            .Concat(GetEmptyShardAdvice())
+            .Concat(DescribeIfNothingIsMissing());
+        foreach (var line in lines)
+        {
+            console.WriteLine(line);
+        }
+    }
+
+    private TextTable CreateWorkerTable()
+    {
+        // A trailing # marks a right-aligned column of numbers.
+        var table = new TextTable(
+            "worker#", "address", "copies#", "ok#", "lacking#", "stale#", "unchecked#", "poor index#", "differs#");
+        foreach (var workerCopies in report.Copies.GroupBy(copy => copy.WorkerId).OrderBy(group => group.Key))
+        {
+            var first = workerCopies.First();
+            var address = first.SearchOnly ? $"{first.Address} (search-only)" : first.Address;
+            table.AddTextRow(
+                Display.Format(first.WorkerId),
+                address,
+                Display.Format(workerCopies.Count()),
+                FormatCount(workerCopies, CopyStatus.Ok),
+                FormatCount(workerCopies, CopyStatus.Lacking),
+                FormatCount(workerCopies, CopyStatus.Stale),
+                FormatCount(workerCopies, CopyStatus.Unchecked),
+                FormatCount(workerCopies, CopyStatus.PoorIndex),
+                FormatCount(workerCopies, CopyStatus.Differs));
+        }
+
+        return table;
+    }
+
+    private static string FormatCount(IEnumerable<CopyResult> copies, CopyStatus status) =>
+        Display.Format(copies.Count(copy => copy.Status == status));
+
+    private IEnumerable<string> DescribeProblems()
+    {
+        var problems = report.GetProblems().OrderBy(copy => copy.Status).ToArray();
+        foreach (var copy in problems.Take(MaxFindingsShown))
+        {
+            yield return copy.Describe();
+        }
+
+        if (problems.Length > MaxFindingsShown)
+        {
+            yield return $"and {problems.Length - MaxFindingsShown} more; use --output json to see all";
+        }
+
+        if (problems.Length > 0)
+        {
+            yield return $"Compared {report.DescribeSample()}; more may be missing.";
+        }
+    }
+
+    private IEnumerable<string> DescribeVerdicts()
+    {
+        if (report.Copies.Any(IsLackingOrStale))
+        {
+            yield return DescribeMarking();
+        }
+
+        if (report.Copies.Any(copy => copy.Status == CopyStatus.Differs))
+        {
+            yield return "Where replicas only differ, the vote does not show which is right, so it marks none.";
+        }
+    }
+
+    private static bool IsLackingOrStale(CopyResult copy) => copy.Status is CopyStatus.Lacking or CopyStatus.Stale;
+
+    private string DescribeMarking()
+    {
+        if (report.DryRun)
+        {
+            return "Dry run: nothing was marked.";
+        }
+
+        if (report.MarkFailure is not null)
+        {
+            return $"Not all of these copies could be marked, so gateways may still use them: {report.MarkFailure}";
+        }
+
+        if (report.Copies.Any(copy => copy is { Status: CopyStatus.Stale, Marked: false }))
+        {
+            return "Copies that lack vectors are marked. "
+                + "Below feature level 5, stale ones are not, so gateways may still use them.";
+        }
+
+        var anyLacking = report.Copies.Any(copy => copy.Status == CopyStatus.Lacking);
+        var anyStale = report.Copies.Any(copy => copy.Status == CopyStatus.Stale);
+        var fault = (anyLacking, anyStale) switch
+        {
+            (true, true) => "lack vectors or are stale",
+            (true, false) => "lack vectors",
+            _ => "are stale",
+        };
+        return $"The copies that {fault} are marked. Routes avoid them as long as their shards have a better replica.";
+    }
+
+    private IEnumerable<string> GetRepairAdvice()
+    {
+        var replicasByShard = report.Copies.Where(copy => !copy.SearchOnly).GroupBy(copy => copy.ShardId);
+        var fullyDamagedShardIds = replicasByShard
+            .Where(replicas => replicas.All(IsLackingOrStale))
+            .Select(replicas => replicas.Key)
+            .ToArray();
+        if (fullyDamagedShardIds.Length > 0)
+        {
+            yield return $"In {Plural.Of(fullyDamagedShardIds.Length, "shard")}, every replica lacks vectors or "
+                + $"is stale (for example, in shard {fullyDamagedShardIds[0]}). Gateways still use them.";
+        }
+
+        foreach (var line in RefillAdvice.Describe(report))
+        {
+            yield return line;
+        }
+
+        if (report.Copies.Any(copy => copy is { SearchOnly: true, Status: CopyStatus.Lacking }))
+        {
+            yield return "A search-only worker receives only the writes made after it joined. "
+                + "To use it, load the vectors into a new collection.";
+        }
+    }
+
+    private IEnumerable<string> GetIndexAdvice()
+    {
+        if (report.Copies.Any(copy => copy.Status == CopyStatus.PoorIndex))
+        {
+            var isRecorded = !report.DryRun && report.RecordFailure is null;
+            var effect = isRecorded
+                ? "Routes avoid a replica with a poor index as long as its shard has a better one."
+                : "Gateways may still search the replicas with a poor index.";
+            yield return effect
+                + " Its vectors are not lost. Repair the index as docs/vectron-workers.md describes, then scrub again.";
+        }
+    }
+
+    private IEnumerable<string> DescribeRecordFailure()
+    {
+        if (report.RecordFailure is not null)
+        {
+            yield return $"The driver could not record this scrub: {report.RecordFailure}";
+        }
+    }
+
+    private IEnumerable<string> GetEmptyShardAdvice()
+    {
+        if (report.EmptyShardIds.IsEmpty)
+        {
+            yield break;
+        }
+
+        yield return $"Every copy is empty in {report.DescribeEmptyShards()}. That is normal after deletes. "
+            + "If there should be vectors, every replica has lost them or its index.";
+
+        // The copies of an empty shard are either ok or unchecked.
+        var emptyIds = report.EmptyShardIds.ToHashSet();
+        var emptyCopies = report.Copies.Where(copy => emptyIds.Contains(copy.ShardId));
+        var isAnyUnchecked = emptyCopies.Any(copy => copy.Status != CopyStatus.Ok);
+        if (isAnyUnchecked)
+        {
+            yield return "Where a copy may have missed writes, an empty shard counts as unchecked. "
+                + "If it should be empty, run 'vectron-pd worker confirm ID --allow-empty'.";
+        }
+    }
+
+    private IEnumerable<string> DescribeIfNothingIsMissing()
+    {
+        var foundOnlyEmptyShards = report.Sampled == 0 && !report.EmptyShardIds.IsEmpty;
+        if (report.GetProblems().Any() || foundOnlyEmptyShards)
+        {
+            yield break;
+        }
+
+        var comparedShards = report.Shards - report.EmptyShardIds.Length;
+        yield return "No sampled vector is missing from any copy "
+            + $"(vectors: {report.Sampled}, shards: {comparedShards}). Sampling cannot prove that a copy is complete.";
+
+        var markedWorkerIds = report.Copies.Where(copy => copy.Marked).Select(copy => copy.WorkerId).Distinct();
+        foreach (var id in markedWorkerIds.Order())
+        {
+            yield return $"Worker {id} is still marked by an earlier scrub. "
+                + $"If it was the target or the donor of a refill, run 'vectron-pd worker confirm {id}'.";
+        }
+    }
+}
