@@ -28,21 +28,33 @@ internal sealed class CollectionPauses(TimeProvider time)
     /// <summary>Whether a collection must not be searched.</summary>
     public bool IsPaused(string collection) => PausesAll || Names.Contains(collection);
 
-    /// <summary>Records a break, and pauses the search's collection if an ordinary restart is unlikely.</summary>
-    /// <param name="search">The search that broke.</param>
-    /// <param name="hasBrokenTwice">Whether the very same search has broken before.</param>
-    public void AddBreak(CopySearch search, bool hasBrokenTwice)
+    /// <summary>
+    /// Records the first break of a search. That may be an ordinary restart, so the collection is paused only if it has
+    /// had several breaks within an hour.
+    /// </summary>
+    public void AddBreakAndPauseIfFrequent(CopySearch search)
     {
-        var collection = search.Shard.Collection;
-        recentBreaks.RemoveAll(each => time.GetElapsedTime(each.Timestamp) > BreakWindow);
-        recentBreaks.Add((collection, time.GetTimestamp()));
-        var breaksInCollection = recentBreaks.Count(each => each.Collection == collection);
-        if (hasBrokenTwice || breaksInCollection >= MaxBreaks)
+        AddRecentBreak(search);
+        var breaksInCollection = recentBreaks.Count(each => each.Collection == search.Shard.Collection);
+        if (breaksInCollection >= MaxBreaks)
         {
             pauses.Add((search, time.GetTimestamp()));
         }
     }
 
+    /// <summary>Records the second break of the very same search, and pauses its collection.</summary>
+    public void AddBreakAndPause(CopySearch search)
+    {
+        AddRecentBreak(search);
+        pauses.Add((search, time.GetTimestamp()));
+    }
+
     /// <summary>Ends the pauses that are over.</summary>
     public void RemoveExpired() => pauses.RemoveAll(pause => time.GetElapsedTime(pause.Timestamp) >= PauseLength);
+
+    private void AddRecentBreak(CopySearch search)
+    {
+        recentBreaks.RemoveAll(each => time.GetElapsedTime(each.Timestamp) > BreakWindow);
+        recentBreaks.Add((search.Shard.Collection, time.GetTimestamp()));
+    }
 }

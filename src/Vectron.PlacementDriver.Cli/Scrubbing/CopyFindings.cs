@@ -3,17 +3,6 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <summary>How one copy of a shard compares with the other copies, on the vectors that a scrub sampled.</summary>
 internal sealed class CopyFindings
 {
-    /// <summary>The number of sampled vectors that were checked in the copy. Deleted vectors do not count.</summary>
-    public int Sampled { get; set; }
-
-    /// <summary>The number of sampled vectors that the copy holds with a value that is not known to be old.</summary>
-    public int Held { get; set; }
-
-    /// <summary>
-    /// The number of deleted vectors that the copy still holds. They are also listed in <see cref="Stale"/>.
-    /// </summary>
-    public int Undeleted { get; set; }
-
     /// <summary>The vectors that the copy lacks.</summary>
     public List<string> Missing { get; } = [];
 
@@ -26,14 +15,25 @@ internal sealed class CopyFindings
     /// </summary>
     public List<string> Differing { get; } = [];
 
+    /// <summary>The number of sampled vectors that were checked in the copy and do not seem deleted.</summary>
+    public int Sampled { get; set; }
+
+    /// <summary>
+    /// How many of the <see cref="Sampled"/> vectors the copy holds. A differing value counts, a stale one does not.
+    /// </summary>
+    public int Correct { get; set; }
+
+    /// <summary>How many of the <see cref="Stale"/> vectors should have been deleted.</summary>
+    public int DeletedButHeld { get; set; }
+
     /// <summary>The share of the sample that the copy had right, rounded down; null if the sample is empty.</summary>
     public int? HeldPercent
     {
         get
         {
-            // Sampled leaves out deleted vectors, but each one that the copy still holds counts against the copy.
-            var total = Sampled + Undeleted;
-            return total == 0 ? null : (int)(100L * Held / total);
+            // A deleted vector counts only against the copies that still hold it.
+            var total = Sampled + DeletedButHeld;
+            return total == 0 ? null : (int)(100L * Correct / total);
         }
     }
 }

@@ -10,11 +10,8 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// </summary>
 internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerConnection worker)
 {
-    // A ping reads this vector. The vector need not exist, because NOT_FOUND also shows that the worker answers.
+    // A ping asks for this vector, which need not exist.
     private const string PingId = "0";
-
-    private const string SearchMethod = "Search";
-    private const string GetVectorMethod = "GetVector";
 
     private bool wasPinged;
 
@@ -39,7 +36,10 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
     // If the check did not finish, keep what the driver has recorded about the copy's search index.
     private bool HasPoorIndex => Failure is null ? Recall.IsPoor(wasPoor: copy.PoorIndex) : copy.PoorIndex;
 
-    /// <summary>Calls <c>GetVector</c> to check that the copy answers. If not, sets <see cref="Failure"/>.</summary>
+    /// <summary>
+    /// Calls <c>GetVector</c> to check that the copy answers. If not, sets <see cref="Failure"/>. A search-only worker
+    /// always refuses this call, and its refusal counts as an answer.
+    /// </summary>
     public async Task PingAsync(CancellationToken cancellationToken)
     {
         await GetAsync(PingId, cancellationToken);
@@ -58,16 +58,19 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
         }
 
         var search = new CopySearch(shard, copy, query, k);
-        var response = await TryCallAsync(SearchMethod, token => worker.SearchAsync(search, token), cancellationToken);
+        var response = await TryCallAsync(
+            "Search", token => worker.SearchAsync(search, token), normalError: null, cancellationToken);
         return response?.Ids ?? [];
     }
 
-    /// <summary>Reads a vector from a replica with a linearizable read.</summary>
-    /// <returns>Null if the replica lacks the vector, or after a <see cref="Failure"/>.</returns>
+    /// <summary>Reads a vector with a linearizable read.</summary>
+    /// <returns>Null if the copy lacks the vector or is search-only, and after a <see cref="Failure"/>.</returns>
     public async Task<Vector?> GetAsync(string id, CancellationToken cancellationToken)
     {
         var request = new GetVectorRequest { ShardId = shard.ShardId, ShardEpoch = shard.Epoch, Id = id };
-        var response = await TryCallAsync(GetVectorMethod, token => worker.GetAsync(request, token), cancellationToken);
+        var normalError = copy.SearchOnly ? StatusCode.FailedPrecondition : StatusCode.NotFound;
+        var response = await TryCallAsync(
+            "GetVector", token => worker.GetAsync(request, token), normalError, cancellationToken);
         return response?.Vector;
     }
 
@@ -105,8 +108,12 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
         _ => CopyStatus.Ok,
     };
 
+    // Returns null if the call fails. Any status other than normalError is also recorded as the Failure.
     private async Task<T?> TryCallAsync<T>(
-        string method, Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
+        string method,
+        Func<CancellationToken, Task<T>> call,
+        StatusCode? normalError,
+        CancellationToken cancellationToken)
         where T : class
     {
         if (Failure is not null)
@@ -121,7 +128,7 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
         catch (RpcException failure)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (!IsNormalAnswer(method, failure.StatusCode))
+            if (failure.StatusCode != normalError)
             {
                 var detail = failure.Status.Detail.Length > 0 ? $": {failure.Status.Detail}" : "";
                 RecordFailure($"{method} failed with {failure.StatusCode}{detail}");
@@ -129,22 +136,5 @@ internal sealed class CopyProbe(ShardCopies shard, CopyDescription copy, WorkerC
 
             return null;
         }
-    }
-
-    private bool IsNormalAnswer(string method, StatusCode code)
-    {
-        if (method != GetVectorMethod)
-        {
-            return false;
-        }
-
-        if (copy.SearchOnly)
-        {
-            // A search-only worker always refuses GetVector.
-            return code == StatusCode.FailedPrecondition;
-        }
-
-        // A replica answers NOT_FOUND if it lacks the vector.
-        return code == StatusCode.NotFound;
     }
 }

@@ -23,9 +23,12 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <param name="Reason">
 /// Why the driver suspected before this scrub that the copy lacks vectors, such as "gap"; null if it did not.
 /// </param>
-/// <param name="Sought">The number of stored vectors that the replica was searched for.</param>
-/// <param name="Found">The number of those vectors that its searches found.</param>
-/// <param name="PoorIndex">Whether the replica's searches miss too many vectors.</param>
+/// <param name="Sought">The number of stored vectors that the check of the search index looked for.</param>
+/// <param name="Found">The number of those vectors that the index found.</param>
+/// <param name="PoorIndex">
+/// Whether the index misses too many vectors, even if <c>Status</c> names a worse finding. If the index could not be
+/// checked, this is the verdict of an earlier scrub.
+/// </param>
 internal sealed record CopyResult(
     ulong ShardId,
     ulong WorkerId,
@@ -69,7 +72,7 @@ internal sealed record CopyResult(
     public string GetShortestId() => IdsOfWorstFinding.MinBy(id => id.Length) ?? "";
 
     /// <summary>Returns the result of a check that could not be made.</summary>
-    public CopyResult AsUnchecked(string reason) => this with { Status = CopyStatus.Unchecked, Failure = reason };
+    public CopyResult AsUnchecked(string failure) => this with { Status = CopyStatus.Unchecked, Failure = failure };
 
     /// <summary>Describes the result in one line.</summary>
     public string Describe() => $"shard {ShardId} on worker {WorkerId} {DescribeStatus()}";

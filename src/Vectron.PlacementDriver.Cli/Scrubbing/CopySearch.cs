@@ -10,6 +10,9 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <param name="K">The number of results.</param>
 internal sealed record CopySearch(ShardCopies Shard, CopyDescription Copy, IEnumerable<float> Query, int K)
 {
+    /// <summary>The maximum number of ids that a worker returns for one segment of its index.</summary>
+    public const int MaxResults = 100;
+
     /// <summary>Creates the request. It is linearizable unless the worker is search-only.</summary>
     public SearchRequest ToRequest() => new()
     {

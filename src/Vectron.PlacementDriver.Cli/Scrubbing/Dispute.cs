@@ -12,9 +12,13 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <param name="LackingIds">The workers that answered that they do not hold it.</param>
 /// <param name="OutvotedIds">The holders whose value lost the vote.</param>
 /// <param name="TiedIds">The holders that were not outvoted, if their values differ; otherwise empty.</param>
-/// <param name="MayBeDeleted">
-/// Whether some replica lacks the vector, but the vote does not blame it. Example: of two well-filled copies, only one
-/// holds the vector. The holder may have missed a delete, or the other copy an insert.
+/// <param name="IsExistenceUndecided">
+/// Whether the vote leaves open if the vector should exist. Example: of two well-filled copies, only one holds the
+/// vector. The holder may have missed a delete, or the other copy an insert, so the vote blames neither.
+/// </param>
+/// <param name="MayShardBeEmptied">
+/// Whether the lacking copies are blamed only for being empty. Example: worker 1 holds the vector, and the copies on
+/// workers 2 and 3 are empty. The vote blames 2 and 3, but they are right if all vectors of the shard were deleted.
 /// </param>
 internal sealed record Dispute(
     ulong ShardId,
@@ -23,23 +27,9 @@ internal sealed record Dispute(
     ImmutableArray<ulong> LackingIds,
     ImmutableArray<ulong> OutvotedIds,
     ImmutableArray<ulong> TiedIds,
-    bool MayBeDeleted)
+    bool IsExistenceUndecided,
+    bool MayShardBeEmptied)
 {
-    /// <summary>
-    /// Whether all vectors of the shard may have been deleted. Example: worker 1 holds the vector, and the copies on
-    /// workers 2 and 3 are empty. The vote blames the empty copies, but worker 1 may have missed the deletes instead.
-    /// </summary>
-    public bool MayBeEmptied
-    {
-        get
-        {
-            // A copy is blamed for lacking the vector only if a majority outvotes it, or if it is empty.
-            var areAllLackingCopiesBlamed = !MayBeDeleted;
-            var areHoldersMajority = HolderIds.Length > LackingIds.Length;
-            return areAllLackingCopiesBlamed && !areHoldersMajority;
-        }
-    }
-
     /// <summary>
     /// Creates the dispute for a vector on which the replicas disagree. The worker ids must be in the order of the
     /// voters.
@@ -50,15 +40,26 @@ internal sealed record Dispute(
         var vote = new ShardVote(voters, reading);
         var holders = voters.Where(voter => reading.IsHeldBy(voter.Position)).ToList();
         var lacking = voters.Where(voter => reading[voter] == VectorReading.Absent).ToList();
-        var mayBeDeleted = lacking.Exists(voter => !vote.Blames(voter));
+        var areAllLackingBlamed = lacking.TrueForAll(vote.Blames);
 
-        // If the vector may have been deleted, no holder counts as outvoted. The votes of replicas that lack the vector
-        // do not show that a holder's value is wrong.
-        var outvoted = mayBeDeleted ? [] : holders.FindAll(vote.Blames);
-        var notOutvoted = holders.Except(outvoted).ToList();
-        var remainingValueCount = notOutvoted.DistinctBy(voter => reading[voter]).Count();
-        var tied = remainingValueCount > 1 ? notOutvoted : [];
-        return new(shardId, reading.Id, GetIds(holders), GetIds(lacking), GetIds(outvoted), GetIds(tied), mayBeDeleted);
+        // The vote blames a lacking copy if it is outvoted or empty. Holders that are no majority outvote nobody.
+        var areHoldersMajority = holders.Count > lacking.Count;
+        var areBlamedForBeingEmpty = areAllLackingBlamed && !areHoldersMajority;
+
+        // Values are judged only if the vector should exist. A vote for "absent" does not show that a value is wrong.
+        var outvoted = areAllLackingBlamed ? holders.FindAll(vote.Blames) : [];
+        var remaining = holders.Except(outvoted).ToList();
+        var remainingValueCount = remaining.DistinctBy(voter => reading[voter]).Count();
+        var tied = remainingValueCount > 1 ? remaining : [];
+        return new Dispute(
+            shardId,
+            reading.Id,
+            GetIds(holders),
+            GetIds(lacking),
+            GetIds(outvoted),
+            GetIds(tied),
+            IsExistenceUndecided: !areAllLackingBlamed,
+            MayShardBeEmptied: areBlamedForBeingEmpty);
 
         ImmutableArray<ulong> GetIds(List<Voter> group) =>
             [.. group.Select(voter => workerIds[voter.Position]).Order()];

@@ -6,8 +6,9 @@ using Vectron.PlacementDriver.Protocol.Admin.V1;
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>
-/// Chooses the shards for a round of <see cref="ScrubFollower"/> from the driver's schedule. It takes only a few shards
-/// of failing workers: those with a copy that could not be read in their latest scrub.
+/// Chooses the shards for a round of <see cref="ScrubFollower"/> from the driver's schedule. A worker is
+/// <em>failing</em> if its latest scrub could not read one of its copies. A round includes at most two shards of such
+/// workers.
 /// </summary>
 internal sealed class DueShards(PlacementDriverClient client)
 {
@@ -45,10 +46,10 @@ internal sealed class DueShards(PlacementDriverClient client)
         return [.. shardsOfFailingWorkers.Take(FailingShardsPerRound), .. otherShards.Value];
     }
 
-    /// <summary>Whether a copy could not be read, although its worker was not failing so far.</summary>
+    /// <summary>Whether the running scrub could not read a copy, although its worker was not failing before.</summary>
     public bool IsNewFailure(CopyResult copy) => copy.Failure is not null && !failingWorkerIds.Contains(copy.WorkerId);
 
-    /// <summary>Records which of the scrubbed workers are failing now.</summary>
+    /// <summary>Records which workers are failing, once a scrub has ended.</summary>
     public void UpdateFailingWorkers(ScrubReport report)
     {
         var scrubbedWorkerIds = report.Copies.Select(copy => copy.WorkerId);

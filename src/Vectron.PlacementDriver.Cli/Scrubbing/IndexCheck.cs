@@ -56,7 +56,7 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
         // FindExpectedIdsAsync may search the other replicas. Search this replica afterwards, so that it has seen every
         // write that they have.
         var expectedIds = await FindExpectedIdsAsync(query, cancellationToken);
-        var results = await replica.SearchAsync(query.Vector_, ShardScrubber.MaxResults, cancellationToken);
+        var results = await replica.SearchAsync(query.Vector_, CopySearch.MaxResults, cancellationToken);
         foreach (var id in expectedIds)
         {
             if (countedIds.Contains(id))
@@ -104,7 +104,7 @@ internal sealed class IndexCheck(CopyProbe replica, IReadOnlyList<CopyProbe> rep
             return false;
         }
 
-        var resultsHadRoom = results.Count < ShardScrubber.MaxResults;
+        var resultsHadRoom = results.Count < CopySearch.MaxResults;
         if (resultsHadRoom)
         {
             return true;

@@ -35,7 +35,7 @@ internal static class RefillAdvice
         }
         catch (PlacementDriverException)
         {
-            // The findings are still worth showing. The advice asks for another scrub of the remaining workers.
+            // The findings are still worth showing. A target whose shards were not read just gets no donor.
         }
 
         return report with { ShardsByWorker = shardsByWorker };
@@ -53,9 +53,9 @@ internal static class RefillAdvice
         [
             .. DescribeOutvotedValues(report),
             .. DescribeRepairs(report),
-            .. DescribePossiblyEmptiedShards(report),
+            .. WarnOfEmptiedShards(report),
             .. DescribeTies(report),
-            .. DescribeLosses(report),
+            .. WarnOfHarmfulRefills(report),
             "docs/scrub.md has the steps and their risks. After a refill, run 'vectron-pd worker confirm ID'.",
         ];
     }
@@ -70,7 +70,7 @@ internal static class RefillAdvice
     {
         var stepsIfExisting = DescribeSteps(new RefillPlan(report, assumesDeletes: false));
         var possibleDeleteLines = DescribeWithExamples(
-            report.Disputes.Where(dispute => dispute.MayBeDeleted),
+            report.Disputes.Where(dispute => dispute.IsExistenceUndecided),
             dispute => $"Ids held by {FormatWorkers(dispute.HolderIds)} "
                 + $"are absent from {FormatWorkers(dispute.LackingIds)}");
         if (possibleDeleteLines.Count == 0)
@@ -111,12 +111,12 @@ internal static class RefillAdvice
 
     private static string Capitalize(string text) => char.ToUpperInvariant(text[0]) + text[1..];
 
-    // If worker 1 holds vectors of a shard and the copies on workers 2 and 3 are empty, both plans refill 2 and 3.
-    // This warns that the empty copies may be right after all, because every vector may have been deleted.
-    private static List<string> DescribePossiblyEmptiedShards(ScrubReport report)
+    // If worker 1 holds vectors of a shard and the copies on workers 2 and 3 are empty, the advice is to refill 2
+    // and 3. But the empty copies are right if every vector was deleted.
+    private static List<string> WarnOfEmptiedShards(ScrubReport report)
     {
         var lines = DescribeWithExamples(
-            report.Disputes.Where(dispute => dispute.MayBeEmptied),
+            report.Disputes.Where(dispute => dispute.MayShardBeEmptied),
             dispute => $"Before a refill from {FormatWorkers(dispute.HolderIds)}, "
                 + "check the ids that the empty copies lack");
         if (lines.Count > 0)
@@ -142,22 +142,21 @@ internal static class RefillAdvice
         return lines;
     }
 
-    // Warns about donors that lack vectors which the target holds. A refill would lose those vectors, because it
-    // replaces all of the target's copies, including the good ones.
-    private static IEnumerable<string> DescribeLosses(ScrubReport report)
+    // A refill replaces all of a worker's copies, including the good ones. If worker 1 holds a vector that worker 2
+    // lacks, refilling 1 from 2 loses that vector.
+    private static IEnumerable<string> WarnOfHarmfulRefills(ScrubReport report)
     {
-        // The operator may refill any worker with a finding, not only the targets of the plans.
-        var workerIdsWithFindings = report.Copies.Where(HasFinding).Select(copy => copy.WorkerId).ToHashSet();
-        var describedRefills = new HashSet<(ulong TargetId, ulong DonorId)>();
+        // The operator may decide to refill any worker with a finding, even if the advice does not name it.
+        var likelyTargetIds = report.Copies.Where(HasFinding).Select(copy => copy.WorkerId).ToHashSet();
+        var seenPairs = new HashSet<(ulong HolderId, ulong LackingId)>();
         foreach (var (shardId, difference) in report.Differences)
         {
-            // HolderId has a vector that WorkerId lacks, so the harmful refill is the one that overwrites the holder.
-            var targetId = difference.HolderId;
-            var donorId = difference.WorkerId;
-            var isNew = describedRefills.Add((targetId, donorId));
-            if (isNew && workerIdsWithFindings.Contains(targetId))
+            var holderId = difference.HolderId;
+            var lackingId = difference.WorkerId;
+            var isNewPair = seenPairs.Add((holderId, lackingId));
+            if (isNewPair && likelyTargetIds.Contains(holderId))
             {
-                yield return $"Refilling worker {targetId} from worker {donorId} "
+                yield return $"Refilling worker {holderId} from worker {lackingId} "
                     + $"would lose vectors of shard {shardId}, such as '{difference.VectorId}'.";
             }
         }

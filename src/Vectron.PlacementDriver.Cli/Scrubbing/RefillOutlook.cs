@@ -8,7 +8,9 @@ internal enum RefillOutlook
     /// <summary>A donor has a correct copy of every shard of the worker.</summary>
     Possible,
 
-    /// <summary>There may be a donor, but the scrub has not read every replica of the worker's shards.</summary>
+    /// <summary>
+    /// There may be a donor, but the worker's shards are unknown, or the scrub has not read all their replicas.
+    /// </summary>
     NotCompared,
 
     /// <summary>

@@ -74,6 +74,7 @@ internal sealed class RefillPlan
             return (RefillOutlook.NoDonor, NoDonorId);
         }
 
+        // There are candidates, so another scrub is worth the effort if this one missed some replicas.
         if (!shards.All(HaveAllReplicasAnswered))
         {
             return (RefillOutlook.NotCompared, NoDonorId);
@@ -86,14 +87,17 @@ internal sealed class RefillPlan
         }
 
         // Prefer the donor with the fewest copies that may lack vectors outside the sample.
-        var bestFirst = untied.OrderBy(candidate => candidate.RiskyCopies).ThenBy(candidate => candidate.WorkerId);
+        var bestFirst = untied
+            .OrderBy(candidate => candidate.NotCompleteCopyCount)
+            .ThenBy(candidate => candidate.WorkerId);
         return (RefillOutlook.Possible, bestFirst.First().WorkerId);
     }
 
     private static IEnumerable<ulong> GetWrongWorkerIds(Dispute dispute, bool assumesDeletes) =>
         CountsAsDeleted(dispute, assumesDeletes) ? dispute.HolderIds : dispute.LackingIds.Concat(dispute.OutvotedIds);
 
-    private static bool CountsAsDeleted(Dispute dispute, bool assumesDeletes) => assumesDeletes && dispute.MayBeDeleted;
+    private static bool CountsAsDeleted(Dispute dispute, bool assumesDeletes) =>
+        assumesDeletes && dispute.IsExistenceUndecided;
 
     private List<Candidate> FindCandidates(ImmutableArray<ShardCopies> shards, ulong targetId)
     {
@@ -104,8 +108,8 @@ internal sealed class RefillPlan
             var coversEveryShard = workerCopies.Count() == shards.Length;
             if (coversEveryShard)
             {
-                var riskyCopies = workerCopies.Count(copy => !IsComplete(copy));
-                candidates.Add(new Candidate(WorkerId: workerCopies.Key, riskyCopies));
+                var notCompleteCopyCount = workerCopies.Count(copy => !IsComplete(copy));
+                candidates.Add(new Candidate(WorkerId: workerCopies.Key, notCompleteCopyCount));
             }
         }
 
@@ -137,15 +141,20 @@ internal sealed class RefillPlan
             return false;
         }
 
-        var isTargetComplete = shard.Copies.Any(other => other.WorkerId == targetId && IsComplete(other));
-        if (isTargetComplete && emptyShardIds.Contains(shard.ShardId))
+        if (MayTargetHoldUnseenVectors(shard, targetId))
         {
-            // The scrub found no vectors, but a full store also looks empty once its search index is lost. So the
-            // target's complete copy may hold vectors, and only another complete copy may replace it.
+            // The scrub could not compare those vectors, so only a complete copy can be trusted to have them.
             return IsComplete(copy);
         }
 
         return true;
+    }
+
+    // A scrub finds vectors by searching, so a full shard looks empty once its search indexes are lost.
+    private bool MayTargetHoldUnseenVectors(ShardCopies shard, ulong targetId)
+    {
+        var isTargetComplete = shard.Copies.Any(copy => copy.WorkerId == targetId && IsComplete(copy));
+        return isTargetComplete && emptyShardIds.Contains(shard.ShardId);
     }
 
     // The protocol calls a complete copy "proven".
@@ -171,5 +180,5 @@ internal sealed class RefillPlan
     private CopyResult? FindResult(ShardCopies shard, CopyDescription copy) =>
         results.GetValueOrDefault((shard.ShardId, copy.WorkerId));
 
-    private sealed record Candidate(ulong WorkerId, int RiskyCopies);
+    private sealed record Candidate(ulong WorkerId, int NotCompleteCopyCount);
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Vectron.PlacementDriver.Cli.Output;
 using Vectron.PlacementDriver.Cli.Reports;
 using Vectron.PlacementDriver.Shared;
@@ -5,15 +6,17 @@ using Vectron.PlacementDriver.Shared;
 namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>
-/// Writes the output of <c>scrub --follow</c>. Text output shows each finding once, and a periodic summary. A finding
-/// that persists is shown again after the summary. JSON output has one line per report, and messages about
-/// <see cref="ScrubPauses"/> go to standard error.
+/// Writes the output of <c>scrub --follow</c>. Text output shows each finding once, and a periodic summary with the
+/// totals and the pauses. A finding that persists is shown again after the summary.
 /// </summary>
+/// <remarks>
+/// JSON output has one line per report, and every other line goes to standard error. Its summary has only the pauses.
+/// </remarks>
 internal sealed class ScrubLog(bool asJson, TimeProvider time)
 {
     private static readonly TimeSpan SummaryInterval = TimeSpan.FromMinutes(10);
 
-    // The findings that are not written again until WriteSummary clears the set.
+    // The findings that are not written again in this period. Each summary ends a period.
     private readonly HashSet<(ulong? ShardId, ulong WorkerId, CopyStatus Status)> shownFindings = [];
 
     // The descriptions that WritePauses was last given.
@@ -25,7 +28,7 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
     // Whether a failure was written and no round has succeeded since.
     private bool isFailing;
 
-    // The sums for the next summary. WriteText adds to them, and WriteSummary resets them.
+    // The sums for the next summary.
     private (long Shards, long Vectors, long Findings) totals;
 
     /// <summary>Writes the results of a round.</summary>
@@ -44,7 +47,9 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
 
         if (!asJson)
         {
-            WriteText(report);
+            var findings = GetFindings(report);
+            WriteNewFindings(findings);
+            AddToTotals(report, findings.Length);
         }
         else if (report.Shards > 0)
         {
@@ -55,6 +60,7 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
         if (isSummaryDue)
         {
             WriteSummary();
+            StartNewPeriod();
         }
     }
 
@@ -88,37 +94,40 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
         }
     }
 
-    private void WriteText(ScrubReport report)
+    private static ImmutableArray<CopyResult> GetFindings(ScrubReport report)
     {
         var findings = report.Copies.RemoveAll(copy => copy.Status == CopyStatus.Ok);
         if (report.Break is not null)
         {
             // A broken connection stopped the scrub. Omit the unchecked copies, because the message about the resulting
             // pause explains them.
-            findings = findings.RemoveAll(copy => copy.Status == CopyStatus.Unchecked);
+            return findings.RemoveAll(copy => copy.Status == CopyStatus.Unchecked);
         }
 
+        return findings;
+    }
+
+    private void WriteNewFindings(ImmutableArray<CopyResult> findings)
+    {
         foreach (var copy in findings)
         {
-            WriteFindingIfNew(copy);
+            // An unchecked copy is remembered without its shard, so a worker that does not answer gets only one line.
+            ulong? shardId = copy.Status == CopyStatus.Unchecked ? null : copy.ShardId;
+            var isNew = shownFindings.Add((shardId, copy.WorkerId, copy.Status));
+            if (isNew)
+            {
+                var markNote = copy.Marked ? "; it is marked" : "";
+                WriteLine(copy.Describe() + markNote);
+            }
         }
+    }
 
+    private void AddToTotals(ScrubReport report, int findingCount)
+    {
         var checkedCopies = report.Copies.Where(copy => copy.Status != CopyStatus.Unchecked);
         totals.Shards += checkedCopies.DistinctBy(copy => copy.ShardId).Count();
         totals.Vectors += report.Sampled;
-        totals.Findings += findings.Length;
-    }
-
-    private void WriteFindingIfNew(CopyResult copy)
-    {
-        // An unchecked copy is remembered without its shard, so a worker that does not answer gets only one line.
-        ulong? shardId = copy.Status == CopyStatus.Unchecked ? null : copy.ShardId;
-        var isNew = shownFindings.Add((shardId, copy.WorkerId, copy.Status));
-        if (isNew)
-        {
-            var markNote = copy.Marked ? "; it is marked" : "";
-            WriteLine(copy.Describe() + markNote);
-        }
+        totals.Findings += findingCount;
     }
 
     private void WriteSummary()
@@ -130,7 +139,10 @@ internal sealed class ScrubLog(bool asJson, TimeProvider time)
         }
 
         pauses.ForEach(WriteLine);
+    }
 
+    private void StartNewPeriod()
+    {
         // The first summary directly follows the first round, which is too soon to show the findings again.
         var isFirstSummary = summaryTimestamp is null;
         if (!isFirstSummary)

@@ -6,12 +6,12 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 internal sealed class ScrubRecordBuilder(ShardOutcome outcome)
 {
     private bool FoundNothingDespiteWrites =>
-        outcome.Shard.ScrubStart is { AppliedIndex: > 0 } && outcome.Copies.All(copy => copy.Sampled == 0);
+        outcome.Shard.ScrubStart is { AppliedIndex: > 0 } && outcome.Results.All(copy => copy.Sampled == 0);
 
     /// <summary>Creates the record.</summary>
     public ScrubbedShard Build()
     {
-        var checkedCopies = outcome.Copies.Where(WasChecked).ToArray();
+        var checkedCopies = outcome.Results.Where(WasChecked).ToArray();
         var record = new ScrubbedShard
         {
             ShardId = outcome.Shard.ShardId,
@@ -20,8 +20,8 @@ internal sealed class ScrubRecordBuilder(ShardOutcome outcome)
             PoorIndexWorkerIds = { checkedCopies.Where(copy => copy.PoorIndex).Select(copy => copy.WorkerId) },
         };
 
-        // The driver stores the whole result only from feature level 5 on.
-        if (outcome.IsStoredInFull)
+        // The marks are part of the Result, which the driver stores only from feature level 5 on.
+        if (outcome.RecordIncludesMarks)
         {
             record.Result = CreateResult();
         }
@@ -54,18 +54,23 @@ internal sealed class ScrubRecordBuilder(ShardOutcome outcome)
 
     private ScrubResult CreateResult()
     {
-        var measuredCopies = outcome.Copies.Where(copy => copy.HeldPercent is not null);
-        var markedCopies = measuredCopies.Where(copy => copy.Marked || outcome.ShouldMark(copy));
-        var replicas = outcome.Copies.Where(copy => !copy.SearchOnly);
+        var measuredCopies = outcome.Results.Where(copy => copy.HeldPercent is not null);
+        var copiesToReport = measuredCopies.Where(copy => WasMarkedEarlier(copy) || outcome.ShouldMark(copy));
+        var replicas = outcome.Results.Where(copy => !copy.SearchOnly);
         var didAllReplicasAnswer = replicas.All(replica => replica.Failure is null);
+
+        // An empty result proves nothing about the copies. It only tells the driver's schedule that the scrub was done.
+        var isEmptyResult = FoundNothingDespiteWrites && didAllReplicasAnswer;
         return new ScrubResult
         {
             Start = outcome.Shard.ScrubStart,
-            Findings = { markedCopies.Select(CreateFinding) },
+            Findings = { copiesToReport.Select(CreateFinding) },
             Differences = { outcome.Differences },
-            Empty = FoundNothingDespiteWrites && didAllReplicasAnswer,
+            Empty = isEmptyResult,
         };
     }
+
+    private static bool WasMarkedEarlier(CopyResult copy) => copy.Marked;
 
     private CopyFinding CreateFinding(CopyResult copy)
     {

@@ -11,6 +11,10 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// this class keeps the error for the report instead of throwing. The findings took long to collect, and the operator
 /// still needs them for the repair.
 /// </summary>
+/// <remarks>
+/// Each outcome is sent as a <em>record</em>. From feature level 5 on, the record includes the marks for bad copies.
+/// Below that level, the marks are sent in separate calls.
+/// </remarks>
 internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
 {
     private const int MaxShardsPerCall = 200;
@@ -28,19 +32,20 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
     // An operator confirmed these workers' copies during the scrub, so the driver dropped the results for them.
     private readonly HashSet<ulong> confirmedWorkerIds = [];
 
-    /// <summary>Why the driver failed to mark some copies; null if no marking failed.</summary>
+    /// <summary>Why some marks were not stored, whether they were sent in a record or separately; or null.</summary>
     public string? MarkFailure { get; private set; }
 
-    /// <summary>Why the driver failed to record some shards; null if no needed record failed.</summary>
+    /// <summary>Why some records were not stored; or null.</summary>
     public string? RecordFailure { get; private set; }
 
     /// <summary>Queues an outcome. Safe for concurrent callers.</summary>
     public void Add(ShardOutcome outcome) => pending.Enqueue(outcome);
 
     /// <summary>
-    /// Updates <see cref="CopyResult.Marked"/> with the marks that the driver has set or cleared during this scrub.
+    /// Returns the result with <see cref="CopyResult.Marked"/> as it is now, because the driver may have set or cleared
+    /// the mark during this scrub.
     /// </summary>
-    public CopyResult UpdateMark(CopyResult copy)
+    public CopyResult WithCurrentMark(CopyResult copy)
     {
         if (confirmedWorkerIds.Contains(copy.WorkerId))
         {
@@ -57,17 +62,15 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
         while (!hasScrubEnded)
         {
             // Wait until the scrub ends or the interval has passed. The caller handles a failure of the scrub.
-            await scrub.WaitAsync(CheckInterval, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await scrub.WaitAsync(CheckInterval, time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
             hasScrubEnded = scrub.IsCompleted;
             while (IsBatchDue(hasScrubEnded))
             {
                 var batch = TakeBatch();
-
-                // From feature level 5 on, an outcome is stored in full: its record also marks the bad copies. Below
-                // that level, the marks need separate calls.
-                var needingSeparateMarks = batch.Where(outcome => !outcome.IsStoredInFull);
-                await MarkAsync(needingSeparateMarks, cancellationToken);
+                var needingSeparateMarks = batch.Where(outcome => !outcome.RecordIncludesMarks);
+                await MarkSeparatelyAsync(needingSeparateMarks, cancellationToken);
                 await RecordAsync(batch, cancellationToken);
             }
         }
@@ -102,7 +105,7 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
         return batch;
     }
 
-    private async Task MarkAsync(IEnumerable<ShardOutcome> outcomes, CancellationToken cancellationToken)
+    private async Task MarkSeparatelyAsync(IEnumerable<ShardOutcome> outcomes, CancellationToken cancellationToken)
     {
         var copiesToMark = outcomes.SelectMany(GetCopiesToMark);
         foreach (var copies in copiesToMark.GroupBy(copy => copy.WorkerId))
@@ -127,7 +130,7 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
 
     private async Task RecordAsync(List<ShardOutcome> batch, CancellationToken cancellationToken)
     {
-        var marksInRecords = batch.Where(outcome => outcome.IsStoredInFull).SelectMany(GetCopiesToMark).ToArray();
+        var marksInRecords = batch.Where(outcome => outcome.RecordIncludesMarks).SelectMany(GetCopiesToMark).ToArray();
         try
         {
             var request = new RecordScrubRequest { Shards = { batch.Select(outcome => outcome.ToRecord()) } };
@@ -137,9 +140,9 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
         }
         catch (PlacementDriverException failure)
         {
-            // Older drivers and feature levels do not support RecordScrub. That is a failure only if a record matters.
+            // Older drivers and feature levels do not support records. That is harmless unless a record is essential.
             var isUnsupported = failure.StatusCode is StatusCode.Unimplemented or StatusCode.FailedPrecondition;
-            if (isUnsupported && !batch.Any(NeedsRecord))
+            if (isUnsupported && !batch.Any(IsRecordEssential))
             {
                 return;
             }
@@ -152,12 +155,12 @@ internal sealed class ScrubRecorder(PlacementDriverAdmin admin)
         }
     }
 
-    // A record matters if the driver expects the result, or if routes should avoid a replica with a poor search index.
-    private static bool NeedsRecord(ShardOutcome outcome) =>
-        outcome.IsStoredInFull || outcome.Copies.Any(copy => copy.PoorIndex);
+    // Nothing but the record tells the driver about the marks in it, or about a poor search index.
+    private static bool IsRecordEssential(ShardOutcome outcome) =>
+        outcome.RecordIncludesMarks || outcome.Results.Any(copy => copy.PoorIndex);
 
     private static IEnumerable<CopyResult> GetCopiesToMark(ShardOutcome outcome) =>
-        outcome.Copies.Where(outcome.ShouldMark);
+        outcome.Results.Where(outcome.ShouldMark);
 
     private static string Describe(PlacementDriverException failure) => failure switch
     {

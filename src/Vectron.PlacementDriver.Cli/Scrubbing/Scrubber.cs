@@ -11,6 +11,14 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 /// <summary>
 /// Scrubs shards: compares their copies, and tells the driver the results. The scrubber never writes to workers.
 /// </summary>
+/// <remarks>
+/// A scrub can end early in three ways:
+/// <list type="bullet">
+/// <item>A connection breaks during a search. The report lists the unfinished shards as unchecked.</item>
+/// <item>A search would go to one of the <see cref="WorkersNotToSearch"/>. The report omits unfinished shards.</item>
+/// <item><see cref="StartsNoShardAfter"/> applies. The running shards finish, and the report omits the rest.</item>
+/// </list>
+/// </remarks>
 /// <param name="client">The driver's client.</param>
 /// <param name="options">The sample size and the rate limit.</param>
 /// <param name="time">The clock.</param>
@@ -23,17 +31,11 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     // would only compete for the same calls, which would delay every result.
     private const int CallsPerSecondForOneShard = 200;
 
-    /// <summary>
-    /// Once this returns true for a copy's result, no further shard is started. The report omits the shards that were
-    /// not started.
-    /// </summary>
-    public Func<CopyResult, bool> EndsAfter { get; init; } = _ => false;
+    /// <summary>Once this returns true for a copy's result, no further shard is started.</summary>
+    public Func<CopyResult, bool> StartsNoShardAfter { get; init; } = _ => false;
 
-    /// <summary>
-    /// The workers that must not be searched; null for none. The scrub ends when it would have to search such a worker,
-    /// and the report omits the unfinished shards.
-    /// </summary>
-    public NeededWorkerList? NeededWorkers { get; init; }
+    /// <summary>The workers that must not be searched; null for none.</summary>
+    public NeededWorkerList? WorkersNotToSearch { get; init; }
 
     /// <summary>Scrubs shards and shows the progress.</summary>
     public Task<ScrubReport> RunWithProgressAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken) =>
@@ -49,12 +51,10 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         var recorder = new ScrubRecorder(client.Admin);
 
         // Every search passes through the gate. To stop the scrub, the gate cancels its Stopped token.
-        using var gate = new SearchGate(time, cancellationToken) { NeededWorkers = NeededWorkers };
+        using var gate = new SearchGate(time, cancellationToken) { NeededWorkers = WorkersNotToSearch };
 
         // The recorder sends the outcomes that it is given to the driver, until the comparison task ends.
-        // In a dry run it is given none, so it sends nothing.
-        var recorderUnlessDryRun = options.DryRun ? null : recorder;
-        var comparison = CompareAsync(shards, recorderUnlessDryRun, gate, reportRemaining);
+        var comparison = CompareAsync(shards, recorder, gate, reportRemaining);
         var recording = recorder.RunAsync(comparison, time, cancellationToken);
         await Task.WhenAll(comparison, recording);
 
@@ -87,7 +87,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     }
 
     private async Task<ShardOutcome[]> CompareAsync(
-        ImmutableArray<ShardCopies> shards, ScrubRecorder? recorder, SearchGate gate, Action<int> reportRemaining)
+        ImmutableArray<ShardCopies> shards, ScrubRecorder recorder, SearchGate gate, Action<int> reportRemaining)
     {
         var connections = CreateConnections(shards, gate);
 
@@ -95,7 +95,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         var outcomes = new ShardOutcome?[shards.Length];
         try
         {
-            var progress = new ScrubProgress(shards.Length, EndsAfter, reportRemaining);
+            var progress = new ScrubProgress(shards.Length, StartsNoShardAfter, reportRemaining);
             reportRemaining(shards.Length);
             var concurrency = ChooseConcurrency(workerCount: connections.Count);
             var limits = new ParallelOptions { MaxDegreeOfParallelism = concurrency, CancellationToken = gate.Stopped };
@@ -109,7 +109,11 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
                 var probes = CreateProbes(shards[i], connections);
                 var outcome = await ShardScrubber.RunAsync(probes, shards[i], options, time, token);
                 outcomes[i] = outcome;
-                recorder?.Add(outcome);
+                if (!options.DryRun)
+                {
+                    recorder.Add(outcome);
+                }
+
                 progress.Add(outcome);
             });
         }
@@ -123,7 +127,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         }
         catch (OperationCanceledException) when (gate.HasWithheldSearch)
         {
-            // The scrub has reached one of the NeededWorkers, so it ends with the outcomes that it has.
+            // The scrub has reached one of the WorkersNotToSearch, so it ends with the outcomes that it has.
         }
         finally
         {
@@ -188,12 +192,12 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         return Array.FindAll(outcomes, outcome => !deletedIds.Contains(outcome.Shard.ShardId));
     }
 
-    private static bool HasProblem(ShardOutcome outcome) => outcome.Copies.Any(copy => copy.Status != CopyStatus.Ok);
+    private static bool HasProblem(ShardOutcome outcome) => outcome.Results.Any(copy => copy.Status != CopyStatus.Ok);
 
     private ScrubReport CreateReport(
         ShardOutcome[] outcomes, ScrubRecorder recorder, SearchGate gate, int deletedShardCount)
     {
-        var copies = outcomes.SelectMany(outcome => outcome.GetReportedCopies()).Select(recorder.UpdateMark);
+        var copies = outcomes.SelectMany(outcome => outcome.GetReportedCopies()).Select(recorder.WithCurrentMark);
         var emptyIds = outcomes.Where(outcome => outcome.IsEmpty).Select(outcome => outcome.Shard.ShardId);
         return new ScrubReport(
             options.DryRun, outcomes.Length, [.. copies], recorder.MarkFailure, recorder.RecordFailure, [.. emptyIds])
@@ -208,8 +212,9 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
     private static IEnumerable<(ulong ShardId, CopyDifference Pair)> GetDifferences(ShardOutcome outcome) =>
         outcome.Differences.Select(pair => (outcome.Shard.ShardId, pair));
 
-    // Counts the finished shards, and applies EndsAfter to their results. This class is thread-safe.
-    private sealed class ScrubProgress(int shardCount, Func<CopyResult, bool> endsAfter, Action<int> reportRemaining)
+    // Counts the finished shards, and applies StartsNoShardAfter to their results. This class is thread-safe.
+    private sealed class ScrubProgress(
+        int shardCount, Func<CopyResult, bool> startsNoShardAfter, Action<int> reportRemaining)
     {
         // Guards the writes to both fields, and the callbacks, which are not thread-safe.
         private readonly Lock sync = new();
@@ -222,7 +227,7 @@ internal sealed class Scrubber(PlacementDriverClient client, ScrubOptions option
         {
             lock (sync)
             {
-                if (outcome.Copies.Any(endsAfter))
+                if (outcome.Results.Any(startsNoShardAfter))
                 {
                     startsNoMoreShards = true;
                 }

@@ -14,7 +14,8 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
     // After this time without an answer, the next search may start, so that a hung worker does not hold up the others.
     private static readonly TimeSpan MaxTurn = TimeSpan.FromSeconds(1);
 
-    // Only the holder of the turn may start a search or stop the gate.
+    // Only the holder of the turn may start a search or stop the gate. A stop without the turn could cancel a running
+    // search, and a crash caused by that search would go unnoticed. Whoever stops the gate keeps the turn for ever.
     private readonly SemaphoreSlim turn = new(1);
     private readonly CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
     private readonly ConcurrentQueue<CopySearch> breaks = [];
@@ -39,25 +40,13 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
     /// <exception cref="OperationCanceledException">This search or another one broke or was withheld.</exception>
     public async Task<T> RunAsync<T>(CopySearch search, Func<Task<T>> send)
     {
-        await TakeTurnOrStopAsync(search);
+        await turn.WaitAsync(Stopped);
+        await StopIfMustNotSendAsync(search);
         var answer = SendAndRecordBreakAsync(search, send);
-
-        // Hold the turn until the answer arrives, but at most for MaxTurn.
-        var answerOrTimeout = answer.WaitAsync(MaxTurn, time, Stopped);
-        await WaitWithoutThrowing(answerOrTimeout);
+        await WaitAtMostOneTurnAsync(answer);
         turn.Release();
 
-        // If this or any other search broke, stop instead of throwing the search's error, which the caller would retry.
-        await WaitWithoutThrowing(answer);
-        if (!breaks.IsEmpty)
-        {
-            // Another search may have started since the turn was released. Wait until its turn is over.
-            await turn.WaitAsync(Stopped);
-            await StopAndKeepTurnAsync();
-            throw new OperationCanceledException(Stopped);
-        }
-
-        return await answer;
+        return await GetAnswerUnlessAnySearchBrokeAsync(answer);
     }
 
     /// <inheritdoc/>
@@ -67,10 +56,9 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         stop.Dispose();
     }
 
-    // Waits for the turn. If any search broke, or this search is forbidden, it then stops the gate and throws.
-    private async Task TakeTurnOrStopAsync(CopySearch search)
+    // Stops the gate and throws if any search broke, or if this search is forbidden.
+    private async Task StopIfMustNotSendAsync(CopySearch search)
     {
-        await turn.WaitAsync(Stopped);
         if (breaks.IsEmpty && NeededWorkers is not null)
         {
             var isAllowed = await NeededWorkers.AllowsAsync(search, Stopped);
@@ -80,15 +68,12 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
         // Look at the breaks again, because a slow search may have broken during the call above.
         if (!breaks.IsEmpty || HasWithheldSearch)
         {
-            await StopAndKeepTurnAsync();
+            await StopAndThrowAsync();
         }
 
+        // The caller's token may have been cancelled meanwhile.
         Stopped.ThrowIfCancellationRequested();
     }
-
-    // The caller must hold the turn. Otherwise stopping could cancel a running search, and a crash caused by that
-    // search would go unnoticed. The turn is never released again, so no further search starts.
-    private Task StopAndKeepTurnAsync() => stop.CancelAsync();
 
     private async Task<T> SendAndRecordBreakAsync<T>(CopySearch search, Func<Task<T>> send)
     {
@@ -101,6 +86,29 @@ internal sealed class SearchGate(TimeProvider time, CancellationToken cancellati
             breaks.Enqueue(search);
             throw;
         }
+    }
+
+    private ConfiguredTaskAwaitable WaitAtMostOneTurnAsync<T>(Task<T> answer) =>
+        WaitWithoutThrowing(answer.WaitAsync(MaxTurn, time, Stopped));
+
+    // After a break, this throws a cancellation instead of the search's own error, which the caller would retry.
+    private async Task<T> GetAnswerUnlessAnySearchBrokeAsync<T>(Task<T> answer)
+    {
+        await WaitWithoutThrowing(answer);
+        if (!breaks.IsEmpty)
+        {
+            // Stopping needs the turn, which another search may have taken by now.
+            await turn.WaitAsync(Stopped);
+            await StopAndThrowAsync();
+        }
+
+        return await answer;
+    }
+
+    private async Task StopAndThrowAsync()
+    {
+        await stop.CancelAsync();
+        throw new OperationCanceledException(Stopped);
     }
 
     private static bool IsBreak(RpcException failure) =>

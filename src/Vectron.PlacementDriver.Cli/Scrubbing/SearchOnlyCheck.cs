@@ -57,7 +57,7 @@ internal static class SearchOnlyCheck
 
         if (copy.Failure is null)
         {
-            copy.Findings = new CopyFindings { Sampled = sampled, Held = sampled - possiblyMissing.Count };
+            copy.Findings = new CopyFindings { Sampled = sampled, Correct = sampled - possiblyMissing.Count };
             copy.Findings.Missing.AddRange(possiblyMissing.Keys);
         }
     }
@@ -102,7 +102,7 @@ internal static class SearchOnlyCheck
         // Vary the query and the result count in each round. The worker caches results, and an identical query would
         // miss the same vector again.
         var query = vector.Select(AddJitter).ToArray();
-        var resultCount = ShardScrubber.MaxResults - round;
+        var resultCount = CopySearch.MaxResults - round;
         var foundByCopy = await copy.SearchAsync(query, resultCount, cancellationToken);
         if (foundByCopy.Contains(id))
         {

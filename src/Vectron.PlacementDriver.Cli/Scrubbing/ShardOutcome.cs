@@ -5,18 +5,22 @@ namespace Vectron.PlacementDriver.Cli.Scrubbing;
 
 /// <summary>The result of scrubbing one shard.</summary>
 /// <param name="Shard">The shard as the driver described it before the scrub.</param>
-/// <param name="Copies">The result for each copy, in the order in which the driver listed the copies.</param>
+/// <param name="Results">
+/// The result for each copy, in the order in which the driver listed the copies. <see cref="CopyResult.Marked"/> is
+/// still as it was before the scrub.
+/// </param>
 /// <param name="Differences">The pairs of replicas in which one lacks a vector or value that the other holds.</param>
-internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult> Copies, ImmutableArray<CopyDifference> Differences)
+internal sealed record ShardOutcome(
+    ShardCopies Shard, ImmutableArray<CopyResult> Results, ImmutableArray<CopyDifference> Differences)
 {
     /// <summary>The ways in which the replicas disagree.</summary>
     public ImmutableArray<Dispute> Disputes { get; init; } = [];
 
     /// <summary>
-    /// Whether the driver stores the whole result. Below feature level 5, the driver sends no <c>ScrubStart</c>, and
-    /// takes only marks for lacking copies.
+    /// Whether the record for the driver includes the marks. Below feature level 5, the driver sends no
+    /// <c>ScrubStart</c>. It then takes marks only in separate calls, and only for lacking copies.
     /// </summary>
-    public bool IsStoredInFull => Shard.ScrubStart is not null;
+    public bool RecordIncludesMarks => Shard.ScrubStart is not null;
 
     /// <summary>Whether the outcome must be recorded without delay.</summary>
     public bool IsUrgent => IsNeededToRemoveSurplus || MayChangeRoutes;
@@ -25,14 +29,16 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     /// Whether the report lists the shard as empty: no replica returned a vector. A shard that is known to be unwritten
     /// is expected to be empty, so it is not listed.
     /// </summary>
-    public bool IsEmpty => !Shard.NeverWritten && Copies.All(copy => copy is { Sampled: 0, Status: CopyStatus.Ok });
+    public bool IsEmpty =>
+        !Shard.NeverWritten && Results.All(result => result is { Sampled: 0, Status: CopyStatus.Ok });
 
-    // Removing a surplus replica needs a recent scrub, and the driver dates a scrub by the time of recording. Done
-    // counts too, because the earlier scrub may expire before the removal.
+    // The driver removes a surplus replica only after a recent scrub. It takes the time of recording for the time of
+    // the scrub, so a delay would make an old scrub look recent. With SurplusCheck.Done, this scrub may still be
+    // needed, because the earlier one may expire before the removal.
     private bool IsNeededToRemoveSurplus => Shard.SurplusCheck is SurplusCheck.Due or SurplusCheck.Done;
 
     private bool MayChangeRoutes =>
-        Copies.Any(ShouldMark) || Copies.Any(copy => !copy.DifferingIds.IsEmpty) || HasIndexVerdictChanged();
+        Results.Any(ShouldMark) || Results.Any(result => !result.DifferingIds.IsEmpty) || HasIndexVerdictChanged();
 
     /// <summary>
     /// Returns the results to report. If the shard seems empty and a copy may have lost vectors, all copies are
@@ -42,21 +48,21 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
     {
         if (IsEmpty && Shard.Copies.Any(HasEvidenceOfLoss))
         {
-            return Copies.Select(copy => copy.AsUnchecked("no replica returned a vector"));
+            return Results.Select(result => result.AsUnchecked("no replica returned a vector"));
         }
 
-        return Copies;
+        return Results;
     }
 
     /// <summary>
     /// Whether to ask the driver to mark a copy as lacking or stale. A copy that was marked before the scrub is not
     /// marked again, because an operator may have cleared the mark meanwhile with <c>worker confirm</c>.
     /// </summary>
-    public bool ShouldMark(CopyResult copy) => copy switch
+    public bool ShouldMark(CopyResult result) => result switch
     {
         { Marked: true } => false,
         { Status: CopyStatus.Lacking } => true,
-        { Status: CopyStatus.Stale } => IsStoredInFull,
+        { Status: CopyStatus.Stale } => RecordIncludesMarks,
         _ => false,
     };
 
@@ -65,9 +71,9 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
 
     private bool HasIndexVerdictChanged()
     {
-        foreach (var (scrubbed, recorded) in Copies.Zip(Shard.Copies))
+        foreach (var (result, copyBefore) in Results.Zip(Shard.Copies))
         {
-            if (scrubbed.PoorIndex != recorded.PoorIndex)
+            if (result.PoorIndex != copyBefore.PoorIndex)
             {
                 return true;
             }
@@ -76,7 +82,7 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
         return false;
     }
 
-    private static bool HasEvidenceOfLoss(CopyDescription copy) => copy switch
+    private static bool HasEvidenceOfLoss(CopyDescription copyBefore) => copyBefore switch
     {
         { Marked: true } => true,
 
@@ -85,6 +91,6 @@ internal sealed record ShardOutcome(ShardCopies Shard, ImmutableArray<CopyResult
 
         // A doubt is too weak to count: the replica only seemed to be behind, and its report may have been old.
         { Reason: "doubt" } => false,
-        _ => !copy.Proven,
+        _ => !copyBefore.Proven,
     };
 }

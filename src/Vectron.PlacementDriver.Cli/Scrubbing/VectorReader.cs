@@ -21,10 +21,12 @@ internal sealed class VectorReader(IReadOnlyList<CopyProbe> replicas)
 
     private readonly Dictionary<string, int> confirmationsByPattern = new(StringComparer.Ordinal);
 
-    /// <summary>Reads one vector.</summary>
-    /// <returns>The answers and one of the values. Null if the replicas differed while the vector kept changing.</returns>
-    public async Task<(VectorReading Reading, Vector? Value)?> ReadAsync(string id, CancellationToken cancellationToken)
+    /// <summary>Reads one vector. Returns null if the replicas differed while the vector kept changing.</summary>
+    /// <returns>The replicas' answers, and the vector as one of them returned it, if any did.</returns>
+    public async Task<(VectorReading Reading, Vector? AnyValue)?> ReadUnlessChangingAsync(
+        string id, CancellationToken cancellationToken)
     {
+        // A value is null if the replica lacks the vector, or if its probe has a Failure. The reading tells them apart.
         var values = await GetAllAsync(id, cancellationToken);
         var reading = VectorReading.Of(id, replicas, values);
         if (reading.IsUnanimous)

@@ -78,11 +78,12 @@ internal sealed class WorkerConnection : IDisposable
             client!.GetVectorAsync(request, CreateOptions(cancellationToken)).ResponseAsync;
     }
 
-    /// <summary>
-    /// Sends a search through the <see cref="SearchGate"/>. If the connection breaks, the search may have crashed the
-    /// worker, so the gate cancels the search and it is not retried.
-    /// </summary>
+    /// <summary>Sends a search through the <see cref="SearchGate"/>.</summary>
     /// <exception cref="RpcException">The last attempt failed.</exception>
+    /// <exception cref="OperationCanceledException">
+    /// The gate has stopped. If the connection breaks, the gate throws this in place of the <see cref="RpcException"/>,
+    /// so a search that may have crashed the worker is not retried.
+    /// </exception>
     public Task<SearchResponse> SearchAsync(CopySearch search, CancellationToken cancellationToken)
     {
         return CallWithRetriesAsync(() => gate.RunAsync(search, SendAsync), cancellationToken);

@@ -60,7 +60,7 @@ public sealed class ShardVoteTests
         HashSet<string>[] found = [[.. readings[..3].Select(reading => reading.Id)], foundByOthers, foundByOthers];
 
         var vote = new SampleTally(
-            [.. found.Select((ids, i) => new Voter(i, true).WithSample(readings, ids))], readings);
+            [.. found.Select((ids, i) => new Voter(i, true, readings, ids))], readings);
 
         Describe(vote).Should().Be("DDD");
         vote.Differences.Keys.Should().BeEquivalentTo([(1, 0), (2, 0)]);
@@ -79,7 +79,7 @@ public sealed class ShardVoteTests
     {
         var parsed = Parse(readings).ToArray();
         var allIds = parsed.Select(reading => reading.Id).ToHashSet();
-        var replicas = voters.Select((kind, i) => new Voter(i, kind == 'o').WithSample(parsed, allIds));
+        var replicas = voters.Select((kind, i) => new Voter(i, kind == 'o', parsed, allIds));
         return new SampleTally([.. replicas], parsed);
     }
 
