@@ -30,28 +30,31 @@ internal static class RestoredRoute
         }
 
         var backupEpoch = shard.Epoch - raisedBy;
-        if (FindCurrentMembers(shard, backupEpoch) is not { } members)
+        if (FindCurrentMembers(shard, backupEpoch) is not { } currentMembers)
         {
             return null;
         }
 
         // If the shard's leader is not a reporting member, another one stands in for it.
-        var reportingMembers = candidates.RemoveAll(worker => !IsReportingMember(shard, members, worker.Id));
-        if (ShardRouter.ChooseLeader(reportingMembers, shard.LeaderId) is not { } leader)
+        var reportingMembers = candidates.RemoveAll(worker => !IsReportingMember(shard, currentMembers, worker.Id));
+        if (ShardRouter.ChooseRouteLeader(reportingMembers, shard.LeaderId) is not { } routeLeader)
         {
             return null;
         }
 
-        var epoch = shard.GetReportedEpoch(leader.Id);
-        if (!IsSafeEpoch(shard, backupEpoch, members, epoch))
+        var reportedEpoch = shard.GetReportedEpoch(routeLeader.Id);
+        if (!IsSafeEpoch(shard, backupEpoch, currentMembers, reportedEpoch))
         {
             return null;
         }
 
-        // A route has a single epoch, so it leaves out the members that report another epoch than the leader.
-        var targets = reportingMembers.RemoveAll(worker => shard.GetReportedEpoch(worker.Id) != epoch);
-        var routedShard = shard with { LeaderId = leader.Id, Published = new Membership(epoch, shard.Replicas) };
-        return new ShardStatus(routedShard, leader, targets, IsReady: snapshot.HasLeader(shard));
+        // A route has a single epoch, so it leaves out the members that report another epoch than its leader.
+        var targets = reportingMembers.RemoveAll(worker => shard.GetReportedEpoch(worker.Id) != reportedEpoch);
+
+        // Published is set only to give gateways the reported epoch. The targets say which workers they call.
+        var published = new Membership(reportedEpoch, shard.Replicas);
+        var routedShard = shard with { LeaderId = routeLeader.Id, Published = published };
+        return new ShardStatus(routedShard, routeLeader, targets, IsReady: snapshot.HasLeader(shard));
     }
 
     // Shard.Replicas is from the backup, and the group may have changed since. Returns null if its members are unknown.
@@ -75,30 +78,31 @@ internal static class RestoredRoute
     }
 
     // The reported epoch is 0 until the worker has reported an epoch.
-    private static bool IsReportingMember(Shard shard, ImmutableArray<ulong> members, ulong workerId) =>
-        members.Contains(workerId) && shard.GetReportedEpoch(workerId) != 0;
+    private static bool IsReportingMember(Shard shard, ImmutableArray<ulong> currentMembers, ulong workerId) =>
+        currentMembers.Contains(workerId) && shard.GetReportedEpoch(workerId) != 0;
 
-    private static bool IsSafeEpoch(Shard shard, ulong backupEpoch, ImmutableArray<ulong> members, ulong epoch)
+    private static bool IsSafeEpoch(
+        Shard shard, ulong backupEpoch, ImmutableArray<ulong> currentMembers, ulong reportedEpoch)
     {
-        // If the backup caught a move in progress, the group may not have reached Shard.Replicas yet. The move lists
-        // the earlier memberships that the group may still have had. Their epochs are safe too.
-        var earlier = shard.Move?.Earlier ?? [];
-        if (epoch < backupEpoch)
+        // The backup may have been taken during a move. The group may then have lagged behind Shard.Replicas, at one of
+        // the move's earlier memberships.
+        var earlierMemberships = shard.Move?.Earlier ?? [];
+        if (reportedEpoch < backupEpoch)
         {
-            return earlier.Any(membership => membership.Epoch == epoch);
+            return earlierMemberships.Any(membership => membership.Epoch == reportedEpoch);
         }
 
-        // Each member that joined or left since the backup explains one step of the epoch. Only certain changes count,
-        // so compare with the membership in the backup that is closest to the current one.
-        var backupMemberships = earlier.Select(membership => membership.Replicas).Append(shard.Replicas);
-        var fewestChanges = backupMemberships.Min(inBackup => CountChanges(inBackup, members));
-        return epoch - backupEpoch <= (ulong)fewestChanges;
+        // Each member that joined or left since the backup explains one step of the epoch. It is unknown which
+        // membership the group had at the backup, so assume the one that needs the fewest changes.
+        var possibleMembersAtBackup = earlierMemberships.Select(earlier => earlier.Replicas).Append(shard.Replicas);
+        var explainedSteps = possibleMembersAtBackup.Min(atBackup => CountChanges(atBackup, currentMembers));
+        return reportedEpoch - backupEpoch <= (ulong)explainedSteps;
     }
 
-    private static int CountChanges(ImmutableArray<ulong> inBackup, ImmutableArray<ulong> current)
+    private static int CountChanges(ImmutableArray<ulong> atBackup, ImmutableArray<ulong> current)
     {
-        var leftCount = inBackup.Count(id => !current.Contains(id));
-        var joinedCount = current.Count(id => !inBackup.Contains(id));
+        var leftCount = atBackup.Count(id => !current.Contains(id));
+        var joinedCount = current.Count(id => !atBackup.Contains(id));
         return leftCount + joinedCount;
     }
 }

@@ -55,6 +55,8 @@ public static class RouteChanges
         }
 
         var affectedIds = new SortedSet<ulong>();
+
+        // The changed shards include every shard that a worker has gained or lost.
         foreach (var (previous, current) in changes.Shards)
         {
             var shard = current ?? previous;
@@ -63,9 +65,8 @@ public static class RouteChanges
 
         foreach (var (previous, current) in changes.Workers)
         {
-            if (!HasSameRoutingFields(previous, current))
+            if (MayAffectRoutes(previous, current))
             {
-                // A shard that the worker no longer hosts has changed itself, so the loop above has added it.
                 var worker = current ?? previous;
                 affectedIds.UnionWith(worker!.Shards);
 
@@ -88,17 +89,17 @@ public static class RouteChanges
         return affectedIds;
     }
 
-    // Every property of Worker is assumed to affect routes, except heartbeat data and the properties listed here.
-    private static bool HasSameRoutingFields(Worker? previous, Worker? current)
+    // Any change of a worker may affect routes, unless it is known to be irrelevant.
+    private static bool MayAffectRoutes(Worker? previous, Worker? current)
     {
         if (previous is null || current is null)
         {
-            return false;
+            return true;
         }
 
-        var withIgnoredChanges = previous with
+        var previousWithIrrelevantChanges = previous with
         {
-            // These change only together with the shards, which the caller checks anyway.
+            // These change only together with the shards themselves, which the caller checks anyway.
             Shards = current.Shards,
             MovingShards = current.MovingShards,
             RetiringShards = current.RetiringShards,
@@ -108,7 +109,8 @@ public static class RouteChanges
             LeftFolders = current.LeftFolders,
             AssignmentsRevision = current.AssignmentsRevision,
         };
-        return current.DiffersOnlyInHeartbeatData(withIgnoredChanges);
+        var areAllChangesIrrelevant = current.DiffersOnlyInHeartbeatData(previousWithIrrelevantChanges);
+        return !areAllChangesIrrelevant;
     }
 
     private static ShardStatus? FindRoute(PlacementSnapshot snapshot, ulong id) =>

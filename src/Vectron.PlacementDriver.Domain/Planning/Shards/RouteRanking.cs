@@ -8,7 +8,8 @@ namespace Vectron.PlacementDriver.Domain.Shards;
 
 /// <summary>
 /// Ranks a shard's replicas for routing. The lowest rank is the best. The <see cref="RouteTier"/> decides first. The
-/// flags then break ties in order, and false beats true.
+/// flags then break ties in order, and false beats true. For example, if two replicas are both lagging, the one whose
+/// worker is not suspect wins.
 /// </summary>
 internal static class RouteRanking
 {
@@ -62,29 +63,27 @@ internal static class RouteRanking
     private static Rank GetRank(PlacementSnapshot snapshot, Shard shard, Worker worker)
     {
         var replica = snapshot.GetReplica(shard, worker);
-
-        // Only live, trusted copies have tiers for being suspect or leaving. The flags cover the other tiers: of two
-        // Incomplete replicas, for example, the one whose worker is not suspect wins.
         return (GetTier(replica), worker.IsSuspect, replica.IsLeaving, worker.MayBeStoppedForMaintenance);
     }
 
     private static RouteTier GetTier(in Replica replica)
     {
-        var isCopyTrusted = replica.Copy == CopyHealth.Complete;
+        var hasCompleteCopy = replica.Copy == CopyHealth.Complete;
 
         // ExpectedHealth assumes that a replica runs if it claims to lead, or if its shard has never had a leader.
         return replica.ExpectedHealth switch
         {
-            ReplicaHealth.Live when isCopyTrusted => GetLiveTierOfTrustedCopy(replica),
-            ReplicaHealth.Live => GetLiveTierOfDistrustedCopy(replica),
-            ReplicaHealth.Hung when isCopyTrusted => RouteTier.Hung,
+            ReplicaHealth.Live when hasCompleteCopy => GetLiveTierOfCompleteCopy(replica),
+            ReplicaHealth.Live => GetLiveTierOfUnverifiedOrIncompleteCopy(replica),
+            ReplicaHealth.Hung when hasCompleteCopy => RouteTier.Hung,
             ReplicaHealth.Hung or ReplicaHealth.CatchingUp => RouteTier.Lagging,
-            ReplicaHealth.Silent or ReplicaHealth.Stopped or ReplicaHealth.Dead when isCopyTrusted => RouteTier.Silent,
+            ReplicaHealth.Silent or ReplicaHealth.Stopped or ReplicaHealth.Dead when hasCompleteCopy =>
+                RouteTier.Silent,
             _ => RouteTier.Unusable,
         };
     }
 
-    private static RouteTier GetLiveTierOfTrustedCopy(in Replica replica)
+    private static RouteTier GetLiveTierOfCompleteCopy(in Replica replica)
     {
         // The worst tier that applies is the result, so the tests run from worst to best.
         if (NamesNoLeader(replica))
@@ -112,12 +111,13 @@ internal static class RouteRanking
             return RouteTier.PoorIndex;
         }
 
-        // Restarted occurs only below feature level 5. There, routes avoid a restarted worker's copy until the driver
-        // knows which writes it missed.
-        return replica.IsComplete ? RouteTier.Complete : RouteTier.Restarted;
+        // Below feature level 5, routes avoid even a complete copy after its worker restarts, until the driver knows
+        // which writes it missed. Replica.IsComplete is false during that wait.
+        var awaitsCheckAfterRestart = !replica.IsComplete;
+        return awaitsCheckAfterRestart ? RouteTier.Restarted : RouteTier.Complete;
     }
 
-    private static RouteTier GetLiveTierOfDistrustedCopy(in Replica replica)
+    private static RouteTier GetLiveTierOfUnverifiedOrIncompleteCopy(in Replica replica)
     {
         if (replica.TakesPart && ScrubDifferences.LackedNothing(replica))
         {
