@@ -43,30 +43,15 @@ public static class ChangeWarnings
         return [.. warnings];
     }
 
-    /// <summary>
-    /// Returns a warning if too few workers satisfy the rules to meet the replication factor; otherwise null.
-    /// </summary>
-    public static string? DescribeWorkerShortage(
-        PlacementSnapshot snapshot, CollectionPlacement rules, int replicationFactor)
-    {
-        var context = new HealthContext(snapshot);
-        if (RestrictiveRuleChecker.Describe(context, rules, replicationFactor) is not { } shortage)
-        {
-            return null;
-        }
-
-        return string.Join("; ", DescribeUnknownNames(context, rules).Prepend(shortage));
-    }
-
     private static List<string> WarnAboutDrain(
         PlacementSnapshot before, PlacementSnapshot after, ulong workerId, CancellationToken cancellationToken)
     {
         var forecast = new ChangeForecast(before, after, after.Workers[workerId].Shards, cancellationToken);
         return forecast.GetWarnings(
-            SchedulingKind.Drain, findRemainingProblems: planning => CheckDrain(planning, workerId), cancellationToken);
+            SchedulingKind.Drain, planning => FindDrainProblemsAfterMoves(planning, workerId), cancellationToken);
     }
 
-    private static IEnumerable<Finding> CheckDrain(MovePlanning planning, ulong workerId) =>
+    private static IEnumerable<Finding> FindDrainProblemsAfterMoves(MovePlanning planning, ulong workerId) =>
         new FindingBuilder(planning).BuildForWorkers(new DrainChecker(), [planning.Snapshot.Workers[workerId]]);
 
     private static IEnumerable<string> WarnAboutLostDisk(PlacementSnapshot snapshot, ulong workerId)
@@ -121,16 +106,19 @@ public static class ChangeWarnings
 
         var ruleWarnings = WarnAboutRules(after, collection);
 
-        // Repairs carry out a new factor, and balancing carries out new rules. The forecast warns if they are paused.
+        // Repairs carry out a new factor, and balancing carries out new rules.
         var oldFactor = before.FindCollection(collection.Name)?.ReplicationFactor;
-        var kindOfMoves = oldFactor == collection.ReplicationFactor ? SchedulingKind.Rebalance : SchedulingKind.Repair;
+        var hasFactorChanged = oldFactor != collection.ReplicationFactor;
+        var kindOfMoves = hasFactorChanged ? SchedulingKind.Repair : SchedulingKind.Rebalance;
+
+        // The forecast also warns if that kind of moves is paused.
         var forecast = new ChangeForecast(before, after, collection.Routes.ShardIds, cancellationToken);
         var moveWarnings = forecast.GetWarnings(
-            kindOfMoves, findRemainingProblems: planning => CheckShards(planning, collection), cancellationToken);
+            kindOfMoves, planning => FindShardProblemsAfterMoves(planning, collection), cancellationToken);
         return [.. ruleWarnings, .. moveWarnings];
     }
 
-    private static List<Finding> CheckShards(MovePlanning planning, Collection collection)
+    private static List<Finding> FindShardProblemsAfterMoves(MovePlanning planning, Collection collection)
     {
         var snapshot = planning.Snapshot;
         var tallies = collection.Routes.ShardIds.Order()
@@ -162,7 +150,7 @@ public static class ChangeWarnings
         var hasMultipleZones = context.GetMatchingWorkers(CollectionPlacement.Anywhere).Known.ZoneCount > 1;
 
         // A spare worker helps only if a repair could put a complete replica on it.
-        var wouldSpareHelp = context.Advice.FindRepairObstacle(collection.Routes.ShardIds) is null;
+        var wouldSpareHelp = context.Advice.WouldNewReplicasBeComplete(collection.Routes.ShardIds);
         var weakShards = new WeakShards();
         foreach (var shard in context.GetShards(collection))
         {
@@ -203,6 +191,22 @@ public static class ChangeWarnings
         }
 
         return problems.Select(Wording.ToSentence);
+    }
+
+    /// <summary>
+    /// Returns a warning if too few workers satisfy the rules to meet the replication factor; otherwise null. The
+    /// warning starts with the shortage, and then lists the unknown names in the rules, which may have caused it.
+    /// </summary>
+    public static string? DescribeWorkerShortage(
+        PlacementSnapshot snapshot, CollectionPlacement rules, int replicationFactor)
+    {
+        var context = new HealthContext(snapshot);
+        if (RestrictiveRuleChecker.Describe(context, rules, replicationFactor) is not { } shortage)
+        {
+            return null;
+        }
+
+        return string.Join("; ", DescribeUnknownNames(context, rules).Prepend(shortage));
     }
 
     private static IEnumerable<string> DescribeUnknownNames(HealthContext context, CollectionPlacement rules) =>

@@ -52,14 +52,7 @@ internal sealed class FindingBuilder(MovePlanning planning)
             yield break;
         }
 
-        var outlook = new MoveOutlook(Text: "", Obstacles: "");
-        if (checker.FixedBy is { } kind)
-        {
-            var movingCount = planning.Snapshot.MovingShards.Count(id => sortedShardIds.BinarySearch(id) >= 0);
-            var shards = sortedShardIds.Select(id => planning.Snapshot.Shards[id]);
-            outlook = MoveOutlook.Plan(planning, kind, movingCount, shards, shard => checker.PlanFix(planning, shard));
-        }
-
+        var outlook = PlanShardOutlook(checker, sortedShardIds);
         var violation = checker.Summarize(planning.Health, sortedShardIds);
         yield return ToFinding(checker, violation) with
         {
@@ -68,6 +61,19 @@ internal sealed class FindingBuilder(MovePlanning planning)
             Outlook = outlook.Text,
             Obstacles = outlook.Obstacles,
         };
+    }
+
+    // The outlook for shards comes only from moves, so it is empty if no move can fix them.
+    private MoveOutlook PlanShardOutlook(ShardChecker checker, List<ulong> sortedShardIds)
+    {
+        if (checker.FixedBy is not { } kind)
+        {
+            return new MoveOutlook(Text: "", Obstacles: "");
+        }
+
+        var movingCount = planning.Snapshot.MovingShards.Count(id => sortedShardIds.BinarySearch(id) >= 0);
+        var shards = sortedShardIds.Select(id => planning.Snapshot.Shards[id]);
+        return MoveOutlook.Plan(planning, kind, movingCount, shards, shard => checker.PlanFix(planning, shard));
     }
 
     private static Finding ToFinding(Checker checker, Violation violation)
@@ -117,6 +123,7 @@ internal sealed class FindingBuilder(MovePlanning planning)
         var finding = ToFinding(checker, violation) with { WorkerIds = [worker.Id] };
         if (checker.FixedBy is not { } kind)
         {
+            // No move can fix the problem, so the finding keeps the violation's own outlook.
             return finding;
         }
 

@@ -12,23 +12,28 @@ public sealed class HealthReport
     private readonly int[] shardCountsByHealth = new int[Enum.GetValues<ShardHealth>().Length];
 
     // Each shard checker has an entry. CheckShard adds the shards that violate its rule, in ascending order of id.
-    private readonly (ShardChecker Checker, List<ulong> ShardIds)[] violations;
+    private readonly (ShardChecker Checker, List<ulong> ShardIds)[] violatingShardsByChecker;
 
     private HealthReport(PlacementSnapshot snapshot, ImmutableArray<Checker> checkers)
     {
         this.snapshot = snapshot;
-        violations = [.. checkers.OfType<ShardChecker>().Select(checker => (checker, new List<ulong>()))];
+        violatingShardsByChecker =
+            [.. checkers.OfType<ShardChecker>().Select(checker => (checker, new List<ulong>()))];
+
+        // This plan is never executed. It only lets the findings say which moves the driver would start.
         var planning = new MovePlanning(snapshot, enforcesMoveLimits: false);
+        var context = planning.Health;
         foreach (var worker in snapshot.Workers.Values)
         {
             workerCountsByHealth[(int)HealthOf.Worker(worker)]++;
         }
 
-        foreach (var shard in planning.Health.Shards)
+        // The context lists the shards in order of id, without those that are retiring or forming.
+        foreach (var shard in context.Shards)
         {
             var tally = ShardTally.Of(snapshot, shard);
             AddToStatistics(tally);
-            CheckShard(planning.Health, tally);
+            CheckShard(context, tally);
         }
 
         var builder = new FindingBuilder(planning);
@@ -58,8 +63,8 @@ public sealed class HealthReport
     public int LeaderlessShardCount { get; private set; }
 
     /// <summary>
-    /// The number of shards with a replica that is known or suspected to lack vectors. Shards with a move in
-    /// progress do not count.
+    /// The number of shards with an unverified or marked copy; this has nothing to do with suspect workers. Shards
+    /// with a move in progress do not count.
     /// </summary>
     public int SuspectShardCount { get; private set; }
 
@@ -79,7 +84,7 @@ public sealed class HealthReport
     public ImmutableArray<string> DescribeShardProblems(ulong shardId)
     {
         ImmutableArray<string> problems = [];
-        foreach (var (checker, shardIds) in violations)
+        foreach (var (checker, shardIds) in violatingShardsByChecker)
         {
             var isViolated = shardIds.BinarySearch(shardId) >= 0;
             if (!isViolated)
@@ -110,7 +115,7 @@ public sealed class HealthReport
             LeaderlessShardCount++;
         }
 
-        if (shard is { Bootstrapped: true, Move: null } && HasSuspectCopy(tally))
+        if (shard is { Bootstrapped: true, Move: null } && HasUnverifiedOrMarkedCopy(tally))
         {
             SuspectShardCount++;
         }
@@ -123,12 +128,12 @@ public sealed class HealthReport
     }
 
     // FindMarkedReplica returns 0 if no replica is marked.
-    private static bool HasSuspectCopy(in ShardTally tally) =>
+    private static bool HasUnverifiedOrMarkedCopy(in ShardTally tally) =>
         tally.UnverifiedCount > 0 || tally.Shard.FindMarkedReplica() != 0;
 
     private void CheckShard(HealthContext context, in ShardTally tally)
     {
-        foreach (var (checker, shardIds) in violations)
+        foreach (var (checker, shardIds) in violatingShardsByChecker)
         {
             if (checker.IsViolated(context, tally))
             {
@@ -145,5 +150,5 @@ public sealed class HealthReport
     };
 
     private List<ulong> GetViolatingShardIds(ShardChecker checker) =>
-        Array.Find(violations, entry => entry.Checker == checker).ShardIds;
+        Array.Find(violatingShardsByChecker, entry => entry.Checker == checker).ShardIds;
 }

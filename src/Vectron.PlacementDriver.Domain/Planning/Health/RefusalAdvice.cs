@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Health;
 internal static class RefusalAdvice
 {
     /// <summary>Returns the refusal with advice that fits the cluster.</summary>
-    public static CommandOutcome Fit(Command command, CommandOutcome refusal, PlacementSnapshot state)
+    public static CommandOutcome Adapt(Command command, CommandOutcome refusal, PlacementSnapshot state)
     {
         if (refusal.Reason != RejectionReason.FailedPrecondition)
         {
@@ -24,9 +24,7 @@ internal static class RefusalAdvice
 
         if (command is CreateCollection && state.Workers.Count == 0)
         {
-            var nextStep = LostState.IsEvident(state)
-                ? $"{LostState.Problem}; {LostState.Advice}"
-                : ReplicaAdvice.FirstWorkers;
+            var nextStep = AdviseWithoutWorkers(state);
             return CommandOutcome.Rejected(refusal.Reason.Value, $"{refusal.Message}; {nextStep}");
         }
 
@@ -45,15 +43,22 @@ internal static class RefusalAdvice
         return CommandOutcome.Rejected(refusal.Reason.Value, message);
     }
 
+    private static string AdviseWithoutWorkers(PlacementSnapshot state)
+    {
+        // Either the driver has lost its state and must be restored, or the cluster is new and needs its first workers.
+        var hasDriverLostItsState = LostState.IsEvident(state);
+        return hasDriverLostItsState ? $"{LostState.Problem}; {LostState.Advice}" : ReplicaAdvice.FirstWorkers;
+    }
+
     private static string RewordForLeavingWorker(
         PlacementSnapshot state, Command command, Worker worker, CodedMessage message)
     {
-        var advice = new ReplicaAdvice(state);
+        var adviser = new ReplicaAdvice(state);
         var text = message.ToString();
 
         // CannotDrain advises adding a worker, and HoldsReplicas advises a drain. Both help only if replicas can move.
         var advisesMoves = message.Code is MessageCode.CannotDrain or MessageCode.HoldsReplicas;
-        if (advisesMoves && ExplainIfUnmovable(state, advice, worker) is { } drainObstacle)
+        if (advisesMoves && ExplainIfUnmovable(state, adviser, worker) is { } drainObstacle)
         {
             text = command is RemoveWorker
                 ? $"a worker that still holds replicas cannot be removed, and {drainObstacle}"
@@ -61,12 +66,12 @@ internal static class RefusalAdvice
         }
 
         // The operator wants to give up this worker, so also warn if its replicas would get no complete replacements.
-        return advice.ForLostDisk(worker, text);
+        return adviser.AppendObstacle(worker, text);
     }
 
-    private static CodedMessage? ExplainIfUnmovable(PlacementSnapshot state, ReplicaAdvice advice, Worker worker)
+    private static CodedMessage? ExplainIfUnmovable(PlacementSnapshot state, ReplicaAdvice adviser, Worker worker)
     {
-        var shards = advice.FindUnmovable(worker.Shards).ToArray();
+        var shards = adviser.FindUnmovable(worker.Shards).ToArray();
         if (shards.Length == 0)
         {
             return null;

@@ -5,8 +5,9 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>
-/// Adapts advice for operators that relies on new replicas, such as "add a worker", to clusters in which it would not
-/// help. For example, basic workers get no new replicas. Without such an obstacle, the advice stays as it is.
+/// Adapts advice for operators that relies on new replicas, such as "add a worker". Two obstacles can make such advice
+/// useless: basic workers get no new replicas, and without full snapshots new replicas start empty. If the cluster has
+/// neither obstacle, the advice stays as it is.
 /// </summary>
 public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
 {
@@ -16,12 +17,6 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     /// <summary>How a cluster gets its first workers.</summary>
     internal const string FirstWorkers =
         "start workers: see docs/connect.md for real ones, or docs/getting-started.md for simulated ones";
-
-    private const string BasicObstacle =
-        "workers that report only shard leaders get no new replicas; " + SeeBasicManual;
-
-    private const string EmptyObstacle =
-        "without full_snapshots, new replicas start empty and need a refill; see docs/vectron-workers.md";
 
     private readonly bool hasBasicWorkers = snapshot.Workers.Values.Any(worker => worker.IsBasic);
 
@@ -34,39 +29,42 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
     /// stores does not change.
     /// </summary>
     public static CommandOutcome FitRefusal(Command command, CommandOutcome refusal, PlacementSnapshot state) =>
-        RefusalAdvice.Fit(command, refusal, state);
+        RefusalAdvice.Adapt(command, refusal, state);
 
-    /// <summary>Whether a basic worker keeps one of the shards from changing its members.</summary>
-    internal bool IsAnyPinnedByBasicWorker(IEnumerable<ulong> shardIds) =>
-        hasBasicWorkers && GetActiveShards(shardIds).Any(IsPinnedByBasicWorker);
+    /// <summary>Adapts advice that adds replicas to the shards. The result is "ADVICE. But OBSTACLE".</summary>
+    internal string ForNewReplicas(IEnumerable<ulong> shardIds, string advice) =>
+        JoinWithBut(advice, FindRepairObstacle(shardIds));
 
-    // Skips unknown ids, and shards that are retiring or forming.
-    private IEnumerable<Shard> GetActiveShards(IEnumerable<ulong> shardIds) =>
-        shardIds.Select(snapshot.FindShard).OfType<Shard>().Where(HealthContext.ShouldCheck);
+    /// <summary>Adapts advice that gives up a worker or its disk. The result is "ADVICE. But OBSTACLE".</summary>
+    internal string AppendObstacle(Worker worker, string advice) => JoinWithBut(advice, FindRepairObstacle(worker));
 
-    private bool IsPinnedByBasicWorker(Shard shard)
+    /// <summary>Adapts advice that prepares for repairs. The result is "first REMEDY, and only then ADVICE".</summary>
+    internal string PrependRemedy(IEnumerable<ulong> shardIds, string advice)
     {
-        if (!hasBasicWorkers)
+        if (IsAnyBlockedByBasicWorker(shardIds))
         {
-            return false;
+            return $"first use workers that report members and announce full_snapshots, and only then {advice}. "
+                + $"Until then, no replica can move; {SeeBasicManual}";
         }
 
-        // A dead replica on a basic worker pins the shard only if all its replicas are on basic workers.
-        var hasLivingBasicHost = BasicWorkers.FindBasicHost(snapshot, shard) != 0;
-        return hasLivingBasicHost || shard.Replicas.All(id => snapshot.Workers[id].IsBasic);
-    }
-
-    /// <summary>Says why the shards would get no complete new replicas; null if they would.</summary>
-    internal string? FindRepairObstacle(IEnumerable<ulong> shardIds)
-    {
-        if (IsAnyPinnedByBasicWorker(shardIds))
+        if (MayGetEmptyReplicasLater(shardIds))
         {
-            return BasicObstacle;
+            return $"first use workers that announce full_snapshots, and only then {advice}. "
+                + "Until then, new replicas start empty, and more workers can leave a refill without a donor; "
+                + "see docs/vectron-workers.md";
         }
 
-        // A repair may come much later, so even a shard that is still unwritten counts: it is expected to get writes.
-        return newReplicasMayStartEmpty && GetActiveShards(shardIds).Any() ? EmptyObstacle : null;
+        return advice;
     }
+
+    /// <summary>Adapts advice that needs moves right now, so an obstacle that arises later does not matter.</summary>
+    internal string PrependRemedyIfUnmovable(IEnumerable<ulong> shardIds, string advice) =>
+        FindUnmovable(shardIds).Any() ? PrependRemedy(shardIds, advice) : advice;
+
+    /// <summary>Says what it means that the shards have no spare worker.</summary>
+    internal string DescribeNoSpare(IEnumerable<ulong> shardIds) => FindRepairObstacle(shardIds) is { } obstacle
+        ? $"no spare worker, but one would repair nothing: {obstacle}"
+        : "no spare worker: a dead replica can be replaced only after you add a worker";
 
     /// <summary>Says why a worker's replicas would get no complete replacements; null if they would.</summary>
     internal string? FindRepairObstacle(Worker worker)
@@ -79,45 +77,60 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
             : FindRepairObstacle(worker.Shards);
     }
 
-    /// <summary>Appends the obstacle, if any, to advice that adds replicas to the shards.</summary>
-    internal string ForNewReplicas(IEnumerable<ulong> shardIds, string advice) =>
-        AppendObstacle(advice, FindRepairObstacle(shardIds));
-
-    /// <summary>Appends the obstacle, if any, to advice that gives up a worker or its disk.</summary>
-    internal string ForLostDisk(Worker worker, string advice) => AppendObstacle(advice, FindRepairObstacle(worker));
-
-    private static string AppendObstacle(string advice, string? obstacle) =>
-        obstacle is null ? advice : $"{advice}. But {obstacle}";
-
-    /// <summary>Adapts advice that prepares for later repairs: it puts the remedy for the obstacle first.</summary>
-    internal string ForRepairs(IEnumerable<ulong> shardIds, string advice) => FindRepairObstacle(shardIds) switch
+    /// <summary>Says why the shards would get no complete new replicas; null if they would.</summary>
+    internal string? FindRepairObstacle(IEnumerable<ulong> shardIds)
     {
-        null => advice,
-        BasicObstacle =>
-            $"first use workers that report members and announce full_snapshots, and only then {advice}. "
-            + $"Until then, no replica can move; {SeeBasicManual}",
-        // The only other obstacle is EmptyObstacle.
-        _ => $"first use workers that announce full_snapshots, and only then {advice}. Until then, new replicas start "
-            + "empty, and more workers can leave a refill without a donor; see docs/vectron-workers.md",
-    };
+        if (IsAnyBlockedByBasicWorker(shardIds))
+        {
+            return "workers that report only shard leaders get no new replicas; " + SeeBasicManual;
+        }
 
-    /// <summary>
-    /// Adapts advice that needs moves now. Acts like <c>ForRepairs</c>, but only if a shard already cannot move.
-    /// </summary>
-    internal string ForMoves(IEnumerable<ulong> shardIds, string advice) =>
-        FindUnmovable(shardIds).Any() ? ForRepairs(shardIds, advice) : advice;
+        if (MayGetEmptyReplicasLater(shardIds))
+        {
+            return "without full_snapshots, new replicas start empty and need a refill; see docs/vectron-workers.md";
+        }
+
+        return null;
+    }
+
+    /// <summary>Whether a repair could give each of the shards a complete new replica.</summary>
+    internal bool WouldNewReplicasBeComplete(IEnumerable<ulong> shardIds) => FindRepairObstacle(shardIds) is null;
 
     /// <summary>Finds the shards whose replicas cannot move right now.</summary>
     internal IEnumerable<Shard> FindUnmovable(IEnumerable<ulong> shardIds) =>
-        GetActiveShards(shardIds).Where(shard => IsPinnedByBasicWorker(shard) || MayGetEmptyReplicaNow(shard));
+        GetActiveShards(shardIds).Where(shard => IsBlockedByBasicWorker(shard) || MayGetEmptyReplicaNow(shard));
+
+    /// <summary>Whether a basic worker keeps one of the shards from changing its members.</summary>
+    internal bool IsAnyBlockedByBasicWorker(IEnumerable<ulong> shardIds) =>
+        hasBasicWorkers && GetActiveShards(shardIds).Any(IsBlockedByBasicWorker);
+
+    private bool IsBlockedByBasicWorker(Shard shard)
+    {
+        if (!hasBasicWorkers)
+        {
+            return false;
+        }
+
+        // FindBasicHost skips dead replicas. They block the shard only if it has no other kind of worker.
+        var hasLivingBasicHost = BasicWorkers.FindBasicHost(snapshot, shard) != 0;
+        return hasLivingBasicHost || AreAllReplicasOnBasicWorkers(shard);
+    }
+
+    private bool AreAllReplicasOnBasicWorkers(Shard shard) => shard.Replicas.All(id => snapshot.Workers[id].IsBasic);
 
     private bool MayGetEmptyReplicaNow(Shard shard) =>
         newReplicasMayStartEmpty && shard.Bootstrapped && CopyRule.NewReplicaMayBeEmpty(snapshot, shard);
 
-    /// <summary>Says what it means that the shards have no spare worker.</summary>
-    internal string DescribeNoSpare(IEnumerable<ulong> shardIds) => FindRepairObstacle(shardIds) is { } obstacle
-        ? $"no spare worker, but one would repair nothing: {obstacle}"
-        : "no spare worker: a dead replica can be replaced only after you add a worker";
+    // Every active shard counts, because even an unwritten one is expected to get writes before it needs a repair.
+    private bool MayGetEmptyReplicasLater(IEnumerable<ulong> shardIds) =>
+        newReplicasMayStartEmpty && GetActiveShards(shardIds).Any();
+
+    // Skips unknown ids, and shards that are retiring or forming.
+    private IEnumerable<Shard> GetActiveShards(IEnumerable<ulong> shardIds) =>
+        shardIds.Select(snapshot.FindShard).OfType<Shard>().Where(HealthContext.ShouldCheck);
+
+    private static string JoinWithBut(string advice, string? obstacle) =>
+        obstacle is null ? advice : $"{advice}. But {obstacle}";
 
     private static bool TakesReplicasWithoutFullSnapshots(Worker worker) =>
         worker is { HasFullSnapshots: false, IsSearchOnly: false, IsRetired: false };

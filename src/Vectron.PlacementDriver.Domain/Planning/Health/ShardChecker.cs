@@ -22,7 +22,7 @@ internal abstract class ShardChecker : Checker
     /// <param name="shardIds">The shards that violate the rule, in ascending order. Never empty.</param>
     public abstract Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds);
 
-    /// <summary>Plans the move that fixes a shard.</summary>
+    /// <summary>Adds the move that fixes a shard to the plan.</summary>
     /// <returns>Why no move can start now; null if a move was planned or none is needed.</returns>
     public virtual Wait? PlanFix(MovePlanning planning, Shard shard) => null;
 
@@ -39,7 +39,9 @@ internal abstract class ShardChecker : Checker
             }
 
             planning.Budget.CountStep();
-            PlanFix(planning, shard);
+
+            // Only explanations and health reports need to know why a shard waits.
+            _ = PlanFix(planning, shard);
         }
     }
 

@@ -8,17 +8,17 @@ namespace Vectron.PlacementDriver.Domain.Health;
 /// Replica counts for one shard. <see cref="ReplicaPermissionTable"/> decides which replicas each count includes.
 /// </summary>
 /// <param name="Shard">The shard.</param>
-/// <param name="LiveCount">Replicas that count towards the majority.</param>
-/// <param name="UsableCount">Replicas that count towards the replication factor.</param>
+/// <param name="LiveCount">Replicas that run. They count towards the majority.</param>
+/// <param name="UsableCount">
+/// Live replicas that have caught up, have a complete copy, and answer calls. They count towards the replication
+/// factor.
+/// </param>
 /// <param name="CompleteCount">
-/// Live replicas that have caught up, and whose copy is <see cref="CopyHealth.Complete"/>. Unlike the usable replicas,
-/// they include hung ones.
+/// Live replicas that have caught up and have a complete copy, whether or not they answer calls.
 /// </param>
-/// <param name="UnverifiedCount">
-/// Replicas whose copy is late or has a gap: they may have caught up from a Raft snapshot without vectors.
-/// </param>
+/// <param name="UnverifiedCount">Copies that are late or have a gap, so that they may lack vectors.</param>
 /// <param name="UnprovenCount">
-/// Replicas whose copy is only in doubt, because they once seemed far behind. Such a copy still counts as complete.
+/// Copies that are in doubt, but still complete. Despite the name, unverified and incomplete copies are not included.
 /// </param>
 /// <param name="HasLeader">Whether the shard's leader is serving, and the shard is not <see cref="Shard.Leaderless"/>.</param>
 public readonly record struct ShardTally(
@@ -65,11 +65,11 @@ public readonly record struct ShardTally(
     /// <summary>Counts the replicas of a shard.</summary>
     public static ShardTally Of(IPlacementState state, Shard shard)
     {
-        var live = 0;
-        var usable = 0;
-        var liveAndComplete = 0;
-        var unverified = 0;
-        var unproven = 0;
+        var liveCount = 0;
+        var usableCount = 0;
+        var completeCount = 0;
+        var unverifiedCount = 0;
+        var inDoubtCount = 0;
         var pendingMemberId = FindPendingMember(shard);
         foreach (var replica in state.GetReplicas(shard))
         {
@@ -78,46 +78,47 @@ public readonly record struct ShardTally(
                 continue;
             }
 
-            var replicaHealth = GetCountedHealth(replica);
-            var copyHealth = replica.Copy;
-            var isLive = replicaHealth.Allows(Permission.Vote);
-            var hasCompleteCopy = copyHealth.Allows(Permission.Redundancy);
-            var isUsable = replicaHealth.Allows(Permission.Redundancy) && hasCompleteCopy;
-            var isLiveAndComplete = isLive && replicaHealth != ReplicaHealth.CatchingUp && hasCompleteCopy;
-            var isUnverified = copyHealth == CopyHealth.Unverified;
-            var isOnlyInDoubt = replica is { IsProven: false, IsComplete: true };
+            var health = GetCountedHealth(replica);
+            var isLive = health.Allows(Permission.Vote);
+            var isLiveAndCaughtUp = isLive && health != ReplicaHealth.CatchingUp;
+            var isCaughtUpAndAnswering = health.Allows(Permission.Redundancy);
 
-            live += isLive ? 1 : 0;
-            usable += isUsable ? 1 : 0;
-            liveAndComplete += isLiveAndComplete ? 1 : 0;
-            unverified += isUnverified ? 1 : 0;
-            unproven += isOnlyInDoubt ? 1 : 0;
+            var copy = replica.Copy;
+            var hasCompleteCopy = copy.Allows(Permission.Redundancy);
+            var isInDoubt = replica is { IsProven: false, IsComplete: true };
+
+            liveCount += isLive ? 1 : 0;
+            usableCount += isCaughtUpAndAnswering && hasCompleteCopy ? 1 : 0;
+            completeCount += isLiveAndCaughtUp && hasCompleteCopy ? 1 : 0;
+            unverifiedCount += copy == CopyHealth.Unverified ? 1 : 0;
+            inDoubtCount += isInDoubt ? 1 : 0;
         }
 
-        return new ShardTally(shard, live, usable, liveAndComplete, unverified, unproven, state.HasLeader(shard));
+        return new ShardTally(
+            shard, liveCount, usableCount, completeCount, unverifiedCount, inDoubtCount, state.HasLeader(shard));
     }
 
     /// <summary>Describes the redundancy, such as "2 of 3 replicas".</summary>
     public string Describe() => InvariantText.Of($"{UsableCount} of {Shard.ReplicationFactor} replicas");
 
-    // A replica that is about to run does not count as stopped.
     private static ReplicaHealth GetCountedHealth(in Replica replica)
     {
-        var health = replica.Health;
-        if (health != ReplicaHealth.Stopped)
-        {
-            return health;
-        }
+        var reportedHealth = replica.Health;
+        return reportedHealth == ReplicaHealth.Stopped ? ReassessStoppedReplica(replica) : reportedHealth;
+    }
 
-        // ExpectedHealth assumes that a replica runs before its shard's first election, or if it claims to lead.
+    // The worker's last heartbeat did not list the replica. In two cases, the replica counts as running anyway.
+    private static ReplicaHealth ReassessStoppedReplica(in Replica replica)
+    {
+        // First case: the shard has never had a leader, or the replica claims to lead it.
         var expectedHealth = replica.ExpectedHealth;
-        var isAssumedToRun = expectedHealth != ReplicaHealth.Stopped;
-        if (isAssumedToRun)
+        var isExpectedToRun = expectedHealth != ReplicaHealth.Stopped;
+        if (isExpectedToRun)
         {
             return expectedHealth;
         }
 
-        // IsStarting covers the seconds after the first election, until the replica's own worker reports.
+        // Second case: the shard has just elected its first leader, and this worker's report is still to come.
         return replica.IsStarting ? ReplicaHealth.Live : ReplicaHealth.Stopped;
     }
 }

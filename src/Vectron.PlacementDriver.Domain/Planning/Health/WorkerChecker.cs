@@ -6,7 +6,8 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Health;
 
 /// <summary>
-/// Base class for checkers that examine one worker at a time. A violation is fixed by moving replicas off the worker.
+/// Base class for checkers that examine one worker at a time. By default, a checker only reports. To move replicas off
+/// the worker as well, it overrides <see cref="FindShardsToMove"/> and <see cref="PlanFix"/>.
 /// </summary>
 internal abstract class WorkerChecker : Checker
 {
@@ -38,7 +39,9 @@ internal abstract class WorkerChecker : Checker
                 if (scope is null || scope.Contains(shard.Id))
                 {
                     planning.Budget.CountStep();
-                    PlanFix(planning, worker, shard);
+
+                    // Only explanations and health reports need to know why a shard waits.
+                    _ = PlanFix(planning, worker, shard);
                 }
             }
         }

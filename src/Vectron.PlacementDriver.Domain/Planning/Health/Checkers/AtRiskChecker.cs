@@ -25,7 +25,7 @@ internal sealed class AtRiskChecker : ShardChecker
     {
         if (shardIds.All(id => context.Snapshot.Shards[id].ReplicationFactor == 2))
         {
-            return context.Advice.ForMoves(
+            return context.Advice.PrependRemedyIfUnmovable(
                 shardIds,
                 "run 'vectron-pd placement set' to raise the replication factor to 3: "
                     + "a shard with two replicas needs both for a majority");

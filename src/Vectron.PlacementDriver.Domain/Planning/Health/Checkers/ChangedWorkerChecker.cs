@@ -17,25 +17,26 @@ internal sealed class ChangedWorkerChecker : WorkerChecker
     public override Violation? Check(HealthContext context, Worker worker)
     {
         var snapshot = context.Snapshot;
-        var holdsMoves = WorkerChange.HoldsMoves(snapshot, worker);
+        var areMovesOnHold = WorkerChange.HoldsMoves(snapshot, worker);
 
-        // Every change is reported during the hold. A change of location is reported for one more day. The former
-        // location is null after that day, if only the size changed, or if the worker has moved back.
+        // A former location is recent until a day after the hold. A worker that has moved back has none.
         var formerLocation = worker.LastChange?.FindRecentFormerLocation(snapshot);
-        if (formerLocation is null && !holdsMoves)
+        var hasRecentlyRelocated = formerLocation is not null;
+        var shouldReport = areMovesOnHold || hasRecentlyRelocated;
+        if (!shouldReport)
         {
             return null;
         }
 
-        var change = formerLocation is null
-            ? "location or size"
-            : $"location from {WorkerChange.Describe(formerLocation)} to {WorkerChange.Describe(worker.Location)}";
+        var change = hasRecentlyRelocated
+            ? $"location from {WorkerChange.Describe(formerLocation!)} to {WorkerChange.Describe(worker.Location)}"
+            : "location or size";
         var violation = new Violation(
             Severity.Warning,
             $"{DescribeWorker(worker)} changed its {change}",
             "if that is a mistake, restart the worker with its former settings; "
                 + InvariantText.Of($"'vectron-pd history --worker {worker.Id}' shows them"));
-        if (!holdsMoves)
+        if (!areMovesOnHold)
         {
             return violation;
         }

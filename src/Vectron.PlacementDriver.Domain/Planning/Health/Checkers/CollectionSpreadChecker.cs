@@ -128,7 +128,7 @@ internal sealed class CollectionSpreadChecker : ClusterChecker
             + InvariantText.Of($"worker {fullest.Id} holds {spread.GetCount(fullest.Id)} of its replicas ")
             + InvariantText.Of($"although its share is {spread.GetShare(fullest.Id)}, ")
             + InvariantText.Of($"and worker {emptier.Id} holds {spread.GetCount(emptier.Id)}");
-        var advice = context.Advice.ForMoves(
+        var advice = context.Advice.PrependRemedyIfUnmovable(
             collection.Routes.ShardIds,
             "run 'vectron-pd rebalance', which evens this out or says why no replica can move");
         return new Violation(Severity.Warning, problem, advice);

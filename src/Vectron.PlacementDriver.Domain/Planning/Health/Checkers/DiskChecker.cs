@@ -37,7 +37,8 @@ internal sealed class DiskChecker : WorkerChecker
         return new Violation(
             Severity.Warning,
             InvariantText.Of($"the disk of {DescribeWorker(worker)} is {percent}% full, so it gets no new replicas"),
-            "give this worker a larger disk, or " + context.Advice.ForMoves(worker.Shards, advice),
+            "give this worker a larger disk, or "
+                + context.Advice.PrependRemedyIfUnmovable(worker.Shards, advice),
             DegradesCluster: worker.Load.DiskMilliPercent >= CriticalMilliPercent);
     }
 
@@ -51,12 +52,10 @@ internal sealed class DiskChecker : WorkerChecker
 
         // Large replicas are preferred, so that fewer have to move. Their sizes are calculated from vector counts.
         var preferredFirst = WorkerCopies.GetShards(planning.Snapshot, worker)
-            .OrderBy(shard => WouldLeaveNoSpareWorker(planning, shard)) // Shards that keep a spare worker go first.
+            .OrderByDescending(shard => KeepsSpareWorkerAfterMove(planning, shard))
             .ThenByDescending(shard => ReplicaSize.GetReportedBytes(planning.Snapshot, shard))
-            .ThenBy(shard => shard.LeaderId == worker.Id); // Followers go before leaders.
-
-        // The caller plans each move before it takes the next shard, and each move lowers the expected disk usage.
-        return preferredFirst.TakeWhile(_ => WillStayAboveHighWaterMark(planning, worker));
+            .ThenByDescending(shard => IsFollower(worker, shard));
+        return TakeUntilDiskHasRoom(planning, worker, preferredFirst);
     }
 
     public override Wait? PlanFix(MovePlanning planning, Worker worker, Shard shard)
@@ -71,12 +70,29 @@ internal sealed class DiskChecker : WorkerChecker
         return planning.AddReplicaOrWait(shard, MoveKind.Rebalance, worker.Id, reason);
     }
 
-    // The move itself uses up one spare worker as its target.
-    private static bool WouldLeaveNoSpareWorker(MovePlanning planning, Shard shard) =>
-        SpareWorkerDecider.CountSpareWorkers(planning.Context, shard) < 2;
-
     private static bool IsAboveHighWaterMark(PlacementSnapshot snapshot, Worker worker) =>
         !worker.IsDown && worker.Load.DiskMilliPercent >= snapshot.Settings.DiskHighWaterMilliPercent;
+
+    // The move itself uses up one spare worker as its target.
+    private static bool KeepsSpareWorkerAfterMove(MovePlanning planning, Shard shard) =>
+        SpareWorkerDecider.CountSpareWorkers(planning.Context, shard) >= 2;
+
+    private static bool IsFollower(Worker worker, Shard shard) => shard.LeaderId != worker.Id;
+
+    private static IEnumerable<Shard> TakeUntilDiskHasRoom(
+        MovePlanning planning, Worker worker, IEnumerable<Shard> shards)
+    {
+        foreach (var shard in shards)
+        {
+            if (!WillStayAboveHighWaterMark(planning, worker))
+            {
+                yield break;
+            }
+
+            // The caller now plans this shard's move, which lowers the expected disk usage.
+            yield return shard;
+        }
+    }
 
     // Workers report no disk usage per replica, so each replica is assumed to free an equal share of the disk.
     private static bool WillStayAboveHighWaterMark(MovePlanning planning, Worker worker)

@@ -29,7 +29,7 @@ internal sealed class DrainChecker : WorkerChecker
         return new Violation(
             Severity.Warning,
             $"{DescribeWorker(worker)} is draining and still holds {Plural.Of(replicaCount, "replica")}",
-            "keep it running; " + context.Advice.ForMoves(worker.Shards, "wait until it is empty")
+            "keep it running; " + context.Advice.PrependRemedyIfUnmovable(worker.Shards, "wait until it is empty")
                 + InvariantText.Of($". To stop the drain, run 'vectron-pd worker undrain {worker.Id}'"));
     }
 

@@ -17,7 +17,7 @@ internal sealed class EmptySnapshotChecker : ShardChecker
 
     public override bool IsViolated(HealthContext context, in ShardTally tally)
     {
-        var snapshot = context.Snapshot;
+        var state = context.Snapshot;
         var shard = tally.Shard;
         var hasHadLeader = shard.Bootstrapped;
         if (!hasHadLeader)
@@ -26,8 +26,8 @@ internal sealed class EmptySnapshotChecker : ShardChecker
         }
 
         // Warn about a shard whose replicas cannot move, unless the next election will solve that.
-        var cannotMove = CopyRule.NewReplicaMayBeEmpty(snapshot, shard) || KeepsDeadReplica(snapshot, tally);
-        return cannotMove && !NeedsOnlyAnElection(snapshot, shard);
+        var cannotMove = CopyRule.NewReplicaMayBeEmpty(state, shard) || KeepsDeadReplica(state, tally);
+        return cannotMove && !NeedsOnlyAnElection(state, shard);
     }
 
     // Shard listings omit this violation.
@@ -40,32 +40,38 @@ internal sealed class EmptySnapshotChecker : ShardChecker
         "use workers that announce full_snapshots; once all do, run 'vectron-pd scrub --all'");
 
     // A dead replica is kept if its copy may still be needed and its replacement might be empty.
-    private static bool KeepsDeadReplica(PlacementSnapshot snapshot, in ShardTally tally) =>
-        tally.LiveCount < tally.Shard.Replicas.Length && snapshot.GetReplicas(tally.Shard).Any(IsDeadButKept);
+    private static bool KeepsDeadReplica(PlacementSnapshot state, in ShardTally tally) =>
+        tally.LiveCount < tally.Shard.Replicas.Length && state.GetReplicas(tally.Shard).Any(IsDeadButKept);
 
     private static bool IsDeadButKept(Replica replica) =>
         replica.IsDead && CopyRule.IsKeptWhileSilent(replica.State, replica.Shard, replica.WorkerId);
 
-    // The leader sends the snapshot, so a missing leader alone can make a new replica look unsafe. That is temporary if
-    // every other replica could send all vectors once it is elected. Other checks report the missing leader.
-    private static bool NeedsOnlyAnElection(PlacementSnapshot snapshot, Shard shard)
+    // The leader sends the Raft snapshot. Without a live leader, nobody is known to send all vectors, so a new replica
+    // may count as empty. An election ends that if every candidate can send them.
+    // Other checks report the missing leader.
+    private static bool NeedsOnlyAnElection(PlacementSnapshot state, Shard shard)
     {
-        if (snapshot.IsLive(shard, shard.LeaderId))
+        if (state.IsLive(shard, shard.LeaderId))
         {
             return false;
         }
 
+        var hasCandidate = shard.Replicas.Length > 1;
+        return hasCandidate && CanEveryCandidateSendAllVectors(state, shard);
+    }
+
+    private static bool CanEveryCandidateSendAllVectors(PlacementSnapshot state, Shard shard)
+    {
         foreach (var workerId in shard.Replicas)
         {
             // LeaderId may still name the old leader, which is no longer live.
             var isCandidate = workerId != shard.LeaderId;
-            if (isCandidate && !CopyProof.CanSendAllVectors(snapshot, shard, workerId))
+            if (isCandidate && !CopyProof.CanSendAllVectors(state, shard, workerId))
             {
                 return false;
             }
         }
 
-        var hasCandidate = shard.Replicas.Length > 1;
-        return hasCandidate;
+        return true;
     }
 }

@@ -41,13 +41,19 @@ internal sealed class ForeignDiskChecker : WorkerChecker
             return $"if it got the shard after the backup, end the freeze; if not, {WrongDisk}";
         }
 
-        // The migration guide covers an extra replica of an imported shard, and has the operator restart the worker.
-        // That advice does not fit a shard that this driver does not know: the worker would not start it again.
-        if (WorkerChange.IsAsImported(worker) && snapshot.FindShard(worker.StrangeShardId) is not null)
+        if (MayHaveGotReplicaFromOldDriver(snapshot, worker))
         {
             return $"if the old driver added that replica after the import, see docs/migration.md; if not, {WrongDisk}";
         }
 
         return WrongDisk;
+    }
+
+    // This driver must know the shard. The migration guide has the operator restart the worker, and after a restart
+    // the worker starts only known shards.
+    private static bool MayHaveGotReplicaFromOldDriver(PlacementSnapshot snapshot, Worker worker)
+    {
+        var isUnchangedSinceImport = WorkerChange.IsAsImported(worker);
+        return isUnchangedSinceImport && snapshot.FindShard(worker.StrangeShardId) is not null;
     }
 }

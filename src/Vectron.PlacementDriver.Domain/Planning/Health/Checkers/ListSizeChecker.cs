@@ -20,7 +20,8 @@ internal sealed class ListSizeChecker : ClusterChecker
                 $"no assignment list can be delivered to {Wording.FormatWorkers(workerIds)}, "
                     + "because such a list would be longer than the 4 MiB that clients accept",
                 "delete collections and lower shards_per_collection for new ones, or "
-                    + context.Advice.ForMoves(context.Snapshot.Shards.Keys, "add workers to take over some shards"));
+                    + context.Advice.PrependRemedyIfUnmovable(
+                        context.Snapshot.Shards.Keys, "add workers to take over some shards"));
         }
     }
 }

@@ -9,29 +9,34 @@ internal sealed class OutsiderChecker : ShardChecker
 
     public override bool DegradesCluster => true;
 
-    // A shard is reported only if some other replica names a leader. If no replica does, the heartbeats do not show
-    // which replica is at fault.
     public override bool IsViolated(HealthContext context, in ShardTally tally)
     {
-        if (tally.Shard.Outsiders is null)
+        var hasOutsider = tally.Shard.Outsiders is not null;
+        if (!hasOutsider)
         {
             return false;
         }
 
+        // During an election, a replica is briefly an outsider. It stays outside if that lasts longer.
         var replicas = context.Snapshot.GetReplicas(tally.Shard);
-        return replicas.Any(replica => replica.StaysOutside) && replicas.Any(replica => replica.TakesPart);
+        var hasLastingOutsider = replicas.Any(replica => replica.StaysOutside);
+
+        // Another replica must take part. If none does, the heartbeats do not show which replica is at fault.
+        return hasLastingOutsider && replicas.Any(replica => replica.TakesPart);
     }
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally) =>
-        $"{FormatWhoStays(snapshot, [tally.Shard.Id])} outside the group";
+        DescribeOutsiders(snapshot, [tally.Shard.Id]);
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
-        $"{FormatWhoStays(context.Snapshot, shardIds)} outside the group of {Wording.FormatShards(shardIds)}: "
+        $"{DescribeOutsiders(context.Snapshot, shardIds)} of {Wording.FormatShards(shardIds)}: "
             + "a replica that names no leader neither votes nor serves",
-        "after a restart, wait until the worker has opened its shards; otherwise check that it and the other workers reach each other at their raft addresses");
+        "after a restart, wait until the worker has opened its shards; "
+            + "otherwise check that it and the other workers reach each other at their raft addresses");
 
-    private static string FormatWhoStays(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
+    // For example: "worker 3 stays outside the group".
+    private static string DescribeOutsiders(PlacementSnapshot snapshot, IReadOnlyList<ulong> shardIds)
     {
         ulong[] workerIds =
         [
@@ -42,6 +47,6 @@ internal sealed class OutsiderChecker : ShardChecker
                 .Order(),
         ];
         var verb = workerIds.Length == 1 ? "stays" : "stay";
-        return $"{Wording.FormatWorkers(workerIds)} {verb}";
+        return $"{Wording.FormatWorkers(workerIds)} {verb} outside the group";
     }
 }

@@ -36,23 +36,24 @@ internal sealed class PlacementRuleChecker : ShardChecker
         Severity.Warning,
         $"{Wording.FormatShards(shardIds, "has", "have")} a replica on a worker that the collection's rules forbid",
         "change the rules with 'vectron-pd placement set', or "
-            + context.Advice.ForMoves(shardIds, "add workers that satisfy the rules"));
+            + context.Advice.PrependRemedyIfUnmovable(shardIds, "add workers that satisfy the rules"));
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard)
     {
-        if (planning.CheckIdleAndFullyLive(shard) is { } notReady)
+        if (planning.CheckIdleAndFullyLive(shard) is { } waitUntilReady)
         {
-            return notReady;
+            return waitUntilReady;
         }
 
+        // A shard makes only one move at a time, so stop at the first replica that can move.
         Wait? firstWait = null;
         foreach (var (workerId, unmetRequirement) in FindViolatingReplicas(planning.Snapshot, shard))
         {
             var reason = MessageCode.PlanLack.With(workerId, unmetRequirement);
             var wait = planning.AddReplicaOrWait(shard, MoveKind.Rule, workerId, reason);
-            if (wait is null)
+            var isMovePlanned = wait is null;
+            if (isMovePlanned)
             {
-                // The move is planned, and a shard makes only one move at a time.
                 return null;
             }
 
@@ -62,11 +63,22 @@ internal sealed class PlacementRuleChecker : ShardChecker
         return firstWait;
     }
 
-    // The caller plans each move before it takes the next shard, so TakeWhile stops once those moves reach the limit.
-    protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning) => planning.Snapshot.Collections.Values
-        .Where(collection => !collection.Placement.IsUnrestricted)
-        .SelectMany(collection => FindViolatingShards(planning, collection))
-        .TakeWhile(_ => !planning.IsLimitReachedFor(MoveKind.Rule));
+    protected override IEnumerable<Shard> FindShardsToFix(MovePlanning planning)
+    {
+        var violatingShards = planning.Snapshot.Collections.Values
+            .Where(collection => !collection.Placement.IsUnrestricted)
+            .SelectMany(collection => FindViolatingShards(planning, collection));
+        foreach (var shard in violatingShards)
+        {
+            if (planning.IsLimitReachedFor(MoveKind.Rule))
+            {
+                yield break;
+            }
+
+            // The caller now plans this shard's move, which counts towards the limit.
+            yield return shard;
+        }
+    }
 
     private static IEnumerable<Shard> FindViolatingShards(MovePlanning planning, Collection collection) =>
         collection.Routes.ShardIds

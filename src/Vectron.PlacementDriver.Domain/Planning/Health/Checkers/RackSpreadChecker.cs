@@ -18,16 +18,17 @@ internal sealed class RackSpreadChecker : SpreadChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
         $"{Wording.FormatShards(shardIds, "has", "have")} too many replicas in one rack",
-        context.Advice.ForMoves(shardIds, "add workers to the other racks; former members cannot rejoin a shard"));
+        context.Advice.PrependRemedyIfUnmovable(
+            shardIds, "add workers to the other racks; former members cannot rejoin a shard"));
 
     // If each zone has only one rack, this check is skipped, because it would only duplicate ZoneSpreadChecker.
-    protected override bool HasEnoughLocations(Topology workers) => workers.RackCount > workers.ZoneCount;
+    protected override bool HasEnoughLocations(Topology topology) => topology.RackCount > topology.ZoneCount;
 
-    protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated) =>
-        colocated.InRack > 1;
+    protected override bool IsCrowded(Shard shard, Topology topology, int replicasInZone, int replicasInRack) =>
+        replicasInRack > 1;
 
-    // A replica's neighbours are the shard's other replicas in its zone or rack. The limit is exclusive, so the move
-    // must leave the replica with fewer neighbours than it has now.
+    // A replica's neighbours are the shard's other replicas in its zone or rack. Any improvement will do: fewer
+    // neighbours in the zone, or equally many in the zone and fewer in the rack.
     protected override (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours) => neighbours;
 
     protected override CodedMessage DescribeMoveReason(

@@ -64,7 +64,7 @@ internal sealed class RedundancyChecker : ShardChecker
             return new Wait(WaitReason.NeedsOperator, shard);
         }
 
-        if (WouldStopAtTwoVoters(planning, shard))
+        if (LacksWorkerOnlyForThirdReplica(planning, shard))
         {
             return new Wait(WaitReason.SecondVoterAlone, shard);
         }
@@ -84,9 +84,9 @@ internal sealed class RedundancyChecker : ShardChecker
         return RepairableShards.FindByUrgency(planning).Concat(shardsToFillUp);
     }
 
-    // A shard with one replica gets a second replica only if there is also a worker for a third. A group of two stops
+    // A shard with one replica gets a second replica only if there is also a worker for a third. A group of two fails
     // when either member fails, and the survivor cannot remove the failed member.
-    private static bool WouldStopAtTwoVoters(MovePlanning planning, Shard shard)
+    private static bool LacksWorkerOnlyForThirdReplica(MovePlanning planning, Shard shard)
     {
         var needsSecondAndThird = shard is { Replicas.Length: 1, ReplicationFactor: > 2 };
         if (!needsSecondAndThird || planning.Snapshot.FeatureLevel < FeatureLevels.FirstPlacement)
@@ -98,11 +98,12 @@ internal sealed class RedundancyChecker : ShardChecker
             .Where(worker => planning.Evaluate(worker, shard, MoveKind.FillUp, sourceId: 0) != Verdict.No);
         if (!targets.Any())
         {
-            // Without any target, the shard stays at one voter. AddReplicaOrWait reports the missing target.
+            // There is no worker for the second replica either. AddReplicaOrWait reports that.
             return false;
         }
 
-        var hasTwoReliableTargets = targets.Where(worker => !worker.IsSuspect).Take(2).Count() == 2;
-        return !hasTwoReliableTargets;
+        // A suspect worker has probably crashed, so the shard must not count on it.
+        var reliableTargets = targets.Where(worker => !worker.IsSuspect);
+        return reliableTargets.Take(2).Count() < 2;
     }
 }

@@ -20,7 +20,7 @@ internal sealed class RepairHeadroomChecker : ClusterChecker
                 InvariantText.Of($"each shard needs {maxReplicationFactor} replicas ")
                     + InvariantText.Of($"and there are only {maxReplicationFactor} healthy workers, ")
                     + "so no worker is left for a repair",
-                context.Advice.ForRepairs(context.Snapshot.Shards.Keys, "add at least one worker"));
+                context.Advice.PrependRemedy(context.Snapshot.Shards.Keys, "add at least one worker"));
         }
     }
 }

@@ -10,11 +10,13 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// <summary>Finds the shards that have a dead replica which may be replaced.</summary>
 internal static class RepairableShards
 {
-    // Two live replicas out of three is the most urgent case that can be repaired. Shards with fewer are yielded too,
-    // and the caller finds that they have no majority.
-    private const int MostUrgentLiveCount = 2;
+    // With so few live replicas, a group of three is about to lose its majority, or has lost it already.
+    private const int MaxUrgentLiveCount = 2;
 
-    /// <summary>Yields the repairable shards, starting with those that have the fewest live replicas.</summary>
+    /// <summary>
+    /// Yields the urgent shards as the scan finds them, and then the other repairable shards, starting with those that
+    /// have the fewest live replicas.
+    /// </summary>
     public static IEnumerable<Shard> FindByUrgency(MovePlanning planning)
     {
         var snapshot = planning.Snapshot;
@@ -23,7 +25,7 @@ internal static class RepairableShards
         foreach (var shard in WorkerCopies.GetShardsToScan(snapshot, [.. failing]))
         {
             var (liveCount, isRepairable) = ExamineReplicas(snapshot, shard);
-            if (isRepairable && liveCount <= MostUrgentLiveCount)
+            if (isRepairable && liveCount <= MaxUrgentLiveCount)
             {
                 // The caller stops when its plan is full, so yielding now saves most of the scan after a zone fails.
                 yield return shard;
@@ -34,7 +36,7 @@ internal static class RepairableShards
             }
             else if (liveCount < shard.Replicas.Length)
             {
-                // The shard cannot be repaired now, but examining it counts towards the cost of the plan.
+                // The caller counts a step for each yielded shard. This damaged shard is not yielded, so count it here.
                 planning.Budget.CountStep();
             }
         }

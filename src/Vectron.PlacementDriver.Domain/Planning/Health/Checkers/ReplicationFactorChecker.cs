@@ -12,7 +12,7 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
     public override IEnumerable<Violation> Check(HealthContext context)
     {
         var snapshot = context.Snapshot;
-        var workerCount = context.HealthyStorageWorkerCount;
+        var healthyWorkerCount = context.HealthyStorageWorkerCount;
         var maxReplicationFactor = snapshot.Collections.Values
             .Select(collection => collection.ReplicationFactor)
             .Append(snapshot.Settings.ReplicationFactor)
@@ -24,17 +24,17 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
                 $"no worker is registered: {LostState.Problem}",
                 $"{LostState.Advice}; if they are meant for another cluster, correct their driver addresses");
         }
-        else if (workerCount < maxReplicationFactor)
+        else if (healthyWorkerCount < maxReplicationFactor)
         {
             yield return new Violation(
                 Severity.Error,
                 $"shards should have {Plural.Of(maxReplicationFactor, "replica")}, "
-                    + $"but the cluster has {Plural.Of(workerCount, "healthy worker")} that can hold replicas",
-                GetAdvice(snapshot, context.Advice, workerCount));
+                    + $"but the cluster has {Plural.Of(healthyWorkerCount, "healthy worker")} that can hold replicas",
+                GetAdvice(snapshot, context.Advice, healthyWorkerCount));
         }
     }
 
-    private static string GetAdvice(PlacementSnapshot snapshot, ReplicaAdvice advice, int workerCount)
+    private static string GetAdvice(PlacementSnapshot snapshot, ReplicaAdvice adviser, int healthyWorkerCount)
     {
         if (snapshot.Workers.Count == 0)
         {
@@ -42,43 +42,48 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
         }
 
         // A lower replication factor is not advised during an outage, because lowering it deletes copies for good.
-        var isOutage = workerCount == 0 || snapshot.Workers.Values.Any(IsMissingWithReplicas);
+        var isOutage = healthyWorkerCount == 0 || snapshot.Workers.Values.Any(IsMissingWithReplicas);
         if (isOutage)
         {
-            var wouldNewReplicasBeComplete = advice.FindRepairObstacle(snapshot.Shards.Keys) is null;
-            return wouldNewReplicasBeComplete
+            return adviser.WouldNewReplicasBeComplete(snapshot.Shards.Keys)
                 ? "bring the missing workers back, or start more"
                 : "bring the missing workers back";
         }
 
         // Basic workers should use a single replica, because they crash when they must send a snapshot to another.
-        if (advice.IsAnyPinnedByBasicWorker(snapshot.Shards.Keys))
+        if (adviser.IsAnyBlockedByBasicWorker(snapshot.Shards.Keys))
         {
-            return $"{AdviseLowering(snapshot, workerCount, factor: 1)}; {ReplicaAdvice.SeeBasicManual}";
+            var loweringToOne = AdviseLowering(snapshot, healthyWorkerCount, suggestedFactor: 1);
+            return $"{loweringToOne}; {ReplicaAdvice.SeeBasicManual}";
         }
 
         // An even factor survives no more failures than the odd factor below it.
-        var oddFactor = int.IsOddInteger(workerCount) ? workerCount : workerCount - 1;
-        var lowering = AdviseLowering(snapshot, workerCount, oddFactor);
-        return advice.ForNewReplicas(snapshot.Shards.Keys, $"start more workers, or {lowering}");
+        var oddFactor = int.IsOddInteger(healthyWorkerCount) ? healthyWorkerCount : healthyWorkerCount - 1;
+        var lowering = AdviseLowering(snapshot, healthyWorkerCount, oddFactor);
+        return adviser.ForNewReplicas(snapshot.Shards.Keys, $"start more workers, or {lowering}");
     }
 
     private static bool IsMissingWithReplicas(Worker worker) =>
         worker is { Healthy: false, IsRetired: false, Shards.IsEmpty: false };
 
-    private static string AdviseLowering(PlacementSnapshot snapshot, int workerCount, int factor)
+    // Lists the commands that lower every replication factor which exceeds the number of healthy workers.
+    private static string AdviseLowering(PlacementSnapshot snapshot, int healthyWorkerCount, int suggestedFactor)
     {
         var steps = new List<string>();
-        if (snapshot.Settings.ReplicationFactor > workerCount)
+        if (snapshot.Settings.ReplicationFactor > healthyWorkerCount)
         {
-            steps.Add(InvariantText.Of($"'vectron-pd settings set replication_factor={factor}' for new collections"));
+            var command = InvariantText.Of($"'vectron-pd settings set replication_factor={suggestedFactor}'");
+            steps.Add($"{command} for new collections");
         }
 
         // The setting applies only to new collections, so existing collections need their own command.
-        var collections = snapshot.Collections.Values.Where(each => each.ReplicationFactor > workerCount).ToArray();
+        var collections = snapshot.Collections.Values
+            .Where(collection => collection.ReplicationFactor > healthyWorkerCount)
+            .ToArray();
         if (collections.Length > 0)
         {
-            var command = InvariantText.Of($"'vectron-pd placement set COLLECTION --replication-factor {factor}'");
+            var command = InvariantText.Of(
+                $"'vectron-pd placement set COLLECTION --replication-factor {suggestedFactor}'");
             var others = collections.Length == 1 ? "" : $" and {Plural.Of(collections.Length - 1, "other")}";
             steps.Add($"{command} for {QuotedText.Of(collections[0].Name)}{others}");
         }

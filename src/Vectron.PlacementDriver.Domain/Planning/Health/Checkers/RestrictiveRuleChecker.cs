@@ -49,7 +49,8 @@ internal sealed class RestrictiveRuleChecker : ClusterChecker
                     Severity.Error,
                     $"collection {QuotedText.Of(collection.Name)} cannot be repaired: {problem}",
                     "correct the rules with 'vectron-pd placement set', or "
-                        + context.Advice.ForMoves(collection.Routes.ShardIds, "add workers that satisfy them"));
+                        + context.Advice.PrependRemedyIfUnmovable(
+                            collection.Routes.ShardIds, "add workers that satisfy them"));
             }
         }
     }

@@ -28,15 +28,9 @@ internal sealed class RetiredWorkerChecker : WorkerChecker
         return new Violation(Severity.Warning, problem, advice);
     }
 
-    private static string AdviseRepair(HealthContext context, Worker worker)
-    {
-        if (context.Advice.IsAnyPinnedByBasicWorker(worker.Shards))
-        {
-            // Basic workers block a repair, so the remedy comes first: "first use workers that report members ...".
-            return context.Advice.ForRepairs(worker.Shards, RepairAdvice);
-        }
-
-        // ForLostDisk appends any other obstacle: "... But without full_snapshots, new replicas start empty".
-        return context.Advice.ForLostDisk(worker, RepairAdvice);
-    }
+    // If a basic worker blocks the repair, the operator must deal with that first. Other obstacles are only mentioned.
+    private static string AdviseRepair(HealthContext context, Worker worker) =>
+        context.Advice.IsAnyBlockedByBasicWorker(worker.Shards)
+            ? context.Advice.PrependRemedy(worker.Shards, RepairAdvice)
+            : context.Advice.AppendObstacle(worker, RepairAdvice);
 }

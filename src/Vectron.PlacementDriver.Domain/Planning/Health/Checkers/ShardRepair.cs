@@ -9,7 +9,7 @@ namespace Vectron.PlacementDriver.Domain.Health.Checkers;
 /// <summary>Plans the move that removes or replaces one dead replica of a shard.</summary>
 internal static class ShardRepair
 {
-    /// <summary>Among the replicas that are not live, repairs the first that may be removed.</summary>
+    /// <summary>For a shard whose replicas are not all live, repairs the first replica that may be removed.</summary>
     /// <returns>Why no move can start now; null if a move was planned.</returns>
     public static Wait? Plan(MovePlanning planning, Shard shard, int liveCount)
     {
@@ -36,7 +36,9 @@ internal static class ShardRepair
                 continue;
             }
 
+            // The replica is really dead. It counts as such even if it has to be kept.
             deadCount++;
+
             if (FindReasonToKeepDeadReplica(planning.Snapshot, shard, workerId) is { } reasonToKeep)
             {
                 firstWait ??= new Wait(reasonToKeep, shard, workerId);
@@ -73,7 +75,7 @@ internal static class ShardRepair
         var explanation = MessageCode.PlanDeadReplica.With(sourceId, liveCount, shard.Replicas.Length);
         if (deadCount > 1)
         {
-            // No replica is added while another one is dead too. So only the last dead replica is replaced.
+            // Dead replicas are removed until only one is left. A later plan replaces that one.
             var reason = MessageCode.PlanMoreDead.With(explanation, deadCount);
             return planning.RemoveReplicaOrWait(shard, MoveKind.Repair, sourceId, reason);
         }

@@ -37,6 +37,6 @@ internal sealed class SpareChecker : ShardChecker
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds) => new(
         Severity.Warning,
         $"{Wording.FormatShards(shardIds, "has", "have")} {context.Advice.DescribeNoSpare(shardIds)}",
-        context.Advice.ForRepairs(shardIds, "add a worker: former members of a shard cannot rejoin it; "
+        context.Advice.PrependRemedy(shardIds, "add a worker: former members of a shard cannot rejoin it; "
             + "with reserve_spare_worker=1, balancing keeps one spare worker for each shard"));
 }

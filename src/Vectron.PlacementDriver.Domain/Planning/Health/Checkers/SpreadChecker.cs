@@ -25,7 +25,7 @@ internal abstract class SpreadChecker : ShardChecker
 
     // Crowding is a violation only if one of the crowded replicas has a better place to go.
     public override bool IsViolated(HealthContext context, in ShardTally tally) =>
-        HasCrowdedLocation(context, tally.Shard) && FindPossibleSources(context, tally.Shard).Any();
+        IsShardCrowded(context, tally.Shard) && FindSourcesWithBetterPlace(context, tally.Shard).Any();
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard)
     {
@@ -47,8 +47,9 @@ internal abstract class SpreadChecker : ShardChecker
             return [];
         }
 
-        var possibleTargets = planning.Health.GetMatchingWorkers(CollectionPlacement.Anywhere).Eligible;
-        if (!HasEnoughLocations(possibleTargets))
+        // Only eligible workers can be targets, so there is nothing to plan if they span too few locations.
+        var eligibleTopology = planning.Health.GetMatchingWorkers(CollectionPlacement.Anywhere).Eligible;
+        if (!HasEnoughLocations(eligibleTopology))
         {
             return [];
         }
@@ -61,20 +62,18 @@ internal abstract class SpreadChecker : ShardChecker
             .Where(shard => CanImproveSpread(planning, shard));
     }
 
-    /// <summary>Whether the workers span enough zones or racks for this check to apply.</summary>
-    protected abstract bool HasEnoughLocations(Topology workers);
+    /// <summary>Whether there are enough zones or racks for this check to apply.</summary>
+    protected abstract bool HasEnoughLocations(Topology topology);
 
-    /// <summary>Whether too many replicas of a shard share a zone or rack.</summary>
-    /// <param name="shard">The shard.</param>
-    /// <param name="workers">The zones and racks of the workers that satisfy the collection's rules.</param>
-    /// <param name="colocated">How many of the shard's replicas share a zone, and how many share a named rack.</param>
-    protected abstract bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated);
+    /// <summary>Whether a place with so many of the shard's replicas in its zone and its rack is crowded.</summary>
+    protected abstract bool IsCrowded(Shard shard, Topology topology, int replicasInZone, int replicasInRack);
 
     /// <summary>
-    /// After a move, the replica must have fewer neighbours than this limit. The counts in the zone are compared first,
-    /// and those in the rack only break a tie: (1, 1) is below (2, 0), and (2, 0) is below (2, 1).
+    /// Defines a better place for a replica: a place where it has fewer neighbours than the returned limit. The zone
+    /// counts decide, and the rack counts only break a tie. A subclass can thus accept another rack of an equally
+    /// crowded zone, or insist on a less crowded zone.
     /// </summary>
-    /// <param name="neighbours">How many neighbours the replica has before the move.</param>
+    /// <param name="neighbours">How many neighbours the replica has now.</param>
     protected abstract (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours);
 
     /// <summary>The reason for moving a replica away from a location.</summary>
@@ -86,23 +85,14 @@ internal abstract class SpreadChecker : ShardChecker
 
     private bool CanImproveSpread(MovePlanning planning, Shard shard) =>
         HealthContext.ShouldCheck(shard)
-        && HasCrowdedLocation(planning.Health, shard)
+        && IsShardCrowded(planning.Health, shard)
         && planning.CanCopySafely(shard.Id)
-        && FindPossibleSources(planning.Health, shard).Any();
+        && FindSourcesWithBetterPlace(planning.Health, shard).Any();
 
-    // The criteria are compared in order. A higher number wins, and true wins over false.
-    private Worker ChooseSource(MovePlanning planning, Shard shard) =>
-        FindPossibleSources(planning.Health, shard).MaxBy(worker => (
-            Neighbours: Topology.CountNeighbours(planning.Snapshot, shard, worker.Location, worker.Id),
-            ReplicaCount: planning.Context.InFlight.GetProjectedReplicaCount(worker),
-            IsFollower: worker.Id != shard.LeaderId,
-            worker.Id))!;
-
-    // Tests the shard as a whole, by its fullest zone and rack.
-    private bool HasCrowdedLocation(HealthContext context, Shard shard)
+    private bool IsShardCrowded(HealthContext context, Shard shard)
     {
-        // Zones and racks count even if their workers are down, draining or full. So a violation can be reported
-        // although its move has to wait for an eligible target.
+        // The known workers include those that are down, draining or full. So a violation can be reported although its
+        // move has to wait for an eligible target.
         var topology = context.GetMatchingWorkers(shard).Known;
         if (!HasEnoughLocations(topology))
         {
@@ -115,11 +105,12 @@ internal abstract class SpreadChecker : ShardChecker
             return false;
         }
 
-        return IsCrowded(shard, topology, Topology.CountMaxColocated(context.Snapshot, shard));
+        var (replicasInFullestZone, replicasInFullestRack) = Topology.CountMaxColocated(context.Snapshot, shard);
+        return IsCrowded(shard, topology, replicasInFullestZone, replicasInFullestRack);
     }
 
-    // Tests each replica: its worker is a possible source if its own location is crowded, and a better one exists.
-    private IEnumerable<Worker> FindPossibleSources(HealthContext context, Shard shard)
+    // Yields the worker of each replica that is in a crowded place and has a better place to go.
+    private IEnumerable<Worker> FindSourcesWithBetterPlace(HealthContext context, Shard shard)
     {
         var topology = context.GetMatchingWorkers(shard).Known;
         foreach (var id in shard.Replicas)
@@ -130,7 +121,7 @@ internal abstract class SpreadChecker : ShardChecker
 
             // A worker that names no rack counts as alone in its rack.
             var replicasInRack = worker.Location.Rack.Length == 0 ? 1 : neighbours.InRack + 1;
-            if (!IsCrowded(shard, topology, (replicasInZone, replicasInRack)))
+            if (!IsCrowded(shard, topology, replicasInZone, replicasInRack))
             {
                 continue;
             }
@@ -141,4 +132,12 @@ internal abstract class SpreadChecker : ShardChecker
             }
         }
     }
+
+    // The criteria are compared in order. A higher number wins, and true wins over false.
+    private Worker ChooseSource(MovePlanning planning, Shard shard) =>
+        FindSourcesWithBetterPlace(planning.Health, shard).MaxBy(worker => (
+            Neighbours: Topology.CountNeighbours(planning.Snapshot, shard, worker.Location, worker.Id),
+            ReplicaCount: planning.Context.InFlight.GetProjectedReplicaCount(worker),
+            IsFollower: worker.Id != shard.LeaderId,
+            worker.Id))!;
 }

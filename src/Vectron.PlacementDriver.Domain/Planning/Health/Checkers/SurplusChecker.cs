@@ -30,7 +30,7 @@ internal sealed class SurplusChecker : ShardChecker
     {
         var snapshot = context.Snapshot;
         var problem = $"{Wording.FormatShards(shardIds, "has", "have")} more replicas than the replication factor";
-        if (context.Advice.IsAnyPinnedByBasicWorker(shardIds))
+        if (context.Advice.IsAnyBlockedByBasicWorker(shardIds))
         {
             return new(Severity.Warning, problem, "load the vectors into a new collection and delete this one: "
                 + $"workers that report only shard leaders cannot give up a replica; {ReplicaAdvice.SeeBasicManual}");

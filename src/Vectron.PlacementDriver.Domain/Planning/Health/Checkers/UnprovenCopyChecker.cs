@@ -15,40 +15,47 @@ internal sealed class UnprovenCopyChecker : ShardChecker
 
     public override bool CanBlockMoves => true;
 
-    public override bool IsViolated(HealthContext context, in ShardTally tally) =>
-        tally is { UnprovenCount: > 0, Shard: { Bootstrapped: true, Move: null } };
+    public override bool IsViolated(HealthContext context, in ShardTally tally)
+    {
+        var hasCopyInDoubt = tally.UnprovenCount > 0;
+        return hasCopyInDoubt && tally.Shard is { Bootstrapped: true, Move: null };
+    }
 
     public override string? Describe(PlacementSnapshot snapshot, in ShardTally tally)
     {
-        var finding = snapshot.FeatureLevel < FeatureLevels.CopyReasons ? "unproven copy" : "doubt";
-        var workerIds = FindWorkerIds(snapshot, tally.Shard).Order().ToArray();
+        var finding = UsesLegacyWording(snapshot) ? "unproven copy" : "doubt";
+        var workerIds = FindWorkersInDoubt(snapshot, tally.Shard).Order().ToArray();
         return $"{finding} on {Wording.FormatWorkers(workerIds)}";
     }
 
     public override Violation Summarize(HealthContext context, IReadOnlyList<ulong> shardIds)
     {
         Shard[] shards = [.. shardIds.Select(id => context.Snapshot.Shards[id])];
-        var workerIds = new SortedSet<ulong>(shards.SelectMany(shard => FindWorkerIds(context.Snapshot, shard)));
+        var workerIds = new SortedSet<ulong>(shards.SelectMany(shard => FindWorkersInDoubt(context.Snapshot, shard)));
         var workers = Wording.FormatWorkers(workerIds);
         var collection = QuotedText.Of(shards[0].Collection);
-        if (context.Snapshot.FeatureLevel >= FeatureLevels.CopyReasons)
+        if (UsesLegacyWording(context.Snapshot))
         {
             return new Violation(
                 Severity.Warning,
-                $"{Wording.FormatShards(shardIds, "has a copy", "have copies")} in doubt on {workers}: "
-                    + "heartbeats showed a lag in which vectors may have been missed",
-                $"run 'vectron-pd scrub' for collection {collection}; a clean scrub ends the doubt");
+                $"{Wording.FormatShards(shardIds, "has a copy that is", "have copies that are")} "
+                    + $"not proven to hold all vectors, on {workers}",
+                $"check collection {collection} with 'vectron-pd scrub', "
+                    + "then run 'vectron-pd worker confirm ID' for each of these workers");
         }
 
         return new Violation(
             Severity.Warning,
-            $"{Wording.FormatShards(shardIds, "has a copy that is", "have copies that are")} not proven to hold all "
-                + $"vectors, on {workers}",
-            $"check collection {collection} with 'vectron-pd scrub', "
-                + "then run 'vectron-pd worker confirm ID' for each of these workers");
+            $"{Wording.FormatShards(shardIds, "has a copy", "have copies")} in doubt on {workers}: "
+                + "heartbeats showed a lag in which vectors may have been missed",
+            $"run 'vectron-pd scrub' for collection {collection}; a clean scrub ends the doubt");
     }
 
-    private static IEnumerable<ulong> FindWorkerIds(PlacementSnapshot snapshot, Shard shard) =>
+    // Earlier feature levels call a copy in doubt "unproven".
+    private static bool UsesLegacyWording(PlacementSnapshot snapshot) =>
+        snapshot.FeatureLevel < FeatureLevels.CopyReasons;
+
+    private static IEnumerable<ulong> FindWorkersInDoubt(PlacementSnapshot snapshot, Shard shard) =>
         snapshot.GetReplicas(shard)
             .Where(replica => replica is { IsComplete: true, IsProven: false })
             .Select(replica => replica.WorkerId);

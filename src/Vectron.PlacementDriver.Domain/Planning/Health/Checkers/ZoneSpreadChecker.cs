@@ -25,22 +25,25 @@ internal sealed class ZoneSpreadChecker : SpreadChecker
             Severity.Warning,
             $"{Wording.FormatShards(shardIds, "has", "have")} too many replicas in one zone"
                 + DescribeRisk(shardsAtRisk, shardIds.Count),
-            context.Advice.ForMoves(shardIds, "add workers to the other zones; former members cannot rejoin a shard"));
+            context.Advice.PrependRemedyIfUnmovable(
+                shardIds, "add workers to the other zones; former members cannot rejoin a shard"));
     }
 
-    protected override bool HasEnoughLocations(Topology workers) => workers.ZoneCount > 1;
+    protected override bool HasEnoughLocations(Topology topology) => topology.ZoneCount > 1;
 
-    protected override bool IsCrowded(Shard shard, Topology workers, (int InZone, int InRack) colocated)
+    protected override bool IsCrowded(Shard shard, Topology topology, int replicasInZone, int replicasInRack)
     {
-        var evenShareRoundedUp = (shard.Replicas.Length + workers.ZoneCount - 1) / workers.ZoneCount;
-        return colocated.InZone > evenShareRoundedUp;
+        var evenShareRoundedUp = (shard.Replicas.Length + topology.ZoneCount - 1) / topology.ZoneCount;
+        return replicasInZone > evenShareRoundedUp;
     }
 
-    // A moved replica must have fewer neighbours (other replicas of its shard) than this limit. Zones are compared
-    // first, and racks break a tie. With a limit of (2, 0), a place with (1, 1) qualifies, but no place with 2 in its
-    // zone does. So only a less crowded zone will do.
-    protected override (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours) =>
-        (neighbours.InZone, InRack: 0);
+    // A replica's neighbours are the shard's other replicas in its zone or rack.
+    protected override (int InZone, int InRack) GetNeighbourLimit((int InZone, int InRack) neighbours)
+    {
+        // The replica must move to a zone with fewer neighbours. The rack limit applies only to zones with equally
+        // many, and 0 rules them all out.
+        return (neighbours.InZone, InRack: 0);
+    }
 
     protected override CodedMessage DescribeMoveReason(
         Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours)
