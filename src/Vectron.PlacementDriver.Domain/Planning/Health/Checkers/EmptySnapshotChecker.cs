@@ -46,9 +46,8 @@ internal sealed class EmptySnapshotChecker : ShardChecker
     private static bool IsDeadButKept(Replica replica) =>
         replica.IsDead && CopyRule.IsKeptWhileSilent(replica.State, replica.Shard, replica.WorkerId);
 
-    // The leader sends the Raft snapshot. Without a live leader, nobody is known to send all vectors, so a new replica
-    // may count as empty. An election ends that if every candidate can send them.
-    // Other checks report the missing leader.
+    // The leader sends the Raft snapshot, so CopyRule asks whether the leader can send all vectors. If the leader is
+    // gone, the answer may be no only until the next election. Other checks report the missing leader.
     private static bool NeedsOnlyAnElection(PlacementSnapshot state, Shard shard)
     {
         if (state.IsLive(shard, shard.LeaderId))
