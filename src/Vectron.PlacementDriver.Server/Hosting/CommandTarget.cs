@@ -38,7 +38,7 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
             TokenFile = reader.ReadOptionalPath(NodeSettings.TokenFile),
         };
         target.ValidateCredentials(values, errors);
-        return target.WithOneCredential(values);
+        return target.ChooseOneCredential(values);
     }
 
     /// <summary>Opens a channel to a node: either <see cref="Address"/>, or the leader that it redirects to.</summary>
@@ -79,18 +79,28 @@ internal sealed record CommandTarget(string Address, ulong ClusterId, string? Ca
     }
 
     // A call sends either a token or a client certificate, never both: a node would grant only the token's rights.
-    private CommandTarget WithOneCredential(SettingValues values)
+    private CommandTarget ChooseOneCredential(SettingValues values)
     {
-        var isCertificateFromFlag = values[NodeSettings.TlsCert].Source == SettingSource.CommandLine;
-        var isTokenFromFlag = values[NodeSettings.TokenFile].Source == SettingSource.CommandLine;
-        if (isCertificateFromFlag && !isTokenFromFlag && OperatorCertificate.IsInFile(CertificateFile))
+        // The user wants to act as an operator, so a token from the environment must not limit their rights.
+        if (HasAskedForOperatorCertificate(values))
         {
-            // The user asked to act as an operator, so a token from the environment must not limit their rights.
             return this with { TokenFile = null };
         }
 
-        // In every other case, a token wins.
-        return TokenFile is null ? this : this with { CertificateFile = null, KeyFile = null };
+        if (TokenFile is not null)
+        {
+            return this with { CertificateFile = null, KeyFile = null };
+        }
+
+        return this;
+    }
+
+    // Whether the flags name an operator's certificate and no token. This reads the certificate's file.
+    private bool HasAskedForOperatorCertificate(SettingValues values)
+    {
+        var hasCertificateFlag = values[NodeSettings.TlsCert].Source == SettingSource.CommandLine;
+        var hasTokenFlag = values[NodeSettings.TokenFile].Source == SettingSource.CommandLine;
+        return hasCertificateFlag && !hasTokenFlag && OperatorCertificate.IsInFile(CertificateFile);
     }
 
     private SslStreamCertificateContext? ReadCertificate()

@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Vectron.PlacementDriver.Server.Rpc.Workers;
 using Vectron.PlacementDriver.Server.Security;
-using PlacementService = Vectron.PlacementDriver.Protocol.V1.PlacementService;
 
 namespace Vectron.PlacementDriver.Server.Hosting;
 
@@ -16,6 +15,8 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// <remarks>
 /// The client's address is penalized too: <see cref="AddressStrikes"/> delays its new connections. A connection that
 /// merely ends without a call earns no strike, because a proxy passes on hundreds of such connections during an outage.
+/// The guard also sees which side closes a connection. If this node does, the guard keeps the connection's worker from
+/// becoming suspect.
 /// </remarks>
 internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
 {
@@ -23,8 +24,6 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
 
     // A connection that would need a longer pause is a flood. No well-behaved client exceeds its budget by that much.
     private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(1);
-
-    private static readonly PathString PlacementPath = "/" + PlacementService.Descriptor.FullName;
 
     private readonly AddressStrikes strikes = new(refusalLog, time);
 
@@ -43,15 +42,23 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
         var budget = new FrameBudget(time);
         connection.Features.Set(budget);
         var input = new Http2FrameLimiter(
-            connection.Transport.Input, budget, pause => PauseOrAbortAsync(connection, clientAddress, budget, pause));
+            connection.Transport.Input,
+            budget,
+            time,
+            pause => PauseOrAbortAsync(connection, clientAddress, budget, pause));
         var output = new CountingPipeWriter(connection.Transport.Output, budget);
         connection.Transport = new MeteredPipe(input, output);
 
-        // Kestrel cancels this token when either side asks to close the connection.
-        var lifetime = connection.Features.Get<IConnectionLifetimeNotificationFeature>();
-        var closeRequested = lifetime?.ConnectionClosedRequested ?? CancellationToken.None;
+        var closeRequested = GetCloseRequestedToken(connection);
         await using var registration = closeRequested.Register(() => OnCloseRequested(connection, input));
         await next(connection);
+    }
+
+    // Kestrel cancels this token when either side asks to close the connection.
+    private static CancellationToken GetCloseRequestedToken(ConnectionContext connection)
+    {
+        var lifetime = connection.Features.Get<IConnectionLifetimeNotificationFeature>();
+        return lifetime?.ConnectionClosedRequested ?? CancellationToken.None;
     }
 
     private static void OnCloseRequested(ConnectionContext connection, Http2FrameLimiter input)
@@ -94,27 +101,6 @@ internal sealed class ConnectionGuard(RefusalLog refusalLog, TimeProvider time)
 
         await Task.Delay(pause, time, connection.ConnectionClosed)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
-    /// <summary>Middleware that increases the frame budget for each answered call outside PlacementService.</summary>
-    public static Task AddFrameBudgetForCallAsync(HttpContext context, RequestDelegate next)
-    {
-        var isPlacementCall = context.Request.Path.StartsWithSegments(PlacementPath, StringComparison.Ordinal);
-        if (isPlacementCall)
-        {
-            // RpcInterceptor increases the budget for these calls, because it already runs code when they end.
-            return next(context);
-        }
-
-        // This covers calls that bypass RpcInterceptor, such as health checks. A unary admin call is counted in both
-        // places. That only makes its connection's budget refill faster, and the budget's upper limit still applies.
-        return InvokeAndAddBudgetAsync(context, next);
-    }
-
-    private static async Task InvokeAndAddBudgetAsync(HttpContext context, RequestDelegate next)
-    {
-        await next(context);
-        context.Features.Get<FrameBudget>()?.RecordAnsweredCall();
     }
 
     private sealed record MeteredPipe(PipeReader Input, PipeWriter Output) : IDuplexPipe;

@@ -18,27 +18,29 @@ internal sealed class FrameBudget(TimeProvider time)
     /// The cost of an <em>early reset</em>, which cancels a call soon after it began. It wastes the work done for the
     /// call, and frees a stream slot, so a client could use early resets to start any number of calls.
     /// </summary>
-    public const int FramesPerReset = 4;
+    public const int FramesChargedPerEarlyReset = 4;
 
     // Well-behaved clients also reset each call whose deadline passes, and hundreds at once when this node stalls. So
     // each answered call prepays one early reset, up to this number.
     private const int MaxPrepaidResets = 5_000;
 
     // Covers two window updates, a ping acknowledgement and one spare frame.
-    private const int FramesPerAnsweredCall = 4;
+    private const int FramesEarnedPerAnsweredCall = 4;
 
     // Clients send at most one window update per 8 KiB received (an eighth of the 64 KiB window). Earning one frame per
     // 4 KiB allows twice that rate.
     private const int SentBytesPerEarnedFrame = 4_096;
 
-    private readonly FreeResetThreshold freeResetThreshold = new(time);
-
-    // Any thread adds to these two counters. Refill subtracts the bytes that it has turned into frames.
+    // The total since the connection began. Any thread adds to it.
     private long answeredCallCount;
-    private long sentBytes;
+
+    // The sent bytes that Refill has not yet turned into frames. Any thread adds to them.
+    private long uncreditedSentBytes;
 
     // The answered calls that Refill has already turned into frames and prepaid resets.
     private long creditedCallCount;
+
+    // The number of early resets that the client can still send without being charged.
     private long prepaidResets;
 
     // The frames that were left at the last refill; negative if the client has exceeded its budget.
@@ -51,32 +53,26 @@ internal sealed class FrameBudget(TimeProvider time)
     /// <summary>Counts an answered call.</summary>
     public void RecordAnsweredCall() => Interlocked.Increment(ref answeredCallCount);
 
-    /// <summary>
-    /// Records the connection's newest stream id, and returns the highest stream id whose reset is no longer early.
-    /// Such resets are free, so the caller does not pass them to <see cref="Spend"/>.
-    /// </summary>
-    public int UpdateFreeResetThreshold(int newestStreamId) => freeResetThreshold.Update(newestStreamId);
-
     /// <summary>Counts bytes sent to the client.</summary>
-    public void RecordSentBytes(int bytes) => Interlocked.Add(ref sentBytes, bytes);
+    public void RecordSentBytes(int bytes) => Interlocked.Add(ref uncreditedSentBytes, bytes);
 
     /// <summary>Charges the budget for received frames.</summary>
-    /// <param name="frames">The number of control frames, not counting resets.</param>
-    /// <param name="resets">The number of early resets.</param>
+    /// <param name="controlFrames">The number of control frames, not counting resets.</param>
+    /// <param name="earlyResets">The number of early resets.</param>
     /// <returns>How long to wait before reading more; zero if the connection is within its budget.</returns>
-    public TimeSpan Spend(int frames, int resets = 0)
+    public TimeSpan Spend(int controlFrames, int earlyResets)
     {
-        if (frames == 0 && resets == 0)
+        if (controlFrames == 0 && earlyResets == 0)
         {
             return TimeSpan.Zero;
         }
 
         Refill();
-        var coveredResets = Math.Min(resets, prepaidResets);
+        var coveredResets = Math.Min(earlyResets, prepaidResets);
         prepaidResets -= coveredResets;
-        var chargedResets = resets - coveredResets;
-        balance -= frames;
-        balance -= chargedResets * FramesPerReset;
+        var chargedResets = earlyResets - coveredResets;
+        balance -= controlFrames;
+        balance -= chargedResets * FramesChargedPerEarlyReset;
         if (balance >= 0)
         {
             return TimeSpan.Zero;
@@ -92,16 +88,16 @@ internal sealed class FrameBudget(TimeProvider time)
         var newCallCount = AnsweredCallCount - creditedCallCount;
         creditedCallCount += newCallCount;
         prepaidResets = Math.Min(MaxPrepaidResets, prepaidResets + newCallCount);
-        var framesForCalls = newCallCount * FramesPerAnsweredCall;
+        var framesForCalls = newCallCount * FramesEarnedPerAnsweredCall;
 
         var now = time.GetTimestamp();
         var framesForTime = time.GetElapsedTime(lastRefillTimestamp, now).TotalSeconds * FramesPerSecond;
         lastRefillTimestamp = now;
 
         // Bytes that do not earn a whole frame stay for the next refill.
-        var framesForBytes = Interlocked.Read(ref sentBytes) / SentBytesPerEarnedFrame;
+        var framesForBytes = Interlocked.Read(ref uncreditedSentBytes) / SentBytesPerEarnedFrame;
         var creditedBytes = framesForBytes * SentBytesPerEarnedFrame;
-        Interlocked.Add(ref sentBytes, -creditedBytes);
+        Interlocked.Add(ref uncreditedSentBytes, -creditedBytes);
 
         balance = Math.Min(MaxBurstFrames, balance + framesForTime + framesForBytes + framesForCalls);
     }

@@ -14,18 +14,18 @@ internal sealed class FreeResetThreshold(TimeProvider time)
 
     private int checkpointStreamId;
     private long checkpointTimestamp = time.GetTimestamp();
-    private int maxFreeStreamId;
 
-    /// <summary>Records the newest stream id, and returns the highest stream id that may be reset for free.</summary>
-    public int Update(int newestStreamId)
+    /// <summary>The highest stream id that may be reset for free.</summary>
+    public int MaxStreamId { get; private set; }
+
+    /// <summary>Records the newest stream id, and raises <see cref="MaxStreamId"/> if enough time has passed.</summary>
+    public void RecordNewestStream(int streamId)
     {
         if (time.GetElapsedTime(checkpointTimestamp) >= MinAge)
         {
-            maxFreeStreamId = checkpointStreamId;
-            checkpointStreamId = newestStreamId;
+            MaxStreamId = checkpointStreamId;
+            checkpointStreamId = streamId;
             checkpointTimestamp = time.GetTimestamp();
         }
-
-        return maxFreeStreamId;
     }
 }

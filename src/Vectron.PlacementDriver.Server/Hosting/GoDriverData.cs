@@ -8,6 +8,10 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// flag and the same default path. Starting a new, empty cluster in the Go driver's directory would assign worker and
 /// shard ids that are already in use.
 /// </summary>
+/// <remarks>
+/// In both programs, each node has its own folder in the data directory. Node 2 of this program writes
+/// <c>node-2/identity.json</c>, and node 2 of the Go driver writes <c>node-2/nodehost-2</c>.
+/// </remarks>
 internal static class GoDriverData
 {
     private const string NodePrefix = "node-";
@@ -35,13 +39,13 @@ internal static class GoDriverData
             return null;
         }
 
-        var nodeDirectories = ListNodeDirectories(options.DataDirectory);
-        if (FindGoData(options.NodeDirectory) is { } goDataOfThisNode)
-        {
-            return goDataOfThisNode;
-        }
+        return FindGoData(options.NodeDirectory) ?? FindConflictingGoDataOfOtherNodes(options.DataDirectory);
+    }
 
-        // Go data in other nodes' folders is tolerated once a node of this program uses the data directory.
+    // Go data in other nodes' folders is tolerated once a node of this program uses the data directory.
+    private static string? FindConflictingGoDataOfOtherNodes(string dataDirectory)
+    {
+        var nodeDirectories = ListNodeDirectories(dataDirectory);
         if (nodeDirectories.Any(HasDataOfThisProgram))
         {
             return null;
@@ -53,7 +57,6 @@ internal static class GoDriverData
     private static bool HasDataOfThisProgram(string nodeDirectory) =>
         File.Exists(Path.Combine(nodeDirectory, "identity.json"));
 
-    // The Go driver keeps the state of node N in node-N/nodehost-N.
     private static string? FindGoData(string nodeDirectory)
     {
         var nodeId = Path.GetFileName(nodeDirectory)[NodePrefix.Length..];

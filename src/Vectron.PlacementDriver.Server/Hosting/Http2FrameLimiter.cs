@@ -9,10 +9,16 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 /// them. These are all frames except the headers and bodies of calls. Reading pauses when the connection's
 /// <see cref="FrameBudget"/> is spent, so that excess frames pile up in the client's own buffers.
 /// </summary>
+/// <remarks>
+/// Resets, which cancel calls, are counted separately. An <em>early</em> reset comes soon after its call began. It
+/// costs extra, because a client that resets each call at once could start any number of calls. A later reset is free.
+/// </remarks>
 /// <param name="inner">The underlying reader.</param>
 /// <param name="budget">Limits the frames that the client may send.</param>
+/// <param name="time">Measures the age of calls.</param>
 /// <param name="pauseAsync">Called with the time to wait when the budget is spent; reading continues afterwards.</param>
-internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Func<TimeSpan, Task> pauseAsync) : PipeReader
+internal sealed class Http2FrameLimiter(
+    PipeReader inner, FrameBudget budget, TimeProvider time, Func<TimeSpan, Task> pauseAsync) : PipeReader
 {
     private const int FrameHeaderBytes = 9;
     private const int StreamIdOffset = 5;
@@ -25,15 +31,14 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     // The length of the HTTP/2 connection preface: "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".
     private const int PrefaceBytes = 24;
 
+    private readonly FreeResetThreshold freeResetThreshold = new(time);
+
     // Collects the header of the next frame, which may arrive in pieces.
     private readonly byte[] header = new byte[FrameHeaderBytes];
     private int headerBytesRead;
 
     // Each call has a stream. Stream ids only grow, so a lower id means an older call.
     private int newestStreamId;
-
-    // Streams up to this id are old enough that resetting them is not charged to the budget.
-    private int maxFreeResetStreamId;
 
     // The bytes until the next frame header: the rest of the preface, or of the current frame's payload.
     private long bytesToSkip = PrefaceBytes;
@@ -95,22 +100,21 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
     {
         buffer = result.Buffer;
 
-        // The budget notes the newest stream id, and returns the id that was the newest a while ago.
-        maxFreeResetStreamId = budget.UpdateFreeResetThreshold(newestStreamId);
+        freeResetThreshold.RecordNewestStream(newestStreamId);
         var controlFrames = 0;
-        var resets = 0;
+        var earlyResets = 0;
         var newBytes = buffer.Slice(countedBytes);
         foreach (var segment in newBytes)
         {
-            CountFrames(segment.Span, ref controlFrames, ref resets);
+            CountFrames(segment.Span, ref controlFrames, ref earlyResets);
         }
 
         countedBytes = buffer.Length;
-        return budget.Spend(controlFrames, resets);
+        return budget.Spend(controlFrames, earlyResets);
     }
 
     // Alternates between collecting a frame's header and skipping its payload. Either may span several reads.
-    private void CountFrames(ReadOnlySpan<byte> bytes, ref int controlFrames, ref int resets)
+    private void CountFrames(ReadOnlySpan<byte> bytes, ref int controlFrames, ref int earlyResets)
     {
         while (!bytes.IsEmpty)
         {
@@ -131,7 +135,7 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
                 var frame = ParseHeader();
                 headerBytesRead = 0;
                 bytesToSkip = frame.PayloadLength;
-                RecordFrame(frame, ref controlFrames, ref resets);
+                RecordFrame(frame, ref controlFrames, ref earlyResets);
             }
         }
     }
@@ -143,7 +147,7 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
         Type: header[3],
         StreamId: BinaryPrimitives.ReadInt32BigEndian(header.AsSpan(StreamIdOffset)) & StreamIdMask);
 
-    private void RecordFrame(FrameHeader frame, ref int controlFrames, ref int resets)
+    private void RecordFrame(FrameHeader frame, ref int controlFrames, ref int earlyResets)
     {
         switch (frame.Type)
         {
@@ -153,12 +157,11 @@ internal sealed class Http2FrameLimiter(PipeReader inner, FrameBudget budget, Fu
             case DataFrameType when frame.PayloadLength > 0:
                 // The body of a call is free. An empty data frame counts as a control frame, in the default case.
                 break;
-            case ResetStreamFrameType when frame.StreamId <= maxFreeResetStreamId:
+            case ResetStreamFrameType when frame.StreamId <= freeResetThreshold.MaxStreamId:
                 // The call has run long enough for a free reset.
                 break;
             case ResetStreamFrameType:
-                // Early resets cost more: a client that resets each call at once could start any number of calls.
-                resets++;
+                earlyResets++;
                 break;
             case GoAwayFrameType:
                 HasReceivedGoAway = true;

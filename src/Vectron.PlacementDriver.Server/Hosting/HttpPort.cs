@@ -7,34 +7,15 @@ namespace Vectron.PlacementDriver.Server.Hosting;
 
 /// <summary>
 /// Decides whether the node serves HTTP. If several nodes on one machine try to use the default port, the first node
-/// gets it and the others run without HTTP. This class opens the sockets and later hands them to Kestrel, so that no
-/// other process can take the port before Kestrel starts.
+/// gets it and the others run without HTTP. So this class reserves the default port: it opens the sockets early and
+/// later hands them to Kestrel, so that no other process can take the port in between.
 /// </summary>
 internal sealed partial class HttpPort : IDisposable
 {
     private readonly Dictionary<EndPoint, Socket> reservedSockets = [];
 
-    public HttpPort(PlacementDriverOptions options, ILogger<HttpPort> logger)
-    {
-        Address = options.HttpListen;
-        if (options.HttpListen is not { } http)
-        {
-            return;
-        }
-
-        // Only the default address is optional. If a configured address is taken, the node fails to start.
-        if (!options.HttpIsOptional)
-        {
-            return;
-        }
-
-        if (!TryReserve(http, options))
-        {
-            Log.Taken(logger, http);
-            Address = null;
-            ReleaseReservedSockets();
-        }
-    }
+    public HttpPort(PlacementDriverOptions options, ILogger<HttpPort> logger) =>
+        Address = ChooseAndReserveAddress(options, logger);
 
     /// <summary>The address to serve HTTP on; null for none.</summary>
     public HostPort? Address { get; }
@@ -54,33 +35,32 @@ internal sealed partial class HttpPort : IDisposable
     /// <inheritdoc/>
     public void Dispose() => ReleaseReservedSockets();
 
-    private void ReleaseReservedSockets()
+    private HostPort? ChooseAndReserveAddress(PlacementDriverOptions options, ILogger logger)
     {
-        foreach (var socket in reservedSockets.Values)
+        if (options.HttpListen is not { } address)
         {
-            socket.Dispose();
+            return null;
         }
 
-        reservedSockets.Clear();
+        var isDefaultAddress = options.HttpIsOptional;
+        if (!isDefaultAddress)
+        {
+            // A configured address needs no reservation. If it is taken, the node fails to start.
+            return address;
+        }
+
+        var isReserved = TryReserveDefaultAddress(address, options);
+        if (isReserved)
+        {
+            return address;
+        }
+
+        Log.Taken(logger, address);
+        ReleaseReservedSockets();
+        return null;
     }
 
-    // On Linux two processes can bind the same port. A conflict is detected only when the socket starts to listen.
-    private static Socket Listen(EndPoint endpoint)
-    {
-        var socket = SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint);
-        try
-        {
-            socket.Listen();
-            return socket;
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
-
-    private bool TryReserve(HostPort http, PlacementDriverOptions options)
+    private bool TryReserveDefaultAddress(HostPort http, PlacementDriverOptions options)
     {
         var isUsedByThisNode = http.Overlaps(options.GrpcListen) || http.Overlaps(options.RaftListen);
         if (isUsedByThisNode)
@@ -107,6 +87,32 @@ internal sealed partial class HttpPort : IDisposable
         }
 
         return true;
+    }
+
+    // On Linux two processes can bind the same port. A conflict is detected only when the socket starts to listen.
+    private static Socket Listen(EndPoint endpoint)
+    {
+        var socket = SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint);
+        try
+        {
+            socket.Listen();
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private void ReleaseReservedSockets()
+    {
+        foreach (var socket in reservedSockets.Values)
+        {
+            socket.Dispose();
+        }
+
+        reservedSockets.Clear();
     }
 
     private static partial class Log

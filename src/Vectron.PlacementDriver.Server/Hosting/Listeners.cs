@@ -49,16 +49,20 @@ internal static class Listeners
         kestrel.AllowAlternateSchemes = true;
         kestrel.RequestHeaderEncodingSelector = AuthorityEncoding.SelectForHeader;
         SetLimits(kestrel.Limits, options);
-        Listen(kestrel, options.GrpcListen, ListenerKind.Clients, HttpProtocols.Http2, AddMiddleware);
-        Listen(kestrel, options.RaftListen, ListenerKind.Peers, HttpProtocols.Http2, AddMiddleware);
+        Listen(kestrel, options.GrpcListen, listener => ConfigureListener(listener, ListenerKind.Clients));
+        Listen(kestrel, options.RaftListen, listener => ConfigureListener(listener, ListenerKind.Peers));
         if (httpAddress is { } http)
         {
-            // Without TLS, HTTP/2 cannot be negotiated, so browsers and probes use HTTP/1.1.
-            Listen(kestrel, http, ListenerKind.Http, HttpProtocols.Http1, AddMiddleware);
+            Listen(kestrel, http, listener => ConfigureListener(listener, ListenerKind.Http));
         }
 
-        void AddMiddleware(ListenerKind kind, ListenOptions listener)
+        void ConfigureListener(ListenOptions listener, ListenerKind kind)
         {
+            // Without TLS, HTTP/2 cannot be negotiated, so browsers and probes use HTTP/1.1.
+            listener.Protocols = kind == ListenerKind.Http ? HttpProtocols.Http1 : HttpProtocols.Http2;
+
+            // Each connection passes through the following steps, in this order.
+            AddConnectionFeatures(listener, kind, kestrel.ApplicationServices);
             listener.Use(next => connection => limiter.ServeAsync(connection, kind, totalLimit, next));
             if (configureTls is null)
             {
@@ -81,7 +85,8 @@ internal static class Listeners
     /// <summary>
     /// Configures the sockets. If binding fails, the error names the command-line flag for that address.
     /// </summary>
-    public static void ConfigureSockets(SocketTransportOptions transport, PlacementDriverOptions options, HttpPort port)
+    public static void ConfigureSockets(
+        SocketTransportOptions transport, PlacementDriverOptions options, HttpPort httpPort)
     {
         // By default, even a connection that is about to be refused fills a buffer of 1 MB.
         transport.MaxReadBufferSize = MaxUnreadBytes;
@@ -89,7 +94,8 @@ internal static class Listeners
         {
             try
             {
-                return port.TakeReservedOrOpenSocket(endpoint);
+                // The sockets of all listeners are opened here, but only an HTTP socket can have been reserved.
+                return httpPort.TakeReservedOrOpenSocket(endpoint);
             }
             catch (SocketException exception) when (IsFatalBindError(endpoint, exception.SocketErrorCode))
             {
@@ -110,6 +116,68 @@ internal static class Listeners
         }
 
         return next(context);
+    }
+
+    private static void SetLimits(KestrelServerLimits limits, PlacementDriverOptions options)
+    {
+        limits.MaxRequestBufferSize = MaxUnreadBytes;
+        limits.MaxRequestBodySize = MaxMessageBytes + MaxHeaderBytes;
+        limits.MaxRequestHeaderCount = MaxHeaders;
+        limits.MaxRequestHeadersTotalSize = MaxHeaderBytes;
+        limits.RequestHeadersTimeout = HeadersTimeout;
+        limits.Http2.MaxStreamsPerConnection = options.MaxStreams;
+        limits.Http2.MaxRequestHeaderFieldSize = MaxHeaderFieldBytes;
+        limits.Http2.KeepAlivePingDelay = PingInterval;
+        limits.Http2.KeepAlivePingTimeout = PingTimeout;
+    }
+
+    private static void Listen(KestrelServerOptions kestrel, HostPort address, Action<ListenOptions> configure)
+    {
+        if (address.IsWildcard)
+        {
+            kestrel.ListenAnyIP(address.Port, configure);
+        }
+        else if (address.Host == "localhost")
+        {
+            kestrel.ListenLocalhost(address.Port, configure);
+        }
+        else
+        {
+            foreach (var ip in Resolve(address))
+            {
+                kestrel.Listen(ip, address.Port, configure);
+            }
+        }
+    }
+
+    // Only listen addresses are resolved. Advertised addresses keep their host names.
+    private static IPAddress[] Resolve(HostPort address)
+    {
+        if (IPAddress.TryParse(address.Host, out var ip))
+        {
+            return [ip];
+        }
+
+        try
+        {
+            return Dns.GetHostAddresses(address.Host);
+        }
+        catch (SocketException exception)
+        {
+            throw new AddressUnavailableException($"cannot listen on {address}: {exception.Message}", exception);
+        }
+    }
+
+    private static void AddConnectionFeatures(ListenOptions listener, ListenerKind kind, IServiceProvider rootProvider)
+    {
+        // No service is scoped, so requests use the root provider instead of creating and disposing a scope each.
+        var services = new ServiceProvidersFeature { RequestServices = rootProvider };
+        listener.Use(next => connection =>
+        {
+            connection.Features.Set<IServiceProvidersFeature>(services);
+            connection.Features.Set(new ListenerFeature(kind));
+            return next(connection);
+        });
     }
 
     private static void LogUnexpectedTlsHandshakes(ListenOptions listener, ListenerKind kind, RefusalLog refusalLog) =>
@@ -146,71 +214,5 @@ internal static class Listeners
         }
 
         return "-" + NodeSettings.HttpAddr.Flag;
-    }
-
-    private static void SetLimits(KestrelServerLimits limits, PlacementDriverOptions options)
-    {
-        limits.MaxRequestBufferSize = MaxUnreadBytes;
-        limits.MaxRequestBodySize = MaxMessageBytes + MaxHeaderBytes;
-        limits.MaxRequestHeaderCount = MaxHeaders;
-        limits.MaxRequestHeadersTotalSize = MaxHeaderBytes;
-        limits.RequestHeadersTimeout = HeadersTimeout;
-        limits.Http2.MaxStreamsPerConnection = options.MaxStreams;
-        limits.Http2.MaxRequestHeaderFieldSize = MaxHeaderFieldBytes;
-        limits.Http2.KeepAlivePingDelay = PingInterval;
-        limits.Http2.KeepAlivePingTimeout = PingTimeout;
-    }
-
-    private static void Listen(
-        KestrelServerOptions kestrel, HostPort address, ListenerKind kind, HttpProtocols protocols, Action<ListenerKind, ListenOptions> addMiddleware)
-    {
-        void ConfigureListener(ListenOptions listener)
-        {
-            listener.Protocols = protocols;
-
-            // No service is scoped, so requests use the root provider instead of creating and disposing a scope each.
-            var services = new ServiceProvidersFeature { RequestServices = kestrel.ApplicationServices };
-            listener.Use(next => connection =>
-            {
-                connection.Features.Set<IServiceProvidersFeature>(services);
-                connection.Features.Set(new ListenerFeature(kind));
-                return next(connection);
-            });
-            addMiddleware(kind, listener);
-        }
-
-        if (address.IsWildcard)
-        {
-            kestrel.ListenAnyIP(address.Port, ConfigureListener);
-        }
-        else if (address.Host == "localhost")
-        {
-            kestrel.ListenLocalhost(address.Port, ConfigureListener);
-        }
-        else
-        {
-            foreach (var ip in Resolve(address))
-            {
-                kestrel.Listen(ip, address.Port, ConfigureListener);
-            }
-        }
-    }
-
-    // Only listen addresses are resolved. Advertised addresses keep their host names.
-    private static IPAddress[] Resolve(HostPort address)
-    {
-        if (IPAddress.TryParse(address.Host, out var ip))
-        {
-            return [ip];
-        }
-
-        try
-        {
-            return Dns.GetHostAddresses(address.Host);
-        }
-        catch (SocketException exception)
-        {
-            throw new AddressUnavailableException($"cannot listen on {address}: {exception.Message}", exception);
-        }
     }
 }

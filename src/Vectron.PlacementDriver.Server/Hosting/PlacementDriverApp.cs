@@ -70,7 +70,7 @@ internal static class PlacementDriverApp
         {
             clients.Use(HeartbeatConnection.NoteHeartbeatAsync);
             clients.Use(loadShedding.InvokeAsync);
-            clients.Use(ConnectionGuard.AddFrameBudgetForCallAsync);
+            clients.Use(FrameBudgetMiddleware.InvokeAsync);
             UseRoutes(clients, endpoints => endpoints.MapPlacementRpc());
         });
         app.MapWhen(ArrivesAt(ListenerKind.Peers), peers =>

@@ -20,11 +20,7 @@ internal sealed partial class ReplicationHostedService(
     {
         await replication.StartAsync(cancellationToken);
         _ = ExitOnFailureAsync();
-
-        // A node that was removed or cut off never finds a leader, so a stop limits how long calls wait for one.
-        // They must end before CallDrain gives up, which it does after half of the shutdown timeout.
-        var maxWaitForLeader = options.ShutdownTimeout / 4;
-        _ = lifetime.ApplicationStopping.Register(() => replication.BeginStop(maxWaitForLeader));
+        LimitLeaderWaitWhenStopping();
     }
 
     /// <inheritdoc/>
@@ -39,6 +35,14 @@ internal sealed partial class ReplicationHostedService(
         // Disposing of the queue writes the waiting log lines.
         logQueue.Dispose();
         Environment.Exit((int)ServerExitCode.Broken);
+    }
+
+    // A node that was removed or cut off never finds a leader, so its calls could wait longer than CallDrain does.
+    private void LimitLeaderWaitWhenStopping()
+    {
+        // CallDrain waits for half of the shutdown timeout, so a quarter lets the calls end in time.
+        var maxWaitForLeader = options.ShutdownTimeout / 4;
+        _ = lifetime.ApplicationStopping.Register(() => replication.BeginStop(maxWaitForLeader));
     }
 
     private static partial class Log

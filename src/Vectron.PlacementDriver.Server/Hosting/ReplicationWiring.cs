@@ -12,8 +12,9 @@ internal static class ReplicationWiring
 {
     /// <summary>Registers the replication host, the hosted service that runs it, and the incarnation of its data directory.</summary>
     /// <remarks>
-    /// The replication service hands over leadership when it stops. It is registered first, and hosted services stop in
-    /// reverse order of registration. So all calls have ended before the handover, but the listeners are still up.
+    /// Call this before <see cref="CallDrain"/> is registered, because hosted services stop in reverse order. A stop
+    /// then has three steps: <see cref="CallDrain"/> waits for the calls in flight,
+    /// <see cref="ReplicationHostedService"/> hands over leadership, and the web server closes the listeners.
     /// </remarks>
     public static void AddReplicationServices(WebApplicationBuilder builder, PlacementDriverOptions options) =>
         builder.Services
@@ -54,8 +55,7 @@ internal static class ReplicationWiring
         ReplicationOptions baseOptions, IServiceProvider services, PlacementDriverOptions options)
     {
         var notices = services.GetRequiredService<OperatorNotices>();
-        var logger = services.GetRequiredService<ILogger<LoopbackNameCheck>>();
-        var raftListenerProblem = new LoopbackNameCheck(options, Dns.GetHostAddresses, logger).Run();
+        var raftListenerProblem = WarnAboutLoopbackNames(services, options);
         var optionsWithoutTls = baseOptions with
         {
             GetOperatorNotices = notices.GetRecent,
@@ -72,5 +72,12 @@ internal static class ReplicationWiring
             ConfigureTls = tls.ConfigureHandler,
             GetCertificateExpiry = () => tls.CertificateExpiry,
         };
+    }
+
+    // Logs a warning for each listener whose name resolves to loopback, and returns the Raft listener's warning.
+    private static string? WarnAboutLoopbackNames(IServiceProvider services, PlacementDriverOptions options)
+    {
+        var logger = services.GetRequiredService<ILogger<LoopbackNameCheck>>();
+        return new LoopbackNameCheck(options, Dns.GetHostAddresses, logger).Run();
     }
 }

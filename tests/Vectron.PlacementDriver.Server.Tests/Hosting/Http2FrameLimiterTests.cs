@@ -20,7 +20,7 @@ public sealed class Http2FrameLimiterTests
     public Http2FrameLimiterTests()
     {
         budget = new FrameBudget(time);
-        limiter = new Http2FrameLimiter(pipe.Reader, budget, delay =>
+        limiter = new Http2FrameLimiter(pipe.Reader, budget, time, delay =>
         {
             pauses.Add(delay);
             return Task.CompletedTask;
