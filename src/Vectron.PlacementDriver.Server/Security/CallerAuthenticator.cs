@@ -21,20 +21,15 @@ internal sealed class CallerAuthenticator(Credentials credentials, TimeProvider 
     /// <summary>Whether TLS is on and the caller is not authenticated.</summary>
     public static bool IsUnauthenticated(HttpContext context)
     {
-        var usesTls = context.Features.Get<CallerFeature>() is not null;
+        var usesTls = context.Features.Get<TlsHandshakeResult>() is not null;
         return usesTls && context.Features.Get<Identity>() is null;
     }
 
-    /// <summary>Identifies the caller.</summary>
+    /// <summary>Identifies the caller. Also asks the connection to close if its handshake is out of date.</summary>
     public AuthenticationResult Authenticate(HttpContext context)
     {
-        var connection = context.Features.Get<CallerFeature>();
-        if (connection is { Credentials.Superseded.IsCompleted: true })
-        {
-            // The node's credentials were replaced after this connection's handshake. Close the connection gracefully,
-            // so that the client reconnects and is checked against the current credentials.
-            context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
-        }
+        var handshake = context.Features.Get<TlsHandshakeResult>();
+        CloseIfCredentialsWereReplaced(context, handshake);
 
         var authorization = context.Request.Headers.Authorization;
         if (authorization.Count > 0)
@@ -43,25 +38,35 @@ internal sealed class CallerAuthenticator(Credentials credentials, TimeProvider 
             return token is null ? MalformedHeaderResult : credentials.Current.Tokens.Authenticate(token);
         }
 
-        return AuthenticateByCertificate(connection);
+        return AuthenticateByCertificate(handshake);
     }
 
-    private AuthenticationResult AuthenticateByCertificate(CallerFeature? connection)
+    // The connection closes gracefully. The client then reconnects, and is checked against the current credentials.
+    private static void CloseIfCredentialsWereReplaced(HttpContext context, TlsHandshakeResult? handshake)
     {
-        if (connection is null)
+        var wereCredentialsReplaced = handshake is { Credentials.Superseded.IsCompleted: true };
+        if (wereCredentialsReplaced)
+        {
+            context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+        }
+    }
+
+    private AuthenticationResult AuthenticateByCertificate(TlsHandshakeResult? handshake)
+    {
+        if (handshake is null)
         {
             return AuthenticationResult.Anonymous;
         }
 
         // The certificate was checked during the handshake, but it may have expired since then.
-        var identity = connection.AuthenticationResult.Identity;
-        if (identity is not null && connection.NotAfter < time.GetUtcNow())
+        var identity = handshake.AuthenticationResult.Identity;
+        if (identity is not null && handshake.NotAfter < time.GetUtcNow())
         {
             return AuthenticationResult.Failure(
                 $"the certificate of {identity} has expired: renew it and connect again");
         }
 
-        return connection.AuthenticationResult;
+        return handshake.AuthenticationResult;
     }
 
     private static string? ReadToken(string authorization)

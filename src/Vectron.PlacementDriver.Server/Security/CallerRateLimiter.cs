@@ -9,7 +9,10 @@ internal sealed class CallerRateLimiter : IDisposable
 {
     private const int MaxRefillsPerSecond = 10;
 
-    // Has a bucket for each key. The key is the caller's Identity, or is made from an anonymous caller's address.
+    // Has a bucket for each key. A key has one of three types:
+    // - Identity, for an authenticated caller;
+    // - PublicCallKey, for an anonymous caller's public calls, which need no credentials (health checks, for example);
+    // - IPAddress, for an anonymous caller's other calls, which are refused.
     private readonly PartitionedRateLimiter<object> limiter;
 
     public CallerRateLimiter(PlacementDriverOptions options) =>
@@ -20,27 +23,26 @@ internal sealed class CallerRateLimiter : IDisposable
     /// The caller's identity; null for anonymous callers, which are limited by address instead.
     /// </param>
     /// <param name="address">The caller's address.</param>
-    /// <param name="allowsAnonymous">Whether the call allows anonymous access.</param>
+    /// <param name="allowsAnonymous">Whether the call is public.</param>
     public bool TryAcquire(Identity? identity, IPAddress? address, bool allowsAnonymous)
     {
         address ??= IPAddress.None;
-        using var lease = limiter.AttemptAcquire(GetBucketKey(identity, address, allowsAnonymous));
+        using var lease = limiter.AttemptAcquire(GetBucketKey(identity, address, isPublicCall: allowsAnonymous));
         return lease.IsAcquired;
     }
 
     /// <inheritdoc/>
     public void Dispose() => limiter.Dispose();
 
-    private static object GetBucketKey(Identity? identity, IPAddress address, bool allowsAnonymous)
+    private static object GetBucketKey(Identity? identity, IPAddress address, bool isPublicCall)
     {
         if (identity is not null)
         {
             return identity;
         }
 
-        // Calls that allow anonymous access, such as health checks, have a separate bucket. Otherwise, calls that are
-        // refused for lack of valid credentials could use up the address's limit, and the health checks would fail.
-        return allowsAnonymous ? new AnonymousEndpointKey(address) : address;
+        // Public calls have their own bucket, so that refused calls from the same address cannot block health checks.
+        return isPublicCall ? new PublicCallKey(address) : address;
     }
 
     private static RateLimitPartition<object> ChooseBucket(object key, PlacementDriverOptions options) => key switch
@@ -48,7 +50,7 @@ internal sealed class CallerRateLimiter : IDisposable
         // Never limit other nodes: slowing down Raft would make the whole cluster unavailable.
         Identity { Role: Role.Peer } => RateLimitPartition.GetNoLimiter(key),
         Identity { Role: Role.Gateway or Role.Operator } => CreateBucket(key, options.GatewayRateLimit),
-        // Anonymous callers have the same limit as workers.
+        // The remaining identities, and both kinds of keys of anonymous callers, have the workers' limit.
         _ => CreateBucket(key, options.WorkerRateLimit),
     };
 
@@ -68,5 +70,5 @@ internal sealed class CallerRateLimiter : IDisposable
         };
     }
 
-    private sealed record AnonymousEndpointKey(IPAddress Address);
+    private sealed record PublicCallKey(IPAddress Address);
 }

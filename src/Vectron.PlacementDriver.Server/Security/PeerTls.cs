@@ -60,7 +60,7 @@ internal sealed class PeerTls(Credentials credentials, RefusalLog refusalLog)
         var reason = result.Identity is null
             ? result.FailureReason
             : $"its certificate is for {result.Identity}, not for {expected}";
-        refusalLog.NodeRefused(nodeId, reason);
+        refusalLog.OutgoingPeerRefused(nodeId, reason);
         throw new AuthenticationException($"node {nodeId} was refused: {reason}");
     }
 }

@@ -13,7 +13,8 @@ internal sealed partial class RefusalLog : IDisposable
 
     private readonly ILogger<RefusalLog> logger;
 
-    // Each source has a quota. Client addresses are unlimited, so TryReserveClientLine also caps the number of quotas.
+    // Each source of lines has its own quota. Most sources are named after a client's address, as in "10.0.0.1". They
+    // use TryReserveClientLine, which also limits their number. The few others, such as "node 2", use TryReserveLine.
     private readonly RefusalQuotas quotas;
 
     public RefusalLog(TimeProvider time, ILogger<RefusalLog> logger)
@@ -23,7 +24,7 @@ internal sealed partial class RefusalLog : IDisposable
     }
 
     /// <summary>Logs that a connection to the Raft listener was refused.</summary>
-    public void PeerRefused(EndPoint? from, string reason)
+    public void IncomingPeerRefused(EndPoint? from, string reason)
     {
         var address = FormatAddress(from);
         if (quotas.TryReserveClientLine(address, reason))
@@ -33,7 +34,7 @@ internal sealed partial class RefusalLog : IDisposable
     }
 
     /// <summary>Logs that this node connected to another node, but rejected the certificate it received.</summary>
-    public void NodeRefused(ulong nodeId, string reason)
+    public void OutgoingPeerRefused(ulong nodeId, string reason)
     {
         if (quotas.TryReserveLine($"node {nodeId}", reason))
         {
@@ -56,7 +57,7 @@ internal sealed partial class RefusalLog : IDisposable
     public void Flood(EndPoint? from)
     {
         var address = FormatAddress(from);
-        if (TryReserveFixedLine($"{address} floods"))
+        if (TryReserveInOwnQuota(address, topic: "floods"))
         {
             Log.Flood(logger, address);
         }
@@ -69,7 +70,7 @@ internal sealed partial class RefusalLog : IDisposable
     public void Tarpit(EndPoint? from)
     {
         var address = FormatAddress(from);
-        if (TryReserveFixedLine($"{address} waits"))
+        if (TryReserveInOwnQuota(address, topic: "waits"))
         {
             Log.Tarpit(logger, address);
         }
@@ -79,7 +80,7 @@ internal sealed partial class RefusalLog : IDisposable
     public void Handshake(EndPoint? from, ListenerKind kind)
     {
         var address = FormatAddress(from);
-        if (TryReserveFixedLine($"{address} {kind} handshake"))
+        if (TryReserveInOwnQuota(address, topic: $"{kind} handshake"))
         {
             Log.Handshake(logger, address, GetFlagName(kind));
         }
@@ -89,7 +90,7 @@ internal sealed partial class RefusalLog : IDisposable
     public void PlainText(EndPoint? from, ListenerKind kind)
     {
         var address = FormatAddress(from);
-        if (TryReserveFixedLine($"{address} {kind} plain text"))
+        if (TryReserveInOwnQuota(address, topic: $"{kind} plain text"))
         {
             Log.PlainText(logger, address, GetFlagName(kind));
         }
@@ -118,8 +119,9 @@ internal sealed partial class RefusalLog : IDisposable
     private static string FormatAddress(EndPoint? from) =>
         from is IPEndPoint endPoint ? endPoint.Address.ToString() : "an unknown address";
 
-    // For lines with a fixed text. The source "10.0.0.1 floods" does not use up the quota of the source "10.0.0.1".
-    private bool TryReserveFixedLine(string source) => quotas.TryReserveClientLine(source, lineKey: "");
+    // The source is "10.0.0.1 floods", for example, so the line does not use up the quota of "10.0.0.1".
+    private bool TryReserveInOwnQuota(string address, string topic) =>
+        quotas.TryReserveClientLine(source: $"{address} {topic}", lineKey: "");
 
     private static partial class Log
     {

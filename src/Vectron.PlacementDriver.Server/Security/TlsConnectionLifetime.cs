@@ -10,15 +10,15 @@ namespace Vectron.PlacementDriver.Server.Security;
 internal sealed class TlsConnectionLifetime(ListenerKind kind, TimeProvider time)
 {
     private static readonly TimeSpan GracePeriod = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CloseDelay = TimeSpan.FromSeconds(1);
 
     private readonly ConnectionExpiryMonitor expiryMonitor = new(time);
 
-    /// <summary>Serves a connection after its handshake, whose result is in a <see cref="CallerFeature"/>.</summary>
+    /// <summary>Serves a connection after its handshake.</summary>
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
-        var caller = connection.Features.Get<CallerFeature>();
-        var clientExpiry = FindClientCertificateExpiry(caller);
+        var handshake = connection.Features.Get<TlsHandshakeResult>();
+        var clientExpiry = FindClientCertificateExpiry(handshake);
 
         // These two tasks run in the background, and may end the connection while it is being served.
         if (clientExpiry is not null)
@@ -26,36 +26,40 @@ internal sealed class TlsConnectionLifetime(ListenerKind kind, TimeProvider time
             _ = expiryMonitor.MonitorAsync(connection, clientExpiry.Value);
         }
 
-        _ = AbortWhenSupersededAsync(connection);
+        if (handshake is not null)
+        {
+            _ = AbortWhenSupersededAsync(connection, handshake.Credentials);
+        }
+
         await next(connection);
 
-        var usesHttp2 = kind != ListenerKind.Http;
-        if (usesHttp2)
+        // The last call has ended, but the socket stays open until this method returns.
+        var servesGrpc = kind != ListenerKind.Http;
+        if (servesGrpc)
         {
-            await LingerAfterRenewalAsync(connection, caller, clientExpiry);
+            await DelayCloseAfterRenewalAsync(connection, handshake, clientExpiry);
         }
     }
 
     // Returns null if the client has no valid certificate, or is another node. Connections between nodes outlive their
     // certificates, so that the cluster keeps its majority.
-    private DateTimeOffset? FindClientCertificateExpiry(CallerFeature? caller)
+    private DateTimeOffset? FindClientCertificateExpiry(TlsHandshakeResult? handshake)
     {
-        if (kind == ListenerKind.Peers || caller is null)
+        if (kind == ListenerKind.Peers || handshake is null)
         {
             return null;
         }
 
-        var hasValidCertificate = caller.AuthenticationResult.Identity is not null;
-        return hasValidCertificate ? caller.NotAfter : null;
+        var hasValidCertificate = handshake.AuthenticationResult.Identity is not null;
+        return hasValidCertificate ? handshake.NotAfter : null;
     }
 
     // After the credentials change, a connection closes gracefully at its next call (see CallerAuthenticator). An
     // idle connection or a long-running watch makes no further call, so it is aborted after a grace period.
-    private async Task AbortWhenSupersededAsync(ConnectionContext connection)
+    private async Task AbortWhenSupersededAsync(ConnectionContext connection, CredentialSet handshakeCredentials)
     {
         try
         {
-            var handshakeCredentials = connection.Features.Get<CallerFeature>()!.Credentials;
             await handshakeCredentials.Superseded.WaitAsync(connection.ConnectionClosed);
             await Task.Delay(GracePeriod, time, connection.ConnectionClosed);
             connection.Abort(
@@ -67,17 +71,16 @@ internal sealed class TlsConnectionLifetime(ListenerKind kind, TimeProvider time
         }
     }
 
-    // If the connection ends because either side renews its certificate, gives the client time to close first. Kestrel
-    // would close the socket right after sending GOAWAY. A call that the client is just starting would then fail,
-    // instead of moving to a new connection.
-    private async Task LingerAfterRenewalAsync(
-        ConnectionContext connection, CallerFeature? caller, DateTimeOffset? clientExpiry)
+    // When either side renews its certificate, Kestrel sends GOAWAY and is ready to close the socket at once. The delay
+    // lets the client close first, so that a call which it is just starting moves to a new connection and succeeds.
+    private async Task DelayCloseAfterRenewalAsync(
+        ConnectionContext connection, TlsHandshakeResult? handshake, DateTimeOffset? clientExpiry)
     {
-        var hasNodeRenewed = caller is { Credentials.Superseded.IsCompleted: true };
+        var hasNodeRenewed = handshake is { Credentials.Superseded.IsCompleted: true };
         var mustClientRenew = clientExpiry is not null && expiryMonitor.IsExpiring(clientExpiry.Value);
         if (hasNodeRenewed || mustClientRenew)
         {
-            await Task.Delay(LingerTime, time, connection.ConnectionClosed)
+            await Task.Delay(CloseDelay, time, connection.ConnectionClosed)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

@@ -51,7 +51,7 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
             RemoteCertificateValidationCallback = (_, certificate, chain, _) =>
             {
                 var result = ValidateClientCertificate(certificate, chain, credentialSet);
-                StoreCaller(connection, result, credentialSet);
+                StoreHandshakeResult(connection, result, credentialSet);
                 if (kind == ListenerKind.Peers)
                 {
                     return TryAcceptNode(connection, result);
@@ -78,19 +78,20 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
             CertificateValidator.ClientAuthentication);
     }
 
-    private void StoreCaller(ConnectionContext connection, AuthenticationResult result, CredentialSet credentialSet)
+    private void StoreHandshakeResult(
+        ConnectionContext connection, AuthenticationResult result, CredentialSet credentialSet)
     {
         // A connection between nodes stays usable after its certificate has expired. Otherwise a missed renewal could
         // leave the cluster without a majority.
         var notAfter = kind == ListenerKind.Peers ? DateTimeOffset.MaxValue : result.NotAfter;
-        connection.Features.Set(new CallerFeature(result, credentialSet, notAfter));
+        connection.Features.Set(new TlsHandshakeResult(result, credentialSet, notAfter));
     }
 
     private bool TryAcceptNode(ConnectionContext connection, AuthenticationResult result)
     {
         if (result.Identity is not { } identity)
         {
-            refusalLog.PeerRefused(connection.RemoteEndPoint, result.FailureReason);
+            refusalLog.IncomingPeerRefused(connection.RemoteEndPoint, result.FailureReason);
             return false;
         }
 
@@ -100,7 +101,7 @@ internal sealed class TlsListener(Credentials credentials, ListenerKind kind, Re
             return true;
         }
 
-        refusalLog.PeerRefused(connection.RemoteEndPoint, $"{identity} is not a node of this cluster");
+        refusalLog.IncomingPeerRefused(connection.RemoteEndPoint, $"{identity} is not a node of this cluster");
         return false;
     }
 }

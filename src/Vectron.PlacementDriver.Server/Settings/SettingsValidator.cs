@@ -18,7 +18,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         CheckAdvertisedGrpcAddress(options);
         CheckAdvertisedRaftAddress(options);
         CheckMembers(options);
-        CheckReachability(options);
+        CheckRaftListenAddress(options);
         CheckTimings(options);
         CheckInitialClusterSettings(options);
         CheckBackups(options);
@@ -82,7 +82,7 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
     {
         if (options.GrpcAdvertised.IsWildcard)
         {
-            var isAdvertisedAddressSet = values[NodeSettings.AdvertiseGrpcAddr].Text.Length > 0;
+            var isAdvertisedAddressSet = HasText(NodeSettings.AdvertiseGrpcAddr);
             var wrongSetting = isAdvertisedAddressSet ? NodeSettings.AdvertiseGrpcAddr : NodeSettings.GrpcAddr;
             AddError(
                 wrongSetting,
@@ -93,24 +93,65 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
     // The other nodes dial this node's entry in -initial-members, which is also the default advertised address.
     private void CheckAdvertisedRaftAddress(PlacementDriverOptions options)
     {
-        var isAdvertisedAddressSet = values[NodeSettings.AdvertiseRaftAddr].Text.Length > 0;
+        var isAdvertisedAddressSet = HasText(NodeSettings.AdvertiseRaftAddr);
         if (isAdvertisedAddressSet && options.RaftAdvertised.IsWildcard)
         {
             AddError(NodeSettings.AdvertiseRaftAddr, "is a wildcard, which other nodes cannot dial");
             return;
         }
 
-        var entry = FindOwnMember(options);
-        if (entry is null || IsAlreadyReportedInvalid(options.RaftAdvertised))
+        var ownMember = FindOwnMember(options);
+        if (ownMember is null || IsAlreadyReportedInvalid(options.RaftAdvertised))
         {
             return;
         }
 
-        if (entry.RaftAddress != options.RaftAdvertised)
+        if (ownMember.RaftAddress != options.RaftAdvertised)
         {
             AddError(
                 NodeSettings.AdvertiseRaftAddr,
-                $"must equal this node's entry in -initial-members ({entry.RaftAddress}), which the other nodes dial");
+                $"must equal this node's entry in -initial-members ({ownMember.RaftAddress}), "
+                + "which the other nodes dial");
+        }
+    }
+
+    // A call to this node's entry in -initial-members must arrive at the address on which the node listens.
+    private void CheckRaftListenAddress(PlacementDriverOptions options)
+    {
+        var ownMember = FindOwnMember(options);
+        if (ownMember is null || IsAlreadyReportedInvalid(options.RaftListen))
+        {
+            return;
+        }
+
+        var listensOnAnotherPort = ownMember.RaftAddress.Port != options.RaftListen.Port;
+        if (listensOnAnotherPort && !values[NodeSettings.AdvertiseRaftAddr].IsExplicit)
+        {
+            AddError(
+                NodeSettings.RaftAddr,
+                $"listens on a different port than this node's entry in -initial-members ({ownMember.RaftAddress}); "
+                + $"if a proxy or a port mapping is in between, set -advertise-raft-addr {ownMember.RaftAddress}");
+        }
+
+        var isOnlyNode = options.InitialMembers.Length == 1;
+        if (isOnlyNode)
+        {
+            return;
+        }
+
+        if (options.RaftListen.IsLoopback && !ownMember.RaftAddress.IsLoopback)
+        {
+            AddError(
+                NodeSettings.RaftAddr,
+                $"is reachable only from this machine, but the other nodes dial {ownMember.RaftAddress}");
+        }
+
+        var hasRemoteMember = options.InitialMembers.Any(member => !member.RaftAddress.IsLoopback);
+        if (ownMember.RaftAddress.IsLoopback && hasRemoteMember)
+        {
+            AddError(
+                NodeSettings.InitialMembers,
+                $"\"{ownMember}\" is a loopback address, which nodes on other machines cannot reach");
         }
     }
 
@@ -128,7 +169,8 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         {
             AddError(
                 NodeSettings.InitialMembers,
-                $"has {members.Length} members, but must have 1, 3 or 5: an even number tolerates no more failures than the odd number below it");
+                $"has {members.Length} members, but must have 1, 3 or 5: "
+                + "an even number tolerates no more failures than the odd number below it");
         }
 
         foreach (var duplicates in members.GroupBy(member => member.NodeId).Where(group => group.Count() > 1))
@@ -149,41 +191,6 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
         if (FindOwnMember(options) is null)
         {
             AddError(NodeSettings.NodeId, $"is not in -initial-members, whose node ids are: {FormatIds(members)}");
-        }
-    }
-
-    // A call to this node's entry in -initial-members must arrive at the address on which the node listens.
-    private void CheckReachability(PlacementDriverOptions options)
-    {
-        var entry = FindOwnMember(options);
-        if (entry is null || IsAlreadyReportedInvalid(options.RaftListen))
-        {
-            return;
-        }
-
-        var listensOnAnotherPort = entry.RaftAddress.Port != options.RaftListen.Port;
-        if (listensOnAnotherPort && !values[NodeSettings.AdvertiseRaftAddr].IsExplicit)
-        {
-            AddError(
-                NodeSettings.RaftAddr,
-                $"listens on a different port than this node's entry in -initial-members ({entry.RaftAddress}); if a proxy or a port mapping is in between, set -advertise-raft-addr {entry.RaftAddress}");
-        }
-
-        var isOnlyNode = options.InitialMembers.Length == 1;
-        if (isOnlyNode)
-        {
-            return;
-        }
-
-        if (options.RaftListen.IsLoopback && !entry.RaftAddress.IsLoopback)
-        {
-            AddError(NodeSettings.RaftAddr, $"is reachable only from this machine, but the other nodes dial {entry.RaftAddress}");
-        }
-
-        var hasRemoteMember = options.InitialMembers.Any(member => !member.RaftAddress.IsLoopback);
-        if (entry.RaftAddress.IsLoopback && hasRemoteMember)
-        {
-            AddError(NodeSettings.InitialMembers, $"\"{entry}\" is a loopback address, which nodes on other machines cannot reach");
         }
     }
 
@@ -244,6 +251,9 @@ internal sealed class SettingsValidator(SettingValues values, SettingErrors erro
             errors.Warnings.Add("no backups are taken, because -backup-dir is not set");
         }
     }
+
+    // Unlike IsExplicit, this is false for a setting that the operator has set to "".
+    private bool HasText(Setting setting) => values[setting].Text.Length > 0;
 
     private static Member? FindOwnMember(PlacementDriverOptions options) =>
         options.InitialMembers.FirstOrDefault(member => member.NodeId == options.NodeId);

@@ -20,17 +20,14 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
     /// <summary>The target for how long a call waits behind other calls.</summary>
     public static readonly TimeSpan TargetWait = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>
-    /// Shedding starts after this much time under overload, and stops after this much time without a refusal.
-    /// </summary>
-    public static readonly TimeSpan ReactionTime = TimeSpan.FromMilliseconds(500);
-
     /// <summary>The limit never drops below this, however slow the calls are.</summary>
     public const int MinLimit = 512;
 
     private const double SmoothingFactor = 0.25;
     private const int NoLimit = int.MaxValue;
 
+    private static readonly TimeSpan OverloadBeforeShedding = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan TimeWithoutRefusalsBeforeStop = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan MinWindowLength = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxWindowLength = TimeSpan.FromMilliseconds(200);
 
@@ -63,10 +60,10 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
     public bool IsShedding => limit != NoLimit;
 
     /// <summary>
-    /// Returns null if a new call is admitted. Otherwise counts a refusal and returns its status. Bulk calls can be
-    /// retried later, so they are refused as soon as the number of calls in flight reaches half the limit.
+    /// Counts a refusal and returns its status if too many calls are in flight. Otherwise returns null; the admitted
+    /// call counts only after <see cref="Enter"/>. Bulk calls can be retried later, so their limit is half as high.
     /// </summary>
-    public EncodedStatus? FindRefusal(bool isBulk)
+    public EncodedStatus? RefuseIfOverLimit(bool isBulk)
     {
         var limitForCall = isBulk ? limit / 2 : limit;
         if (Volatile.Read(ref inFlight) < limitForCall)
@@ -78,10 +75,10 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
         return refusal;
     }
 
-    /// <summary>Counts a call as in flight.</summary>
+    /// <summary>Counts a call as in flight: when it starts, and again after <see cref="Suspend"/>.</summary>
     public void Enter() => Interlocked.Increment(ref inFlight);
 
-    /// <summary>Stops counting a call that waits for something other than this node. <see cref="Enter"/> counts it again.</summary>
+    /// <summary>Stops counting a call that waits for something other than this node.</summary>
     public void Suspend() => Interlocked.Decrement(ref inFlight);
 
     /// <summary>Counts a call as finished at the given timestamp.</summary>
@@ -147,7 +144,7 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
         // The rate is an exponential moving average.
         completionsPerSecond += SmoothingFactor * (measuredRate - completionsPerSecond);
         timeWithoutRefusals = hadRefusals ? TimeSpan.Zero : timeWithoutRefusals + windowLength;
-        if (timeWithoutRefusals >= ReactionTime)
+        if (timeWithoutRefusals >= TimeWithoutRefusalsBeforeStop)
         {
             StopShedding();
         }
@@ -161,7 +158,7 @@ internal sealed class AdmissionLimiter(string callKind, TimeProvider time)
     {
         var isOverloaded = Volatile.Read(ref inFlight) > ComputeLimit(measuredRate);
         overloadDuration = isOverloaded ? overloadDuration + windowLength : TimeSpan.Zero;
-        if (overloadDuration >= ReactionTime)
+        if (overloadDuration >= OverloadBeforeShedding)
         {
             completionsPerSecond = measuredRate;
             ShedAtCurrentRate();

@@ -31,7 +31,7 @@ internal sealed class LoadSheddingMiddleware
         }
 
         var rule = limiters.FindRule(context.Request.Path.Value ?? "");
-        var refusal = rule?.Limiter.FindRefusal(rule.IsBulk);
+        var refusal = rule?.Limiter.RefuseIfOverLimit(rule.IsBulk);
         if (refusal is null)
         {
             return next(context);

@@ -27,8 +27,8 @@ public sealed class RefusalLogTests : IDisposable
         }
 
         refusalLog.CallRefused(CreateEndPoint("192.0.2.2"), "/a/B", "expired");
-        refusalLog.PeerRefused(CreateEndPoint("192.0.2.3"), "expired");
-        refusalLog.NodeRefused(2, "expired");
+        refusalLog.IncomingPeerRefused(CreateEndPoint("192.0.2.3"), "expired");
+        refusalLog.OutgoingPeerRefused(2, "expired");
         refusalLog.Flood(CreateEndPoint("192.0.2.1"));
 
         log.Lines.Should().HaveCountLessThan(50);
@@ -62,7 +62,7 @@ public sealed class RefusalLogTests : IDisposable
             refusalLog.CallRefused(CreateEndPoint($"10.0.{address / 250}.{address % 250}"), "/a/B", "nobody");
         }
 
-        refusalLog.NodeRefused(2, "expired");
+        refusalLog.OutgoingPeerRefused(2, "expired");
 
         log.Lines.Should().HaveCountLessThan(500);
         log.Lines[^1].Message.Should().StartWith("The server at the address of node 2");

@@ -22,7 +22,7 @@ public sealed class AdmissionLimiterTests
         }
 
         limiter.IsShedding.Should().BeFalse();
-        limiter.FindRefusal(isBulk: true).Should().BeNull();
+        limiter.RefuseIfOverLimit(isBulk: true).Should().BeNull();
     }
 
     [Fact]
@@ -31,7 +31,7 @@ public sealed class AdmissionLimiterTests
         SimulateOverload(callsPerTick: 500);
 
         limiter.IsShedding.Should().BeTrue();
-        var refusal = limiter.FindRefusal(isBulk: false);
+        var refusal = limiter.RefuseIfOverLimit(isBulk: false);
         refusal.Should().NotBeNull();
         refusal!.Code.Should().Be("8", "8 is the gRPC status code RESOURCE_EXHAUSTED");
         Uri.UnescapeDataString(refusal.Message).Should().Be(
@@ -47,8 +47,9 @@ public sealed class AdmissionLimiterTests
             limiter.Exit(timestamp: 0);
         }
 
-        limiter.FindRefusal(isBulk: true).Should().NotBeNull("600 calls are in flight, and half of the limit is 500");
-        limiter.FindRefusal(isBulk: false).Should().BeNull();
+        limiter.RefuseIfOverLimit(isBulk: true)
+            .Should().NotBeNull("600 calls are in flight, and half of the limit is 500");
+        limiter.RefuseIfOverLimit(isBulk: false).Should().BeNull();
     }
 
     [Fact]
@@ -84,7 +85,8 @@ public sealed class AdmissionLimiterTests
             time.Advance(TickInterval);
         }
 
-        limiter.FindRefusal(isBulk: false).Should().BeNull("no call has finished, so the throughput is unknown");
+        limiter.RefuseIfOverLimit(isBulk: false)
+            .Should().BeNull("no call has finished, so the throughput is unknown");
     }
 
     [Fact]
