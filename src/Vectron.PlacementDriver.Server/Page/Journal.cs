@@ -30,7 +30,7 @@ internal sealed class Journal
     private long sequence;
 
     /// <summary>Compares two states and records what happened between them.</summary>
-    public void RecordChanges(PlacementSnapshot before, PlacementSnapshot after)
+    public void RecordStateChanges(PlacementSnapshot before, PlacementSnapshot after)
     {
         var changes = StateChanges.Between(before, after);
         lock (sync)
@@ -52,7 +52,7 @@ internal sealed class Journal
     }
 
     /// <summary>Records a change of this node's role, leader or term.</summary>
-    public void RecordChanges(RaftNodeStatus before, RaftNodeStatus after, long nowUnixMs)
+    public void RecordRoleChange(RaftNodeStatus before, RaftNodeStatus after, long nowUnixMs)
     {
         if ((before.Role, before.LeaderNodeId, before.Term) == (after.Role, after.LeaderNodeId, after.Term))
         {
@@ -231,10 +231,19 @@ internal sealed class Journal
         }
     }
 
-    // RecordChanges writes its own entries about status: a worker or collection came or went, or a worker's health
-    // changed. The history's entries would repeat them.
-    private static bool IsFoundByComparingStates(HistoryEntry entry) =>
-        entry is { Subject: HistorySubject.Worker or HistorySubject.Collection, Text.MayIndicateStatus: true };
+    // RecordStateChanges finds by itself that a worker or collection came or went, or that a worker's health changed.
+    // The history's entries about these events would be duplicates.
+    private static bool IsFoundByComparingStates(HistoryEntry entry)
+    {
+        if (entry.Subject is not (HistorySubject.Worker or HistorySubject.Collection))
+        {
+            return false;
+        }
+
+        // A text without a message code could be about anything, so it is left out too.
+        var mayBeAboutArrivalDepartureOrHealth = entry.Text is { MayIndicateStatus: true };
+        return mayBeAboutArrivalDepartureOrHealth;
+    }
 
     private static string GetSubjectName(HistoryEntry entry) => entry switch
     {

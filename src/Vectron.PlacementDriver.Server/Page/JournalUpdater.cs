@@ -30,10 +30,10 @@ internal sealed class JournalUpdater(Journal journal, IReplicationHost replicati
                 // These events get the node's current time, not the time in the state. They often happen while there is
                 // no leader, and the state's clock stands still then.
                 journal.RecordReachability(reports, newReports, replication.NowUnixMs);
-                journal.RecordChanges(status, newStatus, replication.NowUnixMs);
+                journal.RecordRoleChange(status, newStatus, replication.NowUnixMs);
                 if (!ReferenceEquals(state, newState))
                 {
-                    journal.RecordChanges(state, newState);
+                    journal.RecordStateChanges(state, newState);
                 }
 
                 state = newState;

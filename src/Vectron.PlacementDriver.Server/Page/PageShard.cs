@@ -1,30 +1,43 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Text.Json.Serialization;
 using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Server.Page;
 
-/// <summary>A shard, as the page shows it. The property names are short to keep the JSON small.</summary>
+/// <summary>A shard, as the page shows it. The JSON names are short, because there can be many shards.</summary>
 /// <param name="Id">The shard's id.</param>
-/// <param name="C">The name of the shard's collection.</param>
-/// <param name="S">
+/// <param name="Collection">The name of the shard's collection.</param>
+/// <param name="RangeStart">
 /// The first hash of the key range, as 16 hex digits. It is a string because a JavaScript number cannot hold a 64-bit
 /// integer exactly.
 /// </param>
-/// <param name="E">The last hash of the key range, in the same format.</param>
-/// <param name="Ep">The shard's epoch.</param>
-/// <param name="L">The worker believed to be the shard's leader; 0 if there has been no leader yet.</param>
-/// <param name="R">The ids of the workers that hold the shard's replicas, in order of placement.</param>
-/// <param name="Gone">
-/// Whether the shard is retiring, for example because its collection was deleted or a split or merge replaced it.
+/// <param name="RangeEnd">The last hash of the key range, in the same format.</param>
+/// <param name="Epoch">The shard's epoch.</param>
+/// <param name="LeaderId">The worker believed to be the shard's leader; 0 if there has been no leader yet.</param>
+/// <param name="ReplicaWorkerIds">The ids of the workers that hold the shard's replicas, in order of placement.</param>
+/// <param name="IsRetiring">
+/// Whether the shard is retiring: its collection was deleted, or a split or merge replaced it.
 /// </param>
-/// <param name="H">The name of the shard's health status.</param>
-/// <param name="Led">Whether the shard has a leader that is serving.</param>
-/// <param name="D">The workers whose replicas are stopped, silent or dead; null if there are none.</param>
-/// <param name="M">The shard's current move; null if there is no move.</param>
-/// <param name="Sc">When the last clean scrub was recorded, in Unix milliseconds by the cluster clock; 0 for never.</param>
+/// <param name="Health">The name of the shard's health status.</param>
+/// <param name="HasServingLeader">Whether the shard has a leader that is serving.</param>
+/// <param name="NotLiveWorkerIds">The workers whose replicas are stopped, silent or dead; null for none.</param>
+/// <param name="Move">The shard's current move; null if there is no move.</param>
+/// <param name="CleanScrubUnixMs">When the last clean scrub was recorded, by the cluster clock; 0 for never.</param>
 internal sealed record PageShard(
-    ulong Id, string C, string S, string E, ulong Ep, ulong L, ImmutableArray<ulong> R, bool Gone, string H, bool Led, ulong[]? D, PageMove? M, long Sc)
+    ulong Id,
+    [property: JsonPropertyName("c")] string Collection,
+    [property: JsonPropertyName("s")] string RangeStart,
+    [property: JsonPropertyName("e")] string RangeEnd,
+    [property: JsonPropertyName("ep")] ulong Epoch,
+    [property: JsonPropertyName("l")] ulong LeaderId,
+    [property: JsonPropertyName("r")] ImmutableArray<ulong> ReplicaWorkerIds,
+    [property: JsonPropertyName("gone")] bool IsRetiring,
+    [property: JsonPropertyName("h")] string Health,
+    [property: JsonPropertyName("led")] bool HasServingLeader,
+    [property: JsonPropertyName("d")] ulong[]? NotLiveWorkerIds,
+    [property: JsonPropertyName("m")] PageMove? Move,
+    [property: JsonPropertyName("sc")] long CleanScrubUnixMs)
 {
     /// <summary>Describes a shard, using the given state for its health and its move.</summary>
     public static PageShard Of(PageState state, Shard shard)
@@ -32,18 +45,18 @@ internal sealed record PageShard(
         var health = state.GetShardHealth(shard.Id);
         return new PageShard(
             Id: shard.Id,
-            C: shard.Collection,
-            S: ToHex(shard.Range.Start),
-            E: ToHex(shard.Range.End),
-            Ep: shard.Epoch,
-            L: shard.LeaderId,
-            R: shard.Replicas,
-            Gone: shard.Retiring,
-            H: health.Status,
-            Led: health.HasLeader,
-            D: FindNotLiveWorkerIds(shard, health.NotLiveMask),
-            M: PageMove.Of(state.Snapshot, shard),
-            Sc: shard.Scrub?.CleanUnixMs ?? 0);
+            Collection: shard.Collection,
+            RangeStart: ToHex(shard.Range.Start),
+            RangeEnd: ToHex(shard.Range.End),
+            Epoch: shard.Epoch,
+            LeaderId: shard.LeaderId,
+            ReplicaWorkerIds: shard.Replicas,
+            IsRetiring: shard.Retiring,
+            Health: health.Status,
+            HasServingLeader: health.HasLeader,
+            NotLiveWorkerIds: FindNotLiveWorkerIds(shard, health.NotLiveMask),
+            Move: PageMove.Of(state.Snapshot, shard),
+            CleanScrubUnixMs: shard.Scrub?.CleanUnixMs ?? 0);
     }
 
     // Bit N of the mask is set if the shard's replica at position N is not live.

@@ -28,9 +28,10 @@ internal readonly record struct PageShardHealth(string Status, bool HasLeader, u
         var mask = 0UL;
         for (var i = 0; i < shard.Replicas.Length; i++)
         {
-            // The expected health assumes that a replica runs if it claims to lead, or if its shard was never led.
-            var health = state.GetReplica(shard, shard.Replicas[i]).ExpectedHealth;
-            if (health is ReplicaHealth.Stopped or ReplicaHealth.Silent or ReplicaHealth.Dead)
+            // Like the tally, the page presumes that a replica runs if it claims to lead, or if its shard has never had
+            // a leader. Otherwise the replicas of a new shard would look stopped until their first heartbeat.
+            var presumedHealth = state.GetReplica(shard, shard.Replicas[i]).ExpectedHealth;
+            if (presumedHealth is ReplicaHealth.Stopped or ReplicaHealth.Silent or ReplicaHealth.Dead)
             {
                 mask |= 1UL << i;
             }

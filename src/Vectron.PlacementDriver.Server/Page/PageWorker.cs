@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Vectron.PlacementDriver.Domain.Health;
 using Vectron.PlacementDriver.Domain.Workers;
 using Vectron.PlacementDriver.Shared;
@@ -17,19 +18,19 @@ namespace Vectron.PlacementDriver.Server.Page;
 /// <param name="Region">The worker's region.</param>
 /// <param name="Zone">The worker's zone.</param>
 /// <param name="Rack">The worker's rack.</param>
-/// <param name="Beat">The time of the last heartbeat, in Unix milliseconds by the cluster clock.</param>
+/// <param name="LastHeartbeatUnixMs">The time of the last heartbeat, by the cluster clock.</param>
 /// <param name="Cpu">CPU usage, in percent; null if it is not reported, or the worker is silent.</param>
 /// <param name="Memory">Memory usage, in percent; null if it is not reported, or the worker is silent.</param>
 /// <param name="Disk">Disk usage at the last heartbeat, in percent; null if it is not reported.</param>
 /// <param name="Qps">Queries per second; null while the worker sends no heartbeats.</param>
 /// <param name="Vectors">The number of vectors that the worker stores; null if it is not reported.</param>
 /// <param name="Replicas">The number of replicas assigned to the worker.</param>
-/// <param name="Strange">The id of a shard that the worker runs but that was never assigned to it; 0 for none.</param>
-/// <param name="Later">
+/// <param name="StrangeShardId">A shard that the worker runs but that was never assigned to it; 0 for none.</param>
+/// <param name="ShowsLaterState">
 /// Whether the worker reports a state newer than the driver's. Such a worker gets empty assignment lists.
 /// </param>
-/// <param name="Hung">The number of shards that the worker does not serve although it sends heartbeats.</param>
-/// <param name="Incomplete">The number of its copies that are marked, or have probably missed writes.</param>
+/// <param name="HungShardCount">The shards that the worker does not serve although it sends heartbeats.</param>
+/// <param name="MarkedOrUnverifiedCopyCount">The number of its copies that are marked or unverified.</param>
 internal sealed record PageWorker(
     ulong Id,
     string Grpc,
@@ -43,27 +44,27 @@ internal sealed record PageWorker(
     string Region,
     string Zone,
     string Rack,
-    long Beat,
+    [property: JsonPropertyName("beat")] long LastHeartbeatUnixMs,
     double? Cpu,
     double? Memory,
     double? Disk,
     double? Qps,
     long? Vectors,
     int Replicas,
-    ulong Strange,
-    bool Later,
-    int Hung,
-    int Incomplete)
+    [property: JsonPropertyName("strange")] ulong StrangeShardId,
+    [property: JsonPropertyName("later")] bool ShowsLaterState,
+    [property: JsonPropertyName("hung")] int HungShardCount,
+    [property: JsonPropertyName("incomplete")] int MarkedOrUnverifiedCopyCount)
 {
     private const double MilliUnitsPerUnit = 1000;
 
     /// <summary>Describes a worker.</summary>
     public static PageWorker Of(PageState state, Worker worker)
     {
-        var reported = worker.Load;
-        var measured = MeasuredLoad.Of(
-            reported.CpuMilliPercent, reported.MemoryMilliPercent, reported.DiskMilliPercent, reported.VectorCount);
-        var queriesPerSecond = reported.MilliQueriesPerSecond / MilliUnitsPerUnit;
+        var rawLoad = worker.Load;
+        var load = MeasuredLoad.Of(
+            rawLoad.CpuMilliPercent, rawLoad.MemoryMilliPercent, rawLoad.DiskMilliPercent, rawLoad.VectorCount);
+        var queriesPerSecond = rawLoad.MilliQueriesPerSecond / MilliUnitsPerUnit;
         var isSilent = !worker.Healthy;
         return new PageWorker(
             Id: worker.Id,
@@ -78,16 +79,16 @@ internal sealed record PageWorker(
             Region: worker.Location.Region,
             Zone: worker.Location.Zone,
             Rack: worker.Location.Rack,
-            Beat: worker.LastHeartbeatUnixMs,
-            Cpu: isSilent ? null : measured.CpuPercent,
-            Memory: isSilent ? null : measured.MemoryPercent,
-            Disk: measured.DiskPercent,
+            LastHeartbeatUnixMs: worker.LastHeartbeatUnixMs,
+            Cpu: isSilent ? null : load.CpuPercent,
+            Memory: isSilent ? null : load.MemoryPercent,
+            Disk: load.DiskPercent,
             Qps: isSilent ? null : queriesPerSecond,
-            Vectors: measured.Vectors,
+            Vectors: load.Vectors,
             Replicas: worker.Shards.Count,
-            Strange: worker.StrangeShardId,
-            Later: worker.ShowsLaterState == true,
-            Hung: worker.GetHungShardIds().Count,
-            Incomplete: state.CountIncompleteCopies(worker.Id));
+            StrangeShardId: worker.StrangeShardId,
+            ShowsLaterState: worker.ShowsLaterState == true,
+            HungShardCount: worker.GetHungShardIds().Count,
+            MarkedOrUnverifiedCopyCount: state.CountIncompleteCopies(worker.Id));
     }
 }

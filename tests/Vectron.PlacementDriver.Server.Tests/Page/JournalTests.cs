@@ -16,7 +16,7 @@ public sealed class JournalTests : ServiceFixture
     private readonly Journal journal = new();
 
     [Fact]
-    public async Task RecordChanges_SuccessiveStates_RecordsEachChange()
+    public async Task RecordStateChanges_SuccessiveStates_RecordsEachChange()
     {
         var initial = Replication.Current;
         await AddWorkersAsync(3);
@@ -27,11 +27,11 @@ public sealed class JournalTests : ServiceFixture
         var withLeaders = Replication.Current;
         var withSilentWorker = withLeaders with { Workers = withLeaders.Workers.SetItem(2, withLeaders.Workers[2] with { Healthy = false }) };
 
-        journal.RecordChanges(initial, withWorkers);
-        journal.RecordChanges(withWorkers, withCollection);
-        journal.RecordChanges(withCollection, withLeaders);
-        journal.RecordChanges(withLeaders, withSilentWorker);
-        journal.RecordChanges(withSilentWorker, withLeaders);
+        journal.RecordStateChanges(initial, withWorkers);
+        journal.RecordStateChanges(withWorkers, withCollection);
+        journal.RecordStateChanges(withCollection, withLeaders);
+        journal.RecordStateChanges(withLeaders, withSilentWorker);
+        journal.RecordStateChanges(withSilentWorker, withLeaders);
 
         var entries = journal.GetEntriesAfter(0);
         entries.Select(entry => entry.Text).Should().ContainInOrder(
@@ -56,14 +56,14 @@ public sealed class JournalTests : ServiceFixture
 
         journal.SeedFromHistory(paused);
         await operations.ResumeSchedulingAsync(new ResumeSchedulingRequest { Kind = "repair" });
-        journal.RecordChanges(paused, Replication.Current);
+        journal.RecordStateChanges(paused, Replication.Current);
 
         journal.GetEntriesAfter(0).Should().HaveCount(2).And.OnlyContain(entry => entry.Kind == "scheduling");
         journal.GetEntriesAfter(0)[0].Text.Should().Contain("replacing disks");
     }
 
     [Fact]
-    public async Task RecordChanges_MarksAndMaintenance_RecordsEachOnceUnderItsWorker()
+    public async Task RecordStateChanges_MarksAndMaintenance_RecordsEachOnceUnderItsWorker()
     {
         await AddWorkersAsync(3);
         await Client.CreateCollectionAsync(new CreateCollectionRequest { Name = "docs", Dimension = 4 });
@@ -74,8 +74,8 @@ public sealed class JournalTests : ServiceFixture
         Replication.Apply(new SetWorkerMaintenance(3, endUnixMs));
         var after = Replication.Current;
 
-        journal.RecordChanges(before, after);
-        journal.RecordChanges(after, after with { ClockUnixMs = endUnixMs, Workers = before.Workers });
+        journal.RecordStateChanges(before, after);
+        journal.RecordStateChanges(after, after with { ClockUnixMs = endUnixMs, Workers = before.Workers });
 
         journal.GetEntriesAfter(0).Select(entry => $"{entry.Kind} {entry.Subject}: {entry.Text}").Should()
             .SatisfyRespectively(
@@ -85,13 +85,13 @@ public sealed class JournalTests : ServiceFixture
     }
 
     [Fact]
-    public void RecordChanges_LeaderChange_RecordsTheNewLeader()
+    public void RecordRoleChange_LeaderChange_RecordsTheNewLeader()
     {
         var before = new RaftNodeStatus(1, RaftRole.Leader, 1, 1, 0, 0, 0, "");
 
-        journal.RecordChanges(before, before with { LastIndex = 9 }, 0);
+        journal.RecordRoleChange(before, before with { LastIndex = 9 }, 0);
         journal.GetEntriesAfter(0).Should().BeEmpty("log growth is not an event");
-        journal.RecordChanges(before, before with { Role = RaftRole.Follower, Term = 2, LeaderNodeId = 3 }, 0);
+        journal.RecordRoleChange(before, before with { Role = RaftRole.Follower, Term = 2, LeaderNodeId = 3 }, 0);
 
         journal.GetEntriesAfter(0).Should().ContainSingle().Which.Text.Should().Be("node 3 leads in term 2; node 1 is follower");
     }
@@ -119,12 +119,12 @@ public sealed class JournalTests : ServiceFixture
     }
 
     [Fact]
-    public void RecordChanges_BeyondTheEntryLimit_DropsTheOldestEntries()
+    public void RecordRoleChange_BeyondTheEntryLimit_DropsTheOldestEntries()
     {
         var status = new RaftNodeStatus(1, RaftRole.Follower, 0, 2, 0, 0, 0, "");
         for (var term = 1; term <= Journal.MaxEntries + 10; term++)
         {
-            journal.RecordChanges(status with { Term = term - 1 }, status with { Term = term }, 0);
+            journal.RecordRoleChange(status with { Term = term - 1 }, status with { Term = term }, 0);
         }
 
         journal.GetEntriesAfter(0).Should().HaveCount(Journal.MaxEntries);

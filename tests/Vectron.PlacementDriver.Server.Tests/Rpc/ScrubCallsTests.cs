@@ -70,8 +70,10 @@ public sealed class ScrubCallsTests : ServiceFixture
         await Copies.RecordScrubAsync(new Admin.RecordScrubRequest { Shards = { records } });
 
         var after = Evaluate(Replication.Current);
-        after.FindWorkersWithChangedCopies(before).Select(worker => PageWorker.Of(after, worker)).Select(worker => (worker.Id, worker.Incomplete)).Should().Equal((2UL, 1));
-        records.Select(record => PageShard.Of(after, after.Snapshot.Shards[record.ShardId]).Sc).Should().Equal(after.Snapshot.ClockUnixMs, 0);
+        after.FindWorkersWithChangedCopies(before).Select(worker => PageWorker.Of(after, worker))
+            .Select(worker => (worker.Id, worker.MarkedOrUnverifiedCopyCount)).Should().Equal((2UL, 1));
+        records.Select(record => PageShard.Of(after, after.Snapshot.Shards[record.ShardId]).CleanScrubUnixMs)
+            .Should().Equal(after.Snapshot.ClockUnixMs, 0);
     }
 
     private static PageState Evaluate(PlacementSnapshot snapshot) => new(new EvaluatedState(snapshot, HealthReport.Of(snapshot)));
