@@ -2,7 +2,6 @@ using System.Globalization;
 using Serilog;
 using Serilog.Configuration;
 using Serilog.Events;
-using Serilog.Formatting;
 using Serilog.Formatting.Compact;
 using Serilog.Formatting.Display;
 using Vectron.PlacementDriver.Server.Security;
@@ -14,11 +13,6 @@ namespace Vectron.PlacementDriver.Server.Diagnostics;
 internal static class LogSetup
 {
     private const string LinePrefix = "{Timestamp:yyyy-MM-dd HH:mm:ss.fff} {Level:u3} ";
-
-    // Text goes through PipeSink if standard output is a pipe or socket, and otherwise through Serilog's console sink.
-    // Both templates print the same text. With ":lj", the pipe's formatter would quote enums, ids and durations.
-    private const string ConsoleTemplate = LinePrefix + "{Message:lj}{NewLine}{Exception}";
-    private const string PipeTemplate = LinePrefix + "{Message:l}{NewLine}{Exception}";
 
     // Log sources whose Information-level messages matter to developers, not to operators.
     private static readonly string[] FrameworkSources = ["Microsoft", "System", "Grpc", "OpenTelemetry"];
@@ -72,6 +66,8 @@ internal static class LogSetup
         logging.MinimumLevel.Override("Microsoft.Extensions.Diagnostics.HealthChecks", LogEventLevel.Fatal);
     }
 
+    // If standard output is a pipe or socket, both formats go through PipeSink. Unlike Serilog's console sink, it
+    // notices when the reader has gone.
     private static void WriteToConsole(LoggerSinkConfiguration sink, LogFormat format)
     {
         var isText = format switch
@@ -80,17 +76,40 @@ internal static class LogSetup
             LogFormat.Text => true,
             _ => false,
         };
-        ITextFormatter formatter = isText
-            ? new MessageTemplateTextFormatter(PipeTemplate, CultureInfo.InvariantCulture)
-            : new RenderedCompactJsonFormatter();
-        if (PipeSink.TryCreate(formatter) is { } pipe)
+        if (isText)
         {
-            // Unlike the console's sink, PipeSink notices if the reader has gone.
+            WriteText(sink);
+        }
+        else
+        {
+            WriteJson(sink);
+        }
+    }
+
+    private static void WriteText(LoggerSinkConfiguration sink)
+    {
+        // The two sinks need different formats to print the same text: with ":lj", the pipe's formatter would put
+        // quotes around enums, ids and durations.
+        const string PipeTemplate = LinePrefix + "{Message:l}{NewLine}{Exception}";
+        const string ConsoleTemplate = LinePrefix + "{Message:lj}{NewLine}{Exception}";
+
+        var pipeFormatter = new MessageTemplateTextFormatter(PipeTemplate, CultureInfo.InvariantCulture);
+        if (PipeSink.TryCreate(pipeFormatter) is { } pipe)
+        {
             sink.Sink(pipe);
         }
-        else if (isText)
+        else
         {
             sink.Console(outputTemplate: ConsoleTemplate, formatProvider: CultureInfo.InvariantCulture);
+        }
+    }
+
+    private static void WriteJson(LoggerSinkConfiguration sink)
+    {
+        var formatter = new RenderedCompactJsonFormatter();
+        if (PipeSink.TryCreate(formatter) is { } pipe)
+        {
+            sink.Sink(pipe);
         }
         else
         {

@@ -8,11 +8,13 @@ using Serilog.Formatting;
 
 namespace Vectron.PlacementDriver.Server.Diagnostics;
 
-/// <summary>Writes log lines to a pipe or socket, and throws if its reader has gone. The console's stream ignores that error.</summary>
+/// <summary>
+/// Writes log lines to a pipe or socket, and throws if its reader has gone. That takes two streams for the same output.
+/// </summary>
 /// <param name="formatter">Formats a line.</param>
-/// <param name="pipe">An unbuffered stream that reports a broken pipe.</param>
-/// <param name="console">The console's stream for the same output.</param>
-internal sealed class PipeSink(ITextFormatter formatter, Stream pipe, Stream console) : ILogEventSink
+/// <param name="strictOutput">An unbuffered stream. It reports a broken pipe, but can also fail on a full one.</param>
+/// <param name="waitingOutput">The console's stream. It waits while the pipe is full, but ignores a broken one.</param>
+internal sealed class PipeSink(ITextFormatter formatter, Stream strictOutput, Stream waitingOutput) : ILogEventSink
 {
     private const int StandardOutput = 1;
 
@@ -58,15 +60,26 @@ internal sealed class PipeSink(ITextFormatter formatter, Stream pipe, Stream con
         var bytes = Encoding.UTF8.GetBytes(line.ToString());
         foreach (var part in bytes.Chunk(AtomicWriteBytes))
         {
-            try
+            Write(part);
+        }
+    }
+
+    private void Write(byte[] bytes)
+    {
+        try
+        {
+            strictOutput.Write(bytes);
+        }
+        catch (IOException exception)
+        {
+            var hasReaderGone = exception.HResult == BrokenPipe;
+            if (hasReaderGone)
             {
-                pipe.Write(part);
+                throw;
             }
-            catch (IOException exception) when (exception.HResult != BrokenPipe)
-            {
-                // A non-blocking pipe may be full. The console's stream waits for room, and throws for other errors.
-                console.Write(part);
-            }
+
+            // A non-blocking pipe may just be full. If the error has another cause, this write throws too.
+            waitingOutput.Write(bytes);
         }
     }
 }

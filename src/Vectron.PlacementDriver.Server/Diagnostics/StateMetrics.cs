@@ -131,6 +131,8 @@ internal sealed class StateMetrics
             () => Report.UnderReplicatedShardCount,
             unit: "{shard}",
             "Shards with fewer live, complete replicas than their replication factor.");
+
+        // Despite both names, this gauge counts the shards that have an unverified or marked copy.
         meter.CreateObservableGauge(
             "vectron.pd.shards.doubtful",
             () => Report.SuspectShardCount,

@@ -17,7 +17,7 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
     public const int MaxNamedWorkersPerMinute = 20;
 
     // A status is the word that a line uses for a worker: the name of a WorkerHealth, or one of these two.
-    private const string UnsteadyStatus = "unsteady";
+    private const string UnstableStatus = "unsteady";
     private const string SuspectStatus = "suspect";
 
     private static readonly string UpStatus = HealthNames.Of(WorkerHealth.Up);
@@ -26,7 +26,7 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
 
     // Workers that became unhealthy or suspect, and have not recovered yet. Comparing two consecutive states is not
     // enough to detect a recovery, because a restarted worker passes through Joining on its way to Up.
-    private readonly HashSet<ulong> troubledWorkerIds = [.. FindUnhealthyWorkerIds(initialState)];
+    private readonly HashSet<ulong> workerIdsAwaitingRecovery = [.. FindUnhealthyWorkerIds(initialState)];
 
     private PlacementSnapshot previousState = initialState;
 
@@ -88,29 +88,29 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
             LogChanges(previous, absentWorker, state);
         }
 
-        troubledWorkerIds.Remove(previous.Id);
+        workerIdsAwaitingRecovery.Remove(previous.Id);
     }
 
     // For a worker that has just registered, previous is null.
     private void LogChanges(Worker? previous, Worker worker, PlacementSnapshot state)
     {
-        LogTroubleOrRecovery(previous, worker, state);
+        LogHealthOrSuspicionChange(previous, worker, state);
         WarnIfNewlyUnstable(previous, worker, state.ClockUnixMs);
     }
 
-    private void LogTroubleOrRecovery(Worker? previous, Worker worker, PlacementSnapshot state)
+    private void LogHealthOrSuspicionChange(Worker? previous, Worker worker, PlacementSnapshot state)
     {
         var health = HealthOf.Worker(worker);
         var hasHealthChanged = previous is null || HealthOf.Worker(previous) != health;
         var wasSuspect = previous is { IsSuspect: true };
         if (IsUnhealthy(health) && hasHealthChanged)
         {
-            troubledWorkerIds.Add(worker.Id);
+            workerIdsAwaitingRecovery.Add(worker.Id);
             Warn(worker, HealthNames.Of(health), ExplainHealth(worker, state.ClockUnixMs));
         }
         else if (worker.IsSuspect && !wasSuspect)
         {
-            troubledWorkerIds.Add(worker.Id);
+            workerIdsAwaitingRecovery.Add(worker.Id);
             Warn(worker, SuspectStatus, "its connection has closed or its heartbeats are overdue, so routes avoid it");
         }
         else if (health == WorkerHealth.Up && !worker.IsSuspect)
@@ -121,8 +121,8 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
 
     private void LogIfRecovered(Worker worker)
     {
-        var wasTroubled = troubledWorkerIds.Remove(worker.Id);
-        if (!wasTroubled)
+        var wasAwaitingRecovery = workerIdsAwaitingRecovery.Remove(worker.Id);
+        if (!wasAwaitingRecovery)
         {
             return;
         }
@@ -145,7 +145,7 @@ internal sealed partial class WorkerHealthLog(PlacementSnapshot initialState, Ti
         {
             var restarts = worker.LastReturn!.Restarts;
             var reason = $"it has restarted {restarts} times in a row, and gets no new replicas until it is stable";
-            Warn(worker, UnsteadyStatus, reason);
+            Warn(worker, UnstableStatus, reason);
         }
     }
 

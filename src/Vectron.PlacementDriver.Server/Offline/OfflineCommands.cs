@@ -56,34 +56,7 @@ internal static class OfflineCommands
 
         try
         {
-            switch (args)
-            {
-                case [InspectCommand, var path]:
-                    await InspectAsync(path, index: null, output, cancellationToken);
-                    return ServerExitCode.Ok;
-                case [InspectCommand, var path, var index]:
-                    await InspectAsync(path, ParseIndex(index), output, cancellationToken);
-                    return ServerExitCode.Ok;
-                case [DumpCommand, var path]:
-                    await DumpAsync(path, index: null, output, cancellationToken);
-                    return ServerExitCode.Ok;
-                case [DumpCommand, var path, var index]:
-                    await DumpAsync(path, ParseIndex(index), output, cancellationToken);
-                    return ServerExitCode.Ok;
-                case [DiffCommand, var path, var from]:
-                    await CompareAsync(path, from, to: null, output, cancellationToken);
-                    return ServerExitCode.Ok;
-                case [DiffCommand, var path, var from, var to]:
-                    await CompareAsync(path, from, to, output, cancellationToken);
-                    return ServerExitCode.Ok;
-                case [SalvageCommand, var path, var file]:
-                    return await SalvageAsync(path, file, isLossAccepted: false, error, cancellationToken);
-                case [SalvageCommand, var path, var file, AcceptLossFlag]:
-                    return await SalvageAsync(path, file, isLossAccepted: true, error, cancellationToken);
-                default:
-                    await error.WriteLineAsync($"{command}: usage:\n{Usage}");
-                    return ServerExitCode.WrongSettings;
-            }
+            return await DispatchAsync(args, output, error, cancellationToken);
         }
         catch (FormatException e)
         {
@@ -94,6 +67,45 @@ internal static class OfflineCommands
         {
             await error.WriteLineAsync($"{command}: {e.Message}");
             return ServerExitCode.DataDirectoryRefused;
+        }
+    }
+
+    private static async Task<ServerExitCode> DispatchAsync(
+        string[] args, Stream output, TextWriter error, CancellationToken cancellationToken)
+    {
+        switch (args)
+        {
+            case [InspectCommand, var path]:
+                await InspectAsync(path, index: null, output, cancellationToken);
+                return ServerExitCode.Ok;
+            case [InspectCommand, var path, var index]:
+                await InspectAsync(path, ParseIndex(index), output, cancellationToken);
+                return ServerExitCode.Ok;
+            case [DumpCommand, var path]:
+                await DumpAsync(path, index: null, output, cancellationToken);
+                return ServerExitCode.Ok;
+            case [DumpCommand, var path, var index]:
+                await DumpAsync(path, ParseIndex(index), output, cancellationToken);
+                return ServerExitCode.Ok;
+            case [DiffCommand, var path, var secondBackup] when IsBackupFile(path):
+                await CompareBackupsAsync(path, secondBackup, output, cancellationToken);
+                return ServerExitCode.Ok;
+            case [DiffCommand, var path, var secondBackup, _] when IsBackupFile(path): // The last operand is ignored.
+                await CompareBackupsAsync(path, secondBackup, output, cancellationToken);
+                return ServerExitCode.Ok;
+            case [DiffCommand, var path, var from]:
+                await CompareIndexesAsync(path, from, to: null, output, cancellationToken);
+                return ServerExitCode.Ok;
+            case [DiffCommand, var path, var from, var to]:
+                await CompareIndexesAsync(path, from, to, output, cancellationToken);
+                return ServerExitCode.Ok;
+            case [SalvageCommand, var path, var file]:
+                return await SalvageAsync(path, file, isLossAccepted: false, error, cancellationToken);
+            case [SalvageCommand, var path, var file, AcceptLossFlag]:
+                return await SalvageAsync(path, file, isLossAccepted: true, error, cancellationToken);
+            default:
+                await error.WriteLineAsync($"{args[0]}: usage:\n{Usage}");
+                return ServerExitCode.WrongSettings;
         }
     }
 
@@ -129,24 +141,27 @@ internal static class OfflineCommands
         SnapshotCodec.Write(loaded.State, output);
     }
 
-    private static async Task CompareAsync(
-        string path, string fromOrSecondBackup, string? to, Stream output, CancellationToken cancellationToken)
+    // As in "diff monday.backup friday.backup".
+    private static async Task CompareBackupsAsync(
+        string firstBackup, string secondBackup, Stream output, CancellationToken cancellationToken)
     {
-        OfflineState before, after;
-        if (IsBackupFile(path))
-        {
-            // As in "diff monday.backup friday.backup".
-            before = await ReadStateAsync(path, index: null, cancellationToken);
-            after = await ReadStateAsync(fromOrSecondBackup, index: null, cancellationToken);
-        }
-        else
-        {
-            // As in "diff DIRECTORY 100 200". The second index is optional.
-            before = await ReadStateAsync(path, ParseIndex(fromOrSecondBackup), cancellationToken);
-            long? toIndex = to is null ? null : ParseIndex(to);
-            after = await ReadStateAsync(path, toIndex, cancellationToken);
-        }
+        var before = await ReadStateAsync(firstBackup, index: null, cancellationToken);
+        var after = await ReadStateAsync(secondBackup, index: null, cancellationToken);
+        await WriteDifferenceAsync(before, after, output);
+    }
 
+    // As in "diff DIRECTORY 100 200". The second index is optional.
+    private static async Task CompareIndexesAsync(
+        string directory, string from, string? to, Stream output, CancellationToken cancellationToken)
+    {
+        var before = await ReadStateAsync(directory, ParseIndex(from), cancellationToken);
+        long? toIndex = to is null ? null : ParseIndex(to);
+        var after = await ReadStateAsync(directory, toIndex, cancellationToken);
+        await WriteDifferenceAsync(before, after, output);
+    }
+
+    private static async Task WriteDifferenceAsync(OfflineState before, OfflineState after, Stream output)
+    {
         await using var writer = new StreamWriter(output, leaveOpen: true) { NewLine = "\n" };
         foreach (var line in StateDifference.Between(before.State, after.State))
         {

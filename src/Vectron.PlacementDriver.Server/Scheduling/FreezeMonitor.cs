@@ -18,13 +18,20 @@ internal sealed partial class FreezeMonitor(IReplicationHost replication, TimePr
     /// <inheritdoc/>
     public Command? GetNextCommand()
     {
+        // This task only logs. It never has a command to propose.
+        LogFreezeState();
+        return null;
+    }
+
+    private void LogFreezeState()
+    {
         // Wait until the node is serving and has replayed its log, because a freeze in the log may have ended long ago.
         var status = replication.Status;
         var isServing = status.WaitingFor.Length == 0;
         var hasReplayedLog = status.AppliedIndex >= status.CommitIndex;
         if (!isServing || !hasReplayedLog)
         {
-            return null;
+            return;
         }
 
         var state = replication.Current;
@@ -37,8 +44,6 @@ internal sealed partial class FreezeMonitor(IReplicationHost replication, TimePr
             Log.FrozenNoMore(logger);
             hasLoggedFreeze = false;
         }
-
-        return null;
     }
 
     private void LogFreezeIfDue(PlacementSnapshot state)

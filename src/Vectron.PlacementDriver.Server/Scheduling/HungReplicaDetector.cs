@@ -11,7 +11,8 @@ namespace Vectron.PlacementDriver.Server.Scheduling;
 /// </summary>
 /// <remarks>
 /// A shard's leader is in a <em>stall</em> while its membership report is overdue, and a follower while it is far
-/// behind. A replica is hung if its stall lasts too long without any progress. Stalls are kept only in memory.
+/// behind. The <em>stuck point</em> is the time of the leader's last report, or the follower's applied index. A replica
+/// is hung if its stall lasts too long at the same stuck point. Stalls are kept only in memory.
 /// </remarks>
 internal sealed class HungReplicaDetector
 {
@@ -68,16 +69,16 @@ internal sealed class HungReplicaDetector
             var replica = new ReplicaKey(worker.Id, shardId);
             var isAlreadyHung = state.GetReplica(shard, worker).IsHung;
             var isLeader = shard.LeaderId == worker.Id;
-            var currentStall = isLeader
-                ? FindLeaderStall(shard, worker, isAlreadyHung, nowUnixMs)
-                : FindFollowerStall(state, shard, worker, nowUnixMs);
-            if (currentStall is null)
+            var stuckPoint = isLeader
+                ? FindLeaderStuckPoint(shard, worker, isAlreadyHung, nowUnixMs)
+                : FindFollowerStuckPoint(state, shard, worker);
+            if (stuckPoint is null)
             {
                 stalls.Remove(replica);
                 continue;
             }
 
-            var stall = StartOrContinueStall(replica, currentStall.Value);
+            var stall = StartOrContinueStall(replica, stuckPoint.Value, nowUnixMs);
             var stalledMs = nowUnixMs - stall.SinceUnixMs;
             var limitMs = isLeader ? LeaderStallMs : FollowerStallMs;
 
@@ -91,7 +92,8 @@ internal sealed class HungReplicaDetector
         return hungShardIds;
     }
 
-    private Stall? FindLeaderStall(Shard shard, Worker worker, bool isAlreadyHung, long nowUnixMs)
+    // Returns null if the leader is in no stall.
+    private long? FindLeaderStuckPoint(Shard shard, Worker worker, bool isAlreadyHung, long nowUnixMs)
     {
         // A worker's registration restarts the wait for its reports.
         var lastReportUnixMs = Math.Max(reportTimes.GetLastReportUnixMs(shard.Id), worker.RegisteredUnixMs);
@@ -103,28 +105,27 @@ internal sealed class HungReplicaDetector
         // Some worker implementations never send membership reports, so a missing report alone proves nothing.
         // Restart forgets which workers have reported, and that must not make a hung replica look healthy.
         var isReportExpected = isAlreadyHung || reportTimes.HasReported(worker.Id);
-        return isReportExpected ? new Stall(StuckAt: lastReportUnixMs, SinceUnixMs: nowUnixMs) : null;
+        return isReportExpected ? lastReportUnixMs : null;
     }
 
-    private static Stall? FindFollowerStall(PlacementSnapshot state, Shard shard, Worker worker, long nowUnixMs) =>
-        ReplicaLag.FindLaggingIndex(state, shard, worker) is { } appliedIndex
-            ? new Stall(StuckAt: (long)appliedIndex, SinceUnixMs: nowUnixMs)
-            : null;
+    // Returns null if the follower is in no stall.
+    private static long? FindFollowerStuckPoint(PlacementSnapshot state, Shard shard, Worker worker) =>
+        ReplicaLag.FindLaggingIndex(state, shard, worker) is { } appliedIndex ? (long)appliedIndex : null;
 
     // A replica that is stuck at the same point as before continues its earlier stall. Any progress starts a new one.
-    private Stall StartOrContinueStall(ReplicaKey replica, Stall current)
+    private Stall StartOrContinueStall(ReplicaKey replica, long stuckPoint, long nowUnixMs)
     {
-        if (stalls.TryGetValue(replica, out var earlier) && earlier.StuckAt == current.StuckAt)
+        if (stalls.TryGetValue(replica, out var earlierStall) && earlierStall.StuckPoint == stuckPoint)
         {
-            return earlier;
+            return earlierStall;
         }
 
-        stalls[replica] = current;
-        return current;
+        var newStall = new Stall(stuckPoint, SinceUnixMs: nowUnixMs);
+        stalls[replica] = newStall;
+        return newStall;
     }
 
     private readonly record struct ReplicaKey(ulong WorkerId, ulong ShardId);
 
-    // StuckAt is the time of a leader's last report, or a follower's applied index.
-    private readonly record struct Stall(long StuckAt, long SinceUnixMs);
+    private readonly record struct Stall(long StuckPoint, long SinceUnixMs);
 }

@@ -20,14 +20,14 @@ internal sealed partial class SchedulerLoop(
 
     private static readonly TimeSpan ProposalTimeout = TimeSpan.FromSeconds(5);
 
-    private readonly TaskState[] tasks = [.. tasks.Select(task => new TaskState(task))];
+    private readonly TaskState[] taskStates = [.. tasks.Select(task => new TaskState(task))];
 
     /// <summary>Runs each task once.</summary>
     public async Task RunTasksAsync(CancellationToken stoppingToken)
     {
-        foreach (var task in tasks)
+        foreach (var taskState in taskStates)
         {
-            await RunAsync(task, stoppingToken);
+            await RunAsync(taskState, stoppingToken);
         }
     }
 
@@ -52,33 +52,34 @@ internal sealed partial class SchedulerLoop(
         }
     }
 
-    private async Task RunAsync(TaskState task, CancellationToken stoppingToken)
+    private async Task RunAsync(TaskState taskState, CancellationToken stoppingToken)
     {
-        if (task.IsBackingOff(time))
+        if (taskState.IsBackingOff(time))
         {
             return;
         }
 
         try
         {
-            if (task.ScheduledTask.GetNextCommand() is { } command)
+            if (taskState.ScheduledTask.GetNextCommand() is { } command)
             {
                 await ProposeAsync(command, stoppingToken);
             }
 
-            task.RecordSuccess();
+            // A refused command is no failure: the task has run, and the cluster has answered.
+            taskState.EndBackoff();
         }
         catch (ReplicationException exception)
         {
-            Log.NotPossibleNow(logger, task.Name, exception.Message);
-            task.RecordFailure(time);
+            Log.NotPossibleNow(logger, taskState.Name, exception.Message);
+            HandleFailure(taskState);
         }
 #pragma warning disable CA1031 // A task that fails may succeed later, and must not stop the node's other work.
         catch (Exception exception) when (!IsCausedByStop(exception, stoppingToken))
 #pragma warning restore CA1031
         {
-            Log.Failed(logger, exception, task.Name);
-            task.RecordFailure(time);
+            Log.Failed(logger, exception, taskState.Name);
+            HandleFailure(taskState);
         }
     }
 
@@ -100,6 +101,13 @@ internal sealed partial class SchedulerLoop(
         {
             Log.CarriedOut(logger, command.GetType().Name);
         }
+    }
+
+    private void HandleFailure(TaskState taskState)
+    {
+        // The task is told about every failure, even if it threw before anything was proposed.
+        taskState.ScheduledTask.OnProposalFailed();
+        taskState.StartOrDoubleBackoff(time);
     }
 
     private static bool IsCausedByStop(Exception exception, CancellationToken stoppingToken) =>
@@ -125,11 +133,10 @@ internal sealed partial class SchedulerLoop(
         public bool IsBackingOff(TimeProvider clock) =>
             backoff > TimeSpan.Zero && clock.GetElapsedTime(failureTimestamp) < backoff;
 
-        public void RecordSuccess() => backoff = TimeSpan.Zero;
+        public void EndBackoff() => backoff = TimeSpan.Zero;
 
-        public void RecordFailure(TimeProvider clock)
+        public void StartOrDoubleBackoff(TimeProvider clock)
         {
-            task.OnProposalFailed();
             failureTimestamp = clock.GetTimestamp();
             var doubledTicks = backoff.Ticks * 2;
             backoff = TimeSpan.FromTicks(Math.Clamp(doubledTicks, MinBackoff.Ticks, MaxBackoff.Ticks));
