@@ -56,7 +56,7 @@ public sealed class ProbingClient : IDisposable
         where TResponse : class, IMessage
     {
         DateTime? deadline = isWorker ? null : GetDeadline(GatewayCallTimeout);
-        var node = await GetNodeAsync(shouldProbe: false, cancellationToken);
+        var node = await GetNodeAsync(forceProbe: false, cancellationToken);
         try
         {
             var (response, isStale) = await node.CallAsync(method, request, deadline, cancellationToken);
@@ -64,7 +64,7 @@ public sealed class ProbingClient : IDisposable
         }
         catch (RpcException failure) when (ShouldRepeat(request, failure.StatusCode))
         {
-            node = await GetNodeAsync(shouldProbe: true, cancellationToken);
+            node = await GetNodeAsync(forceProbe: true, cancellationToken);
             var (response, isStale) = await node.CallAsync(method, request, deadline, cancellationToken);
             return (new PlacementAnswer<TResponse>((TResponse)response, node.Address, Attempts: 2), isStale);
         }
@@ -74,13 +74,7 @@ public sealed class ProbingClient : IDisposable
     public void Disconnect()
     {
         current = null;
-        foreach (var address in connections.Keys)
-        {
-            if (connections.TryRemove(address, out var connection))
-            {
-                connection.Dispose();
-            }
-        }
+        CloseConnections();
     }
 
     /// <inheritdoc/>
@@ -97,13 +91,13 @@ public sealed class ProbingClient : IDisposable
         return isAlwaysRepeated || isNodeFailure;
     }
 
-    private async Task<NodeConnection> GetNodeAsync(bool shouldProbe, CancellationToken cancellationToken)
+    private async Task<NodeConnection> GetNodeAsync(bool forceProbe, CancellationToken cancellationToken)
     {
         await probeLock.WaitAsync(cancellationToken);
         try
         {
             var node = current;
-            if (shouldProbe || node is null)
+            if (forceProbe || node is null)
             {
                 node = await ProbeAsync(cancellationToken);
             }
@@ -155,7 +149,7 @@ public sealed class ProbingClient : IDisposable
             }
 
             // A worker keeps only the connection that passed the probe.
-            Disconnect();
+            CloseConnections();
             connections[address] = node;
             return node;
         }
@@ -166,6 +160,17 @@ public sealed class ProbingClient : IDisposable
             if (!isKept)
             {
                 node.Dispose();
+            }
+        }
+    }
+
+    private void CloseConnections()
+    {
+        foreach (var address in connections.Keys)
+        {
+            if (connections.TryRemove(address, out var connection))
+            {
+                connection.Dispose();
             }
         }
     }

@@ -1,15 +1,13 @@
 using System.Security.Cryptography;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.V1;
-using Vectron.PlacementDriver.Protocol.Worker.V1;
-using Vectron.PlacementDriver.Routing;
 using Vectron.PlacementDriver.Simulator.Groups;
 using Vectron.PlacementDriver.Simulator.Workers;
 
 namespace Vectron.PlacementDriver.Simulator.Serving;
 
 /// <summary>A simulated worker that sends heartbeats to a real driver in real time, and serves gRPC on loopback.</summary>
-public sealed class LiveWorker : IAsyncDisposable
+public sealed partial class LiveWorker : IAsyncDisposable
 {
     // Protects the simulated worker and the endpoint. The endpoint takes the same lock for each gRPC call.
     private readonly Lock stateLock = new();
@@ -151,102 +149,6 @@ public sealed class LiveWorker : IAsyncDisposable
         finally
         {
             heartbeatLock.Release();
-        }
-    }
-
-    /// <summary>
-    /// Replaces this worker's store with a copy of the source worker's store. Shards that the source lacks become
-    /// empty. Both workers must be stopped.
-    /// </summary>
-    public void CopyStoreFrom(LiveWorker source)
-    {
-        var areBothStopped = !IsRunning && !source.IsRunning;
-        Require(areBothStopped, $"cannot copy the store of worker {source.Id} until both workers are stopped");
-        foreach (var shardId in worker.Disk.Directories.Keys)
-        {
-            groups.CopyStoreFromDonor(shardId, Id, source.Id);
-        }
-    }
-
-    /// <summary>
-    /// Cuts the worker off from its groups while an action runs. No heartbeat is sent meanwhile, so the driver does not
-    /// learn of the interruption.
-    /// </summary>
-    public async Task RunCutOffAsync(Action action)
-    {
-        await heartbeatLock.WaitAsync();
-        try
-        {
-            var shardIds = WithLock(() => worker.RunningShards.ToArray());
-            Array.ForEach(shardIds, shardId => groups.Stop(shardId, Id));
-            action();
-            Array.ForEach(shardIds, shardId => groups.Start(shardId, Id));
-        }
-        finally
-        {
-            heartbeatLock.Release();
-        }
-    }
-
-    /// <summary>Drops one vector from the store, as happens when a worker stops before flushing.</summary>
-    public void LoseVector(string vectorId)
-    {
-        lock (stateLock)
-        {
-            foreach (var shardId in worker.Disk.Directories.Keys)
-            {
-                groups.LoseVector(shardId, Id, KeyHash.Of(vectorId));
-            }
-        }
-    }
-
-    /// <summary>
-    /// Sets the share of the stored vectors that searches can find. A real worker's index can lose most vectors in a
-    /// restart, while its store keeps them all.
-    /// </summary>
-    public void SetIndexedPercent(int percent)
-    {
-        lock (stateLock)
-        {
-            endpoint.IndexedPercent = percent;
-        }
-    }
-
-    /// <summary>
-    /// Makes searches use the dot product for the metric "dot". The real worker uses the Euclidean distance instead.
-    /// </summary>
-    public void ComputeDotProducts()
-    {
-        lock (stateLock)
-        {
-            endpoint.ComputesDotProducts = true;
-        }
-    }
-
-    /// <summary>Crashes the worker during each search that matches. The caller's connection breaks.</summary>
-    public void CrashDuringSearch(Func<SearchRequest, bool> isFatal)
-    {
-        lock (stateLock)
-        {
-            endpoint.IsFatal = isFatal;
-        }
-    }
-
-    /// <summary>
-    /// Simulates a bug of the current Vectron worker: once a vector was deleted from a shard, each search of that shard
-    /// crashes the worker. A restart does not help.
-    /// </summary>
-    public void CrashAfterDeletes() => CrashDuringSearch(request => groups.HasDeletion(request.ShardId));
-
-    /// <summary>
-    /// Cuts the worker off from its groups, or reconnects it. Unlike with <see cref="RunCutOffAsync"/>, the driver
-    /// notices: the heartbeats continue, and name no leader.
-    /// </summary>
-    public void SetIsolated(bool isIsolated)
-    {
-        lock (stateLock)
-        {
-            worker.SetIsolated(isIsolated);
         }
     }
 
