@@ -4,24 +4,24 @@ using Vectron.PlacementDriver.Simulator.Workers;
 namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>
-/// Simulates the real gateway's two caches. The route cache has the routes of each collection. The resolve cache has,
-/// for each vector that was used, the route of its shard. An entry is used until it expires, or until a worker reports
-/// that its epoch is stale.
+/// Simulates the real gateway's two caches. One has all routes of each collection. The other has, for each vector that
+/// was used, the route of its shard. An entry is used until it expires, or until a worker reports that its epoch is
+/// stale.
 /// </summary>
 /// <param name="timeline">The clock.</param>
 /// <param name="network">The network to the driver.</param>
-/// <param name="routeLifetime">The gateway's <c>ROUTING_CACHE_TTL_MS</c>.</param>
-/// <param name="resolveLifetime">The gateway's <c>RESOLVE_CACHE_TTL_MS</c>.</param>
+/// <param name="routeLifetime">How long a collection's routes are kept: <c>ROUTING_CACHE_TTL_MS</c>.</param>
+/// <param name="resolveLifetime">How long a vector's route is kept: <c>RESOLVE_CACHE_TTL_MS</c>.</param>
 internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan routeLifetime, TimeSpan resolveLifetime)
 {
-    /// <summary>How long routes are cached by default.</summary>
+    /// <summary>How long a collection's routes are cached by default.</summary>
     public static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(30);
 
     /// <summary>The longest time for which a vector's route is cached, and also the default.</summary>
     public static readonly TimeSpan MaxResolveLifetime = TimeSpan.FromSeconds(20);
 
-    private readonly Dictionary<VectorKey, ResolveCacheEntry> resolveCache = [];
-    private readonly Dictionary<string, RouteCacheEntry> routeCache = new(StringComparer.Ordinal);
+    private readonly Dictionary<VectorKey, VectorEntry> vectorRoutes = [];
+    private readonly Dictionary<string, CollectionEntry> collectionRoutes = new(StringComparer.Ordinal);
 
     /// <summary>Finds the shard whose range contains a key.</summary>
     public static ShardStatus FindShard(GetCollectionStatusResponse status, ulong key) =>
@@ -30,11 +30,11 @@ internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan 
     /// <summary>Forgets the routes of a collection.</summary>
     public void Forget(string collection)
     {
-        routeCache.Remove(collection);
-        var cachedVectors = resolveCache.Keys.Where(vector => vector.Collection == collection).ToArray();
+        collectionRoutes.Remove(collection);
+        var cachedVectors = vectorRoutes.Keys.Where(vector => vector.Collection == collection).ToArray();
         foreach (var vector in cachedVectors)
         {
-            resolveCache.Remove(vector);
+            vectorRoutes.Remove(vector);
         }
     }
 
@@ -47,7 +47,7 @@ internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan 
         string collection, ulong key, Func<ShardStatus, RequestOutcome?> call, Action<RequestOutcome?> onCompleted)
     {
         var vector = new VectorKey(collection, key);
-        if (resolveCache.TryGetValue(vector, out var cached) && timeline.Elapsed < cached.ExpiresAt)
+        if (vectorRoutes.TryGetValue(vector, out var cached) && timeline.Elapsed < cached.ExpiresAt)
         {
             var outcome = call(cached.Shard);
             if (outcome != RequestOutcome.StaleEpoch)
@@ -57,15 +57,16 @@ internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan 
             }
         }
 
-        CallWithRoutes(collection, ResolveAndCall, onCompleted);
+        // After a stale epoch, the callback runs again with fresh routes, and so replaces the vector's route.
+        CallWithRoutes(collection, status => call(FindAndCacheShard(vector, status)), onCompleted);
+    }
 
-        RequestOutcome? ResolveAndCall(GetCollectionStatusResponse status)
-        {
-            var shard = FindShard(status, key);
-            var lifetime = resolveLifetime < MaxResolveLifetime ? resolveLifetime : MaxResolveLifetime;
-            resolveCache[vector] = new ResolveCacheEntry(shard, ExpiresAt: timeline.Elapsed + lifetime);
-            return call(shard);
-        }
+    private ShardStatus FindAndCacheShard(VectorKey vector, GetCollectionStatusResponse status)
+    {
+        var shard = FindShard(status, vector.Key);
+        var lifetime = resolveLifetime < MaxResolveLifetime ? resolveLifetime : MaxResolveLifetime;
+        vectorRoutes[vector] = new VectorEntry(shard, ExpiresAt: timeline.Elapsed + lifetime);
+        return shard;
     }
 
     /// <summary>Makes a call with the routes of a collection.</summary>
@@ -75,7 +76,8 @@ internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan 
     public void CallWithRoutes(
         string collection, Func<GetCollectionStatusResponse, RequestOutcome?> call, Action<RequestOutcome?> onCompleted)
     {
-        if (routeCache.TryGetValue(collection, out var cached) && timeline.Elapsed - cached.FetchedAt < routeLifetime)
+        if (collectionRoutes.TryGetValue(collection, out var cached)
+            && timeline.Elapsed - cached.FetchedAt < routeLifetime)
         {
             var outcome = call(cached.Status);
             if (outcome != RequestOutcome.StaleEpoch)
@@ -109,11 +111,11 @@ internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan 
                 return;
             }
 
-            routeCache.Remove(collection);
+            collectionRoutes.Remove(collection);
             var status = result.Response as GetCollectionStatusResponse;
             if (status is not null)
             {
-                routeCache[collection] = new RouteCacheEntry(status, FetchedAt: timeline.Elapsed);
+                collectionRoutes[collection] = new CollectionEntry(status, FetchedAt: timeline.Elapsed);
             }
 
             onFetched(status);
@@ -122,7 +124,7 @@ internal sealed class CachedRoutes(Timeline timeline, Network network, TimeSpan 
 
     private readonly record struct VectorKey(string Collection, ulong Key);
 
-    private readonly record struct ResolveCacheEntry(ShardStatus Shard, TimeSpan ExpiresAt);
+    private readonly record struct VectorEntry(ShardStatus Shard, TimeSpan ExpiresAt);
 
-    private readonly record struct RouteCacheEntry(GetCollectionStatusResponse Status, TimeSpan FetchedAt);
+    private readonly record struct CollectionEntry(GetCollectionStatusResponse Status, TimeSpan FetchedAt);
 }

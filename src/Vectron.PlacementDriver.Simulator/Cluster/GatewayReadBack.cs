@@ -5,15 +5,15 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 
 /// <summary>Reads back a gateway's written vectors, one collection at a time, and counts the unreadable ones.</summary>
 /// <param name="timeline">The clock.</param>
-/// <param name="routes">Fetches the driver's current routes.</param>
-/// <param name="collections">The collections that exist.</param>
+/// <param name="routes">The gateway's caches. This class only fetches, so it always gets current routes.</param>
+/// <param name="currentCollections">The cluster's own list, which changes as collections come and go.</param>
 /// <param name="writtenVectors">The vectors to read.</param>
 /// <param name="readVector">Reads a key through the given routes. Returns null if no worker was reached.</param>
 /// <param name="onCompleted">Receives the number of unreadable vectors and the number of all vectors.</param>
 internal sealed class GatewayReadBack(
     Timeline timeline,
     CachedRoutes routes,
-    IReadOnlyList<string> collections,
+    IReadOnlyList<string> currentCollections,
     WrittenVectors writtenVectors,
     Func<GetCollectionStatusResponse, ulong, RequestOutcome?> readVector,
     Action<int, int> onCompleted)
@@ -25,7 +25,7 @@ internal sealed class GatewayReadBack(
     private int staleEpochRetriesLeft = MaxStaleEpochRetries;
 
     /// <summary>Starts, or starts over, with the first collection.</summary>
-    public void Start() => ReadNextCollection(new ReadPass(collections));
+    public void Start() => ReadNextCollection(new ReadPass(currentCollections));
 
     private void ReadNextCollection(ReadPass pass)
     {
@@ -39,7 +39,7 @@ internal sealed class GatewayReadBack(
         {
             if (status is null)
             {
-                // A message was lost, or the collection has just been deleted. A new pass lists the collections again.
+                // A message was lost, or the collection has just been deleted. A new pass leaves out a deleted one.
                 timeline.Schedule(RetryDelay, Start);
                 return;
             }

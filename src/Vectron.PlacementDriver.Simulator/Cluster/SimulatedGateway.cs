@@ -14,7 +14,7 @@ namespace Vectron.PlacementDriver.Simulator.Cluster;
 internal sealed class SimulatedGateway(
     Timeline timeline, CachedRoutes routes, IReadOnlyList<string> collections, Func<string, SimulatedWorker?> findWorker, Random random)
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LoadInterval = TimeSpan.FromSeconds(1);
 
     // The real gateway repeats an upsert for this long while its shard has no leader. It gives up on other errors.
     private static readonly TimeSpan UpsertRetryTime = TimeSpan.FromSeconds(2);
@@ -50,7 +50,7 @@ internal sealed class SimulatedGateway(
     /// <param name="collection">The collection.</param>
     /// <param name="onCompleted">Receives whether every shard accepted its vector.</param>
     public void WriteFirst(string collection, Action<bool> onCompleted) =>
-        routes.Fetch(collection, status => WriteFirstVectors(collection, PickKeyPerShard(status), onCompleted));
+        routes.Fetch(collection, status => UpsertAsOneRequest(collection, PickKeyPerShard(status), onCompleted));
 
     private static ulong[] PickKeyPerShard(GetCollectionStatusResponse? status)
     {
@@ -63,7 +63,7 @@ internal sealed class SimulatedGateway(
         return [.. status.Shards.Select(shard => shard.KeyRangeStart)];
     }
 
-    private void WriteFirstVectors(string collection, ulong[] keys, Action<bool> onCompleted)
+    private void UpsertAsOneRequest(string collection, ulong[] keys, Action<bool> onCompleted)
     {
         var outcomes = new List<RequestOutcome?>();
         foreach (var key in keys)
@@ -88,67 +88,17 @@ internal sealed class SimulatedGateway(
         }
     }
 
-    /// <summary>Writes vectors into every shard of a collection, retrying until all writes succeed.</summary>
-    /// <param name="collection">The collection.</param>
-    /// <param name="vectorsPerShard">The number of vectors for each shard.</param>
-    /// <param name="onCompleted">Called when all vectors are written.</param>
-    public void Fill(string collection, int vectorsPerShard, Action onCompleted) =>
-        FillRemainingShards(collection, vectorsPerShard, filledShardIds: [], onCompleted);
-
-    private void FillRemainingShards(
-        string collection, int vectorsPerShard, HashSet<uint> filledShardIds, Action onCompleted)
+    /// <summary>Gives a collection its initial data: see <see cref="GatewayFill"/>.</summary>
+    public void Fill(string collection, int vectorsPerShard, Action onCompleted)
     {
-        void Retry() => FillRemainingShards(collection, vectorsPerShard, filledShardIds, onCompleted);
-
-        routes.Fetch(collection, status =>
-        {
-            if (status is null)
-            {
-                timeline.Schedule(Interval, Retry);
-                return;
-            }
-
-            var remainingShards = status.Shards.Where(shard => !filledShardIds.Contains(shard.ShardId));
-            foreach (var shard in remainingShards)
-            {
-                if (TryFillShard(collection, shard, vectorsPerShard))
-                {
-                    filledShardIds.Add(shard.ShardId);
-                }
-            }
-
-            if (filledShardIds.Count == status.Shards.Count)
-            {
-                onCompleted();
-            }
-            else
-            {
-                timeline.Schedule(Interval, Retry);
-            }
-        });
-    }
-
-    private bool TryFillShard(string collection, ShardStatus shard, int vectorCount)
-    {
-        var keys = Enumerable.Range(0, vectorCount).Select(_ => PickRandomKeyInLowerHalf(shard)).ToArray();
-        foreach (var key in keys)
+        bool TryWriteVector(ShardStatus shard, ulong key)
         {
             var outcome = CallWorker(shard, key, isWrite: true);
             TrackIfWritten(collection, key, outcome);
-            if (outcome != RequestOutcome.Served)
-            {
-                return false;
-            }
+            return outcome == RequestOutcome.Served;
         }
 
-        return true;
-    }
-
-    private ulong PickRandomKeyInLowerHalf(ShardStatus shard)
-    {
-        var rangeWidth = shard.KeyRangeEnd - shard.KeyRangeStart;
-        var offset = (ulong)(random.NextDouble() * rangeWidth / 2);
-        return shard.KeyRangeStart + offset;
+        new GatewayFill(timeline, routes, random, collection, vectorsPerShard, TryWriteVector, onCompleted).Start();
     }
 
     /// <summary>
@@ -163,7 +113,7 @@ internal sealed class SimulatedGateway(
             SendRandomRequests(writes);
         }
 
-        timeline.Schedule(Interval, () => GenerateLoad(writes));
+        timeline.Schedule(LoadInterval, () => GenerateLoad(writes));
     }
 
     private void SendRandomRequests(bool includesWrite)
@@ -172,18 +122,18 @@ internal sealed class SimulatedGateway(
         var key = (ulong)random.NextInt64(long.MinValue, long.MaxValue);
         if (!includesWrite)
         {
-            ReadAndSearch(collection, key);
+            ReadAndSearch(collection, querySeed: key);
             return;
         }
 
         Upsert(collection, key, retryUntil: timeline.Elapsed + UpsertRetryTime, outcome =>
         {
             Requests.Record(outcome, timeline.Elapsed);
-            ReadAndSearch(collection, key);
+            ReadAndSearch(collection, querySeed: key);
         });
     }
 
-    private void ReadAndSearch(string collection, ulong queryKey)
+    private void ReadAndSearch(string collection, ulong querySeed)
     {
         // Read an earlier vector, whose shard may have moved or split since the write.
         if (writtenVectors.PickRandomKey(collection) is { } earlierKey)
@@ -195,7 +145,8 @@ internal sealed class SimulatedGateway(
                 onCompleted: outcome => Requests.Record(outcome, timeline.Elapsed));
         }
 
-        var queryHash = SplitMix.Of(queryKey);
+        // Without this mixing, the search of one shard would always go to the shard that was just written.
+        var queryHash = SplitMix.Of(querySeed);
         routes.CallWithRoutes(
             collection,
             call: status => search.SearchAllShards(status, queryHash),

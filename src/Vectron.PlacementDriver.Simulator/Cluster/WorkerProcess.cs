@@ -48,7 +48,7 @@ internal sealed class WorkerProcess(
 
     private bool IsInService => IsUp && !IsCutOff && !IsLeaving;
 
-    private bool IsFaultless => worker is { Lie: WorkerLie.None, CanStartReplicas: true, IsIsolated: false };
+    private bool IsFaultless => worker is { Lie: WorkerLie.None, IsStorageHung: false, IsIsolated: false };
 
     private string SenderName => worker.Profile.RaftAddress;
 

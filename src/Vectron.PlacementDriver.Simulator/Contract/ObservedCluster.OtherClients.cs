@@ -10,16 +10,10 @@ namespace Vectron.PlacementDriver.Simulator.Contract;
 /// </content>
 internal sealed partial class ObservedCluster
 {
-    private readonly Dictionary<string, int> versions = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> answerCounts = new(StringComparer.Ordinal);
 
-    /// <summary>The number of deletions seen so far.</summary>
-    public int DeletionCount { get; private set; }
-
-    /// <summary>
-    /// Returns a counter that grows each time the driver reports whether the collection exists. If the counter changes
-    /// during a call, that call's response may be outdated.
-    /// </summary>
-    public int GetCollectionVersion(string name) => versions.GetValueOrDefault(name);
+    /// <summary>Returns how many of the driver's answers on whether the collection exists were recorded.</summary>
+    public int GetAnswerCount(string name) => answerCounts.GetValueOrDefault(name);
 
     /// <summary>
     /// Returns the collections whose shards unexpectedly appear in an assignment list or disappear from it. Ask the
@@ -55,23 +49,23 @@ internal sealed partial class ObservedCluster
             return false;
         }
 
-        var collection = FindExistingCollection(item.Collection);
+        var collection = FindCertainCollection(item.Collection);
         var stillExists = collection is not null && collection.ShardIds.Contains(item.ShardId);
         return stillExists && Shards[item.ShardId].Replicas.Contains(worker.Id);
     }
 
-    /// <summary>Records that a collection exists, according to the driver.</summary>
-    /// <returns>The shards of an earlier collection with the same name, which has evidently been deleted.</returns>
-    public ImmutableArray<ulong> RecordExists(GetCollectionStatusResponse status)
+    /// <summary>
+    /// Records that a collection exists, according to the driver. If an earlier collection had the same name, that
+    /// predecessor must have been deleted, which is recorded too.
+    /// </summary>
+    /// <returns>The predecessor's shards.</returns>
+    public ImmutableArray<ulong> RecordExistsAndDeletePredecessor(GetCollectionStatusResponse status)
     {
-        versions[status.Name] = GetCollectionVersion(status.Name) + 1;
+        answerCounts[status.Name] = GetAnswerCount(status.Name) + 1;
         var currentShardIds = status.Shards.Select(shard => (ulong)shard.ShardId).ToHashSet();
-        var replacedShardIds = GetKnownShardIds(status.Name)
-            .Except(currentShardIds)
-            .Where(id => !ReshapedShardIds.Contains(id))
-            .Where(id => !DeletedShards.ContainsKey(id))
-            .ToImmutableArray();
 
+        // Find the predecessor's shards first, because a new entry for the collection would forget them.
+        var predecessorShardIds = FindShardsOfPredecessor(status.Name, currentShardIds);
         if (!IsKnownWithDefinition(status.Name, status.Dimension, status.Distance))
         {
             Collections[status.Name] = new ObservedCollection(status.Name, status.Dimension, status.Distance);
@@ -80,10 +74,16 @@ internal sealed partial class ObservedCluster
         var collection = Collections[status.Name];
         collection.IsUncertain = false;
         collection.IsShardListComplete = true;
-        collection.ShardIds.ExceptWith(replacedShardIds);
+        collection.ShardIds.ExceptWith(predecessorShardIds);
         collection.ShardIds.UnionWith(currentShardIds);
-        MarkShardsDeleted(replacedShardIds);
-        return replacedShardIds;
+        RecordShardsDeleted(predecessorShardIds);
+        return predecessorShardIds;
+    }
+
+    private ImmutableArray<ulong> FindShardsOfPredecessor(string name, HashSet<ulong> currentShardIds)
+    {
+        var vanishedShardIds = GetKnownShardIds(name).Except(currentShardIds);
+        return [.. vanishedShardIds.Where(id => !ReshapedShardIds.Contains(id) && !DeletedShards.ContainsKey(id))];
     }
 
     /// <summary>Records that a collection does not exist, according to the driver.</summary>
@@ -92,7 +92,7 @@ internal sealed partial class ObservedCluster
     /// <returns>The collection's shards that were not yet known to be deleted.</returns>
     public ImmutableArray<ulong> RecordDeleted(string name, IEnumerable<ulong> listedShardIds)
     {
-        versions[name] = GetCollectionVersion(name) + 1;
+        answerCounts[name] = GetAnswerCount(name) + 1;
         var deletedShardIds = GetKnownShardIds(name)
             .Union(listedShardIds)
             .Where(id => !DeletedShards.ContainsKey(id))
@@ -103,7 +103,7 @@ internal sealed partial class ObservedCluster
             knownCollection.IsUncertain = false;
         }
 
-        MarkShardsDeleted(deletedShardIds);
+        RecordShardsDeleted(deletedShardIds);
         return deletedShardIds;
     }
 
@@ -130,7 +130,7 @@ internal sealed partial class ObservedCluster
 
     private SortedSet<ulong> GetKnownShardIds(string name) => Collections.GetValueOrDefault(name)?.ShardIds ?? [];
 
-    private void MarkShardsDeleted(ImmutableArray<ulong> shardIds)
+    private void RecordShardsDeleted(ImmutableArray<ulong> shardIds)
     {
         if (shardIds.IsEmpty)
         {

@@ -22,6 +22,12 @@ internal sealed partial class ObservedCluster
     /// <summary>Shards of deleted collections.</summary>
     public Dictionary<ulong, ShardDeletion> DeletedShards { get; } = [];
 
+    /// <summary>
+    /// A counter that grows whenever shards are added to <see cref="DeletedShards"/>. It numbers the deletions, so that
+    /// a check can tell whether a call was sent before or after a deletion.
+    /// </summary>
+    public int DeletionCount { get; private set; }
+
     /// <summary>Shards that took part in a split or merge, whether or not it completed.</summary>
     public HashSet<ulong> ReshapedShardIds { get; } = [];
 
@@ -53,17 +59,17 @@ internal sealed partial class ObservedCluster
     public ObservedWorker? FindSender(HeartbeatRequest heartbeat) =>
         TryParseId(heartbeat.WorkerId, out var id) ? Workers.GetValueOrDefault(id) : null;
 
-    /// <summary>Returns the collection if it is known to exist; otherwise null.</summary>
-    public ObservedCollection? FindExistingCollection(string name) =>
+    /// <summary>Returns the collection if it certainly exists; null if it is unknown, deleted or uncertain.</summary>
+    public ObservedCollection? FindCertainCollection(string name) =>
         Collections.GetValueOrDefault(name) is { IsDeleted: false, IsUncertain: false } collection ? collection : null;
 
     /// <summary>Returns true if the run cannot tell whether the collection exists.</summary>
     public bool IsUncertain(string name) => Collections.GetValueOrDefault(name) is { IsUncertain: true };
 
-    /// <summary>Announces that a collection is about to be created: from now on it may exist.</summary>
-    public void Announce(CreateCollectionRequest request)
+    /// <summary>Records that a collection is about to be created: from now on it may exist.</summary>
+    public void ExpectCreation(CreateCollectionRequest request)
     {
-        if (FindExistingCollection(request.Name) is null)
+        if (FindCertainCollection(request.Name) is null)
         {
             Collections[request.Name] = new ObservedCollection(request.Name, request.Dimension, request.Distance)
             {
@@ -73,11 +79,11 @@ internal sealed partial class ObservedCluster
     }
 
     /// <summary>
-    /// Announces that a collection is about to be deleted. From now on it may be gone, even if the call gets no response.
+    /// Records that a collection is about to be deleted. From now on it may be gone, even if the call gets no response.
     /// </summary>
-    public void Announce(DeleteCollectionRequest request)
+    public void ExpectDeletion(DeleteCollectionRequest request)
     {
-        if (FindExistingCollection(request.Name) is { } collection)
+        if (FindCertainCollection(request.Name) is { } collection)
         {
             collection.IsUncertain = true;
         }
@@ -134,7 +140,9 @@ internal sealed partial class ObservedCluster
         var wasCreatedByEarlierAttempt = exchange.Status == StatusCode.AlreadyExists && exchange.WasRetried;
         var exists = exchange.Status == StatusCode.OK || wasCreatedByEarlierAttempt;
         var mayExist = exists || IsOutcomeUnknown(exchange.Status);
-        if (mayExist && FindExistingCollection(request.Name) is null)
+
+        // This also replaces the uncertain entry that ExpectCreation made.
+        if (mayExist && FindCertainCollection(request.Name) is null)
         {
             Collections[request.Name] = new ObservedCollection(request.Name, request.Dimension, request.Distance)
             {
@@ -168,8 +176,6 @@ internal sealed partial class ObservedCluster
             foreach (var shardId in collection.ShardIds)
             {
                 var epochBeforeDeletion = Shards[shardId].Epoch;
-
-                // Deletions are numbered, so that a check can tell whether a call was sent before or after a deletion.
                 DeletionCount++;
                 DeletedShards[shardId] = new ShardDeletion(epochBeforeDeletion, SequenceNumber: DeletionCount);
             }
@@ -247,7 +253,7 @@ internal sealed partial class ObservedCluster
             RecordShard(item.ShardId, item.Collection, item.Range, item.Epoch, item.Replicas);
             if (!DeletedShards.ContainsKey(item.ShardId))
             {
-                FindExistingCollection(item.Collection)?.ShardIds.Add(item.ShardId);
+                FindCertainCollection(item.Collection)?.ShardIds.Add(item.ShardId);
             }
         }
     }
@@ -261,7 +267,7 @@ internal sealed partial class ObservedCluster
             return;
         }
 
-        var collection = FindExistingCollection(status.Name);
+        var collection = FindCertainCollection(status.Name);
         foreach (var shard in status.Shards)
         {
             var range = new KeyRange(shard.KeyRangeStart, shard.KeyRangeEnd);

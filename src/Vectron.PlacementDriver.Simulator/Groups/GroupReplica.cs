@@ -14,17 +14,23 @@ internal sealed class GroupReplica
     /// <summary>When the replica last stopped.</summary>
     public DateTimeOffset StoppedAt { get; set; }
 
+    /// <summary>The number of writes that the replica had applied when it last stopped.</summary>
+    public int AppliedWritesAtStop { get; set; }
+
+    /// <summary>The Raft index where the replica's own log ended when it last stopped.</summary>
+    public ulong RaftLogEndAtStop { get; set; }
+
     /// <summary>
-    /// Whether the replica has finished its first catch-up, and has not lost its disk since. The replica may still lack
-    /// vectors: see <see cref="Gaps"/>.
+    /// Whether the replica's disk has received its first copy of the group's data. A stop keeps the copy, and only the
+    /// loss of the disk clears it. The copy may still lack vectors: see <see cref="Gaps"/>.
     /// </summary>
-    public bool HasCaughtUp { get; set; }
+    public bool HasFirstCopy { get; set; }
 
-    /// <summary>Whether the replica has ever caught up, even if its disk was lost later.</summary>
-    public bool HasEverCaughtUp { get; set; }
+    /// <summary>Whether the replica has ever had a copy, even if its disk was lost later.</summary>
+    public bool HasEverHadCopy { get; set; }
 
-    /// <summary>When the replica will have caught up; null while no leader is sending it data.</summary>
-    public DateTimeOffset? CatchUpEndsAt { get; set; }
+    /// <summary>When the first copy will be finished; null while no leader is sending it.</summary>
+    public DateTimeOffset? FirstCopyEndsAt { get; set; }
 
     /// <summary>The last leader that the replica knew; 0 for none.</summary>
     public ulong KnownLeaderId { get; set; }
@@ -33,18 +39,12 @@ internal sealed class GroupReplica
     public bool SendsVectors { get; set; } = true;
 
     /// <summary>Whether the replica is following the log, applying entries as they are committed.</summary>
-    public bool IsInSync { get; set; }
-
-    /// <summary>The number of writes that the replica had applied when it last stopped.</summary>
-    public int AppliedCount { get; set; }
+    public bool FollowsLog { get; set; }
 
     /// <summary>The Raft index where the replica's own log starts. Earlier entries were replaced by a snapshot.</summary>
-    public ulong LogStart { get; set; }
+    public ulong RaftLogStart { get; set; }
 
-    /// <summary>The Raft index where the replica's own log ended when it last stopped.</summary>
-    public ulong LogEnd { get; set; }
-
-    /// <summary>Log entries that the replica will never receive.</summary>
+    /// <summary>The ranges of writes that the replica will never receive.</summary>
     public ImmutableArray<LogGap> Gaps { get; set; } = [];
 
     /// <summary>The index at which the replica's state machine hangs; null if it does not hang.</summary>

@@ -16,12 +16,12 @@ internal sealed class RedundancyFloor
     /// <summary>
     /// The replication factor that an operator has set; unlimited until then. The minimum never exceeds it.
     /// </summary>
-    public int MaxReplicas { get; private set; } = int.MaxValue;
+    public int OperatorReplicationFactor { get; private set; } = int.MaxValue;
 
     /// <summary>Records a new replication factor.</summary>
     public void RecordFactorChange(int replicationFactor)
     {
-        MaxReplicas = replicationFactor;
+        OperatorReplicationFactor = replicationFactor;
         MinCompleteReplicas = Math.Min(MinCompleteReplicas, replicationFactor);
     }
 
@@ -41,7 +41,7 @@ internal sealed class RedundancyFloor
     {
         // A slow move can outlast that period, so an even count is taken to include an extra replica: 4 counts as 3.
         var oddMemberCount = memberCount % 2 == 0 ? memberCount - 1 : memberCount;
-        var upperLimit = Math.Min(MaxReplicas, oddMemberCount);
+        var upperLimit = Math.Min(OperatorReplicationFactor, oddMemberCount);
         var newMinimum = Math.Min(completeReplicas, upperLimit);
         if (newMinimum <= MinCompleteReplicas)
         {

@@ -9,33 +9,33 @@ internal sealed partial class ShardGroup
 {
     // Catches a replica up with the leader. A restarted member continues where it stopped, and a new member starts
     // empty.
-    private void CatchUp(GroupReplica replica)
+    private void StartFollowingLog(GroupReplica replica)
     {
         var leader = replicas[Leader];
         if (replica == leader)
         {
-            // This replica won the election because it has the most entries. So if it lacks any entries, no other
+            // This replica won the election because it has the most writes. So if it lacks any writes, no other
             // member can supply them.
-            AddGapUpTo(replica, log.Count);
+            AddGapUpTo(replica, WriteCount);
         }
         else if (NeedsCompactedEntries(replica, leader))
         {
             InstallSnapshot(replica, leader);
         }
 
-        replica.IsInSync = true;
+        replica.FollowsLog = true;
     }
 
     private bool NeedsCompactedEntries(GroupReplica replica, GroupReplica leader)
     {
-        // LogStart and LogEnd are Raft indexes. A leader that once installed a snapshot has no earlier entries.
-        if (replica.LogEnd < leader.LogStart)
+        // A leader that once installed a snapshot has no earlier entries.
+        if (replica.RaftLogEndAtStop < leader.RaftLogStart)
         {
             return true;
         }
 
         // Compaction keeps only the last CompactionOverhead entries before the newest snapshot.
-        return replica.LogEnd + CompactionOverhead < SnapshotIndex;
+        return replica.RaftLogEndAtStop + CompactionOverhead < SnapshotIndex;
     }
 
     private void InstallSnapshot(GroupReplica replica, GroupReplica leader)
@@ -50,15 +50,15 @@ internal sealed partial class ShardGroup
             AddGapUpTo(replica, CountWritesUpTo(SnapshotIndex));
         }
 
-        replica.LogStart = SnapshotIndex;
+        replica.RaftLogStart = SnapshotIndex;
     }
 
     // Of the group's first writeCount writes, the replica skips those that it has not applied.
     private static void AddGapUpTo(GroupReplica replica, int writeCount)
     {
-        if (replica.AppliedCount < writeCount)
+        if (replica.AppliedWritesAtStop < writeCount)
         {
-            replica.Gaps = replica.Gaps.Add(new LogGap(replica.AppliedCount, writeCount));
+            replica.Gaps = replica.Gaps.Add(new LogGap(replica.AppliedWritesAtStop, writeCount));
         }
     }
 }

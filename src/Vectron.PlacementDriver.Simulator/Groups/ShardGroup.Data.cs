@@ -2,20 +2,19 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>Tracks the group's writes, and which of them each replica holds.</summary>
 /// <remarks>
-/// A <em>position</em> counts only writes of vectors: it is an offset in <see cref="log"/>. A <em>gap</em> is a range
-/// of positions that a replica lacks. An <em>index</em> counts Raft entries, including those of elections and
-/// membership changes.
+/// A <em>position</em> is an offset in <see cref="writes"/>, and a <em>gap</em> is a range of positions that a replica
+/// lacks. An <em>index</em> is a place in the Raft log, which also has entries for elections and membership changes.
 /// </remarks>
 internal sealed partial class ShardGroup
 {
     // The group's writes, in order.
-    private readonly List<VectorWrite> log = [];
+    private readonly List<VectorWrite> writes = [];
 
-    // For each vector key, the position in the log of its newest write.
+    // For each vector key, the position of its newest write.
     private readonly Dictionary<ulong, int> latestPositionByKey = [];
 
     /// <summary>The number of writes so far.</summary>
-    public int EntryCount => log.Count;
+    public int WriteCount => writes.Count;
 
     /// <summary>Whether data is lost: no member has a copy, or some write is missing on every member.</summary>
     public bool HasLostData
@@ -27,7 +26,7 @@ internal sealed partial class ShardGroup
                 return false;
             }
 
-            var hasAnyCopy = memberIds.Any(HasCaughtUp);
+            var hasAnyCopy = memberIds.Any(HasFirstCopy);
             return !hasAnyCopy || IsAnyWriteMissingOnAllMembers();
         }
     }
@@ -35,34 +34,36 @@ internal sealed partial class ShardGroup
     /// <summary>The number of vectors that a replica holds.</summary>
     public int CountVectors(ulong workerId)
     {
-        var wasEachKeyWrittenOnce = latestPositionByKey.Count == log.Count;
+        var wasEachKeyWrittenOnce = latestPositionByKey.Count == writes.Count;
         if (wasEachKeyWrittenOnce)
         {
             // A shortcut: no write replaces another, so each missing write is one missing vector.
-            var missingCount = GetMissingWriteRanges(workerId).Sum(gap => gap.Length);
-            return Math.Max(0, log.Count - missingCount);
+            var missingCount = GetGapsAndUnappliedWrites(workerId).Sum(gap => gap.Length);
+            return Math.Max(0, writes.Count - missingCount);
         }
 
-        return GetEffectiveWrites(GetMissingWriteRanges(workerId)).Count();
+        return GetEffectiveWrites(GetGapsAndUnappliedWrites(workerId)).Count();
     }
 
-    /// <summary>Reads a vector from one replica, as a linearizable read does.</summary>
-    /// <returns>
-    /// Whether the replica has the vector; null if it cannot answer because it is not a member, hangs, or has no leader.
-    /// </returns>
-    public bool? TryRead(ulong workerId, ulong key)
-    {
-        if (!CanServe(workerId))
-        {
-            return null;
-        }
+    /// <summary>Whether a replica has applied the newest write of a key.</summary>
+    public bool HasLatestWrite(ulong workerId, ulong key) =>
+        latestPositionByKey.TryGetValue(key, out var position)
+        && !IsInAnyGap(GetGapsAndUnappliedWrites(workerId), position);
 
-        if (!latestPositionByKey.TryGetValue(key, out var position))
+    /// <summary>
+    /// Writes or deletes a vector. Fails if there is no leader, if no majority can confirm the write, or if the group
+    /// is sealed. Up to <paramref name="batchSize"/> consecutive writes share a Raft entry.
+    /// </summary>
+    public bool TryWrite(VectorWrite write, int batchSize = 1)
+    {
+        if (!CanCommit || IsSealed)
         {
             return false;
         }
 
-        return !IsInAnyGap(GetMissingWriteRanges(workerId), position);
+        directWriteCount++;
+        AppendWrite(write, batchSize);
+        return true;
     }
 
     /// <summary>
@@ -76,33 +77,31 @@ internal sealed partial class ShardGroup
     public void SetSendsVectors(ulong workerId, bool sendsVectors) =>
         GetOrAddReplica(workerId).SendsVectors = sendsVectors;
 
-    /// <summary>
-    /// Makes the leader's state machine hang, or resumes it. A hung leader stays leader but does no work.
-    /// </summary>
-    public void SetHanging(ulong workerId, bool isHanging)
+    /// <summary>Makes a replica's state machine hang if it is the leader. It stays leader but does no work.</summary>
+    public void HangIfLeader(ulong workerId)
     {
-        if (!replicas.TryGetValue(workerId, out var replica))
-        {
-            return;
-        }
-
-        if (!isHanging)
-        {
-            replica.HungAtIndex = null;
-        }
-        else if (workerId == Leader)
+        if (replicas.TryGetValue(workerId, out var replica) && workerId == Leader)
         {
             replica.HungAtIndex = LastWriteIndex;
+        }
+    }
+
+    /// <summary>Lets a replica's state machine work again.</summary>
+    public void StopHanging(ulong workerId)
+    {
+        if (replicas.TryGetValue(workerId, out var replica))
+        {
+            replica.HungAtIndex = null;
         }
     }
 
     /// <summary>Whether a replica's state machine hangs.</summary>
     public bool IsHanging(ulong workerId) => replicas.GetValueOrDefault(workerId) is { HungAtIndex: not null };
 
-    /// <summary>The last index that a replica has applied; 0 while it catches up.</summary>
+    /// <summary>The last index that a replica has applied; 0 until it has its first copy.</summary>
     public ulong GetAppliedIndex(ulong workerId)
     {
-        if (!HasCaughtUp(workerId))
+        if (!HasFirstCopy(workerId))
         {
             return 0;
         }
@@ -118,23 +117,23 @@ internal sealed partial class ShardGroup
             return 0;
         }
 
-        return GetIndexAfter(GetAppliedCount(replica));
+        var appliedWriteCount = CountAppliedWrites(replica);
+        return GetRaftIndexAfter(appliedWriteCount);
     }
 
     /// <summary>Whether a replica can serve writes and linearizable reads.</summary>
     public bool CanServe(ulong workerId) => CanCommit && IsLiveMember(workerId) && !IsHanging(workerId);
 
-    // The replica has finished its first catch-up, follows the log now, and has skipped nothing.
     private bool HasEveryWrite(ulong workerId) =>
-        replicas.GetValueOrDefault(workerId) is { HasCaughtUp: true, IsInSync: true, Gaps.IsEmpty: true };
+        replicas.GetValueOrDefault(workerId) is { HasFirstCopy: true, FollowsLog: true, Gaps.IsEmpty: true };
 
     private bool IsAnyWriteMissingOnAllMembers()
     {
-        // Start with the whole log, and keep only the parts that each member in turn is missing.
-        List<LogGap> missingEverywhere = [new LogGap(From: 0, To: log.Count)];
+        // Start with all writes, and keep only the parts that each member in turn is missing.
+        List<LogGap> missingEverywhere = [new LogGap(From: 0, To: writes.Count)];
         foreach (var workerId in memberIds)
         {
-            missingEverywhere = FindOverlaps(missingEverywhere, GetMissingWriteRanges(workerId));
+            missingEverywhere = FindOverlaps(missingEverywhere, GetGapsAndUnappliedWrites(workerId));
             if (missingEverywhere.Count == 0)
             {
                 return false;
@@ -162,26 +161,27 @@ internal sealed partial class ShardGroup
         return overlaps;
     }
 
-    private void Append(VectorWrite entry, int batchSize = 1)
+    private void AppendWrite(VectorWrite write, int batchSize = 1)
     {
-        log.Add(entry with { PreviousPosition = GetLatestPosition(entry.Key) });
-        latestPositionByKey[entry.Key] = log.Count - 1;
-        AppendWriteEntry(batchSize);
+        writes.Add(write with { PreviousPosition = GetLatestPosition(write.Key) });
+        latestPositionByKey[write.Key] = writes.Count - 1;
+        AssignRaftIndexToLastWrite(batchSize);
     }
 
-    // Returns the replica's permanent gaps, and the end of the log that the replica has not applied yet.
-    private LogGap[] GetMissingWriteRanges(ulong workerId)
+    // A gap is permanent. The newest writes, which the replica has not applied yet, may still arrive.
+    private LogGap[] GetGapsAndUnappliedWrites(ulong workerId)
     {
         if (!replicas.TryGetValue(workerId, out var replica))
         {
-            return [new LogGap(From: 0, To: log.Count)];
+            return [new LogGap(From: 0, To: writes.Count)];
         }
 
-        var notYetApplied = new LogGap(From: GetAppliedCount(replica), To: log.Count);
+        var notYetApplied = new LogGap(From: CountAppliedWrites(replica), To: writes.Count);
         return [.. replica.Gaps, notYetApplied];
     }
 
-    private int GetAppliedCount(GroupReplica replica) => replica.IsInSync ? log.Count : replica.AppliedCount;
+    private int CountAppliedWrites(GroupReplica replica) =>
+        replica.FollowsLog ? writes.Count : replica.AppliedWritesAtStop;
 
     private int GetLatestPosition(ulong key) => latestPositionByKey.GetValueOrDefault(key, VectorWrite.NoPosition);
 }

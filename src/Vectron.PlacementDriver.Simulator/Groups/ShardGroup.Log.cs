@@ -16,37 +16,37 @@ internal sealed partial class ShardGroup
     private readonly List<ulong> writeIndexes = [];
 
     // The number of entries of all kinds, which is also the Raft index of the last entry.
-    private ulong logLength = (ulong)initialMembers.Count;
+    private ulong lastRaftIndex = (ulong)initialMembers.Count;
     private int writesInLastEntry;
 
     /// <summary>The Raft index of the last write; 0 before the first.</summary>
-    public ulong LastWriteIndex => GetIndexAfter(writeCount: writeIndexes.Count);
+    public ulong LastWriteIndex => GetRaftIndexAfter(writeCount: writeIndexes.Count);
 
-    private ulong SnapshotCount => logLength / SnapshotInterval;
+    private ulong SnapshotCount => lastRaftIndex / SnapshotInterval;
 
     // The Raft index of the newest snapshot; 0 before the first.
     private ulong SnapshotIndex => SnapshotCount * SnapshotInterval;
 
     // Appends an entry that is not a write, and returns its index.
-    private ulong AppendControlEntry() => ++logLength;
+    private ulong AppendControlEntry() => ++lastRaftIndex;
 
     // Consecutive writes share an entry until it holds batchSize of them.
-    private void AppendWriteEntry(int batchSize)
+    private void AssignRaftIndexToLastWrite(int batchSize)
     {
-        var isLastEntryWrite = LastWriteIndex == logLength;
+        var isLastEntryWrite = LastWriteIndex == lastRaftIndex;
         var fitsInLastEntry = isLastEntryWrite && writesInLastEntry < batchSize;
         if (!fitsInLastEntry)
         {
-            logLength++;
+            lastRaftIndex++;
             writesInLastEntry = 0;
         }
 
         writesInLastEntry++;
-        writeIndexes.Add(logLength);
+        writeIndexes.Add(lastRaftIndex);
     }
 
     // The index that a replica reports after it has applied this many writes.
-    private ulong GetIndexAfter(int writeCount) => writeCount == 0 ? 0 : writeIndexes[writeCount - 1];
+    private ulong GetRaftIndexAfter(int writeCount) => writeCount == 0 ? 0 : writeIndexes[writeCount - 1];
 
     private int CountWritesUpTo(ulong index)
     {

@@ -6,7 +6,7 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// <summary>
 /// Simulates how a group takes over keys from its origin groups in a split or merge. The group copies the origins' data
 /// in its key range, and keeps copying new writes. The takeover is complete once the origins are sealed and their last
-/// entries are copied.
+/// writes are copied.
 /// </summary>
 /// <remarks>
 /// If A splits into B and C, then A is the origin, and B and C are its successors. For a while, both sides hold the
@@ -15,9 +15,17 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// </remarks>
 internal sealed partial class ShardGroup
 {
-    // For each origin, the number of its writes that this group has already copied or skipped.
-    private readonly Dictionary<ShardGroup, int> copyPositionByOrigin = [];
+    // The state of the group as an origin:
+
     private readonly List<ShardGroup> successors = [];
+
+    // A member deleted its replica after the successors had copied all of the group's data.
+    private bool hasHandedOver;
+
+    // The state of the group as a successor:
+
+    // For each origin, the number of its writes that this group has copied or skipped.
+    private readonly Dictionary<ShardGroup, int> copyPositionByOrigin = [];
     private ImmutableArray<ShardGroup> origins = [];
     private KeyRange range;
 
@@ -27,10 +35,7 @@ internal sealed partial class ShardGroup
     // The number of writes that came from clients, and were not copied from an origin.
     private int directWriteCount;
 
-    // As an origin: a member deleted its replica after the group's successors had copied all of the group's data.
-    private bool hasHandedOver;
-
-    // As a successor: a member deleted its replica while the origins still had all of the group's data.
+    // A member deleted its replica while the origins still had all of the group's data.
     private bool wasAbandoned;
 
     /// <summary>The epoch at which the group stopped accepting writes; 0 while it accepts them.</summary>
@@ -44,12 +49,6 @@ internal sealed partial class ShardGroup
 
     private bool IsSealed => SealedEpoch != 0;
 
-    private bool HasOrigins => !origins.IsEmpty;
-
-    private bool OriginsHaveAllData => HasOrigins && directWriteCount == 0 && !HasAnyOriginHandedOver;
-
-    private bool HasAnyOriginHandedOver => origins.Any(origin => origin.hasHandedOver);
-
     private bool SuccessorsHaveAllData
     {
         get
@@ -60,8 +59,35 @@ internal sealed partial class ShardGroup
                 return false;
             }
 
-            var caughtUpSuccessors = successors.FindAll(successor => successor.HasCopiedAllEntriesOf(this));
-            return log.TrueForAll(entry => IsInRangeOfAny(caughtUpSuccessors, entry.Key));
+            var caughtUpSuccessors = successors.FindAll(successor => successor.HasCopiedAllWritesOf(this));
+            return writes.TrueForAll(write => IsInRangeOfAny(caughtUpSuccessors, write.Key));
+        }
+    }
+
+    private bool HasOrigins => !origins.IsEmpty;
+
+    // Whatever this group has copied is still in its origins, until one of them is deleted.
+    private bool OriginsHaveAllData => HasOnlyCopiedWrites && !HasAnyOriginHandedOver;
+
+    private bool HasOnlyCopiedWrites => HasOrigins && directWriteCount == 0;
+
+    private bool HasAnyOriginHandedOver => origins.Any(origin => origin.hasHandedOver);
+
+    /// <summary>Stops accepting writes. Does nothing if the group cannot commit.</summary>
+    public void Seal(ulong epoch)
+    {
+        if (CanCommit)
+        {
+            SealedEpoch = epoch;
+        }
+    }
+
+    /// <summary>Accepts writes again. Does nothing if the group cannot commit.</summary>
+    public void Unseal()
+    {
+        if (IsSealed && CanCommit)
+        {
+            SealedEpoch = 0;
         }
     }
 
@@ -82,29 +108,43 @@ internal sealed partial class ShardGroup
         }
     }
 
-    /// <summary>Stops accepting writes. Does nothing if the group cannot commit.</summary>
-    public void Seal(ulong epoch)
+    /// <summary>Copies the origins' new writes that are in this group's key range.</summary>
+    public void CopyFromOrigins(DateTimeOffset now)
     {
-        if (CanCommit)
+        if (!HasOrigins || !CanCommit)
         {
-            SealedEpoch = epoch;
+            return;
+        }
+
+        initialCopyEndsAt ??= now + timings.CatchUpTime;
+        if (now < initialCopyEndsAt.Value)
+        {
+            return;
+        }
+
+        foreach (var origin in origins.Where(origin => origin.CanCommit))
+        {
+            var newWrites = origin.writes.Skip(copyPositionByOrigin[origin]);
+            foreach (var write in newWrites.Where(write => range.Contains(write.Key)))
+            {
+                AppendWrite(write);
+            }
+
+            copyPositionByOrigin[origin] = origin.writes.Count;
         }
     }
 
-    /// <summary>Accepts writes again. Does nothing if the group cannot commit.</summary>
-    public void Unseal()
+    /// <summary>Whether the group has everything that an origin holds in the group's key range.</summary>
+    public bool HasCopiedAllWritesOf(ShardGroup origin)
     {
-        if (IsSealed && CanCommit)
+        // Even an empty origin does not count as copied before copying has started.
+        var hasStartedCopying = initialCopyEndsAt is not null;
+        if (!hasStartedCopying)
         {
-            SealedEpoch = 0;
+            return false;
         }
-    }
 
-    /// <summary>Copies new entries and returns whether the group has everything that an origin holds in its key range.</summary>
-    public bool TryCatchUpWithOrigin(ShardGroup origin, DateTimeOffset now)
-    {
-        CopyFromOrigins(now);
-        return HasCopiedAllEntriesOf(origin);
+        return copyPositionByOrigin.TryGetValue(origin, out var position) && position == origin.writes.Count;
     }
 
     /// <summary>
@@ -138,41 +178,4 @@ internal sealed partial class ShardGroup
 
     private static bool IsInRangeOfAny(List<ShardGroup> groups, ulong key) =>
         groups.Exists(group => group.range.Contains(key));
-
-    private bool HasCopiedAllEntriesOf(ShardGroup origin)
-    {
-        // Even an empty origin does not count as copied before copying has started.
-        var hasStartedCopying = initialCopyEndsAt is not null;
-        if (!hasStartedCopying)
-        {
-            return false;
-        }
-
-        return copyPositionByOrigin.TryGetValue(origin, out var position) && position == origin.log.Count;
-    }
-
-    private void CopyFromOrigins(DateTimeOffset now)
-    {
-        if (!HasOrigins || !CanCommit)
-        {
-            return;
-        }
-
-        initialCopyEndsAt ??= now + timings.CatchUpTime;
-        if (now < initialCopyEndsAt.Value)
-        {
-            return;
-        }
-
-        foreach (var origin in origins.Where(origin => origin.CanCommit))
-        {
-            var newEntries = origin.log.Skip(copyPositionByOrigin[origin]);
-            foreach (var entry in newEntries.Where(entry => range.Contains(entry.Key)))
-            {
-                Append(entry);
-            }
-
-            copyPositionByOrigin[origin] = origin.log.Count;
-        }
-    }
 }

@@ -6,8 +6,8 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 /// Checks whether the driver's membership changes were safe, given what it could know when it requested them.
 /// </summary>
 /// <remarks>
-/// A <em>complete replica</em> is live (it runs and has caught up), and its data has no gaps. Gaps arise, for example,
-/// when it installs a snapshot without vectors.
+/// A <em>complete replica</em> runs, has its first copy of the group's data, and has no gaps in that copy. Gaps arise,
+/// for example, when it installs a snapshot without vectors.
 /// </remarks>
 internal sealed partial class ShardGroup
 {
@@ -19,13 +19,15 @@ internal sealed partial class ShardGroup
 
     private readonly SortedDictionary<ulong, DateTimeOffset> epochFirstSeenAt = [];
 
-    private int CompleteReplicaCount => memberIds.Count(IsLiveWithoutGaps);
+    private int CompleteReplicaCount => memberIds.Count(IsComplete);
 
     /// <summary>Records that an operator has changed the replication factor, so fewer replicas may be enough.</summary>
     public void RecordFactorChange(int replicationFactor) => redundancyFloor.RecordFactorChange(replicationFactor);
 
     /// <summary>Records when any worker first saw the given epoch in an assignment list.</summary>
     public void RecordEpochSeen(ulong epoch, DateTimeOffset now) => epochFirstSeenAt.TryAdd(epoch, now);
+
+    private bool IsComplete(ulong workerId) => IsLive(workerId) && replicas[workerId].Gaps.IsEmpty;
 
     // A change counts as requested when a worker first saw its epoch, or now if no worker has.
     private DateTimeOffset GetRequestTime(ulong epoch, DateTimeOffset now) =>
@@ -62,19 +64,19 @@ internal sealed partial class ShardGroup
         return downtime > FailureDetectionTime;
     }
 
-    // The removed worker has already left the members.
-    private string? FindRemovalProblem(ulong workerId, DateTimeOffset requestedAt)
+    // The group has already committed the removal, so memberIds has only the remaining members.
+    private string? FindRemovalProblem(ulong removedId, DateTimeOffset requestedAt)
     {
-        var remainingComplete = memberIds.Count(member => WasPresumedComplete(member, requestedAt));
-        return IsRunning(workerId)
-            ? FindRunningRemovalProblem(workerId, remainingComplete, requestedAt)
-            : FindStoppedRemovalProblem(workerId, remainingComplete);
+        var remainingComplete = memberIds.Count(memberId => CouldDriverRelyOn(memberId, requestedAt));
+        return IsRunning(removedId)
+            ? FindRunningRemovalProblem(removedId, remainingComplete, requestedAt)
+            : FindStoppedRemovalProblem(removedId, remainingComplete);
     }
 
-    // Whether the driver could assume at the time of its request that a replica was complete.
-    private bool WasPresumedComplete(ulong workerId, DateTimeOffset requestedAt)
+    // A remaining member counts as complete if it is, or if the driver could not know otherwise at its request.
+    private bool CouldDriverRelyOn(ulong memberId, DateTimeOffset requestedAt)
     {
-        if (!replicas.TryGetValue(workerId, out var replica))
+        if (!replicas.TryGetValue(memberId, out var replica))
         {
             return false;
         }
@@ -82,29 +84,38 @@ internal sealed partial class ShardGroup
         if (!replica.IsRunning)
         {
             // The driver may not have noticed the stop yet.
-            return replica.HasEverCaughtUp && !WasKnownDown(workerId, requestedAt);
+            return replica.HasEverHadCopy && !WasKnownDown(memberId, requestedAt);
         }
 
-        if (IsLiveWithoutGaps(workerId))
+        if (IsComplete(memberId))
         {
             return true;
         }
 
         // The driver could not foresee what a replica would lose in a later restart.
-        var wasRestartedAfterRequest = replica.StartedAt > requestedAt;
-        return replica.HasEverCaughtUp && wasRestartedAfterRequest;
+        return replica.HasEverHadCopy && HasStartedAfter(replica, requestedAt);
     }
 
-    private bool IsLiveWithoutGaps(ulong workerId) => IsLive(workerId) && replicas[workerId].Gaps.IsEmpty;
+    private static bool HasStartedAfter(GroupReplica replica, DateTimeOffset time) => replica.StartedAt > time;
 
     // A complete replica may be removed only if enough others remain.
-    private string? FindRunningRemovalProblem(ulong workerId, int remainingComplete, DateTimeOffset requestedAt)
+    private string? FindRunningRemovalProblem(ulong removedId, int remainingComplete, DateTimeOffset requestedAt)
     {
-        var wasCompleteAtRequest = IsLiveWithoutGaps(workerId) && replicas[workerId].StartedAt <= requestedAt;
-        if (wasCompleteAtRequest && remainingComplete < redundancyFloor.MinCompleteReplicas)
+        if (!IsComplete(removedId))
+        {
+            return null;
+        }
+
+        if (HasStartedAfter(replicas[removedId], requestedAt))
+        {
+            // The driver could not foresee that the replica would come back.
+            return null;
+        }
+
+        if (remainingComplete < redundancyFloor.MinCompleteReplicas)
         {
             var remaining = Plural.Of(remainingComplete, "complete replica");
-            return $"shard {shardId} lost its replica on worker {workerId} "
+            return $"shard {shardId} lost its replica on worker {removedId} "
                 + $"and has only {remaining} left instead of {redundancyFloor.MinCompleteReplicas}";
         }
 
@@ -112,20 +123,20 @@ internal sealed partial class ShardGroup
     }
 
     // A stopped replica may come back. It must stay if the shard is short of copies and cannot make a new one.
-    private string? FindStoppedRemovalProblem(ulong workerId, int remainingComplete)
+    private string? FindStoppedRemovalProblem(ulong removedId, int remainingComplete)
     {
-        // The floor's minimum is of no use here, because it fell when the replica stopped. The shard should have as
-        // many copies as at first, unless an operator has set a lower replication factor.
-        var wantedCount = Math.Min(InitialMembers.Count, redundancyFloor.MaxReplicas);
-        if (remainingComplete < wantedCount && IsIrreplaceableCopy(workerId))
+        // The shard should have as many copies as at first, unless an operator has set a lower replication factor.
+        // MinCompleteReplicas would ask for too few, because each stop of a replica can lower it.
+        var wantedCount = Math.Min(InitialMembers.Count, redundancyFloor.OperatorReplicationFactor);
+        if (remainingComplete < wantedCount && IsIrreplaceableCopy(removedId))
         {
-            return $"shard {shardId} removed worker {workerId}, whose complete copy cannot be sent to a new member";
+            return $"shard {shardId} removed worker {removedId}, whose complete copy cannot be sent to a new member";
         }
 
         return null;
     }
 
-    private bool IsIrreplaceableCopy(ulong workerId)
+    private bool IsIrreplaceableCopy(ulong removedId)
     {
         var hasSnapshotWithWrites = CountWritesUpTo(SnapshotIndex) > 0;
         if (!hasSnapshotWithWrites)
@@ -134,10 +145,10 @@ internal sealed partial class ShardGroup
             return false;
         }
 
-        var replica = replicas.GetValueOrDefault(workerId);
-        var isStoppedWithoutGaps = replica is { IsRunning: false, HasCaughtUp: true, Gaps.IsEmpty: true };
+        var replica = replicas.GetValueOrDefault(removedId);
+        var wouldBeCompleteIfRunning = replica is { IsRunning: false, HasFirstCopy: true, Gaps.IsEmpty: true };
 
         // A new member would get the older writes only through the leader's snapshot.
-        return isStoppedWithoutGaps && !replicas[Leader].SendsVectors;
+        return wouldBeCompleteIfRunning && !replicas[Leader].SendsVectors;
     }
 }

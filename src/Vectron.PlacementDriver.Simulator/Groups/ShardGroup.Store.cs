@@ -1,45 +1,48 @@
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>
-/// Computes each replica's store from the log entries that the replica applied. A replica that missed an update keeps
+/// Computes each replica's store from the writes that the replica applied. A replica that missed an update keeps
 /// the old vector, and a replica that missed a deletion keeps the deleted vector.
 /// </summary>
 internal sealed partial class ShardGroup
 {
     /// <summary>Whether a vector was ever deleted.</summary>
-    public bool HasDeletion => log.Any(entry => entry.IsDeletion);
+    public bool HasDeletion => writes.Any(write => write.IsDeletion);
 
     /// <summary>The vectors in a replica's store.</summary>
-    public StoredVector[] GetStoredVectors(ulong workerId) => GetVectorsExcluding(GetMissingWriteRanges(workerId));
+    public StoredVector[] GetStoredVectors(ulong workerId) =>
+        GetVectorsExcluding(GetGapsAndUnappliedWrites(workerId));
 
     /// <summary>
-    /// Returns the vectors that a copy would hold if it had missed all log entries before the given position.
+    /// Returns the vectors that a copy would hold if it had missed all writes before the given position.
     /// </summary>
     public StoredVector[] GetVectorsWrittenSince(int position) => GetVectorsExcluding([new LogGap(0, position)]);
 
     /// <summary>Finds a vector in a replica's store; null if it is not there.</summary>
     public StoredVector? FindVector(ulong workerId, ulong key) =>
-        FindLatestAppliedWrite(key, GetMissingWriteRanges(workerId))?.Vector;
+        FindLatestAppliedWrite(key, GetGapsAndUnappliedWrites(workerId))?.Vector;
 
     /// <summary>
     /// Whether some running member has vectors that this worker lacks. That member would give better search results.
     /// </summary>
     public bool HasWorseCopy(ulong workerId)
     {
-        if (IsLiveWithoutGaps(workerId))
+        // A complete replica is live and has no gaps, so no other member has more.
+        if (IsComplete(workerId))
         {
             return false;
         }
 
-        var lacksWrites = GetMissingWriteRanges(workerId).Any(gap => !gap.IsEmpty);
-        return lacksWrites && memberIds.Any(IsLiveWithoutGaps);
+        var lacksWrites = GetGapsAndUnappliedWrites(workerId).Any(gap => !gap.IsEmpty);
+        return lacksWrites && memberIds.Any(IsComplete);
     }
 
     /// <summary>
-    /// Whether a worker is an initial member that is still catching up, because it started late or with an empty disk.
+    /// Whether a worker is an initial member that still waits for its first copy. It started after the first write, or
+    /// with an empty disk.
     /// </summary>
-    public bool IsLateInitialMember(ulong workerId) =>
-        InitialMembers.ContainsKey(workerId) && replicas.GetValueOrDefault(workerId) is { HasCaughtUp: false };
+    public bool IsInitialMemberWithoutCopy(ulong workerId) =>
+        InitialMembers.ContainsKey(workerId) && replicas.GetValueOrDefault(workerId) is { HasFirstCopy: false };
 
     /// <summary>
     /// Replaces a stopped replica's store with a copy of a stopped donor's store. The store becomes empty if the donor
@@ -50,25 +53,26 @@ internal sealed partial class ShardGroup
         var replica = GetOrAddReplica(workerId);
         var donor = replicas.GetValueOrDefault(donorId) ?? new GroupReplica();
         replica.Gaps = donor.Gaps;
-        if (donor.AppliedCount < replica.AppliedCount)
+        if (donor.AppliedWritesAtStop < replica.AppliedWritesAtStop)
         {
             // Say the donor has applied 5 writes and the replica 8. The replica loses the last 3 for good, because its
             // Raft state still marks them as applied.
-            replica.Gaps = replica.Gaps.Add(new LogGap(donor.AppliedCount, replica.AppliedCount));
+            var lostWrites = new LogGap(From: donor.AppliedWritesAtStop, To: replica.AppliedWritesAtStop);
+            replica.Gaps = replica.Gaps.Add(lostWrites);
         }
-        else if (donor.AppliedCount > replica.AppliedCount)
+        else if (donor.AppliedWritesAtStop > replica.AppliedWritesAtStop)
         {
             // The donor's store acts as a snapshot, so the replica continues from there with an empty Raft log.
-            replica.AppliedCount = donor.AppliedCount;
-            replica.LogStart = donor.LogEnd;
-            replica.LogEnd = donor.LogEnd;
+            replica.AppliedWritesAtStop = donor.AppliedWritesAtStop;
+            replica.RaftLogStart = donor.RaftLogEndAtStop;
+            replica.RaftLogEndAtStop = donor.RaftLogEndAtStop;
         }
     }
 
     /// <summary>Removes a vector from one replica's store without the group noticing.</summary>
     public void LoseVector(ulong workerId, ulong key)
     {
-        var missing = GetMissingWriteRanges(workerId);
+        var missing = GetGapsAndUnappliedWrites(workerId);
 
         // Turn every write of the key into a gap, newest first. Otherwise the replica would hold an older value.
         var position = GetLatestPosition(key);
@@ -80,7 +84,7 @@ internal sealed partial class ShardGroup
                 replica.Gaps = replica.Gaps.Add(new LogGap(From: position, To: position + 1));
             }
 
-            position = log[position].PreviousPosition;
+            position = writes[position].PreviousPosition;
         }
     }
 
@@ -101,7 +105,7 @@ internal sealed partial class ShardGroup
         return [.. vectors];
     }
 
-    // Returns each key's newest write outside the missing entries, unless that write deletes the vector.
+    // Returns each key's newest write outside the missing ranges, unless that write deletes the vector.
     private IEnumerable<VectorWrite> GetEffectiveWrites(LogGap[] missing)
     {
         foreach (var key in latestPositionByKey.Keys)
@@ -120,10 +124,10 @@ internal sealed partial class ShardGroup
         {
             if (!IsInAnyGap(missing, position))
             {
-                return log[position];
+                return writes[position];
             }
 
-            position = log[position].PreviousPosition;
+            position = writes[position].PreviousPosition;
         }
 
         return null;

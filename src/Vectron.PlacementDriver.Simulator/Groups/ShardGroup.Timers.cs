@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
-/// <summary>Simulates a group's activities that take time: elections and catching up.</summary>
+/// <summary>Simulates a group's activities that take time: elections, and the first copy for an empty disk.</summary>
 internal sealed partial class ShardGroup
 {
     // When the current election ends; null while there is no election.
@@ -74,8 +74,8 @@ internal sealed partial class ShardGroup
             return [];
         }
 
-        var longestLog = liveIds.Max(workerId => GetAppliedCount(replicas[workerId]));
-        return Array.FindAll(liveIds, workerId => GetAppliedCount(replicas[workerId]) == longestLog);
+        var mostWrites = liveIds.Max(workerId => CountAppliedWrites(replicas[workerId]));
+        return Array.FindAll(liveIds, workerId => CountAppliedWrites(replicas[workerId]) == mostWrites);
     }
 
     private void ClearKnownLeader()
@@ -116,11 +116,11 @@ internal sealed partial class ShardGroup
         term++;
         AppendControlEntry();
         Leader = workerId;
-        if (!replicas[workerId].IsInSync)
+        if (!replicas[workerId].FollowsLog)
         {
             // The winner has had no leader to follow since it started. No live member has a longer log, so nobody can
             // supply the writes that it missed. They stay missing from its copy.
-            CatchUp(replicas[workerId]);
+            StartFollowingLog(replicas[workerId]);
         }
 
         // Make the next ApplyDueEvents run, so that the other replicas follow the new leader.
@@ -141,8 +141,7 @@ internal sealed partial class ShardGroup
                 FollowLeader(replica, now);
             }
 
-            // Losing the disk resets HasCaughtUp, but not HasEverCaughtUp.
-            replica.HasEverCaughtUp |= replica.HasCaughtUp;
+            replica.HasEverHadCopy |= replica.HasFirstCopy;
         }
     }
 
@@ -150,24 +149,23 @@ internal sealed partial class ShardGroup
     {
         replica.KnownLeaderId = Leader;
 
-        // Only the first catch-up, on an empty disk, takes time. The replica waits here, and then gets all at once.
-        var isFirstCatchUp = !replica.HasCaughtUp;
-        if (isFirstCatchUp)
+        // Only the first copy, onto an empty disk, takes time. The replica waits here, and then gets all at once.
+        if (!replica.HasFirstCopy)
         {
-            replica.CatchUpEndsAt ??= now + timings.CatchUpTime;
-            if (now < replica.CatchUpEndsAt.Value)
+            replica.FirstCopyEndsAt ??= now + timings.CatchUpTime;
+            if (now < replica.FirstCopyEndsAt.Value)
             {
-                ScheduleAt(replica.CatchUpEndsAt.Value);
+                ScheduleAt(replica.FirstCopyEndsAt.Value);
                 return;
             }
 
-            replica.HasCaughtUp = true;
+            replica.HasFirstCopy = true;
         }
 
-        // A new or restarted replica gets the writes that it missed. From then on, it is in sync with the log.
-        if (!replica.IsInSync)
+        // A new or restarted replica gets the writes that it missed. That takes no time.
+        if (!replica.FollowsLog)
         {
-            CatchUp(replica);
+            StartFollowingLog(replica);
         }
     }
 

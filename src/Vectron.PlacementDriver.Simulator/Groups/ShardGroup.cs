@@ -4,12 +4,17 @@ namespace Vectron.PlacementDriver.Simulator.Groups;
 
 /// <summary>
 /// Models the parts of a shard's Raft group that matter to the driver: the members, which of them are running and have
-/// the data, and the leader. Before each access, the group applies any timed events that are due. The random seed
-/// decides who wins an election. Not thread-safe; <see cref="ShardGroups"/> adds the locking.
+/// the data, and the leader. The random seed decides who wins an election.
 /// </summary>
 /// <remarks>
-/// Here a replica is <em>live</em> if it runs and has finished its first catch-up, which fills its empty disk. This
-/// file has the membership. The class's other files have the log, the data, reshapes, timers and safety checks.
+/// <para>
+/// A new replica has an empty disk until it gets its <em>first copy</em> of the group's data. Here a replica is
+/// <em>live</em> if it runs and has that copy. This file has the membership. The class's other files have the log, the
+/// data, reshapes, timers and safety checks.
+/// </para>
+/// <para>
+/// Not thread-safe. <see cref="ShardGroups"/> takes a lock, and calls <see cref="ApplyDueEvents"/> to let time pass.
+/// </para>
 /// </remarks>
 internal sealed partial class ShardGroup(
     ulong shardId, string collection, ImmutableSortedDictionary<ulong, string> initialMembers, ulong seed, GroupTimings timings)
@@ -59,20 +64,20 @@ internal sealed partial class ShardGroup(
         Leader,
         MemberCount: Members.Count,
         LiveCount: memberIds.Count(IsLive),
-        CaughtUpCount: memberIds.Count(HasCaughtUp));
+        CaughtUpCount: memberIds.Count(HasFirstCopy));
 
     private bool HasLeader => Leader != NoLeader;
 
     private int Majority => (Members.Count / 2) + 1;
 
-    // Every running member can vote, even while it is catching up.
+    // Every running member can vote, even before it has its first copy.
     private bool HasQuorum => memberIds.Count(IsRunning) >= Majority;
 
-    // Only a live member can confirm writes.
+    // A commit needs more than a quorum: a leader, and a majority of live members to confirm the entry.
     private bool CanCommit => HasLeader && memberIds.Count(IsLive) >= Majority;
 
     /// <summary>
-    /// Bootstraps an initial member. If the group already has data, the member catches up from the others.
+    /// Bootstraps an initial member. If the group already has data, the member copies it from the others.
     /// </summary>
     public StartOutcome Bootstrap(ulong workerId, DateTimeOffset now)
     {
@@ -80,7 +85,7 @@ internal sealed partial class ShardGroup(
 
         // A second bootstrap is an error only after a leader was reported. Before that, the driver cannot tell a lost
         // disk from a restart.
-        var isSecondBootstrap = replica.HasEverCaughtUp;
+        var isSecondBootstrap = replica.HasEverHadCopy;
         if (WasLeaderReported && isSecondBootstrap)
         {
             return StartOutcome.AlreadyBootstrapped;
@@ -89,8 +94,8 @@ internal sealed partial class ShardGroup(
         var isUnwritten = LastWriteIndex == 0;
         if (isUnwritten)
         {
-            // There is nothing to catch up with.
-            replica.HasCaughtUp = true;
+            // There is nothing to copy.
+            replica.HasFirstCopy = true;
         }
 
         Start(workerId, now);
@@ -118,19 +123,19 @@ internal sealed partial class ShardGroup(
         }
 
         ApplyDueEvents(now);
-        if (replica.IsInSync)
+        if (replica.FollowsLog)
         {
-            // A replica that is in sync is at the end of the log, so its own progress is stored only when it stops.
-            replica.AppliedCount = EntryCount;
-            replica.LogEnd = logLength;
+            // While a replica follows the log, its progress is the group's. From now on it needs its own.
+            replica.AppliedWritesAtStop = WriteCount;
+            replica.RaftLogEndAtStop = lastRaftIndex;
         }
 
         replica.IsRunning = false;
-        replica.IsInSync = false;
+        replica.FollowsLog = false;
         replica.HungAtIndex = null;
         replica.StoppedAt = now;
         replica.KnownLeaderId = NoLeader;
-        replica.CatchUpEndsAt = null;
+        replica.FirstCopyEndsAt = null;
         redundancyFloor.RecordReplicaLoss(CompleteReplicaCount);
         Reevaluate(now);
     }
@@ -140,11 +145,11 @@ internal sealed partial class ShardGroup(
     {
         if (replicas.GetValueOrDefault(workerId) is { } replica)
         {
-            replica.HasCaughtUp = false;
-            replica.IsInSync = false;
-            replica.AppliedCount = 0;
-            replica.LogStart = 0;
-            replica.LogEnd = 0;
+            replica.HasFirstCopy = false;
+            replica.FollowsLog = false;
+            replica.AppliedWritesAtStop = 0;
+            replica.RaftLogStart = 0;
+            replica.RaftLogEndAtStop = 0;
             replica.Gaps = [];
             redundancyFloor.RecordReplicaLoss(CompleteReplicaCount);
             Reevaluate(now);
@@ -155,9 +160,9 @@ internal sealed partial class ShardGroup(
     public ulong GetLeaderKnownTo(ulong workerId) => replicas.GetValueOrDefault(workerId)?.KnownLeaderId ?? NoLeader;
 
     /// <summary>
-    /// Adds a voter. Fails if there is no quorum, if the id belongs to a former member, or if another member has the
-    /// address. Like a real group, this group commits even an unsafe change. The result then names the driver's mistake
-    /// as its <see cref="GroupChangeResult.Problem"/>.
+    /// Adds a voter. Fails if the group cannot commit, if the id belongs to a former member, or if another member has
+    /// the address. Like a real group, this group commits even an unsafe change. The result then names the driver's
+    /// mistake as its <see cref="GroupChangeResult.Problem"/>.
     /// </summary>
     /// <param name="workerId">Worker id.</param>
     /// <param name="address">The worker's Raft address.</param>
@@ -182,7 +187,7 @@ internal sealed partial class ShardGroup(
         return new(IsCommitted: true, problem);
     }
 
-    /// <summary>Removes a voter permanently, even if that is unsafe. Fails if there is no quorum.</summary>
+    /// <summary>Removes a voter permanently, even if that is unsafe. Fails if the group cannot commit.</summary>
     /// <param name="workerId">Worker id.</param>
     /// <param name="epoch">The epoch of the assignment list that requests the change; 0 for none.</param>
     /// <param name="now">The current time.</param>
@@ -236,22 +241,6 @@ internal sealed partial class ShardGroup(
         return new(IsCommitted: true);
     }
 
-    /// <summary>
-    /// Writes or deletes a vector. Fails if there is no leader, if no majority can confirm the write, or if the group
-    /// is sealed. Up to <paramref name="batchSize"/> consecutive writes share a log entry.
-    /// </summary>
-    public bool TryWrite(VectorWrite entry, int batchSize = 1)
-    {
-        if (!CanCommit || IsSealed)
-        {
-            return false;
-        }
-
-        directWriteCount++;
-        Append(entry, batchSize);
-        return true;
-    }
-
     private string? FindMemberConflict(ulong workerId, string address)
     {
         if (formerMemberIds.Contains(workerId))
@@ -281,10 +270,10 @@ internal sealed partial class ShardGroup(
 
     private bool IsRunning(ulong workerId) => replicas.GetValueOrDefault(workerId) is { IsRunning: true };
 
-    private bool HasCaughtUp(ulong workerId) => replicas.GetValueOrDefault(workerId) is { HasCaughtUp: true };
+    private bool HasFirstCopy(ulong workerId) => replicas.GetValueOrDefault(workerId) is { HasFirstCopy: true };
 
     private bool IsLive(ulong workerId) =>
-        replicas.GetValueOrDefault(workerId) is { IsRunning: true, HasCaughtUp: true };
+        replicas.GetValueOrDefault(workerId) is { IsRunning: true, HasFirstCopy: true };
 
     private bool IsLiveMember(ulong workerId) => Members.ContainsKey(workerId) && IsLive(workerId);
 }

@@ -1,6 +1,6 @@
 namespace Vectron.PlacementDriver.Simulator.Groups;
 
-/// <content>Changes the members and leaders of groups, as the driver requests.</content>
+/// <content>Changes the members and leaders of groups, mostly as the driver requests.</content>
 /// <remarks>
 /// A result has a <see cref="GroupChangeResult.Problem"/> if the driver should not have requested the change.
 /// <c>WithGroup</c> takes the lock, and passes the shard's group, if any, and the current time to its callback.
@@ -58,6 +58,22 @@ internal sealed partial class ShardGroups
     /// <summary>Transfers leadership from the current leader to another member.</summary>
     public GroupChangeResult TryTransferLeadership(ulong shardId, ulong leader, ulong targetId) =>
         RunOnLeader(shardId, leader, (group, now) => group.TryTransferLeadership(targetId, now));
+
+    /// <inheritdoc cref="ShardGroup.ElectAnotherLeader"/>
+    public void ElectAnotherLeader(ulong shardId, ulong workerId) =>
+        WithGroup(shardId, (group, now) => group.ElectAnotherLeader(workerId, now));
+
+    /// <summary>Records that an operator has changed a collection's replication factor.</summary>
+    public void RecordFactorChange(string collection, int replicationFactor)
+    {
+        lock (gate)
+        {
+            foreach (var group in groups.Values.Where(group => group.Collection == collection))
+            {
+                group.RecordFactorChange(replicationFactor);
+            }
+        }
+    }
 
     private GroupChangeResult RunOnLeader(
         ulong shardId, ulong leader, Func<ShardGroup, DateTimeOffset, GroupChangeResult> change) =>

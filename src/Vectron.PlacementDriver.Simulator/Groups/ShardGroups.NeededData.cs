@@ -35,6 +35,9 @@ internal sealed partial class ShardGroups
         return groups[shardId] is { HasFormed: true, HasLostData: true, IsRedundant: false };
     }
 
+    /// <summary>Whether a shard's collection is deleted, or about to be. False for a shard without a group.</summary>
+    public bool IsDeleted(ulong shardId) => WithGroup(shardId, (_, _) => deletedShardIds.Contains(shardId));
+
     /// <summary>Whether a worker's copy of a shard is still needed.</summary>
     public bool IsNeeded(ulong shardId, ulong workerId) => WithGroup(shardId, (group, _) =>
     {
@@ -67,6 +70,9 @@ internal sealed partial class ShardGroups
             }
         }
     }
+
+    /// <summary>Records that the data of all existing groups of a collection is no longer needed.</summary>
+    public void RecordAllGroupsDeleted(string collection) => RecordShardsDeleted(collection, shards: []);
 
     // Called for each new group: a worker may first hear of a shard when its collection is already being deleted.
     private void InheritDeletion(ulong shardId, string collection)

@@ -90,7 +90,7 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
         }
     }
 
-    /// <summary>The last index that a replica has applied; 0 while it catches up.</summary>
+    /// <summary>The last index that a replica has applied; 0 until it has its first copy.</summary>
     public ulong GetAppliedIndex(ulong shardId, ulong workerId) =>
         WithGroup(shardId, (group, _) => group.GetAppliedIndex(workerId));
 
@@ -109,7 +109,14 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
 
         foreach (var shardId in shardIds)
         {
-            WithGroup(shardId, (group, _) => group.SetHanging(workerId, isHanging));
+            if (isHanging)
+            {
+                WithGroup(shardId, (group, _) => group.HangIfLeader(workerId));
+            }
+            else
+            {
+                WithGroup(shardId, (group, _) => group.StopHanging(workerId));
+            }
         }
     }
 
@@ -155,8 +162,8 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
     });
 
     /// <summary>
-    /// Copies an origin's new entries to a group. Returns whether the group has caught up and, if so, the epoch at
-    /// which the origin was sealed.
+    /// Copies the new writes of all its origins to a group. Returns whether the group has caught up with the given
+    /// origin and, if so, the epoch at which that origin was sealed.
     /// </summary>
     public (bool IsCaughtUp, ulong SealedEpoch) CatchUpWithOrigin(ulong shardId, ulong originId) =>
         WithGroup(shardId, (group, now) =>
@@ -168,7 +175,8 @@ internal sealed partial class ShardGroups(ulong seed, TimeProvider? time = null,
             }
 
             origin.ApplyDueEvents(now);
-            if (!group.TryCatchUpWithOrigin(origin, now))
+            group.CopyFromOrigins(now);
+            if (!group.HasCopiedAllWritesOf(origin))
             {
                 return notCaughtUp;
             }

@@ -7,14 +7,15 @@ using Vectron.PlacementDriver.Simulator.Contract;
 namespace Vectron.PlacementDriver.Simulator.Replay;
 
 /// <summary>
-/// Queries every node at the end of a replay. All nodes must return the same collections, workers and routes.
+/// Queries every node at the end of a replay. The inspector checks each node's collections, workers and routes against
+/// what the replay has observed.
 /// </summary>
 internal sealed class FinalProbe(ReplayOptions options, ReplayCaller caller, ContractInspector inspector)
 {
     private const string Source = "final probe";
 
     /// <summary>Queries all nodes.</summary>
-    /// <returns>The nodes that were unavailable.</returns>
+    /// <returns>The nodes whose first call failed with a retryable status, such as a timeout.</returns>
     public async Task<ImmutableArray<string>> RunAsync(CancellationToken cancellationToken)
     {
         var unavailableNodes = ImmutableArray.CreateBuilder<string>();
@@ -22,8 +23,8 @@ internal sealed class FinalProbe(ReplayOptions options, ReplayCaller caller, Con
         {
             var request = new ListCollectionsRequest();
             var firstExchange = await CallAndCheckAsync(endpoint, "ListCollections", request, cancellationToken);
-            var isUnavailable = ReplayCaller.IsRetryable(firstExchange.Status);
-            if (isUnavailable)
+            var isFailingForNow = ReplayCaller.IsRetryable(firstExchange.Status);
+            if (isFailingForNow)
             {
                 unavailableNodes.Add(endpoint.Address);
                 continue;
@@ -72,6 +73,8 @@ internal sealed class FinalProbe(ReplayOptions options, ReplayCaller caller, Con
     {
         var exchange = await caller
             .CallOnceAsync(endpoint, Source, PlacementMethod.Find(method)!, request, cancellationToken);
+
+        // Only UNAVAILABLE goes unchecked. The checks see every other failure, even a retryable one.
         if (exchange.Status != StatusCode.Unavailable)
         {
             inspector.Inspect(exchange);

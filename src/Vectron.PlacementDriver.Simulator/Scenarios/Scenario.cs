@@ -90,7 +90,10 @@ internal sealed record Scenario
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public TimeSpan RouteCache { get; init; } = CachedRoutes.TimeToLive;
 
-    /// <summary>How much longer the gateway keeps the route of each vector that it has used.</summary>
+    /// <summary>
+    /// How long the gateway keeps the route of each vector that it has used. That route comes from the cached routes of
+    /// the collection, so the two times can add up.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.Never)]
     public TimeSpan ResolveCache { get; init; } = CachedRoutes.MaxResolveLifetime;
 
@@ -123,9 +126,6 @@ internal sealed record Scenario
         var isSearchOnly = number > Workers + Spare;
         var zone = Zones.IsEmpty ? "" : Zones[(number - 1) % Zones.Length];
 
-        // Current Vectron workers report their process's memory, so in a scenario of that kind all sizes vary a little.
-        var memoryMebibytes = Kind == WorkerKind.Today ? 12 + (number % 3) : 13;
-
         // In every scenario, search-only workers are simulated as current Vectron workers.
         var workerKind = isSearchOnly ? WorkerKind.Today : Kind;
         return new WorkerProfile(grpcAddress, RaftAddress: $"{host}:7201")
@@ -136,7 +136,7 @@ internal sealed record Scenario
             Zone = zone,
             ReportsDiskId = ReportsDiskIds,
             OpenTime = OpenTime,
-            MemoryBytes = memoryMebibytes * BytesPerMebibyte,
+            MemoryBytes = GetMemoryMebibytes(number) * BytesPerMebibyte,
 
             // Every second worker reports its groups' members one heartbeat late. The seed picks odd or even workers.
             ReportsMembershipLate = int.IsEvenInteger(number + Seed),
@@ -149,6 +149,14 @@ internal sealed record Scenario
 
     /// <summary>The network quality between workers and driver when the scenario runs in virtual time.</summary>
     public NetworkQuality VirtualTimeNetworkQuality => new(TimeSpan.FromMilliseconds(200), LossPerMille);
+
+    // Current Vectron workers report their process's memory. So in a scenario of that kind, workers report 12 to 14.
+    private int GetMemoryMebibytes(int workerNumber)
+    {
+        const int TypicalMebibytes = 13;
+        var variation = (workerNumber % 3) - 1;
+        return Kind == WorkerKind.Today ? TypicalMebibytes + variation : TypicalMebibytes;
+    }
 
     private static TimeSpan GetEndTime(ScenarioStep step)
     {

@@ -7,9 +7,11 @@ namespace Vectron.PlacementDriver.Simulator.Scenarios;
 /// <content>Ends the run: checks the totals of moves and refusals, and builds the report.</content>
 internal sealed partial class ScenarioRun
 {
-    private void Finish(ImmutableArray<string> missedGoals, ClusterCheckResult? result, bool isPermanentFailure = false)
+    // Setting the report finishes the run. The last check is null if the run was failed from outside.
+    private void Finish(
+        ImmutableArray<string> missedGoals, ClusterCheckResult? lastCheck, bool isPermanentFailure = false)
     {
-        if (IsFinished)
+        if (Report is not null)
         {
             return;
         }
@@ -22,6 +24,7 @@ internal sealed partial class ScenarioRun
                 CultureInfo.InvariantCulture, $"replicas added: {moves}, expected at most {maxMoves}"));
         }
 
+        // A wrong number of refusals is reported only if it is the sole problem.
         if (missedGoals.IsEmpty && FindRefusalCountProblem() is { } problem)
         {
             missedGoals = [problem];
@@ -37,7 +40,7 @@ internal sealed partial class ScenarioRun
             Duration = timeline.Elapsed,
             ReadyAt = readyAt,
             TimeToHeal = timeToHeal,
-            Shards = result?.ShardCount ?? 0,
+            Shards = lastCheck?.ShardCount ?? 0,
             Moves = moves,
             MinimumMoves = MinimumMoves.Compute(initialReplicasByWorker, [.. usableWorkers]),
             Tally = Cluster.Tally,
@@ -66,12 +69,12 @@ internal sealed partial class ScenarioRun
 
     private TimeSpan? GetTimeToHeal()
     {
-        // The cluster has had no problems or new moves since quietSince.
-        if (quietSince is not { } healedTime)
+        // The cluster counts as healed from the time since which it has had no problems and no new moves.
+        if (quietSince is null)
         {
             return null;
         }
 
-        return healedTime > StepsEndAt ? healedTime - StepsEndAt : TimeSpan.Zero;
+        return quietSince.Value > StepsEndAt ? quietSince.Value - StepsEndAt : TimeSpan.Zero;
     }
 }

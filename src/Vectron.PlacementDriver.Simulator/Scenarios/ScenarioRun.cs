@@ -51,7 +51,7 @@ internal sealed partial class ScenarioRun
     public ScenarioReport? Report { get; private set; }
 
     /// <summary>Ends the run with a failure that no waiting can heal, such as a violated safety rule.</summary>
-    public void Fail(string reason) => Finish([reason], result: null, isPermanentFailure: true);
+    public void Fail(string reason) => Finish([reason], lastCheck: null, isPermanentFailure: true);
 
     private bool IsFinished => Report is not null;
 

@@ -50,7 +50,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 restart.RestartNextWorker();
                 break;
             case StepKind.Driver:
-                InjectFault(step);
+                InjectDriverFault(step);
                 break;
             default:
                 foreach (var number in cluster.Scenario.SelectWorkers(step.Workers))
@@ -94,7 +94,8 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         var name = cluster.GetFullName(collection);
         cluster.RecordDeleting(name);
 
-        // Fetch and mark the shards first, because workers may learn of the deletion before the operator does.
+        // Record the shards as deleted first, because workers may learn of the deletion before the operator does. The
+        // driver's status also has the shards whose groups have not started yet.
         var statusRequest = new GetCollectionStatusRequest { Name = name };
         SendUntilOkOrAllowedError(statusRequest, allowedError: StatusCode.NotFound, onDone: result =>
         {
@@ -110,11 +111,10 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
     {
         var request = new DeleteCollectionRequest { Name = name };
         cluster.Inspector.Announce(request);
-        SendUntilDone(request, handleAttempt: result =>
+        SendUntilDone(request, afterEachAttempt: result =>
         {
-            // A split may have created more groups in the meantime. So after every attempt, mark all existing groups of
-            // the collection, which needs no shard ids.
-            cluster.Groups.RecordShardsDeleted(name, shards: []);
+            // A split may have created more groups in the meantime.
+            cluster.Groups.RecordAllGroupsDeleted(name);
             var isDone = result.Status is StatusCode.OK or StatusCode.NotFound;
             return isDone;
         });
@@ -157,13 +157,13 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
                 ApplyForDuration(step, isActive => SetLie(process, step.Lie, isActive));
                 break;
             case StepKind.Stall:
-                ApplyForDuration(step, isActive => process.Worker.CanStartReplicas = !isActive);
+                ApplyForDuration(step, isActive => process.Worker.IsStorageHung = isActive);
                 break;
             case StepKind.Hang:
                 ApplyForDuration(step, process.Worker.SetHanging);
                 break;
             case StepKind.Pause:
-                process.Worker.Pause();
+                process.Worker.LoseLeadership();
                 break;
             case StepKind.Readdress:
                 ChangeAddress(process);
@@ -180,7 +180,7 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
         }
     }
 
-    private void InjectFault(ScenarioStep step)
+    private void InjectDriverFault(ScenarioStep step)
     {
         if (step.Fault == DriverFault.SilentRestore)
         {
@@ -260,17 +260,17 @@ internal sealed class StepPlayer(SimulatedCluster cluster)
             return isDone;
         });
 
-    // Passes the result of every attempt to handleAttempt, and repeats the request until handleAttempt returns true.
-    private void SendUntilDone(IMessage request, Func<DriverCallResult, bool> handleAttempt) =>
+    // Repeats the request until afterEachAttempt returns true.
+    private void SendUntilDone(IMessage request, Func<DriverCallResult, bool> afterEachAttempt) =>
         cluster.Network.Send("operator", request, isCutOff: () => false, result =>
         {
-            var isDone = handleAttempt(result);
+            var isDone = afterEachAttempt(result);
             if (isDone)
             {
                 return;
             }
 
             cluster.Log($"{request.Descriptor.Name} failed with {result.Status} and will be retried: {result.Detail}");
-            cluster.Timeline.Schedule(RetryDelay, () => SendUntilDone(request, handleAttempt));
+            cluster.Timeline.Schedule(RetryDelay, () => SendUntilDone(request, afterEachAttempt));
         });
 }

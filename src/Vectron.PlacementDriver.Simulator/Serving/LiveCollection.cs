@@ -151,7 +151,7 @@ public sealed class LiveCollection
     {
         var values = Enumerable.Range(0, status.Dimension).Select(_ => NextRandomValue());
         var vector = new StoredVector(id, [.. values]);
-        return groups.TryAppend(GetShardId(id), new VectorWrite(KeyHash.Of(id), vector));
+        return groups.TryWrite(GetShardId(id), new VectorWrite(KeyHash.Of(id), vector));
     }
 
     private float NextRandomValue()
@@ -162,7 +162,7 @@ public sealed class LiveCollection
 
     private bool TryDelete(string id)
     {
-        if (!groups.TryAppend(GetShardId(id), new VectorWrite(KeyHash.Of(id), IsDeletion: true)))
+        if (!groups.TryWrite(GetShardId(id), new VectorWrite(KeyHash.Of(id), IsDeletion: true)))
         {
             return false;
         }

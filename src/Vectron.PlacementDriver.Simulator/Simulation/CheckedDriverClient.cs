@@ -19,7 +19,8 @@ internal sealed class CheckedDriverClient(
 
     /// <summary>Makes a call for a caller that does not need the status.</summary>
     /// <returns>
-    /// The response and the latency, or null if the call failed after all retries. Failures are counted.
+    /// The response and the latency. Null if the call failed after all retries, which is counted, or if its response
+    /// cannot be checked.
     /// </returns>
     public async Task<(TResponse Response, TimeSpan Latency)?> CallAsync<TRequest, TResponse>(
         string method,
@@ -34,12 +35,12 @@ internal sealed class CheckedDriverClient(
     }
 
     /// <summary>Makes a call, checks its response, and also returns its status.</summary>
-    /// <param name="method">The RPC's name.</param>
+    /// <param name="method">The RPC's name. A probing client chooses the RPC by this name.</param>
     /// <param name="request">The request.</param>
-    /// <param name="call">Sends the request.</param>
+    /// <param name="call">Sends the request through the client library. Unused if there is a probing client.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <param name="allowedStatus">An expected error status, which is not counted as a failure.</param>
-    /// <param name="beforeCheck">
+    /// <param name="tryPrepareChecks">
     /// Runs before the response is checked, to fetch information that the checks need. If it returns false, the
     /// response is treated as lost.
     /// </param>
@@ -54,7 +55,7 @@ internal sealed class CheckedDriverClient(
         Func<TRequest, PlacementCallOptions?, CancellationToken, Task<PlacementAnswer<TResponse>>> call,
         CancellationToken cancellationToken,
         StatusCode? allowedStatus = null,
-        Func<TResponse, Task<bool>>? beforeCheck = null)
+        Func<TResponse, Task<bool>>? tryPrepareChecks = null)
         where TRequest : class, IMessage
         where TResponse : class, IMessage
     {
@@ -69,7 +70,7 @@ internal sealed class CheckedDriverClient(
             counters.CountRetriesAmong(answer.Attempts);
 
             // A stale answer comes from a node without a leader, so the checks do not hold for it.
-            var canCheck = !isStale && await RunBeforeCheckAsync(beforeCheck, answer.Value);
+            var canCheck = !isStale && (tryPrepareChecks is null || await tryPrepareChecks(answer.Value));
             if (!canCheck)
             {
                 return (Response: null, StatusCode.Unknown, latency);
@@ -101,9 +102,6 @@ internal sealed class CheckedDriverClient(
             return (Response: null, failure.StatusCode, time.GetElapsedTime(callStartTimestamp));
         }
     }
-
-    private static Task<bool> RunBeforeCheckAsync<T>(Func<T, Task<bool>>? beforeCheck, T response) =>
-        beforeCheck is null ? Task.FromResult(true) : beforeCheck(response);
 
     private void CountUnlessAllowed(string method, StatusCode status, StatusCode? allowedStatus)
     {

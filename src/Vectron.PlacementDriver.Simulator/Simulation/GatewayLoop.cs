@@ -82,24 +82,21 @@ internal sealed class GatewayLoop(
     /// <returns>Null if the collection is deleted, the driver did not answer, or the routes are invalid.</returns>
     public async Task<CollectionRoutes?> FetchRoutesAsync(string collection, CancellationToken cancellationToken)
     {
-        var (exists, response) = await collectionVerifier
-            .VerifyAsync(collection, triggeringResponse: null, cancellationToken);
-
-        // If the driver did not answer, both values are null, and the cached routes stay.
-        var isKnownToBeDeleted = exists is false;
-        if (isKnownToBeDeleted)
+        // If the driver does not answer, the cached routes stay.
+        var answer = await collectionVerifier.FetchAndRecordAsync(collection, cancellationToken);
+        if (answer.IsDeleted)
         {
             knownRoutes.Remove(collection);
         }
 
-        if (response is null)
+        if (answer.Status is null)
         {
             return null;
         }
 
         try
         {
-            var routes = CollectionRoutes.From(response);
+            var routes = CollectionRoutes.From(answer.Status);
             knownRoutes.Set(routes);
             return routes;
         }
@@ -129,6 +126,7 @@ internal sealed class GatewayLoop(
 
     private async Task LookUpOnceAsync(string collection, string vectorId, CancellationToken cancellationToken)
     {
+        // The routes are null if another task has found the collection deleted since it was chosen.
         var cachedRoutes = knownRoutes.Find(collection);
         var (response, status, latency) = await driver.CallWithStatusAsync(
             "GetWorker",
@@ -142,7 +140,6 @@ internal sealed class GatewayLoop(
             return;
         }
 
-        // There is nothing to check if the call failed, or if the collection was found deleted just before the call.
         if (response is null || cachedRoutes is null)
         {
             return;

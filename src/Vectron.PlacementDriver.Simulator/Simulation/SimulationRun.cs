@@ -28,8 +28,8 @@ internal sealed class SimulationRun : IAsyncDisposable
     private readonly KnownRoutes routes = new();
     private readonly ContractInspector inspector = new(ContractChecks.ForConcurrentCallsWithDeletions());
 
-    // Cancelling this source ends the current process of every worker. Each worker then starts a new process.
-    private CancellationTokenSource processLifetime = new();
+    // A restart replaces this source and cancels the old one. That ends the current process of every worker.
+    private CancellationTokenSource nextRestart = new();
     private TimeSpan? timeToAllLeaders;
 
     /// <summary>Creates a run without sending anything.</summary>
@@ -68,8 +68,8 @@ internal sealed class SimulationRun : IAsyncDisposable
     {
         // Do not dispose the old source, because a worker loop may still use its token. The source has no timer, so
         // nothing leaks.
-        var oldLifetime = Interlocked.Exchange(ref processLifetime, new CancellationTokenSource());
-        await oldLifetime.CancelAsync();
+        var dueRestart = Interlocked.Exchange(ref nextRestart, new CancellationTokenSource());
+        await dueRestart.CancelAsync();
     }
 
     /// <summary>Runs for the whole duration, or until cancelled, and returns the report.</summary>
@@ -103,7 +103,7 @@ internal sealed class SimulationRun : IAsyncDisposable
             gateway.Dispose();
         }
 
-        processLifetime.Dispose();
+        nextRestart.Dispose();
     }
 
     private PlacementDriverClient CreateClient(int firstNodeIndex)
@@ -165,21 +165,24 @@ internal sealed class SimulationRun : IAsyncDisposable
         var loop = new WorkerLoop(worker, driver, options, Counters, inspector, CreateCollectionVerifier(driver), time);
         // Stagger the starts over one heartbeat interval, so that heartbeats are not in sync.
         var delay = options.HeartbeatInterval * workerIndex / options.Workers;
-        using var workerLifetime = CancellationTokenSource.CreateLinkedTokenSource(stopToken);
+        using var stopOrKill = CancellationTokenSource.CreateLinkedTokenSource(stopToken);
+        ScheduleKillIfVictim(workerIndex, stopOrKill);
 
+        // Each round runs one process of the worker. A restart ends the round, and a kill ends the loop.
+        while (!stopOrKill.IsCancellationRequested)
+        {
+            using var processEnd = CancellationTokenSource.CreateLinkedTokenSource(stopOrKill.Token, nextRestart.Token);
+            await loop.RunAsync(delay, processEnd.Token);
+            probingClient?.Disconnect();
+        }
+    }
+
+    private void ScheduleKillIfVictim(int workerIndex, CancellationTokenSource stopOrKill)
+    {
         var victimIndex = options.Seed % options.Workers;
         if (workerIndex == victimIndex && options.KillWorkerAt is { } killAt)
         {
-            workerLifetime.CancelAfter(GetTimeUntil(killAt));
-        }
-
-        // Each round runs one process of the worker. A restart ends the round, and a kill ends the loop.
-        while (!workerLifetime.IsCancellationRequested)
-        {
-            using var process =
-                CancellationTokenSource.CreateLinkedTokenSource(workerLifetime.Token, processLifetime.Token);
-            await loop.RunAsync(delay, process.Token);
-            probingClient?.Disconnect();
+            stopOrKill.CancelAfter(GetTimeUntil(killAt));
         }
     }
 

@@ -94,7 +94,8 @@ internal sealed class WorkerLoop(
             heartbeat,
             driver.Client.HeartbeatAsync,
             cancellationToken,
-            beforeCheck: answer => collectionVerifier.TryVerifyUnexpectedAsync(heartbeat, answer, cancellationToken));
+            tryPrepareChecks: answer =>
+                collectionVerifier.TryRefreshUnexpectedAsync(heartbeat, answer, cancellationToken));
         if (response is null)
         {
             // Ignore the failure: the next heartbeat reports the full state again.

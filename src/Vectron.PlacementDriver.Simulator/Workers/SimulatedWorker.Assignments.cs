@@ -8,8 +8,8 @@ namespace Vectron.PlacementDriver.Simulator.Workers;
 /// <summary>How a worker processes a heartbeat response.</summary>
 internal sealed partial class SimulatedWorker
 {
-    /// <summary>Whether the worker starts assigned replicas. False simulates hung storage.</summary>
-    public bool CanStartReplicas { get; set; } = true;
+    /// <summary>Whether the worker's storage hangs. The worker then ignores its assignment lists.</summary>
+    public bool IsStorageHung { get; set; }
 
     /// <summary>
     /// Applies a heartbeat response by stopping and starting replicas. Membership and leadership changes are left to
@@ -24,7 +24,7 @@ internal sealed partial class SimulatedWorker
         }
 
         // The response shows that the driver now knows the leaders that the heartbeat named.
-        groups.RecordLeadersReported(shardsWithReportedLeader);
+        groups.RecordLeadersReported(shardsWithLeaderInLastHeartbeat);
 
         // A basic worker reads none of the newer fields, such as this epoch, so it applies even an outdated list.
         var isOutdated = response.AssignmentsEpoch < highestAssignmentsEpoch;
@@ -41,7 +41,7 @@ internal sealed partial class SimulatedWorker
     /// <summary>Stops and starts replicas, as a list says. Like the real worker, it ignores an empty list.</summary>
     public void ApplyAssignments(ImmutableArray<Assignment> assignments)
     {
-        if (assignments.IsEmpty || !CanStartReplicas)
+        if (assignments.IsEmpty || IsStorageHung)
         {
             return;
         }
@@ -57,7 +57,7 @@ internal sealed partial class SimulatedWorker
             var isRunning = TryUpdateOrStartReplica(assignment);
             if (isRunning)
             {
-                ConnectIfSearchOnly(assignment);
+                StartCopyingIfSearchOnly(assignment);
                 groups.RecordEpochSeen(assignment.ShardId, assignment.Epoch);
                 groups.SetOrigins(assignment.ShardId, assignment.Origins, assignment.Range);
                 groups.SetSealed(assignment.ShardId, Id, assignment.Epoch, assignment.IsSealed);
@@ -103,6 +103,7 @@ internal sealed partial class SimulatedWorker
 
     private bool TryStartReplica(Assignment assignment)
     {
+        // Read the index first, because entering the group can bring the replica up to date.
         var indexOnDisk = groups.GetIndexOnDisk(assignment.ShardId, Id);
         var outcome = EnterGroup(assignment);
         if (outcome != StartOutcome.Running)
@@ -186,13 +187,13 @@ internal sealed partial class SimulatedWorker
     };
 
     // A search-only worker copies data from the leader that the assignment names. The leader sends it an empty
-    // snapshot, and then every new write.
-    private void ConnectIfSearchOnly(Assignment assignment)
+    // snapshot, and then every new write. So only the position of the first of those writes needs to be recorded.
+    private void StartCopyingIfSearchOnly(Assignment assignment)
     {
         var hasLeader = assignment.LeaderId != 0;
         if (Profile.IsSearchOnly && hasLeader)
         {
-            runningReplicas[assignment.ShardId].FirstCopiedPosition ??= groups.GetEntryCount(assignment.ShardId);
+            runningReplicas[assignment.ShardId].FirstCopiedPosition ??= groups.GetWriteCount(assignment.ShardId);
         }
     }
 }

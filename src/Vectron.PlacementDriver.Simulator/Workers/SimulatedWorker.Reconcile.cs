@@ -178,4 +178,11 @@ internal sealed partial class SimulatedWorker
             problems.Add(problem);
         }
     }
+
+    private void ForgetPendingChanges()
+    {
+        assignmentsToReconcile.Clear();
+        failedTargets.Clear();
+        currentChange = null;
+    }
 }

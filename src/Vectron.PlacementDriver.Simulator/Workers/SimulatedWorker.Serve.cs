@@ -41,19 +41,18 @@ internal sealed partial class SimulatedWorker
 
         if (isWrite)
         {
-            var isCommitted = groups.TryWrite(shardId, Id, keyHash);
+            var isCommitted = groups.TryWriteThrough(shardId, Id, keyHash);
             return isCommitted ? RequestOutcome.Served : RequestOutcome.NoLeader;
         }
 
-        var isFound = groups.TryRead(shardId, Id, keyHash);
-        if (isFound is null)
+        if (groups.ReadVectorExists(shardId, Id, keyHash) is not { } exists)
         {
-            // The replica cannot answer.
+            // The replica cannot serve the read.
             return RequestOutcome.NoLeader;
         }
 
         // The gateway reads only vectors that it has written, so the vector must exist.
-        return isFound.Value ? RequestOutcome.Served : RequestOutcome.WrongAnswer;
+        return exists ? RequestOutcome.Served : RequestOutcome.WrongAnswer;
     }
 
     /// <summary>Searches the worker's own copy of one shard. No leader is needed.</summary>
@@ -69,8 +68,8 @@ internal sealed partial class SimulatedWorker
             return RequestOutcome.Served;
         }
 
-        // An initial member that is still catching up gets its own outcome, because the driver cannot detect that case.
-        return groups.IsLateInitialMember(shardId, Id) ? RequestOutcome.Behind : RequestOutcome.Incomplete;
+        // An initial member without its first copy gets its own outcome, because the driver cannot detect that case.
+        return groups.IsInitialMemberWithoutCopy(shardId, Id) ? RequestOutcome.Behind : RequestOutcome.Incomplete;
     }
 
     /// <summary>Whether the worker still runs a deleted shard with vectors under this collection name.</summary>
@@ -98,7 +97,7 @@ internal sealed partial class SimulatedWorker
         if (!runningReplicas.TryGetValue(shardId, out var replica))
         {
             // A worker without the shard finds nothing, which is right only if the shard was never written.
-            return groups.GetEntryCount(shardId) == 0;
+            return groups.GetWriteCount(shardId) == 0;
         }
 
         if (replica.IsOpening)
@@ -106,10 +105,13 @@ internal sealed partial class SimulatedWorker
             return false;
         }
 
-        // Only a search-only worker has a FirstCopiedPosition: the log position at which it connected to the shard's
-        // leader. At position 0, it has missed no write.
-        var hasCopiedFromStart = replica.FirstCopiedPosition == 0;
-        return hasCopiedFromStart || !groups.HasWorseCopy(shardId, Id);
+        if (replica.FirstCopiedPosition is 0)
+        {
+            // This is a search-only worker that connected before the first write, so it has missed none.
+            return true;
+        }
+
+        return !groups.HasWorseCopy(shardId, Id);
     }
 
     /// <summary>
@@ -129,12 +131,13 @@ internal sealed partial class SimulatedWorker
             return groups.GetVectorsWrittenSince(shardId, position);
         }
 
-        if (replica.IsOpening || Profile.IsSearchOnly)
+        if (Profile.IsSearchOnly)
         {
+            // The worker has not connected to the shard's leader yet.
             return null;
         }
 
-        return groups.GetStoredVectors(shardId, Id);
+        return replica.IsOpening ? null : groups.GetStoredVectors(shardId, Id);
     }
 
     private RequestOutcome? FindRefusal(ulong shardId, ulong epoch)

@@ -24,7 +24,7 @@ internal sealed partial class SimulatedWorker(
 
     // The shards whose leader the last heartbeat truthfully named. Once the driver has acknowledged that heartbeat, it
     // must not tell any worker to bootstrap these shards.
-    private readonly List<ulong> shardsWithReportedLeader = [];
+    private readonly List<ulong> shardsWithLeaderInLastHeartbeat = [];
 
     private DateTimeOffset lastHeartbeatAt;
     private ulong highestAssignmentsEpoch;
@@ -83,7 +83,10 @@ internal sealed partial class SimulatedWorker(
         return true;
     }
 
-    /// <summary>Creates the next heartbeat: running shards, their leaders, members and progress.</summary>
+    /// <summary>
+    /// Advances the worker to the given time, and creates its next heartbeat: running shards, their leaders, members
+    /// and progress. Call it once per heartbeat, because it also takes the pending reports and acknowledgements.
+    /// </summary>
     public HeartbeatRequest CreateHeartbeat(DateTimeOffset now)
     {
         var heartbeat = new HeartbeatRequest
@@ -95,16 +98,16 @@ internal sealed partial class SimulatedWorker(
             MemoryUsagePercent = 10,
             DiskUsagePercent = 50,
         };
-        lastHeartbeatAt = now;
-        FinishOpening(now); // Replicas that have rebuilt their search index by now begin to take part.
+        AdvanceTo(now);
         ReportMembership(heartbeat, now);
-        shardsWithReportedLeader.Clear();
+        shardsWithLeaderInLastHeartbeat.Clear();
         foreach (var (shardId, replica) in runningReplicas)
         {
             ReportReplica(heartbeat, shardId, replica);
             if (Profile.SupportsSplits)
             {
-                ReportSplitProgress(heartbeat, shardId, replica);
+                ReportSize(heartbeat, shardId);
+                CopyFromOriginsAndReport(heartbeat, shardId, replica);
             }
         }
 
@@ -121,8 +124,8 @@ internal sealed partial class SimulatedWorker(
     /// </summary>
     public void SetHanging(bool isHanging) => groups.SetHanging(Id, isHanging);
 
-    /// <summary>Pauses just long enough for the shards that this worker leads to elect other leaders.</summary>
-    public void Pause()
+    /// <summary>Lets the shards that this worker leads elect other leaders, as they do after a brief pause.</summary>
+    public void LoseLeadership()
     {
         foreach (var shardId in runningReplicas.Keys)
         {
@@ -141,9 +144,7 @@ internal sealed partial class SimulatedWorker(
         runningReplicas.Clear();
         epochsByShardId.Clear();
         unsentAcks.Clear();
-        assignmentsToReconcile.Clear();
-        failedTargets.Clear();
-        currentChange = null;
+        ForgetPendingChanges();
         highestAssignmentsEpoch = 0;
         ForgetMembershipReports();
         Id = 0;
@@ -173,6 +174,14 @@ internal sealed partial class SimulatedWorker(
         return result;
     }
 
+    private void AdvanceTo(DateTimeOffset now)
+    {
+        lastHeartbeatAt = now;
+
+        // Replicas that have rebuilt their search index by now begin to take part.
+        FinishOpening(now);
+    }
+
     private GroupView? FindGroupIfLeader(ulong shardId)
     {
         var group = groups.GetView(shardId);
@@ -194,7 +203,7 @@ internal sealed partial class SimulatedWorker(
         var knowsLeader = leaderId != 0;
         if (knowsLeader && Lie == WorkerLie.None)
         {
-            shardsWithReportedLeader.Add(shardId);
+            shardsWithLeaderInLastHeartbeat.Add(shardId);
         }
     }
 
@@ -205,10 +214,14 @@ internal sealed partial class SimulatedWorker(
         return index > replica.IndexAtStart ? index : 0;
     }
 
-    private void ReportSplitProgress(HeartbeatRequest heartbeat, ulong shardId, RunningReplica replica)
+    private void ReportSize(HeartbeatRequest heartbeat, ulong shardId)
     {
         var vectorCount = groups.CountVectors(shardId, Id);
         heartbeat.ShardMetrics.Add(new ShardMetrics { ShardId = shardId, VectorCount = vectorCount });
+    }
+
+    private void CopyFromOriginsAndReport(HeartbeatRequest heartbeat, ulong shardId, RunningReplica replica)
+    {
         var isLeader = FindGroupIfLeader(shardId) is not null;
         if (!isLeader)
         {

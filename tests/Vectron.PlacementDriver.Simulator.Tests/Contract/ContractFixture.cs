@@ -156,10 +156,12 @@ internal sealed class ContractFixture
     public int DeletionCount => inspector.DeletionCount;
 
     /// <summary>Simulates asking the driver about "docs" and learning that it exists.</summary>
-    public bool TryRecordExists() => inspector.TryRecordExists(inspector.GetCollectionVersion("docs"), CreateStatusResponse(), _ => { });
+    public bool TryRecordExists() =>
+        inspector.TryRecordExists(inspector.GetAnswerCount("docs"), CreateStatusResponse(), _ => { });
 
     /// <summary>Simulates asking the driver about "docs" and learning that it does not exist.</summary>
-    public bool TryRecordDeleted(int? version = null) => inspector.TryRecordDeleted(version ?? inspector.GetCollectionVersion("docs"), "docs", null, _ => { });
+    public bool TryRecordDeleted(int? version = null) => inspector.TryRecordDeleted(
+        version ?? inspector.GetAnswerCount("docs"), "docs", null, _ => { });
 
     /// <summary>Returns the collections whose status must be queried before the assignments are checked.</summary>
     public IEnumerable<string> GetCollectionsToVerify(int worker, JsonArray assignments) => inspector.GetCollectionsToVerify(

@@ -45,7 +45,7 @@ public sealed class ReplicaSnapshotTests
 
         groups.CountVectors(1, 4).Should().Be(expectedVectorCount);
         groups.GetAppliedIndex(1, 4).Should().Be(EntriesBeforeFirstWrite + (ulong)entryCount, "the new member reports the latest log index even if it lacks vectors");
-        groups.TryRead(1, 4, key: 1).Should().Be(expectedVectorCount == entryCount);
+        groups.ReadVectorExists(1, 4, key: 1).Should().Be(expectedVectorCount == entryCount);
         groups.ShardsWithDataLoss.Should().BeEmpty("the other members hold all vectors");
     }
 
@@ -56,7 +56,7 @@ public sealed class ReplicaSnapshotTests
         groups.BatchSize = 20;
         for (ulong key = 1; key <= 1_400; key++)
         {
-            groups.TryWrite(1, Leader, key).Should().BeTrue();
+            groups.TryWriteThrough(1, Leader, key).Should().BeTrue();
         }
 
         for (var election = 0; election < 52; election++)
@@ -124,15 +124,15 @@ public sealed class ReplicaSnapshotTests
 
         groups.SetHanging(hungLeader, isHanging: true);
 
-        groups.TryWrite(1, hungLeader, key: 11).Should().BeFalse();
-        groups.TryWrite(1, follower, key: 11).Should().BeTrue();
-        groups.TryRead(1, follower, key: 11).Should().BeTrue();
+        groups.TryWriteThrough(1, hungLeader, key: 11).Should().BeFalse();
+        groups.TryWriteThrough(1, follower, key: 11).Should().BeTrue();
+        groups.ReadVectorExists(1, follower, key: 11).Should().BeTrue();
         groups.GetAppliedIndex(1, hungLeader).Should().Be(EntriesBeforeFirstWrite + 10);
         Leader.Should().Be(hungLeader, "a hung leader still sends Raft heartbeats");
         groups.Stop(1, hungLeader);
         Advance(seconds: 5);
         groups.Start(1, hungLeader);
-        groups.TryRead(1, hungLeader, key: 11).Should().BeTrue();
+        groups.ReadVectorExists(1, hungLeader, key: 11).Should().BeTrue();
     }
 
     private void SetSnapshotContent(bool includesVectors)

@@ -22,32 +22,34 @@ internal sealed class AssignmentRetentionCheck : IContractCheck
             yield break;
         }
 
-        foreach (var (shardId, previous) in sender.LastAssignments)
+        foreach (var (shardId, lastAssignment) in sender.LastAssignments)
         {
-            // A shard may leave the list of a worker that was told of its removal from that shard. This holds even if
-            // the driver names the worker as a replica again, as a restored driver does while it is frozen.
-            if (WasToldOfRemoval(sender, previous, cluster))
+            if (WasToldOfRemoval(sender, lastAssignment, cluster))
             {
                 continue;
             }
 
             var isListed = list.Items.Any(item => item.ShardId == shardId);
-            if (!isListed && cluster.ShouldStayListed(previous, sender))
+            if (!isListed && cluster.ShouldStayListed(lastAssignment, sender))
             {
-                yield return $"shard {shardId} of '{previous.Collection}' is missing from the list, "
+                yield return $"shard {shardId} of '{lastAssignment.Collection}' is missing from the list, "
                     + $"so worker {sender.Id} would delete its data";
             }
         }
     }
 
-    private static bool WasToldOfRemoval(ObservedWorker worker, Assignment previous, ObservedCluster cluster)
+    // A shard may leave the list of a worker that was told of its removal. This holds even if the driver names the
+    // worker as a replica again, as a restored driver does while it is frozen.
+    private static bool WasToldOfRemoval(ObservedWorker worker, Assignment lastAssignment, ObservedCluster cluster)
     {
-        if (previous.Replicas.Contains(worker.Id))
+        var wasNamedAsReplica = lastAssignment.Replicas.Contains(worker.Id);
+        if (wasNamedAsReplica)
         {
             return false;
         }
 
-        // A move's target also gets the shard without being a replica. Only a former replica has been removed.
-        return cluster.Shards.TryGetValue(previous.ShardId, out var shard) && shard.FormerReplicas.Contains(worker.Id);
+        // A move's target is not named as a replica either. Only a former replica has been removed.
+        return cluster.Shards.TryGetValue(lastAssignment.ShardId, out var shard)
+            && shard.FormerReplicas.Contains(worker.Id);
     }
 }

@@ -31,7 +31,7 @@ internal sealed class CollectionListCheck : IContractCheck
                 continue;
             }
 
-            var exists = cluster.FindExistingCollection(name) is not null;
+            var exists = cluster.FindCertainCollection(name) is not null;
             var isListed = response.Collections.Contains(name);
             if (exists && !isListed)
             {

@@ -18,7 +18,7 @@ internal sealed class CollectionStatusCheck : IContractCheck
             yield break;
         }
 
-        if (cluster.FindExistingCollection(request.Name) is not { } collection)
+        if (cluster.FindCertainCollection(request.Name) is not { } collection)
         {
             yield break;
         }

@@ -18,7 +18,7 @@ internal sealed class LookupCheck : IContractCheck
             yield break;
         }
 
-        if (cluster.FindExistingCollection(request.Collection) is not { IsShardListComplete: true } collection)
+        if (cluster.FindCertainCollection(request.Collection) is not { IsShardListComplete: true } collection)
         {
             yield break;
         }

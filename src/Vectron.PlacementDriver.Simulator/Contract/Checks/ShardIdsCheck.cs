@@ -29,7 +29,7 @@ internal sealed class ShardIdsCheck : IContractCheck
             }
         }
 
-        var knownCollection = cluster.FindExistingCollection(request.Name);
+        var knownCollection = cluster.FindCertainCollection(request.Name);
         if (knownCollection is { IsShardListComplete: true } && !knownCollection.ShardIds.SetEquals(shardIds))
         {
             yield return $"'{request.Name}' has shards {string.Join(", ", shardIds)}, "

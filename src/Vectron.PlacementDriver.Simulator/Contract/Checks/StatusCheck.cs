@@ -55,7 +55,7 @@ internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : ICon
             return [StatusCode.OK, StatusCode.AlreadyExists];
         }
 
-        if (cluster.FindExistingCollection(request.Name) is not null)
+        if (cluster.FindCertainCollection(request.Name) is not null)
         {
             return [StatusCode.AlreadyExists];
         }
@@ -79,7 +79,7 @@ internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : ICon
             return [StatusCode.OK, StatusCode.NotFound];
         }
 
-        return cluster.FindExistingCollection(request.Name) is null ? [StatusCode.NotFound] : [StatusCode.OK];
+        return cluster.FindCertainCollection(request.Name) is null ? [StatusCode.NotFound] : [StatusCode.OK];
     }
 
     private static StatusCode[] GetExpectedForRead(string collection, StatusCode actual, ObservedCluster cluster)
@@ -89,7 +89,7 @@ internal sealed class StatusCheck(ImmutableArray<string> optionalMethods) : ICon
             return NoExpectation;
         }
 
-        if (cluster.FindExistingCollection(collection) is null)
+        if (cluster.FindCertainCollection(collection) is null)
         {
             return [StatusCode.NotFound];
         }
