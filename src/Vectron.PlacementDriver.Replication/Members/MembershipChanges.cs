@@ -84,7 +84,7 @@ internal sealed class MembershipChanges(
 
     private bool HasMoved(PeerIdentity listedMember) => WithCurrentAddress(listedMember) != listedMember;
 
-    private PeerIdentity WithCurrentAddress(PeerIdentity listedMember) => local.Locate(listedMember);
+    private PeerIdentity WithCurrentAddress(PeerIdentity listedMember) => local.WithCurrentAddress(listedMember);
 
     private async Task PublishUnderLockAsync(CancellationToken cancellationToken)
     {

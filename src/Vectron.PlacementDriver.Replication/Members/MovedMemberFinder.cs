@@ -70,7 +70,7 @@ internal sealed class MovedMemberFinder(
             return false;
         }
 
-        var addressInUse = node.Local.Locate(member).Address;
+        var addressInUse = node.Local.WithCurrentAddress(member).Address;
         if (found.Address == addressInUse)
         {
             return false;

@@ -91,7 +91,7 @@ internal sealed class EarlyElection(
 
     // Whether this node has seen no newer term and no further request from a leader since this append.
     private bool IsLatest(LastAppend append) =>
-        engine.AuditTrail.Term == append.Term && !gate.HasRequestAfter(append.Term, append.Sequence);
+        engine.AuditTrail.Term == append.Term && !gate.HasLaterAppendOrIsInstalling(append.Term, append.Sequence);
 
     private sealed record LastAppend(long Term, long Sequence);
 }

@@ -146,7 +146,7 @@ internal sealed class FollowerReplicator : IDisposable
                 }
 
                 lastSentTimestamp = time.GetTimestamp();
-                await Sender.SendNextBatchAsync(engine, lastLedTerm, stopToken);
+                await Sender.PushNewEntriesAsync(engine, lastLedTerm, stopToken);
             }
         }
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)

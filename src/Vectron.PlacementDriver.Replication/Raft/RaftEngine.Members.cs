@@ -169,8 +169,8 @@ internal sealed partial class RaftEngine
     {
         await using var dotNextChange = await ChangeConfigurationAsync(cancellationToken);
 
-        // Locate gives each member the address at which it runs now.
-        var listedMembers = list.SortedMembers.Select(local.Locate).ToDictionary(member => member.MemberId);
+        // WithCurrentAddress gives each member the address at which it runs now.
+        var listedMembers = list.SortedMembers.Select(local.WithCurrentAddress).ToDictionary(member => member.MemberId);
         var keptIds = new HashSet<ClusterMemberId>();
         foreach (var (id, member) in dotNextChange.Members)
         {

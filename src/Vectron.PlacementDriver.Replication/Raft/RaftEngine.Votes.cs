@@ -56,7 +56,7 @@ internal sealed partial class RaftEngine
     }
 
     /// <summary>Called after this node has voted for itself and stored that vote.</summary>
-    public void RecordSelfVote(long term) => CopyVoteToLegacyLog(term, local.Identity.MemberId);
+    public void CopyOwnVoteToLegacyLog(long term) => CopyVoteToLegacyLog(term, local.Identity.MemberId);
 
     // The legacy log keeps a second copy of each stored vote. The segment log needs none.
     private void CopyVoteToLegacyLog(long term, ClusterMemberId candidate) => log.OnVoted(term, candidate);

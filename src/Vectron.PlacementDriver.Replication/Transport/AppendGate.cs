@@ -56,7 +56,7 @@ internal sealed class AppendGate(IRaftEngine engine, ILogger logger) : IDisposab
     /// Whether a leader has shown itself since the given append: a later append has arrived, or a snapshot is being
     /// installed.
     /// </summary>
-    public bool HasRequestAfter(long term, long sequence)
+    public bool HasLaterAppendOrIsInstalling(long term, long sequence)
     {
         if (isInstalling)
         {

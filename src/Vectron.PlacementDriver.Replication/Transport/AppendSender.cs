@@ -157,7 +157,7 @@ internal sealed class AppendSender(PeerIdentity peer, IPeerCalls channel, Traced
     /// the leader.
     /// </summary>
     /// <remarks>The <see cref="FollowerReplicator"/> calls this as entries are appended.</remarks>
-    public async Task SendNextBatchAsync(IRaftEngine engine, long term, CancellationToken cancellationToken)
+    public async Task PushNewEntriesAsync(IRaftEngine engine, long term, CancellationToken cancellationToken)
     {
         if (progress.GetLastSentPosition(term) is not { } lastSent)
         {

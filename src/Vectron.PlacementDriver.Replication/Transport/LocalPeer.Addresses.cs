@@ -15,7 +15,7 @@ internal sealed partial class LocalPeer
         movedMembers[member.NodeId] = new MovedMember(ListedAs: member, NewAddress: address);
 
     /// <summary>Returns an entry of the member list with the member's latest known address.</summary>
-    public PeerIdentity Locate(PeerIdentity member)
+    public PeerIdentity WithCurrentAddress(PeerIdentity member)
     {
         // A member id consists of the node id and the incarnation, without the address.
         var isThisNode = member.MemberId == Identity.MemberId;

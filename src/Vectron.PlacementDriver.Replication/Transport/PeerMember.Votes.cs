@@ -44,7 +44,7 @@ internal sealed partial class PeerMember
     {
         if (IsCandidateItself)
         {
-            engine.RecordSelfVote(term);
+            engine.CopyOwnVoteToLegacyLog(term);
         }
 
         var request = engine.CreateVoteRequest(term, lastLogIndex, lastLogTerm);

@@ -25,8 +25,8 @@ public sealed class MissingFactsTests
 
         var replica = cluster.Current.GetReplica(shard, workerId);
 
-        replica.HasRunSinceCreation.Should().BeFalse();
-        Level4Progress.HasRunSinceShardCreation(replica).Should().BeFalse();
+        replica.WasCreatedAfterWorkerStart.Should().BeFalse();
+        Level4Progress.WasCreatedAfterWorkerStart(replica).Should().BeFalse();
     }
 
     [Fact]

@@ -60,7 +60,7 @@ public sealed class DecidingCodeTests
     // Tries every code, and returns those that end the move, each with the code of the explanation.
     private IEnumerable<(MessageCode Code, MessageCode? Explanation)> FindObsolete(Func<MessageCode, ShardMove> move) =>
         from code in AllCodes
-        let explanation = ObsoleteMoves.FindReason(cluster.Current, cluster.Shard(1) with { Move = move(code) })
+        let explanation = ObsoleteMoves.ExplainWhyObsolete(cluster.Current, cluster.Shard(1) with { Move = move(code) })
         where explanation is not null
         select (code, explanation.Code);
 }

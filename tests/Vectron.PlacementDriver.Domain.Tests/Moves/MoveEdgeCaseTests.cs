@@ -35,9 +35,11 @@ public sealed class MoveEdgeCaseTests
         var move = cluster.Shard(1).Move! with { Kind = MoveKind.Rebalance };
         var shard = cluster.Shard(1) with { Move = move };
 
-        ObsoleteMoves.FindReason(cluster.Current, shard with { Collection = "unknown" }).Should().BeNull();
-        ObsoleteMoves.FindReason(cluster.Current, shard with { Replicas = [1, 2, UnknownWorkerId] }).Should().BeNull();
-        ObsoleteMoves.FindReason(cluster.Current, shard with { Move = move with { TargetId = UnknownWorkerId } })
+        ObsoleteMoves.ExplainWhyObsolete(cluster.Current, shard with { Collection = "unknown" }).Should().BeNull();
+        ObsoleteMoves.ExplainWhyObsolete(cluster.Current, shard with { Replicas = [1, 2, UnknownWorkerId] })
+            .Should().BeNull();
+        ObsoleteMoves.ExplainWhyObsolete(
+                cluster.Current, shard with { Move = move with { TargetId = UnknownWorkerId } })
             .Should().BeNull();
     }
 

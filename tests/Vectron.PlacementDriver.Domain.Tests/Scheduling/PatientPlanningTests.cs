@@ -165,7 +165,7 @@ public sealed class PatientPlanningTests
         fleet.Cluster.Apply(new UndrainWorker(1));
         fleet.RunMinutes(3);
 
-        fleet.Shards.Where(shard => shard.WasMember(1)).Select(shard => shard.Id).Should().Equal(changedIds);
+        fleet.Shards.Where(shard => shard.IsRemovedMember(1)).Select(shard => shard.Id).Should().Equal(changedIds);
     }
 
     [Fact]

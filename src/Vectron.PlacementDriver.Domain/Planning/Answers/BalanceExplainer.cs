@@ -29,7 +29,7 @@ public static class BalanceExplainer
             return AppendIneligible($"balancing needs at least two eligible workers, but there {count}", planning);
         }
 
-        var changed = snapshot.Workers.Values.FirstOrDefault(worker => WorkerChange.HoldsMoves(snapshot, worker));
+        var changed = snapshot.Workers.Values.FirstOrDefault(worker => WorkerChange.AreMovesOnHold(snapshot, worker));
         if (changed is { LastChange: { } change })
         {
             var holdEnd = Wording.FormatTime(change.GetHoldEndUnixMs(snapshot));
@@ -37,7 +37,7 @@ public static class BalanceExplainer
                 $"worker {changed.Id} has just changed its location or size, so balancing waits until {holdEnd}");
         }
 
-        // Find the move that would help most: from the fullest worker to the emptiest. Load counts replicas.
+        // Find the move that would help most: from the fullest worker to the emptiest.
         var target = pool.LeastLoaded;
         var source = pool.All.Where(candidate => candidate.CanOffloadTo(target)).Max(LoadComparer.Instance);
         if (source is null)
@@ -47,9 +47,9 @@ public static class BalanceExplainer
             return DescribeLopsidedCollection(planning) is { } lopsided ? $"{balance}; {lopsided}" : balance;
         }
 
-        var imbalance = InvariantText.Of(
-            $"worker {source.Id} holds {source.Load} replicas and worker {target.Id} holds {target.Load}");
-        var obstacle = planning.IsBalancingLimitReached
+        var imbalance = InvariantText.Of($"worker {source.Id} holds {source.ReplicaCount} replicas")
+            + InvariantText.Of($" and worker {target.Id} holds {target.ReplicaCount}");
+        var obstacle = planning.MustStopBalancing
             ? DescribeBalancingLimit(planning)
             : DescribeFirstObstacle(planning, source, target);
         return $"{imbalance}, but no replica can move: {obstacle}";
@@ -80,11 +80,11 @@ public static class BalanceExplainer
 
     private static string DescribeBalance(CandidatePool pool)
     {
-        var minLoad = pool.All.Min(candidate => candidate.Load);
-        var maxLoad = pool.All.Max(candidate => candidate.Load);
-        var loads = minLoad == maxLoad ? InvariantText.Of($"{maxLoad}") : InvariantText.Of($"{minLoad} to {maxLoad}");
+        var fewest = pool.All.Min(candidate => candidate.ReplicaCount);
+        var most = pool.All.Max(candidate => candidate.ReplicaCount);
+        var counts = fewest == most ? InvariantText.Of($"{most}") : InvariantText.Of($"{fewest} to {most}");
         var balanced = pool.HasUniformCapacity ? "balanced" : "balanced by capacity";
-        return InvariantText.Of($"the replicas are {balanced}: {pool.Count} eligible workers hold {loads} each");
+        return InvariantText.Of($"the replicas are {balanced}: {pool.Count} eligible workers hold {counts} each");
     }
 
     // Even if the totals are balanced, one worker may hold much more than its share of one collection.

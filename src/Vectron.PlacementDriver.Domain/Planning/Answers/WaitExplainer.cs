@@ -32,7 +32,7 @@ internal static class WaitExplainer
                 "A replica is hung or may lack vectors, and the driver does not replace running replicas.",
             WaitReason.CopyKept => ExplainKeptReplica(snapshot, shard, workerId),
             WaitReason.WorkerChanged => ExplainChangedWorker(snapshot, workerId),
-            WaitReason.SecondVoterAlone => ExplainSecondVoterAlone(snapshot, shard),
+            WaitReason.NoWorkerForThirdReplica => ExplainSecondVoterAlone(snapshot, shard),
             WaitReason.NoTarget => RefusalExplainer.Explain(snapshot, wait),
 
             // The only other reason is WaitReason.FeatureLevel.
@@ -119,7 +119,7 @@ internal static class WaitExplainer
 
     private static string ExplainCutOff(PlacementSnapshot snapshot, ulong workerId)
     {
-        var observerId = MoveObstacle.FindLivenessWitness(snapshot, workerId);
+        var observerId = MoveObstacle.FindWorkerStillFollowing(snapshot, workerId);
         return InvariantText.Of($"Worker {workerId} sends no heartbeats, ")
             + InvariantText.Of($"but worker {observerId} still sees it as a shard's leader. ")
             + InvariantText.Of($"Either reconnect worker {workerId} to the driver or stop it.");
@@ -172,7 +172,7 @@ internal static class WaitExplainer
     private static string ExplainSecondVoterAlone(PlacementSnapshot snapshot, Shard shard)
     {
         var problem = MessageCode.SecondVoterAlone.With(shard.Id);
-        var advice = new ReplicaAdvice(snapshot).ForNewReplicas([shard.Id], "start one more worker");
+        var advice = new ReplicaAdvice(snapshot).AppendObstacle([shard.Id], "start one more worker");
         return $"{Wording.ToSentence(problem)} {Wording.ToSentence(advice)}";
     }
 }

@@ -87,7 +87,7 @@ public static class NeededWorkers
         }
 
         // A shard that was created after the worker started has no old data to open.
-        var wasCreatedAfterWorkerStart = replica.HasRunSinceCreation;
+        var wasCreatedAfterWorkerStart = replica.WasCreatedAfterWorkerStart;
         return !wasCreatedAfterWorkerStart && !WasCutOffAfterOpening(replica, worker);
     }
 

@@ -72,7 +72,7 @@ public static class ChangeWarnings
     {
         var context = new HealthContext(snapshot);
         var formerShardIds = context.Shards
-            .Where(shard => shard.WasMember(workerId) || IsStillLeaving(snapshot, shard, workerId))
+            .Where(shard => shard.IsRemovedMember(workerId) || IsStillLeaving(snapshot, shard, workerId))
             .Select(shard => shard.Id)
             .ToArray();
         if (formerShardIds.Length == 0)
@@ -94,7 +94,7 @@ public static class ChangeWarnings
 
     // Whether a move takes the shard off the worker, and will not be cancelled as obsolete.
     private static bool IsStillLeaving(PlacementSnapshot snapshot, Shard shard, ulong workerId) =>
-        shard.Move?.SourceId == workerId && ObsoleteMoves.FindReason(snapshot, shard) is null;
+        shard.Move?.SourceId == workerId && ObsoleteMoves.ExplainWhyObsolete(snapshot, shard) is null;
 
     private static List<string> WarnAboutPlacement(
         PlacementSnapshot before, PlacementSnapshot after, string collectionName, CancellationToken cancellationToken)

@@ -56,7 +56,7 @@ internal static class PlacementForecast
         foreach (var shard in snapshot.MovingShards.Select(id => snapshot.Shards[id]).Where(shard => shard.IsMoving))
         {
             var move = shard.Move!;
-            var willBeCancelled = ObsoleteMoves.FindReason(snapshot, shard) is not null;
+            var willBeCancelled = ObsoleteMoves.ExplainWhyObsolete(snapshot, shard) is not null;
             if (willBeCancelled)
             {
                 // Cancelling acts like a move that only removes the target's replica.

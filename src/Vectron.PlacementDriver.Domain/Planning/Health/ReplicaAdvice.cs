@@ -32,7 +32,7 @@ public sealed class ReplicaAdvice(PlacementSnapshot snapshot)
         RefusalAdvice.Adapt(command, refusal, state);
 
     /// <summary>Adapts advice that adds replicas to the shards. The result is "ADVICE. But OBSTACLE".</summary>
-    internal string ForNewReplicas(IEnumerable<ulong> shardIds, string advice) =>
+    internal string AppendObstacle(IEnumerable<ulong> shardIds, string advice) =>
         JoinWithBut(advice, FindRepairObstacle(shardIds));
 
     /// <summary>Adapts advice that gives up a worker or its disk. The result is "ADVICE. But OBSTACLE".</summary>

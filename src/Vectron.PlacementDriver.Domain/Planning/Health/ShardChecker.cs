@@ -33,7 +33,7 @@ internal abstract class ShardChecker : Checker
         var shards = planning.Scope is { } scope ? FindViolatingInScope(planning, scope) : FindShardsToFix(planning);
         foreach (var shard in shards)
         {
-            if (planning.IsMoveLimitReached)
+            if (planning.MustStopPlanning)
             {
                 return;
             }

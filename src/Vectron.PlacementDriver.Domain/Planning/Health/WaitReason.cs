@@ -40,7 +40,7 @@ internal enum WaitReason
     /// The shard has one replica, and there is a worker for a second one, but none for a third. The second is not
     /// added, because a group of two stops when either member fails.
     /// </summary>
-    SecondVoterAlone,
+    NoWorkerForThirdReplica,
 
     /// <summary>A worker has only just changed its location or size, see <see cref="Workers.WorkerChange"/>.</summary>
     WorkerChanged,

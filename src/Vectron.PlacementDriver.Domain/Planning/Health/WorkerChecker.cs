@@ -31,7 +31,7 @@ internal abstract class WorkerChecker : Checker
         {
             foreach (var shard in FindShardsToMove(planning, worker))
             {
-                if (planning.IsMoveLimitReached)
+                if (planning.MustStopPlanning)
                 {
                     return;
                 }

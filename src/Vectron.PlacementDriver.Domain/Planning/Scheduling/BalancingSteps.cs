@@ -24,7 +24,7 @@ internal static class BalancingSteps
         // Balancing waits after a worker has changed its location or size. The change may be a mistake, and it affects
         // the shares of all workers.
         var snapshot = planning.Snapshot;
-        if (snapshot.Workers.Values.Any(worker => WorkerChange.HoldsMoves(snapshot, worker)))
+        if (snapshot.Workers.Values.Any(worker => WorkerChange.AreMovesOnHold(snapshot, worker)))
         {
             return;
         }

@@ -60,7 +60,7 @@ internal sealed class CollectionBalancer
         isThrottled = false;
         foreach (var collection in planning.Snapshot.Collections.Values)
         {
-            if (planning.IsBalancingLimitReached)
+            if (planning.MustStopBalancing)
             {
                 return;
             }
@@ -126,7 +126,7 @@ internal sealed class CollectionBalancer
 
     private bool IsWorthTrying(Donor donor)
     {
-        if (planning.IsBalancingLimitReached || throttledDonors.Count >= MaxThrottledDonors)
+        if (planning.MustStopBalancing || throttledDonors.Count >= MaxThrottledDonors)
         {
             return false;
         }

@@ -61,9 +61,8 @@ internal sealed partial class LoadPlanner
     private bool DonorHasOneMoreReplica(int donor, int target)
     {
         var candidates = planning.Pool.All;
-        var donorReplicaCount = candidates[donor].Load;
-        var targetReplicaCount = candidates[target].Load;
-        return candidates[donor].Capacity == candidates[target].Capacity && donorReplicaCount == targetReplicaCount + 1;
+        return candidates[donor].Capacity == candidates[target].Capacity
+            && candidates[donor].ReplicaCount == candidates[target].ReplicaCount + 1;
     }
 
     // A move must not spread a collection worse, because CollectionBalancer would undo it.

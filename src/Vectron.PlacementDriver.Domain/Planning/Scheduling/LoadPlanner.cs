@@ -107,7 +107,7 @@ internal sealed partial class LoadPlanner
     private void Balance(LoadDistribution distribution, long minLoad, Func<int, bool> tryOffload)
     {
         var stuckDonors = new SortedSet<int>();
-        while (!planning.IsBalancingLimitReached)
+        while (!planning.MustStopBalancing)
         {
             if (FindMostLoaded(distribution, except: stuckDonors) is not { } donor)
             {

@@ -66,7 +66,7 @@ public static class MovePlanner
                 continue;
             }
 
-            if (isAllowed(kind) && !planning.IsMoveLimitReached)
+            if (isAllowed(kind) && !planning.MustStopPlanning)
             {
                 checker.Plan(planning);
             }

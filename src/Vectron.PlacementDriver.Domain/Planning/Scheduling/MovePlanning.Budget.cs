@@ -22,10 +22,10 @@ internal sealed partial class MovePlanning
     /// Whether all planning must stop: it has done enough work, or not even a repair may start. Repairs have the
     /// highest limit on concurrent moves.
     /// </summary>
-    public bool IsMoveLimitReached => IsPartial || AreTooManyTargetsBusy || IsLimitReachedFor(MoveKind.Repair);
+    public bool MustStopPlanning => IsPartial || AreTooManyTargetsBusy || IsLimitReachedFor(MoveKind.Repair);
 
     /// <summary>Whether balancing must stop: a forecast has done enough work, or no optional move may start.</summary>
-    public bool IsBalancingLimitReached => IsPartial || IsOptionalMoveLimitReached;
+    public bool MustStopBalancing => IsPartial || IsOptionalMoveLimitReached;
 
     private bool AreTooManyTargetsBusy => !IsForecast && busyTargetCount >= MaxBusyTargets;
 

@@ -53,7 +53,7 @@ internal sealed partial class MovePlanning
     /// Returns why an optional move must wait; null if it may start. Such a move only places an intact shard better.
     /// A wait for the move limit is also counted in <see cref="ThrottledMoveCount"/>.
     /// </summary>
-    public Wait? FindWaitForOptionalMove(Shard shard)
+    public Wait? FindAndCountOptionalMoveWait(Shard shard)
     {
         if (Snapshot.FeatureLevel < FeatureLevels.PlacementFixes)
         {
@@ -114,7 +114,7 @@ internal sealed partial class MovePlanning
                 MoveKind.Rebalance => true, // The spread over zones and racks depends on all replicas.
                 _ => false,
             };
-            if (mayHaveCausedMove && WorkerChange.HoldsMoves(Snapshot, Snapshot.Workers[id]))
+            if (mayHaveCausedMove && WorkerChange.AreMovesOnHold(Snapshot, Snapshot.Workers[id]))
             {
                 return id;
             }
@@ -124,7 +124,7 @@ internal sealed partial class MovePlanning
     }
 
     // A witness is a worker that still names the silent worker as the leader of a shard.
-    private bool ComputeIsCutOff(ulong workerId) => MoveObstacle.FindLivenessWitness(Snapshot, workerId) != 0;
+    private bool ComputeIsCutOff(ulong workerId) => MoveObstacle.FindWorkerStillFollowing(Snapshot, workerId) != 0;
 
     private bool ComputeCanCopySafely(ulong shardId) =>
         Snapshot.FindShard(shardId) is { } shard && !CopyRule.NewReplicaMayBeEmpty(Snapshot, shard);

@@ -143,7 +143,7 @@ internal sealed partial class MovePlanning
     /// <summary>Plans a move to a target that was already chosen. Adds the target's load to the reason text.</summary>
     public void AddMove(Shard shard, MoveKind kind, ulong sourceId, Candidate target, CodedMessage reason)
     {
-        var fullReason = MessageCode.PlanTarget.With(reason, target.Id, target.Load, GetPool(shard).Count);
+        var fullReason = MessageCode.PlanTarget.With(reason, target.Id, target.ReplicaCount, GetPool(shard).Count);
         AddMoveWithFullReason(shard, kind, sourceId, target, fullReason);
     }
 

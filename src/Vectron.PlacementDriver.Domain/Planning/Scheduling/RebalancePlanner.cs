@@ -43,7 +43,7 @@ internal sealed class RebalancePlanner
     // Each round takes the most loaded donor out of the set. The donor is put back if it gives up a replica.
     private void Balance()
     {
-        while (remainingDonors.Count > 0 && !planning.IsBalancingLimitReached)
+        while (remainingDonors.Count > 0 && !planning.MustStopBalancing)
         {
             var donor = remainingDonors.Max!;
             if (MustYieldToThrottledDonor(donor))
@@ -126,7 +126,7 @@ internal sealed class RebalancePlanner
         // A collection with placement rules has a pool of its own, with other Candidate objects for the same workers.
         // The search may have returned one of those, but the set needs the one from planning.Pool.
         var target = planning.Pool.Find(targetId)!;
-        var reason = MessageCode.PlanManyReplicas.With(donor.Id, donor.Load);
+        var reason = MessageCode.PlanManyReplicas.With(donor.Id, donor.ReplicaCount);
 
         // The move changes the target's load, so the target must be out of the sorted set meanwhile.
         remainingDonors.Remove(target);

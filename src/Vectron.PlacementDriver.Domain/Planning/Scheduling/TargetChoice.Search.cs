@@ -73,7 +73,7 @@ internal sealed partial class TargetChoice
         {
             var pool = planning.GetPool(shard);
             var others = planning.Targets.GetOtherReplicaLocations(shard, sourceId);
-            return pool.FindBest(others, separation, donor: null, isAcceptableCounted);
+            return pool.FindMoveTarget(others, separation, donor: null, isAcceptableCounted);
         }
     }
 
@@ -132,5 +132,5 @@ internal sealed partial class TargetChoice
         CountNeighbours(candidate).CompareTo(neighbours) <= 0;
 
     private static bool HasJustChanged(PlacementSnapshot state, Worker? worker) =>
-        worker is not null && WorkerChange.HoldsMoves(state, worker);
+        worker is not null && WorkerChange.AreMovesOnHold(state, worker);
 }

@@ -121,7 +121,7 @@ internal sealed class TargetSearch(MovePlanning planning)
             var donorRack = pool.FindCandidateAtLocationOf(donor.Worker)?.Rack;
             var minSeparation = donorRack is null ? Separation.Zone : GetSeparation(donorRack, others);
             var donorToCompareWith = mustBeLighter ? donor : null;
-            return pool.FindBest(others, minSeparation, donorToCompareWith, isAcceptableCounted);
+            return pool.FindMoveTarget(others, minSeparation, donorToCompareWith, isAcceptableCounted);
         }
     }
 

@@ -180,7 +180,7 @@ public sealed record CreateCollection(string Name, int Dimension, Distance Dista
             var shard = CreateShard(draft.AllocateShardId(), ranges[i], replicaSets[i], draft);
             routes[i] = (shard.Id, shard.Range);
             draft.Put(shard);
-            draft.MarkListsChanged(shard, requiresAction: true);
+            draft.MarkHostListsChanged(shard, requiresAction: true);
         }
 
         var placement = Options?.Placement.Normalize() ?? CollectionPlacement.Anywhere;

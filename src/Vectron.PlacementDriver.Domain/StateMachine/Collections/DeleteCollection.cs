@@ -41,7 +41,7 @@ public sealed record DeleteCollection(string Name) : Command
         {
             if (reshape.Collection == Name)
             {
-                ReshapeSteps.RetireSuccessors(draft, reshape);
+                ReshapeSteps.RemoveWithSuccessors(draft, reshape);
             }
         }
 

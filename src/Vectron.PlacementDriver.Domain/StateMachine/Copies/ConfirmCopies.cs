@@ -78,7 +78,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
         }
 
         // Record the worker as caught up with the logs of its shards, so that a later outage shows what it has missed.
-        draft.Put(ReplicaIndexes.ResetToCurrent(draft, worker));
+        draft.Put(ReplicaIndexes.RaiseAllToHighest(draft, worker));
         var confirmation = MessageCode.CopiesConfirmed.With(WorkerId, heldShards.Length);
         draft.AddHistoryEntry(HistorySubject.Worker, confirmation, WorkerId);
         return CommandOutcome.Accepted((ulong)heldShards.Length);
@@ -171,7 +171,7 @@ public sealed record ConfirmCopies(ulong WorkerId, long Revision, ImmutableArray
 
             // A scrub cannot clear a reason that arose after the scrub began.
             var scrubStartRevision = Revision;
-            if (shard.FindRecord(WorkerId) is { } reasonRecord && reasonRecord.Revision > scrubStartRevision)
+            if (shard.FindReasonRecord(WorkerId) is { } reasonRecord && reasonRecord.Revision > scrubStartRevision)
             {
                 return MessageCode.ConfirmedCopyOutdated.With(WorkerId, shard.Id);
             }

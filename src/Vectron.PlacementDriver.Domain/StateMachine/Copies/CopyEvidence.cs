@@ -110,7 +110,7 @@ internal static class CopyEvidence
         // are at 200, and every heartbeat would find that lag again. So 200 is stored for it, if it names a leader.
         if (shardIdsWithOldIndex is not null)
         {
-            draft.Put(ReplicaIndexes.RaiseUnreported(draft, worker, shardIdsWithOldIndex, heartbeat));
+            draft.Put(ReplicaIndexes.RaiseForRestartedReplicas(draft, worker, shardIdsWithOldIndex, heartbeat));
         }
     }
 

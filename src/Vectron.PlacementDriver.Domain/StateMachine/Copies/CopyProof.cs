@@ -159,7 +159,7 @@ internal static class CopyProof
         // A worker reports only the writes since its start.
         var hasBeenPresentForAllWrites = replica.Shard.Replicas.Contains(worker.Id)
             && ReplicaIndexes.AreTracked(worker)
-            && replica.HasRunSinceCreation;
+            && replica.WasCreatedAfterWorkerStart;
         if (!hasBeenPresentForAllWrites)
         {
             return false;

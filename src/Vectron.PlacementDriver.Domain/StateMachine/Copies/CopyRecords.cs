@@ -48,7 +48,7 @@ public static class CopyRecords
     public static IEnumerable<string> GetMissingVectorIds(this Shard shard) => (shard.MissingVectors ?? []).Select(vector => vector.Id);
 
     /// <summary>The record of why a worker's copy is distrusted; null if there is none.</summary>
-    internal static CopyRecord? FindRecord(this Shard shard, ulong workerId)
+    internal static CopyRecord? FindReasonRecord(this Shard shard, ulong workerId)
     {
         foreach (var record in shard.CopyRecords ?? [])
         {
@@ -70,7 +70,7 @@ public static class CopyRecords
     {
         var nextRevision = GetNextRevision(draft);
         var record = new CopyRecord(workerId, reason, nextRevision);
-        if (shard.FindRecord(workerId) is { } earlier && earlier.Reason >= reason)
+        if (shard.FindReasonRecord(workerId) is { } earlier && earlier.Reason >= reason)
         {
             record = earlier with { Revision = nextRevision };
         }
@@ -104,7 +104,7 @@ public static class CopyRecords
         var heldMost = finding.HeldPercent >= MostOfSamplePercent;
         if (finding.Verdict == CopyVerdict.None)
         {
-            return shard.FindRecord(workerId) is { } earlier && IsMark(earlier.Reason)
+            return shard.FindReasonRecord(workerId) is { } earlier && IsMark(earlier.Reason)
                 ? shard.WithRecord(workerId, earlier with { HeldMost = heldMost })
                 : shard;
         }

@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Copies;
@@ -57,9 +56,7 @@ internal static class LaggingCopy
         }
 
         // After a restore or import, an index of 0 may only mean that this driver has not been told the index.
-        // Such a shard is recognized by the huge increment that was added to its epoch.
-        var wasRestoredOrImported = replica.Shard.Epoch >= EpochBump.Increment;
-        var isIndexUnknown = wasRestoredOrImported && index == 0;
+        var isIndexUnknown = replica.Shard.WasRestoredOrImported && index == 0;
         if (isIndexUnknown)
         {
             return false;

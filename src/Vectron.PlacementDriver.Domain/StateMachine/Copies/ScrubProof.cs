@@ -34,7 +34,7 @@ internal static class ScrubProof
         }
 
         // The copy has a reason, so it has a record. The scrub cannot clear a reason that was recorded after it began.
-        var reasonRecord = replica.Shard.FindRecord(replica.WorkerId)!.Value;
+        var reasonRecord = replica.Shard.FindReasonRecord(replica.WorkerId)!.Value;
         return reasonRecord.Revision <= startRevision;
     }
 

@@ -44,7 +44,7 @@ internal static class SearchCopies
         }
 
         // The shard has no list, so the default rule applies.
-        return state.GetReplica(shard, worker).HasRunSinceCreation;
+        return state.GetReplica(shard, worker).WasCreatedAfterWorkerStart;
     }
 
     /// <summary>Returns the shard with a search-only worker's copy counted as complete.</summary>
@@ -70,7 +70,7 @@ internal static class SearchCopies
     }
 
     private static ImmutableArray<ulong> GetIdsByDefaultRule(PlacementDraft draft, Shard shard) =>
-        [.. draft.SearchOnlyWorkerIds.Where(id => draft.GetReplica(shard, id).HasRunSinceCreation)];
+        [.. draft.SearchOnlyWorkerIds.Where(id => draft.GetReplica(shard, id).WasCreatedAfterWorkerStart)];
 
     /// <summary>
     /// Counts all search-only copies of a shard as complete if a replica's heartbeat shows that the shard was never
@@ -102,7 +102,7 @@ internal static class SearchCopies
     {
         // The sender must have run the shard since its creation, because a restarted replica also reports no writes.
         var replica = draft.GetReplica(shard, sender);
-        var hasSeenNoWrite = replica is { IsInitialMember: true, AppliedIndex: 0, HasRunSinceCreation: true };
+        var hasSeenNoWrite = replica is { IsInitialMember: true, AppliedIndex: 0, WasCreatedAfterWorkerStart: true };
         return hasSeenNoWrite && CopyProof.WasNeverWrittenTo(draft, shard);
     }
 
@@ -177,7 +177,9 @@ internal static class SearchCopies
         foreach (var shardId in draft.ShardIds)
         {
             var shard = draft.FindShard(shardId)!;
-            if (draft.GetReplicas(shard).Any(replica => replica is { Worker: not null, HasRunSinceCreation: false }))
+            var mayHaveRestartedReplica = draft.GetReplicas(shard)
+                .Any(replica => replica is { Worker: not null, WasCreatedAfterWorkerStart: false });
+            if (mayHaveRestartedReplica)
             {
                 draft.Put(shard with { SearchCopies = [] });
             }

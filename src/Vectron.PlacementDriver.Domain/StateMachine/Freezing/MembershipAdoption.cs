@@ -121,8 +121,8 @@ internal static class MembershipAdoption
     private static bool CanBeMember(IPlacementState state, Shard shard, ulong workerId)
     {
         // A removed member cannot rejoin, so a report that lists a removed member is outdated or wrong.
-        var isRemovedMember = shard.WasMember(workerId);
-        return !isRemovedMember && state.FindWorker(workerId) is { IsRetired: false, IsSearchOnly: false };
+        return !shard.IsRemovedMember(workerId)
+            && state.FindWorker(workerId) is { IsRetired: false, IsSearchOnly: false };
     }
 
     private static bool HaveSameIds(ImmutableArray<ulong> left, ImmutableArray<ulong> right) =>

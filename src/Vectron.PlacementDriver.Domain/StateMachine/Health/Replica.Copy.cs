@@ -21,7 +21,7 @@ public readonly partial struct Replica
                 return this.DerivedReason;
             }
 
-            if (Shard.FindRecord(WorkerId) is { } record)
+            if (Shard.FindReasonRecord(WorkerId) is { } record)
             {
                 return record.Reason;
             }

@@ -1,6 +1,5 @@
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Moves;
-using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 using Vectron.PlacementDriver.Domain.Workers;
@@ -93,12 +92,11 @@ public readonly partial struct Replica
     /// Whether the worker's process has run without a restart since the shard was created. The replica itself need not
     /// have started. After a restore or import, which the raised epoch reveals, this is unknown, so it is false.
     /// </summary>
-    internal bool HasRunSinceCreation
+    internal bool WasCreatedAfterWorkerStart
     {
         get
         {
-            var wasRestoredOrImported = Shard.Epoch >= EpochBump.Increment;
-            if (wasRestoredOrImported || Worker is null)
+            if (Shard.WasRestoredOrImported || Worker is null)
             {
                 return false;
             }
@@ -132,13 +130,13 @@ public readonly partial struct Replica
     public bool IsDiskLost => Worker is null || Worker.IsRetired;
 
     /// <summary>Whether a scrub found that the copy lacks vectors or is stale.</summary>
-    public bool IsMarked => Shard.FindRecord(WorkerId) is { Reason: >= CopyReason.Stale } || HasLegacyMark;
+    public bool IsMarked => Shard.FindReasonRecord(WorkerId) is { Reason: >= CopyReason.Stale } || HasLegacyMark;
 
     // Below feature level 5, marks are kept in a list of their own.
     private bool HasLegacyMark => Shard.MarkedCopies?.Contains(WorkerId) == true;
 
     /// <summary>Whether the copy is marked, but had at least 90 % of its last sample right.</summary>
-    public bool IsNearlyComplete => !IsDiskLost && Shard.FindRecord(WorkerId) is { HeldMost: true };
+    public bool IsNearlyComplete => !IsDiskLost && Shard.FindReasonRecord(WorkerId) is { HeldMost: true };
 
     /// <summary>Whether a scrub found that searches miss many of the vectors that the replica stores.</summary>
     public bool HasPoorIndex => Shard.PoorIndexes?.Contains(WorkerId) == true;

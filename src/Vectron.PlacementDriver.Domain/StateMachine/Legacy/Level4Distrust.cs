@@ -162,7 +162,7 @@ internal static class Level4Distrust
         }
 
         var hasNeverRun = replica is { LeaderView: 0, AppliedIndex: 0 }
-            && Level4Progress.HasRunSinceShardCreation(replica);
+            && Level4Progress.WasCreatedAfterWorkerStart(replica);
         if (hasNeverRun && !ReceivesFullSnapshots(replica))
         {
             draft.Put(shard.WithCopyDistrusted(draft, worker.Id));

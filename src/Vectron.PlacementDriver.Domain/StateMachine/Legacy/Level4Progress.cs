@@ -1,5 +1,4 @@
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Workers;
 
@@ -21,7 +20,7 @@ internal static class Level4Progress
 
         // A worker reports an index only after a write, and a basic worker never does. So a missing index means
         // "no write" only if the worker has run the shard ever since its creation.
-        var wouldHaveReportedWrites = !worker.IsBasic && replica.IsInitialMember && HasRunSinceShardCreation(replica);
+        var wouldHaveReportedWrites = !worker.IsBasic && replica.IsInitialMember && WasCreatedAfterWorkerStart(replica);
         return wouldHaveReportedWrites ? 0 : null;
     }
 
@@ -29,11 +28,12 @@ internal static class Level4Progress
     /// Whether the worker has run without a restart since before the shard existed. After a restore or import, which
     /// the raised shard epoch reveals, this is unknown and the result is false.
     /// </summary>
-    /// <remarks>Unlike <c>Replica.HasRunSinceCreation</c>, it is false for a start in the same millisecond.</remarks>
-    public static bool HasRunSinceShardCreation(in Replica replica)
+    /// <remarks>
+    /// Unlike <see cref="Replica.WasCreatedAfterWorkerStart"/>, it is false for a start in the same millisecond.
+    /// </remarks>
+    public static bool WasCreatedAfterWorkerStart(in Replica replica)
     {
-        var wasRestoredOrImported = replica.Shard.Epoch >= EpochBump.Increment;
-        if (wasRestoredOrImported || replica.Worker is null)
+        if (replica.Shard.WasRestoredOrImported || replica.Worker is null)
         {
             return false;
         }

@@ -188,7 +188,7 @@ internal static class Level4Proof
     }
 
     private static bool AwaitsFirstStart(in Replica replica) =>
-        replica.AppliedIndex == 0 && replica.IsInitialMember && Level4Progress.HasRunSinceShardCreation(replica);
+        replica.AppliedIndex == 0 && replica.IsInitialMember && Level4Progress.WasCreatedAfterWorkerStart(replica);
 
     private static bool IsProvenSender(Replica replica) => replica.IsRecordedAsProven || IsProvenByMove(replica);
 }

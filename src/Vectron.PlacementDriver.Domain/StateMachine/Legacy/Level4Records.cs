@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Vectron.PlacementDriver.Domain.Copies;
 using Vectron.PlacementDriver.Domain.Health;
-using Vectron.PlacementDriver.Domain.Restoring;
 using Vectron.PlacementDriver.Domain.Shards;
 using Vectron.PlacementDriver.Domain.Upgrades;
 
@@ -87,12 +86,8 @@ internal static class Level4Records
 
         // The list of complete copies was written below level 4, so it may hold guesses. Only true initial members
         // count as proven. An import records even late joiners as initial members, so it leaves no copy proven.
-        return MayBeImported(shard) ? [] : KeepInitialMembers(shard, completeIds);
+        return shard.WasRestoredOrImported ? [] : KeepInitialMembers(shard, completeIds);
     }
-
-    // An import adds a huge increment to the epoch. A restore and the end of a freeze do the same, so their shards
-    // cannot be told from imported ones.
-    private static bool MayBeImported(Shard shard) => shard.Epoch >= EpochBump.Increment;
 
     private static ImmutableArray<ulong> KeepInitialMembers(Shard shard, ImmutableArray<ulong> workerIds) =>
         workerIds.RemoveAll(id => !shard.BootstrapMembers.Contains(id));

@@ -50,8 +50,9 @@ internal static class Level4Upgrade
             return shard;
         }
 
-        var completeIds = shard.Replicas.Where(id => shard.FindRecord(id) is null or { Reason: CopyReason.Doubt });
-        var provenIds = shard.Replicas.Where(id => shard.FindRecord(id) is null);
+        var completeIds = shard.Replicas
+            .Where(id => shard.FindReasonRecord(id) is null or { Reason: CopyReason.Doubt });
+        var provenIds = shard.Replicas.Where(id => shard.FindReasonRecord(id) is null);
         var markedIds = shard.GetMarkedWorkerIds();
         return shard with
         {

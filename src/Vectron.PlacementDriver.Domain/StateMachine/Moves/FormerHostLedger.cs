@@ -23,7 +23,7 @@ internal static class FormerHostLedger
 
     private static Shard Add(PlacementDraft draft, Shard shard, ulong workerId, bool wasMember, long unixMs)
     {
-        draft.MarkListChanged(workerId);
+        draft.MarkWorkerListChanged(workerId);
         var address = draft.FindWorker(workerId)?.RaftAddress ?? "";
         var retainedHosts = shard.FormerHosts;
         if (draft.FeatureLevel >= FeatureLevels.DeduplicatedFormerHosts)

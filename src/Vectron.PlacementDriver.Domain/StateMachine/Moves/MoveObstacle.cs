@@ -26,7 +26,7 @@ public static class MoveObstacle
 
         return move.Phase switch
         {
-            MovePhase.Starting => ObsoleteMoves.FindReason(state, shard) ?? FindAddObstacle(state, shard, move),
+            MovePhase.Starting => ObsoleteMoves.ExplainWhyObsolete(state, shard) ?? FindAddObstacle(state, shard, move),
             MovePhase.Adding => MessageCode.WaitsForMember.With(shard.LeaderId, move.TargetId, shard.Epoch),
             MovePhase.CatchingUp => DescribeCatchUp(move),
             MovePhase.RemovalDue => RemovalRisk.Find(state, shard, move)
@@ -124,7 +124,7 @@ public static class MoveObstacle
     /// that it does not lead.
     /// </summary>
     /// <returns>The follower's worker id; 0 for none. Only a silent worker that is not retired can have one.</returns>
-    internal static ulong FindLivenessWitness(IPlacementState state, ulong workerId)
+    internal static ulong FindWorkerStillFollowing(IPlacementState state, ulong workerId)
     {
         if (state.FindWorker(workerId) is not { Healthy: false, IsRetired: false } worker)
         {

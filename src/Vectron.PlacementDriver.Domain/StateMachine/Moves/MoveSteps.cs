@@ -42,7 +42,7 @@ internal static class MoveSteps
         draft.Put(shard with { Move = move });
         if (phase == MovePhase.Starting)
         {
-            draft.MarkListChanged(start.TargetId);
+            draft.MarkWorkerListChanged(start.TargetId);
         }
 
         AddHistoryEntry(draft, shard, MessageCode.MoveBegun.With(MoveName.Of(shard.Id, move), start.Reason));
@@ -122,7 +122,7 @@ internal static class MoveSteps
         }
 
         EnterPhase(draft, updated, MovePhase.Starting);
-        draft.MarkListChanged(move.TargetId);
+        draft.MarkWorkerListChanged(move.TargetId);
     }
 
     /// <summary>Ends a move. A target that is still starting is barred from the shard for a while.</summary>
@@ -285,7 +285,7 @@ internal static class MoveSteps
             Move = move,
         };
         draft.Put(changed);
-        draft.MarkListsChanged(changed, requiresAction: true);
+        draft.MarkHostListsChanged(changed, requiresAction: true);
     }
 
     private static void AddHistoryEntry(PlacementDraft draft, Shard shard, CodedMessage text) =>

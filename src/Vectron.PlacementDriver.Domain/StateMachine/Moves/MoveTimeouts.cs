@@ -66,7 +66,7 @@ public static class MoveTimeouts
     // The target is starting its replica, and is not a member of the group yet.
     private static MoveVerdict EvaluateStarting(IPlacementState state, Shard shard, ShardMove move, long nowUnixMs)
     {
-        if (ObsoleteMoves.FindReason(state, shard) is { } whyObsolete)
+        if (ObsoleteMoves.ExplainWhyObsolete(state, shard) is { } whyObsolete)
         {
             return new MoveVerdict(MoveAction.Cancel, whyObsolete);
         }

@@ -14,7 +14,7 @@ internal static class ObsoleteMoves
 {
     /// <summary>Explains why a shard's move is no longer needed.</summary>
     /// <returns>Null if the move is still needed, or has already changed the shard's replicas.</returns>
-    public static CodedMessage? FindReason(IPlacementState state, Shard shard)
+    public static CodedMessage? ExplainWhyObsolete(IPlacementState state, Shard shard)
     {
         if (state.FeatureLevel < FeatureLevels.PatientPlanning)
         {

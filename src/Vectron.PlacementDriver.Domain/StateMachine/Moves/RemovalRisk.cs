@@ -35,7 +35,7 @@ internal static class RemovalRisk
 
         if (!isSourceLive)
         {
-            var followerId = MoveObstacle.FindLivenessWitness(state, move.SourceId);
+            var followerId = MoveObstacle.FindWorkerStillFollowing(state, move.SourceId);
             if (followerId != 0)
             {
                 // Another worker still follows the source as a leader, so the source is only cut off from the driver.

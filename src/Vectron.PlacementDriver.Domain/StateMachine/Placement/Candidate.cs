@@ -4,7 +4,7 @@ using Vectron.PlacementDriver.Domain.Workers;
 namespace Vectron.PlacementDriver.Domain.Placement;
 
 /// <summary>A worker that may receive replicas, with the counters that the placement algorithm needs.</summary>
-internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack rack)
+internal sealed class Candidate(Worker worker, int replicaCount, ulong capacity, Rack rack)
 {
     /// <summary>
     /// How many replica sets a candidate remembers. A replica set lists the workers that hold one shard. Placement uses
@@ -24,9 +24,10 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     public ulong Capacity => capacity;
 
     /// <summary>
-    /// The number of replicas that the candidate will hold when all moves are done, including the replicas placed so far.
+    /// The number of replicas that the candidate will hold when all moves are done, including the replicas placed so
+    /// far. Placement calls this number the candidate's load.
     /// </summary>
-    public int Load { get; private set; } = load;
+    public int ReplicaCount { get; private set; } = replicaCount;
 
     /// <summary>How many replicas <see cref="AddReplica"/> has given the candidate in this placement or plan.</summary>
     public int AddedReplicaCount { get; private set; }
@@ -41,7 +42,7 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     /// The load divided by the capacity, for planners that build their own sort keys. The load is first multiplied by
     /// 2^96, so that the integer division keeps the fraction.
     /// </summary>
-    public UInt128 RelativeLoad => ((UInt128)(uint)Math.Max(Load, 0) << 96) / capacity;
+    public UInt128 RelativeLoad => ((UInt128)(uint)Math.Max(ReplicaCount, 0) << 96) / capacity;
 
     /// <summary>Whether the replica sets of the shards that the worker already holds have been added.</summary>
     public bool KnowsExistingReplicaSets { get; set; }
@@ -66,7 +67,7 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     /// </summary>
     public void AddReplica()
     {
-        Load++;
+        ReplicaCount++;
         AddedReplicaCount++;
         if (Excess is not null)
         {
@@ -78,7 +79,7 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     /// Lowers the load of a planned move's source, and leaves the other counters as they are. The caller must first
     /// take the candidate out of every <see cref="SortedSet{T}"/>.
     /// </summary>
-    public void LowerLoad() => Load--;
+    public void LowerLoad() => ReplicaCount--;
 
     /// <summary>
     /// Whether this candidate can give one replica to <paramref name="other"/> and still be at least as loaded as
@@ -87,8 +88,8 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
     /// </summary>
     public bool CanOffloadTo(Candidate other)
     {
-        var loadAfterMove = Math.Max(Load - 1, 0);
-        var otherLoadAfterMove = other.Load + 1;
+        var loadAfterMove = Math.Max(ReplicaCount - 1, 0);
+        var otherLoadAfterMove = other.ReplicaCount + 1;
         return CompareRelativeLoads(loadAfterMove, Capacity, otherLoadAfterMove, other.Capacity) >= 0;
     }
 
@@ -112,7 +113,7 @@ internal sealed class Candidate(Worker worker, int load, ulong capacity, Rack ra
             return 0;
         }
 
-        var comparison = CompareRelativeLoads(Load, Capacity, other.Load, other.Capacity);
+        var comparison = CompareRelativeLoads(ReplicaCount, Capacity, other.ReplicaCount, other.Capacity);
         return comparison != 0 ? comparison : AddedReplicaCount.CompareTo(other.AddedReplicaCount);
     }
 

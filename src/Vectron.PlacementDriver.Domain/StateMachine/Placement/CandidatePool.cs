@@ -92,12 +92,12 @@ internal sealed class CandidatePool
         // The worker is not in the pool, so return a placeholder. Only the placeholder's rack and zone matter.
         if (racksByLocation.TryGetValue(worker.Location, out var rack))
         {
-            return new Candidate(worker, load: 0, capacity: 1, rack);
+            return new Candidate(worker, replicaCount: 0, capacity: 1, rack);
         }
 
         if (zonesByLocation.TryGetValue(worker.Location, out var zone))
         {
-            return new Candidate(worker, load: 0, capacity: 1, new Rack(zone));
+            return new Candidate(worker, replicaCount: 0, capacity: 1, new Rack(zone));
         }
 
         return null;
@@ -152,7 +152,7 @@ internal sealed class CandidatePool
     /// Whether a candidate is acceptable. Called in order of load until a candidate is accepted.
     /// </param>
     /// <returns>Null when no candidate fits.</returns>
-    public Candidate? FindBest(
+    public Candidate? FindMoveTarget(
         IReadOnlyList<Candidate> others, Separation minSeparation, Candidate? donor, Func<Candidate, bool> isAcceptable)
     {
         foreach (var separation in SeparationsFromWidest)

@@ -41,7 +41,7 @@ public sealed record PreferLeaders(ImmutableArray<LeaderPreference> Preferences)
             if (withdrawsRequest || CanTransferTo(draft, shard, preference.LeaderId))
             {
                 draft.Put(shard with { PreferredLeaderId = preference.LeaderId });
-                draft.MarkListsChanged(shard, requiresAction: true);
+                draft.MarkHostListsChanged(shard, requiresAction: true);
             }
         }
 

@@ -79,7 +79,7 @@ public sealed record ReplaceUnledShards(ImmutableArray<ulong> ShardIds) : Comman
             PlacementReason = draft.ToStoredForm(placement.Reason),
         };
         draft.Put(newShard);
-        draft.MarkListsChanged(newShard, requiresAction: true);
+        draft.MarkHostListsChanged(newShard, requiresAction: true);
         draft.Put(collection with { Routes = ReplaceRoute(draft, collection.Routes, oldShard.Id, newShard.Id) });
         ShardRetirement.Start(draft, oldShard);
         draft.AddHistoryEntry(

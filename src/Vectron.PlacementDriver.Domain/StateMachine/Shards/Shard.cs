@@ -263,6 +263,12 @@ public sealed record Shard
         }
     }
 
+    /// <summary>
+    /// Whether a restore, an import or the end of a freeze has raised the epoch by its large increment. The epoch does
+    /// not show which of them it was.
+    /// </summary>
+    internal bool WasRestoredOrImported => Epoch >= Restoring.EpochBump.Increment;
+
     /// <summary>A worker that must run the shard but is not among the replicas yet; 0 for none.</summary>
     [JsonIgnore]
     public ulong JoiningWorkerId => Move is { Phase: MovePhase.Starting } ? Move.TargetId : 0;
@@ -335,7 +341,7 @@ public sealed record Shard
     }
 
     /// <summary>Whether a worker was removed from the shard's group. A removed member can never rejoin.</summary>
-    internal bool WasMember(ulong workerId) =>
+    internal bool IsRemovedMember(ulong workerId) =>
         FormerHosts.Any(formerHost => formerHost.WasMember && formerHost.WorkerId == workerId);
 
     private bool IsLeaving(ulong workerId) => workerId != 0 && workerId == LeavingWorkerId;

@@ -133,7 +133,7 @@ internal static class ShardLeadership
 
         var endsBootstrap = !shard.Bootstrapped;
         var endsLeadershipTransfer = shard.PreferredLeaderId != NoLeader;
-        draft.MarkListsChanged(shard, requiresAction: endsBootstrap || endsLeadershipTransfer);
+        draft.MarkHostListsChanged(shard, requiresAction: endsBootstrap || endsLeadershipTransfer);
         return updated;
     }
 }

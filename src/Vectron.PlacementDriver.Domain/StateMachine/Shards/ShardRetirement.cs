@@ -30,7 +30,7 @@ internal static class ShardRetirement
             RetiringSinceUnixMs = draft.ClockUnixMs,
         };
         draft.Put(retiring);
-        draft.MarkListsChanged(retiring, requiresAction: true);
+        draft.MarkHostListsChanged(retiring, requiresAction: true);
         RemoveUnlessAwaitingRelease(draft, retiring);
     }
 
@@ -113,7 +113,7 @@ internal static class ShardRetirement
             var hasRetiringShards = !worker.RetiringShards.IsEmpty;
             if (worker.IsSearchOnly || hasRetiringShards)
             {
-                draft.MarkListChanged(worker.Id);
+                draft.MarkWorkerListChanged(worker.Id);
             }
 
             if (hasRetiringShards && draft.FindShard(worker.RetiringShards.Max) is { } newestRetiringShard)
@@ -143,7 +143,7 @@ internal static class ShardRetirement
     }
 
     /// <summary>Stops waiting for a worker that is no longer healthy.</summary>
-    public static void HandleSilentWorker(PlacementDraft draft, Worker worker)
+    public static void StopWaitingFor(PlacementDraft draft, Worker worker)
     {
         foreach (var id in worker.RetiringShards)
         {
@@ -217,7 +217,7 @@ internal static class ShardRetirement
         if (leavesListOnRelease)
         {
             LastShardKeeper.KeepIfLast(draft, released, workerId);
-            draft.MarkListChanged(workerId);
+            draft.MarkWorkerListChanged(workerId);
         }
 
         RemoveUnlessAwaitingRelease(draft, released);
@@ -245,7 +245,7 @@ internal static class ShardRetirement
         // The shard's folder may stay on the hosts' disks. Record skips the hosts that have released the shard.
         LeftFolders.Record(draft, shard, shard.Hosts);
         draft.RemoveShard(shard);
-        draft.MarkListsChanged(shard, requiresAction: true);
+        draft.MarkHostListsChanged(shard, requiresAction: true);
     }
 
     private static bool IsWaitingForHealthyHost(PlacementDraft draft, Shard shard)

@@ -35,7 +35,7 @@ internal static class ReshapeSteps
             // Clearing the preferred leader cancels a leadership transfer, which the workers must act on.
             var hadPreferredLeader = origin.PreferredLeaderId != 0;
             draft.Put(origin with { ReshapeId = reshape.Id, PreferredLeaderId = 0 });
-            draft.MarkListsChanged(origin, requiresAction: hadPreferredLeader);
+            draft.MarkHostListsChanged(origin, requiresAction: hadPreferredLeader);
         }
 
         AddHistoryEntry(draft, reshape, MessageCode.ReshapeBegun.With(ReshapeName.Of(reshape), start.Reason));
@@ -99,7 +99,7 @@ internal static class ReshapeSteps
     /// Removes the reshape and retires its successors, which no route uses yet. This is the only step needed to cancel
     /// a reshape whose collection is being deleted.
     /// </summary>
-    public static void RetireSuccessors(PlacementDraft draft, ShardReshape reshape)
+    public static void RemoveWithSuccessors(PlacementDraft draft, ShardReshape reshape)
     {
         draft.RemoveReshape(reshape.Id);
         foreach (var id in reshape.Successors)
@@ -112,7 +112,7 @@ internal static class ReshapeSteps
     /// <summary>Removes the reshape, retires the successors, and lets the origins continue as before.</summary>
     public static void Abort(PlacementDraft draft, ShardReshape reshape, CodedMessage abortReason)
     {
-        RetireSuccessors(draft, reshape);
+        RemoveWithSuccessors(draft, reshape);
         foreach (var id in reshape.Origins)
         {
             var origin = draft.FindShard(id)!;
@@ -194,7 +194,7 @@ internal static class ReshapeSteps
     private static void PutAndNotify(PlacementDraft draft, Shard shard)
     {
         draft.Put(shard);
-        draft.MarkListsChanged(shard, requiresAction: true);
+        draft.MarkHostListsChanged(shard, requiresAction: true);
     }
 
     private static void AddHistoryEntry(PlacementDraft draft, ShardReshape reshape, CodedMessage text) =>

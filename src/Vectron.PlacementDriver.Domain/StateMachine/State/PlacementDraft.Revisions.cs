@@ -12,7 +12,7 @@ internal sealed partial class PlacementDraft
     /// <summary>Marks the assignment lists of all of a shard's hosts as changed.</summary>
     /// <param name="shard">The shard. Its <see cref="Shard.Hosts"/> are the workers whose lists changed.</param>
     /// <param name="requiresAction">Whether the hosts must act. If so, the assignments epoch is raised.</param>
-    public void MarkListsChanged(Shard shard, bool requiresAction)
+    public void MarkHostListsChanged(Shard shard, bool requiresAction)
     {
         foreach (var host in shard.Hosts)
         {
@@ -24,7 +24,7 @@ internal sealed partial class PlacementDraft
     }
 
     /// <summary>Marks one worker's list as changed. That worker must act, so the assignments epoch is raised.</summary>
-    public void MarkListChanged(ulong workerId)
+    public void MarkWorkerListChanged(ulong workerId)
     {
         workersWithChangedLists.Add(workerId);
         shouldRaiseAssignmentsEpoch = true;

@@ -165,7 +165,7 @@ public sealed record ImportCluster(
             };
             shard = WithTrustInCopies(shard, imported, draft.FeatureLevel);
             draft.Put(shard);
-            draft.MarkListsChanged(shard, requiresAction: true);
+            draft.MarkHostListsChanged(shard, requiresAction: true);
         }
 
         draft.Put(new Collection

@@ -30,7 +30,7 @@ public sealed record WorkerChange(long UnixMs)
     internal long GetHoldEndUnixMs(IPlacementState state) => UnixMs + state.Settings.EffectiveDownAfterMs;
 
     /// <summary>Whether the moves that a worker's last change causes must still wait.</summary>
-    internal static bool HoldsMoves(IPlacementState state, Worker worker) =>
+    internal static bool AreMovesOnHold(IPlacementState state, Worker worker) =>
         worker.LastChange is { } change && state.ClockUnixMs < change.GetHoldEndUnixMs(state);
 
     /// <summary>
@@ -38,7 +38,7 @@ public sealed record WorkerChange(long UnixMs)
     /// </summary>
     internal static WorkerLocation GetSettledLocation(IPlacementState state, Worker worker)
     {
-        if (!HoldsMoves(state, worker))
+        if (!AreMovesOnHold(state, worker))
         {
             return worker.Location;
         }
@@ -48,7 +48,7 @@ public sealed record WorkerChange(long UnixMs)
 
     /// <summary>Returns the worker at its settled location.</summary>
     internal static Worker AtSettledLocation(IPlacementState state, Worker worker) =>
-        HoldsMoves(state, worker) ? worker with { Location = GetSettledLocation(state, worker) } : worker;
+        AreMovesOnHold(state, worker) ? worker with { Location = GetSettledLocation(state, worker) } : worker;
 
     /// <summary>
     /// The former location while the change is recent, and null afterwards. Health reports mention it for that long.

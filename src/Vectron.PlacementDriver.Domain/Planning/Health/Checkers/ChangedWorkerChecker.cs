@@ -17,7 +17,7 @@ internal sealed class ChangedWorkerChecker : WorkerChecker
     public override Violation? Check(HealthContext context, Worker worker)
     {
         var snapshot = context.Snapshot;
-        var areMovesOnHold = WorkerChange.HoldsMoves(snapshot, worker);
+        var areMovesOnHold = WorkerChange.AreMovesOnHold(snapshot, worker);
 
         // A former location is recent until a day after the hold. A worker that has moved back has none.
         var formerLocation = worker.LastChange?.FindRecentFormerLocation(snapshot);

@@ -38,7 +38,7 @@ internal sealed class DifferingCopyChecker : ShardChecker
     // Returns both sides of each difference: the worker that lacks something, and the worker that holds it.
     // Leaves out what a marked replica lacks, because MarkedCopyChecker reports that.
     private static IEnumerable<ulong> FindWorkerIds(PlacementSnapshot snapshot, Shard shard) =>
-        ScrubDifferences.FindLacks(snapshot, shard)
+        ScrubDifferences.FindUnexplainedByDelete(snapshot, shard)
             .Where(difference => !snapshot.GetReplica(shard, difference.WorkerId).IsMarked)
             .SelectMany(difference => new[] { difference.WorkerId, difference.HolderId });
 }

@@ -66,7 +66,7 @@ internal sealed class RedundancyChecker : ShardChecker
 
         if (LacksWorkerOnlyForThirdReplica(planning, shard))
         {
-            return new Wait(WaitReason.SecondVoterAlone, shard);
+            return new Wait(WaitReason.NoWorkerForThirdReplica, shard);
         }
 
         var reason = MessageCode.PlanReplicasWanted.With(shard.Id, liveCount, shard.ReplicationFactor);

@@ -60,7 +60,7 @@ internal sealed class ReplicationFactorChecker : ClusterChecker
         // An even factor survives no more failures than the odd factor below it.
         var oddFactor = int.IsOddInteger(healthyWorkerCount) ? healthyWorkerCount : healthyWorkerCount - 1;
         var lowering = AdviseLowering(snapshot, healthyWorkerCount, oddFactor);
-        return adviser.ForNewReplicas(snapshot.Shards.Keys, $"start more workers, or {lowering}");
+        return adviser.AppendObstacle(snapshot.Shards.Keys, $"start more workers, or {lowering}");
     }
 
     private static bool IsMissingWithReplicas(Worker worker) =>

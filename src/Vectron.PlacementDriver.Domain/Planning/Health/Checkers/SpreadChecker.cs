@@ -29,7 +29,7 @@ internal abstract class SpreadChecker : ShardChecker
 
     public override Wait? PlanFix(MovePlanning planning, Shard shard)
     {
-        if (planning.FindWaitForOptionalMove(shard) is { } wait)
+        if (planning.FindAndCountOptionalMoveWait(shard) is { } wait)
         {
             return wait;
         }
@@ -81,7 +81,7 @@ internal abstract class SpreadChecker : ShardChecker
         Shard shard, WorkerLocation location, (int InZone, int InRack) neighbours);
 
     private static bool HasRoomForMoves(MovePlanning planning) =>
-        !planning.IsBalancingLimitReached && planning.ThrottledMoveCount < MaxThrottledMoves;
+        !planning.MustStopBalancing && planning.ThrottledMoveCount < MaxThrottledMoves;
 
     private bool CanImproveSpread(MovePlanning planning, Shard shard) =>
         HealthContext.ShouldCheck(shard)

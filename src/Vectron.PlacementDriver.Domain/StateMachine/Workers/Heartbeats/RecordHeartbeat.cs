@@ -115,7 +115,7 @@ public sealed record RecordHeartbeat(
         var after = CreateUpdatedWorker(draft, before, protocol, showsLaterState);
         if (after.AreAssignmentsWithheld != before.AreAssignmentsWithheld)
         {
-            draft.MarkListChanged(after.Id);
+            draft.MarkWorkerListChanged(after.Id);
         }
 
         RecordReturnFromSilence(draft, before);

@@ -94,7 +94,7 @@ public sealed record RegisterWorker(
         HandleStartOfNewProcess(draft, stored);
         if (stored.IsSearchOnly != before.IsSearchOnly)
         {
-            draft.MarkListChanged(stored.Id);
+            draft.MarkWorkerListChanged(stored.Id);
         }
 
         return CommandOutcome.Accepted(stored.Id);

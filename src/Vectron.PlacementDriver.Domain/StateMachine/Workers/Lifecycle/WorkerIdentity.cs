@@ -41,7 +41,7 @@ internal static class WorkerIdentity
             draft.Put(retired);
 
             // Like a silent worker, a retired one reports nothing. So deleted shards must stop waiting for it.
-            ShardRetirement.HandleSilentWorker(draft, retired);
+            ShardRetirement.StopWaitingFor(draft, retired);
         }
 
         draft.AddHistoryEntry(

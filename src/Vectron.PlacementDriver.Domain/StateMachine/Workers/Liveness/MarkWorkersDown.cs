@@ -40,7 +40,7 @@ public sealed record MarkWorkersDown(ImmutableArray<SilentWorker> Workers) : Com
     {
         var downWorker = worker with { Healthy = false, DownSinceUnixMs = draft.ClockUnixMs, MaintenanceUntilUnixMs = 0 };
         draft.Put(downWorker);
-        ShardRetirement.HandleSilentWorker(draft, downWorker);
+        ShardRetirement.StopWaitingFor(draft, downWorker);
 
         var silentSeconds = (draft.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000;
         var message = MessageCode.WorkerDown.With(worker.Id, silentSeconds, worker.Shards.Count);

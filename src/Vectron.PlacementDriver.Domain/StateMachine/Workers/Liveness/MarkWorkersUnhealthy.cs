@@ -38,7 +38,7 @@ public sealed record MarkWorkersUnhealthy(ImmutableArray<SilentWorker> Workers) 
     {
         var unhealthyWorker = worker with { Healthy = false };
         draft.Put(unhealthyWorker);
-        ShardRetirement.HandleSilentWorker(draft, unhealthyWorker);
+        ShardRetirement.StopWaitingFor(draft, unhealthyWorker);
 
         var silentSeconds = (draft.ClockUnixMs - worker.LastHeartbeatUnixMs) / 1000;
         var message = MessageCode.WorkerUnhealthy.With(worker.Id, silentSeconds);

@@ -56,7 +56,7 @@ internal static class ReplicaIndexes
     /// driver can then tell which writes the worker missed. Also clears <c>EarlierIndexes</c>, where older feature
     /// levels keep the indexes from before a restart.
     /// </summary>
-    public static Worker ResetToCurrent(IPlacementState state, Worker worker)
+    public static Worker RaiseAllToHighest(IPlacementState state, Worker worker)
     {
         if (worker.IsSearchOnly)
         {
@@ -78,7 +78,7 @@ internal static class ReplicaIndexes
     /// next write, so 10 stays stored. <see cref="CopyEvidence"/> judges that lag at the first heartbeat. Storing 200
     /// keeps it from judging the same lag again at every later heartbeat.
     /// </remarks>
-    public static Worker RaiseUnreported(
+    public static Worker RaiseForRestartedReplicas(
         IPlacementState state, Worker worker, IEnumerable<ulong> shardIdsWithJudgedLag, RecordHeartbeat heartbeat)
     {
         var idsWithLeader = heartbeat.Leaders.Where(report => report.LeaderId != 0).Select(report => report.ShardId);
