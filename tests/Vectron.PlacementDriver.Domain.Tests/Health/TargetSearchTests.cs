@@ -41,5 +41,5 @@ public sealed class TargetSearchTests
     }
 
     private static Candidate? FindTarget(MovePlanning planning, Func<Candidate, bool> accepts) => planning.Targets.Find(
-        planning.Snapshot.Shards[1], MoveKind.Repair, sourceId: 0, neighbourLimit: null, accepts, predicate => planning.Pool.All.FirstOrDefault(predicate));
+        planning.Snapshot.Shards[1], MoveKind.Repair, sourceId: 0, neighbourLimit: null, Separation.Worker, accepts);
 }

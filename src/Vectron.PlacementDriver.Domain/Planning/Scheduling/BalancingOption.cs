@@ -6,33 +6,30 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <summary>A balancing move that <see cref="BalancingSearch"/> compares with others from the same source.</summary>
 /// <param name="Shard">The shard whose replica would move.</param>
 /// <param name="Target">The best target for that replica.</param>
-/// <param name="TargetRank">
-/// How good the target is; the lowest rank is the best. <see cref="IBalancingGoal.GetExcessRank"/> counts first, then
-/// the target's load, and last whether a limit on concurrent moves delays the move.
-/// </param>
+/// <param name="TargetRank">How good the target is; the lowest rank is the best.</param>
 /// <param name="IsTargetInNeed">Whether balance cannot be reached unless this target gets a replica.</param>
-/// <param name="UsesLastSpare">Whether the shard would have no spare worker afterwards.</param>
+/// <param name="KeepsSpare">Whether the shard would still have a spare worker afterwards.</param>
 /// <param name="IsTargetThrottled">Whether the target must wait, for a move limit or for disk space.</param>
 /// <param name="MovesLeader">Whether the source leads the shard.</param>
 internal sealed record BalancingOption(
     Shard Shard,
     Candidate Target,
-    (int ExcessRank, UInt128 Load, bool IsAtMoveLimit) TargetRank,
+    TargetRank TargetRank,
     bool IsTargetInNeed,
-    bool UsesLastSpare,
+    bool KeepsSpare,
     bool IsTargetThrottled,
     bool MovesLeader)
 {
     /// <summary>
     /// Whether the search need not look at further shards. An option that it found earlier may still be better.
     /// </summary>
-    public bool IsGoodEnough => IsTargetInNeed && !UsesLastSpare && !IsTargetThrottled && !MovesLeader;
+    public bool IsGoodEnough => IsTargetInNeed && KeepsSpare && !IsTargetThrottled && !MovesLeader;
 
     public bool IsBetterThan(BalancingOption other)
     {
-        if (UsesLastSpare != other.UsesLastSpare)
+        if (KeepsSpare != other.KeepsSpare)
         {
-            return !UsesLastSpare;
+            return KeepsSpare;
         }
 
         if (TargetRank != other.TargetRank)

@@ -19,7 +19,10 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, IB
 
     private readonly BalancingTargets targets = new(planning, donor, goal);
 
-    /// <summary>Finds the best move among the given shards of the donor.</summary>
+    // Whether the search skipped busy shards, and whether one of them would still have a spare worker after a move.
+    private readonly record struct BusyShards(bool Exist, bool AnyKeepsSpare);
+
+    /// <summary>Finds the best move among the donor's shards, which must be grouped by collection.</summary>
     public MoveSearchResult Find(IEnumerable<Shard> shards)
     {
         var (best, busyShards) = CompareOptions(shards);
@@ -67,7 +70,7 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, IB
                 continue;
             }
 
-            if (targets.FindOption(shard, usesLastSpare: !keepsSpare) is not { } option)
+            if (targets.FindOption(shard, keepsSpare) is not { } option)
             {
                 continue;
             }
@@ -94,20 +97,16 @@ internal sealed class BalancingSearch(MovePlanning planning, Candidate donor, IB
         && MoveStartRule.IsIntact(planning.Snapshot, shard);
 
     private bool IsBusy(Shard shard) =>
-        planning.HasPendingMove(shard) || planning.IsAtMoveLimit(shard, MoveKind.Rebalance, donor.Id);
+        planning.HasPendingMove(shard) || planning.IsAtAnyMoveLimit(shard, MoveKind.Rebalance, donor.Id);
 
     private static bool MayBusyShardBeBetter(BalancingOption best, BusyShards busyShards)
     {
-        // The best option's target could do without a replica, and a busy shard may have a target that needs one.
-        var mayFindTargetInNeed = busyShards.Exist && !best.IsTargetInNeed;
-        var mayKeepSpare = busyShards.AnyKeepsSpare && best.UsesLastSpare;
-        return mayFindTargetInNeed || mayKeepSpare;
+        var mayWinByNeed = busyShards.Exist && !best.IsTargetInNeed;
+        var mayWinBySpare = busyShards.AnyKeepsSpare && !best.KeepsSpare;
+        return mayWinByNeed || mayWinBySpare;
     }
 
-    // Whether the search skipped busy shards, and whether one of them would still have a spare worker after a move.
-    private readonly record struct BusyShards(bool Exist, bool AnyKeepsSpare);
-
-    // The shards arrive grouped by collection, so only the latest collection needs a count of its own.
+    // Counts the options in total, and those of the latest collection.
     private struct OptionCounter(int maxPerCollection)
     {
         private string latestCollection = "";

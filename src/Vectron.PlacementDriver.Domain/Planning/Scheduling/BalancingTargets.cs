@@ -5,16 +5,20 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
-/// <summary>Chooses and rates the target for one replica of a donor, for <see cref="BalancingSearch"/>.</summary>
+/// <summary>
+/// Chooses the target for one replica of a donor. That is the least loaded worker that can receive it, unless that
+/// worker is at a move limit, or the goal is one even collection and it already has its share. Then the best
+/// <see cref="TargetRank"/> decides.
+/// </summary>
 /// <param name="planning">The plan.</param>
 /// <param name="donor">The worker that gives up a replica.</param>
-/// <param name="goal">What the move should achieve.</param>
+/// <param name="goal">To even out either one collection or the workers' total replica counts.</param>
 internal sealed class BalancingTargets(MovePlanning planning, Candidate donor, IBalancingGoal goal)
 {
     /// <summary>Returns the move of the donor's replica to its best target; null if there is no target.</summary>
     /// <param name="shard">The shard whose replica would move.</param>
-    /// <param name="usesLastSpare">Whether the shard would have no spare worker after any move.</param>
-    public BalancingOption? FindOption(Shard shard, bool usesLastSpare)
+    /// <param name="keepsSpare">Whether the shard would still have a spare worker after a move.</param>
+    public BalancingOption? FindOption(Shard shard, bool keepsSpare)
     {
         var spread = planning.Health.GetSpread(shard.Collection);
         if (ChooseTarget(shard, spread) is not { } target)
@@ -25,10 +29,10 @@ internal sealed class BalancingTargets(MovePlanning planning, Candidate donor, I
         return new BalancingOption(
             shard,
             target,
-            RankTarget(shard, spread, target),
+            GetRank(shard, spread, target),
             IsTargetInNeed: goal.IsInNeed(spread, target),
-            UsesLastSpare: usesLastSpare,
-            IsTargetThrottled: AskDeciders(shard, target) == Verdict.Throttle,
+            KeepsSpare: keepsSpare,
+            IsTargetThrottled: MustWaitForLimitOrDiskSpace(shard, target),
             MovesLeader: shard.LeaderId == donor.Id);
     }
 
@@ -43,18 +47,16 @@ internal sealed class BalancingTargets(MovePlanning planning, Candidate donor, I
         bool CanReceive(Candidate candidate) =>
             spread.GetExcess(candidate.Id) <= maxExcess && IsAllowed(shard, candidate);
 
-        var leastLoaded = planning.Targets.FindForBalancing(shard, donor, goal.NeedsLighterTarget, CanReceive);
+        var leastLoaded = planning.Targets.FindLeastLoaded(shard, donor, goal.NeedsLighterTarget, CanReceive);
         if (leastLoaded is null)
         {
             return null;
         }
 
-        var mayBetterTargetExist =
-            IsAtMoveLimit(shard, leastLoaded) || goal.MayPreferAnotherTarget(spread, leastLoaded);
-        if (mayBetterTargetExist)
+        if (IsAtMoveLimit(shard, leastLoaded) || goal.MayPreferAnotherTarget(spread, leastLoaded))
         {
-            return planning.Targets.Improve(
-                shard, donor.Id, leastLoaded, getRank: candidate => RankTarget(shard, spread, candidate), CanReceive);
+            return planning.Targets.FindBestRanked(
+                shard, donor.Id, leastLoaded, getRank: candidate => GetRank(shard, spread, candidate), CanReceive);
         }
 
         return leastLoaded;
@@ -70,18 +72,19 @@ internal sealed class BalancingTargets(MovePlanning planning, Candidate donor, I
         return planning.MayBalance(shard, donor.Id, target.Worker) && AskDeciders(shard, target) != Verdict.No;
     }
 
-    // Ranks are compared field by field, and the lowest rank is the best.
-    private (int ExcessRank, UInt128 Load, bool IsAtMoveLimit) RankTarget(
-        Shard shard, CollectionSpread spread, Candidate target)
+    private TargetRank GetRank(Shard shard, CollectionSpread spread, Candidate target)
     {
         var isAtMoveLimit = IsAtMoveLimit(shard, target);
-        return (goal.GetExcessRank(spread, target, isAtMoveLimit), target.RelativeLoad, isAtMoveLimit);
+        var excessRank = goal.GetExcessRank(spread, target, isAtMoveLimit);
+        return new TargetRank(excessRank, target.RelativeLoad, isAtMoveLimit);
     }
 
     private bool IsAtMoveLimit(Shard shard, Candidate target) =>
-        planning.IsAtMoveLimit(shard, MoveKind.Rebalance, donor.Id, target.Worker);
+        planning.IsAtAnyMoveLimit(shard, MoveKind.Rebalance, donor.Id, target.Worker);
 
-    // The deciders throttle a target that is at a move limit, and also one whose disk space other moves use up.
+    private bool MustWaitForLimitOrDiskSpace(Shard shard, Candidate target) =>
+        AskDeciders(shard, target) == Verdict.Throttle;
+
     private Verdict AskDeciders(Shard shard, Candidate target) =>
         planning.Evaluate(target.Worker, shard, MoveKind.Rebalance, donor.Id);
 }

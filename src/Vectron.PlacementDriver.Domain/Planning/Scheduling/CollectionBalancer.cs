@@ -13,7 +13,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// </summary>
 /// <remarks>
 /// Each step plans one move for the best donor: the donor with the highest excess, and among those the most loaded.
-/// A donor is <em>throttled</em> if its move must wait for other moves. It is then set aside for the rest of the plan.
+/// A donor is <em>throttled</em> if its move must wait for other moves. It is not tried again in this plan.
 /// </remarks>
 internal sealed class CollectionBalancer
 {
@@ -30,15 +30,14 @@ internal sealed class CollectionBalancer
     private readonly Topology targets;
 
     // The donors that are still to be tried. The best donor is the maximum.
-    private readonly SortedSet<Donor> donors = [];
+    private readonly SortedSet<DonorRank> donors = [];
 
     // The donors that were tried and must wait for other moves, best first.
-    private readonly List<Donor> throttledDonors = [];
+    private readonly List<DonorRank> throttledDonors = [];
 
-    // The lowest excess among the targets; negative if one is below its share. It is stale, and may be too low, once
-    // another move has been planned.
-    private int lowestExcess;
-    private bool isLowestExcessStale;
+    // A donor needs at least this excess. After a move the value is stale: it may be too low, and let too many pass.
+    private long minDonorExcess;
+    private bool isMinDonorExcessStale;
 
     private CollectionBalancer(MovePlanning planning, Collection collection)
     {
@@ -46,11 +45,8 @@ internal sealed class CollectionBalancer
         this.collection = collection;
         spread = planning.Health.GetSpread(collection.Name);
         targets = planning.Health.GetMatchingWorkers(collection.Placement).GetMoveTargets(MoveKind.Rebalance);
-        lowestExcess = spread.FindLowestExcess(targets);
+        RefreshMinDonorExcess();
     }
-
-    // The sum is a long, because the lowest excess is int.MaxValue if there are no targets.
-    private long MinDonorExcess => (long)lowestExcess + EvenCollectionGoal.Instance.MinExcessGap;
 
     /// <summary>Plans the moves for all collections.</summary>
     /// <param name="planning">The plan.</param>
@@ -85,59 +81,44 @@ internal sealed class CollectionBalancer
         var shardsByWorker = GroupByWorker(planning.Health.GetShards(collection));
         while (donors.Count > 0 && IsWorthTrying(donors.Max))
         {
-            var best = donors.Max;
-            var donor = planning.Pool.Find(best.Id)!;
-            var result = FindMove(donor, shardsByWorker);
-            if (result.Move is { } move)
-            {
-                planning.AddMove(move.Shard, MoveKind.Rebalance, donor.Id, move.Target, ExplainMove(donor));
-                isLowestExcessStale = true;
-
-                // The donor competes again, with its new excess and load.
-                donors.Remove(best);
-                AddDonor(donor);
-            }
-            else if (isLowestExcessStale)
-            {
-                // The collection may be balanced by now. If it is not, the next round tries the same donor again.
-                lowestExcess = spread.FindLowestExcess(targets);
-                isLowestExcessStale = false;
-            }
-            else
-            {
-                SetAside(best, result.IsThrottled);
-            }
+            TryBestDonor(shardsByWorker);
         }
+    }
+
+    private void RefreshMinDonorExcess()
+    {
+        // The sum is a long, because the lowest excess is int.MaxValue if there are no targets.
+        minDonorExcess = (long)spread.FindLowestExcess(targets) + EvenCollectionGoal.Instance.MinExcessGap;
+        isMinDonorExcessStale = false;
     }
 
     private void CollectDonors()
     {
-        foreach (var holder in spread.FindHoldersWithExcess(MinDonorExcess))
+        foreach (var holder in spread.FindHoldersWithExcess(minDonorExcess))
         {
             if (planning.Pool.Find(holder.WorkerId) is { } donor)
             {
-                AddDonor(donor);
+                donors.Add(GetRank(donor));
             }
         }
     }
 
-    private void AddDonor(Candidate donor) =>
-        donors.Add(new Donor(spread.GetExcess(donor.Id), donor.RelativeLoad, donor.Id));
+    private DonorRank GetRank(Candidate donor) => new(spread.GetExcess(donor.Id), donor.RelativeLoad, donor.Id);
 
-    private bool IsWorthTrying(Donor donor)
+    private bool IsWorthTrying(DonorRank donor)
     {
         if (planning.MustStopBalancing || throttledDonors.Count >= MaxThrottledDonors)
         {
             return false;
         }
 
-        var isBalanced = donor.Excess < MinDonorExcess;
+        var isBalanced = donor.Excess < minDonorExcess;
         return !isBalanced && !MustYieldToThrottledDonor(donor);
     }
 
     // A move could fill the target that a throttled donor is waiting for. So a donor goes ahead only if it must give up
     // a replica in any case, or if it ties with the best throttled donor.
-    private bool MustYieldToThrottledDonor(Donor donor)
+    private bool MustYieldToThrottledDonor(DonorRank donor)
     {
         if (throttledDonors.Count == 0)
         {
@@ -148,19 +129,38 @@ internal sealed class CollectionBalancer
         return !mayGoAhead;
     }
 
+    private void TryBestDonor(ILookup<ulong, Shard> shardsByWorker)
+    {
+        var rank = donors.Max;
+        var donor = planning.Pool.Find(rank.Id)!;
+        var result = FindMove(donor, shardsByWorker);
+        if (result.Move is { } move)
+        {
+            planning.AddMove(move.Shard, MoveKind.Rebalance, donor.Id, move.Target, ExplainMove(donor));
+            isMinDonorExcessStale = true;
+            donors.Remove(rank);
+            donors.Add(GetRank(donor));
+            return;
+        }
+
+        // The collection may be balanced by now. If it is not, this donor gets one more try.
+        if (isMinDonorExcessStale)
+        {
+            RefreshMinDonorExcess();
+            return;
+        }
+
+        donors.Remove(rank);
+        if (result.IsThrottled)
+        {
+            throttledDonors.Add(rank);
+        }
+    }
+
     private MoveSearchResult FindMove(Candidate donor, ILookup<ulong, Shard> shardsByWorker) =>
         planning.ShouldTry(donor.Id)
             ? new BalancingSearch(planning, donor, EvenCollectionGoal.Instance).Find(shardsByWorker[donor.Id])
             : MoveSearchResult.None;
-
-    private void SetAside(Donor donor, bool isThrottled)
-    {
-        donors.Remove(donor);
-        if (isThrottled)
-        {
-            throttledDonors.Add(donor);
-        }
-    }
 
     private CodedMessage ExplainMove(Candidate donor) => MessageCode.PlanLopsidedCollection.With(
         donor.Id, spread.GetCount(donor.Id), collection.Name, spread.GetShare(donor.Id));
@@ -168,12 +168,4 @@ internal sealed class CollectionBalancer
     private static ILookup<ulong, Shard> GroupByWorker(IEnumerable<Shard> shards) => shards
         .SelectMany(shard => shard.Replicas, (shard, id) => (Shard: shard, WorkerId: id))
         .ToLookup(replica => replica.WorkerId, replica => replica.Shard);
-
-    // A donor's excess and load at the time when it was added to the set. The greater donor is the better one.
-    private readonly record struct Donor(int Excess, UInt128 Load, ulong Id) : IComparable<Donor>
-    {
-        public bool TiesWith(Donor other) => Excess == other.Excess && Load == other.Load;
-
-        public int CompareTo(Donor other) => (Excess, Load, Id).CompareTo((other.Excess, other.Load, other.Id));
-    }
 }

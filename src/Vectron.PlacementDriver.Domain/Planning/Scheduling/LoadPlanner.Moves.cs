@@ -43,7 +43,7 @@ internal sealed partial class LoadPlanner
     private bool MayMoveAwayFrom(Shard shard, Worker source) =>
         planning.CanPlanMove(shard)
         && HoldsIntactShard(source, shard)
-        && !planning.IsAtMoveLimit(shard, MoveKind.Rebalance, source.Id)
+        && !planning.IsAtAnyMoveLimit(shard, MoveKind.Rebalance, source.Id)
         && !CopyRule.NewReplicaMayBeEmpty(planning.Snapshot, shard);
 
     private bool HoldsIntactShard(Worker worker, Shard shard) =>

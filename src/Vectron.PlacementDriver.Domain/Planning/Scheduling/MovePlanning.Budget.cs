@@ -25,7 +25,7 @@ internal sealed partial class MovePlanning
     public bool MustStopPlanning => IsPartial || AreTooManyTargetsBusy || IsLimitReachedFor(MoveKind.Repair);
 
     /// <summary>Whether balancing must stop: a forecast has done enough work, or no optional move may start.</summary>
-    public bool MustStopBalancing => IsPartial || IsOptionalMoveLimitReached;
+    public bool MustStopBalancing => IsPartial || IsHalfOfClusterLimitReached;
 
     private bool AreTooManyTargetsBusy => !IsForecast && busyTargetCount >= MaxBusyTargets;
 

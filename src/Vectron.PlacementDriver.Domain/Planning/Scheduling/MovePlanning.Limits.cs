@@ -17,7 +17,7 @@ internal sealed partial class MovePlanning
     public bool HasThrottledMoves => ThrottledMoveCount > 0;
 
     // Balancing and other optional moves stop at half of the cluster's limit, to leave room for necessary moves.
-    private bool IsOptionalMoveLimitReached =>
+    private bool IsHalfOfClusterLimitReached =>
         !IsForecast && Context.InFlight.Total >= (Snapshot.Settings.MaxMoves + 1) / 2;
 
     /// <summary>Whether the cluster-wide limit allows no further move of a kind.</summary>
@@ -28,7 +28,7 @@ internal sealed partial class MovePlanning
     /// Whether any concurrency limit delays one move: that of the cluster, the shard's leader, the source or, if one is
     /// given, the target.
     /// </summary>
-    public bool IsAtMoveLimit(Shard shard, MoveKind kind, ulong sourceId, Worker? target = null) =>
+    public bool IsAtAnyMoveLimit(Shard shard, MoveKind kind, ulong sourceId, Worker? target = null) =>
         !IsForecast && Context.InFlight.FindReachedLimit(kind, shard.LeaderId, sourceId, target) is not null;
 
     /// <summary>
@@ -57,10 +57,13 @@ internal sealed partial class MovePlanning
             || moves.CountForLeader(firstShard.LeaderId) + MovesPerSwap <= settings.MaxMovesPerLeader;
     }
 
-    // The zone check is cautious: it assumes that both moves enter this zone, as they do if the workers share it.
     private bool CanTakePartInSwap(Worker worker) =>
         Context.InFlight.CountForWorker(worker.Id) + MovesPerSwap <= Snapshot.Settings.MaxMovesPerWorker
-        && Context.InFlight.CountIntoZone(worker.Location) + MovesPerSwap <= Snapshot.Settings.MaxMovesPerZone;
+        && HasZoneRoomForBothMoves(worker);
+
+    // This is cautious: both moves enter the same zone only if the two workers of the swap share it.
+    private bool HasZoneRoomForBothMoves(Worker worker) =>
+        Context.InFlight.CountIntoZone(worker.Location) + MovesPerSwap <= Snapshot.Settings.MaxMovesPerZone;
 
     private Wait RecordWaitForLimit(Shard shard)
     {

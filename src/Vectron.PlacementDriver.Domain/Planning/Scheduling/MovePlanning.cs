@@ -13,8 +13,8 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 
 /// <summary>
 /// Collects the moves of one plan, and tracks their effect on the workers' replica counts. The other parts of this
-/// class tell whether a shard may move (<c>Shards</c>), apply the limits on concurrent moves (<c>Limits</c>), and
-/// decide when planning stops (<c>Budget</c>).
+/// class tell whether a shard may move (<c>Shards</c>) or why it must wait (<c>Waits</c>), apply the limits on
+/// concurrent moves (<c>Limits</c>), and decide when planning stops (<c>Budget</c>).
 /// </summary>
 /// <remarks>
 /// A checker asks for a move with <see cref="AddReplicaOrWait"/> or <see cref="RemoveReplicaOrWait"/>. Either the move
@@ -94,7 +94,7 @@ internal sealed partial class MovePlanning
             return wait;
         }
 
-        if (IsAtMoveLimit(shard, kind, sourceId))
+        if (IsAtAnyMoveLimit(shard, kind, sourceId))
         {
             return RecordWaitForLimit(shard);
         }
@@ -131,7 +131,7 @@ internal sealed partial class MovePlanning
             return wait;
         }
 
-        if (IsAtMoveLimit(shard, kind, sourceId))
+        if (IsAtAnyMoveLimit(shard, kind, sourceId))
         {
             return RecordWaitForLimit(shard);
         }

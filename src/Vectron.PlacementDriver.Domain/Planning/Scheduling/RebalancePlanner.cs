@@ -20,8 +20,8 @@ internal sealed class RebalancePlanner
 {
     private readonly MovePlanning planning;
 
-    // The workers that are still to be tried as donors, sorted by load. At first, these are all workers of the pool.
-    private readonly SortedSet<Candidate> remainingDonors;
+    // At first, all workers of the pool. A worker leaves when it makes no move, and returns if it gets a replica.
+    private readonly SortedSet<Candidate> workersByLoad;
 
     // The first donor whose move must wait until other moves have finished; null while there is none.
     private Candidate? firstThrottledDonor;
@@ -29,7 +29,7 @@ internal sealed class RebalancePlanner
     private RebalancePlanner(MovePlanning planning)
     {
         this.planning = planning;
-        remainingDonors = new SortedSet<Candidate>(planning.Pool.All, LoadComparer.Instance);
+        workersByLoad = new SortedSet<Candidate>(planning.Pool.All, LoadComparer.Instance);
     }
 
     public static void Plan(MovePlanning planning)
@@ -43,15 +43,15 @@ internal sealed class RebalancePlanner
     // Each round takes the most loaded donor out of the set. The donor is put back if it gives up a replica.
     private void Balance()
     {
-        while (remainingDonors.Count > 0 && !planning.MustStopBalancing)
+        while (workersByLoad.Count > 0 && !planning.MustStopBalancing)
         {
-            var donor = remainingDonors.Max!;
+            var donor = workersByLoad.Max!;
             if (MustYieldToThrottledDonor(donor))
             {
                 return;
             }
 
-            remainingDonors.Remove(donor);
+            workersByLoad.Remove(donor);
             if (CanOffloadToLeastLoaded(donor))
             {
                 PlanForDonor(donor);
@@ -64,9 +64,11 @@ internal sealed class RebalancePlanner
         }
     }
 
-    // Moving a less loaded donor's replica out of turn could cause an unnecessary move later.
+    // A move out of turn could cause an unnecessary move later.
     private bool MustYieldToThrottledDonor(Candidate donor) =>
-        firstThrottledDonor is not null && firstThrottledDonor.CompareLoad(donor) > 0;
+        firstThrottledDonor is not null && IsMoreLoaded(firstThrottledDonor, than: donor);
+
+    private static bool IsMoreLoaded(Candidate worker, Candidate than) => worker.CompareLoad(than) > 0;
 
     // This is only a quick check: FindMove chooses the actual target.
     private bool CanOffloadToLeastLoaded(Candidate donor) =>
@@ -82,8 +84,8 @@ internal sealed class RebalancePlanner
             return leastLoadedOfAll;
         }
 
-        // The pool does not tell which worker comes next by load, but the remaining donors are in that order.
-        return remainingDonors.FirstOrDefault(CanReceive);
+        // The pool does not tell which worker comes next by load, so search the set.
+        return workersByLoad.FirstOrDefault(CanReceive);
     }
 
     private bool CanReceive(Candidate candidate) =>
@@ -96,7 +98,7 @@ internal sealed class RebalancePlanner
         if (result.Move is { } move)
         {
             AddMove(move.Shard, donor, move.Target.Id);
-            remainingDonors.Add(donor);
+            workersByLoad.Add(donor);
         }
         else if (result.IsThrottled)
         {
@@ -129,8 +131,8 @@ internal sealed class RebalancePlanner
         var reason = MessageCode.PlanManyReplicas.With(donor.Id, donor.ReplicaCount);
 
         // The move changes the target's load, so the target must be out of the sorted set meanwhile.
-        remainingDonors.Remove(target);
+        workersByLoad.Remove(target);
         planning.AddMove(shard, MoveKind.Rebalance, donor.Id, target, reason);
-        remainingDonors.Add(target);
+        workersByLoad.Add(target);
     }
 }

@@ -17,6 +17,7 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// <item>be furthest below its share of the collection.</item>
 /// </list>
 /// </summary>
+/// <remarks>The other parts of this class are <c>Neighbours</c>, <c>Search</c> and <c>EarlierLevels</c>.</remarks>
 /// <param name="planning">The plan.</param>
 /// <param name="shard">The shard.</param>
 /// <param name="kind">The kind of move.</param>
@@ -27,66 +28,65 @@ internal sealed partial class TargetChoice(
 {
     private readonly PlacementSnapshot snapshot = planning.Snapshot;
 
-    public MoveSearchResult Choose() =>
-        snapshot.FeatureLevel >= FeatureLevels.RepairsFirst ? ChooseBySpread() : ChooseFirstFree();
+    // What the steps so far have achieved. A later step may switch only to a worker that meets it too.
+    private readonly record struct Standard((int InZone, int InRack) MaxNeighbours, bool MustBeReliable);
 
-    private MoveSearchResult ChooseBySpread()
+    public MoveSearchResult Choose() =>
+        snapshot.FeatureLevel >= FeatureLevels.RepairsFirst ? ChooseInFourSteps() : ChooseAtEarlierLevels();
+
+    private MoveSearchResult ChooseInFourSteps()
     {
-        // 1. Find a worker with the fewest neighbours. Steps 2 to 4 choose among the workers with equally few.
-        if (FindBestSpread() is not { } bestSpread)
+        // 1. Fewest neighbours.
+        if (FindWithFewestNeighbours() is not { } target)
         {
             return MoveSearchResult.None;
         }
 
-        var neighbours = CountNeighbours(bestSpread);
-
-        // 2. Prefer a reliable worker. If there is one, steps 3 and 4 accept only reliable workers.
-        var preferred = PreferReliable(bestSpread, neighbours);
-        var needsReliable = IsReliable(preferred);
-        bool IsAcceptable(Candidate other) => IsFreeAndAsGood(other, neighbours, needsReliable);
-
-        // 3. Find a free worker.
-        var free = IsFree(preferred) ? preferred : Find(IsAcceptable, GetSeparationToMatch(neighbours));
-        if (free is null)
+        // 2. Reliable, if such a worker has equally few neighbours.
+        var neighbours = CountSettledNeighbours(target);
+        if (!IsReliable(target))
         {
-            return WaitOrAcceptWorseSpread(busyTarget: preferred);
+            target = FindAllowed(new Standard(neighbours, MustBeReliable: true)) ?? target;
         }
 
-        // 4. Prefer the worker furthest below its share, and then the one with the fewest replicas for its size.
-        var target = planning.SpreadsCollections ? PreferLowestExcess(free, needsReliable, IsAcceptable) : free;
+        // 3. Free.
+        var standard = new Standard(neighbours, MustBeReliable: IsReliable(target));
+        if (!IsFree(target))
+        {
+            if (FindFree(standard) is not { } free)
+            {
+                return WaitOrAcceptMoreNeighbours(busyTarget: target);
+            }
+
+            target = free;
+        }
+
+        // 4. Furthest below its share.
+        if (planning.SpreadsCollections)
+        {
+            target = FindFurthestBelowShare(target, standard);
+        }
+
         return MoveSearchResult.Found(shard, target);
     }
 
-    private Candidate PreferReliable(Candidate target, (int InZone, int InRack) neighbours) =>
-        IsReliable(target) ? target : FindReliable(neighbours) ?? target;
+    private bool IsReliable(Candidate candidate) => !FailedStartDecider.ShouldAvoid(snapshot, candidate.Worker)
+        && !planning.Context.InFlight.IsSlowTarget(candidate.Id)
+        && !HasJustChanged(snapshot, candidate.Worker);
 
-    private Candidate? FindReliable((int InZone, int InRack) neighbours) => Find(
-        other => IsReliable(other) && HasAtMostNeighbours(other, neighbours) && IsAllowed(other),
-        GetSeparationToMatch(neighbours));
+    private Candidate? FindAllowed(Standard standard) =>
+        FindWithAtMost(standard.MaxNeighbours, other => Meets(other, standard) && IsAllowed(other));
 
-    private bool IsFreeAndAsGood(Candidate candidate, (int InZone, int InRack) neighbours, bool needsReliable)
-    {
-        // Skip a busy worker early, before IsFree asks all the deciders.
-        if (planning.IsAtMoveLimit(shard, kind, sourceId, candidate.Worker))
-        {
-            return false;
-        }
+    private Candidate? FindFree(Standard standard) =>
+        FindWithAtMost(standard.MaxNeighbours, other => IsFreeAndMeets(other, standard));
 
-        if (needsReliable && !IsReliable(candidate))
-        {
-            return false;
-        }
-
-        return HasAtMostNeighbours(candidate, neighbours) && IsFree(candidate);
-    }
-
-    // If all targets with the best spread are busy, the move normally waits. But a shard that lacks a replica does not
-    // wait for a slow worker, because a missing replica is worse than a crowded zone.
-    private MoveSearchResult WaitOrAcceptWorseSpread(Candidate busyTarget)
+    // The move normally waits for the busy target. But a shard that lacks a replica does not wait for a slow worker,
+    // because a missing replica is worse than a crowded zone.
+    private MoveSearchResult WaitOrAcceptMoreNeighbours(Candidate busyTarget)
     {
         var isReplicaMissing = kind is MoveKind.Repair or MoveKind.FillUp;
-        var acceptsWorseSpread = isReplicaMissing && planning.Context.InFlight.IsSlowTarget(busyTarget.Id);
-        if (acceptsWorseSpread && Find(other => IsReliable(other) && IsFree(other)) is { } target)
+        var acceptsMoreNeighbours = isReplicaMissing && planning.Context.InFlight.IsSlowTarget(busyTarget.Id);
+        if (acceptsMoreNeighbours && Find(other => IsReliable(other) && IsFree(other)) is { } target)
         {
             return MoveSearchResult.Found(shard, target);
         }
@@ -94,21 +94,36 @@ internal sealed partial class TargetChoice(
         return MoveSearchResult.Throttled;
     }
 
-    private Candidate PreferLowestExcess(Candidate target, bool needsReliable, Func<Candidate, bool> isAcceptable)
+    private Candidate FindFurthestBelowShare(Candidate target, Standard standard)
     {
         // With equal capacities, a reliable worker that holds nothing of the collection needs no further search.
         var spread = planning.Health.GetSpread(shard.Collection);
-        if (needsReliable && spread.GetCount(target.Id) == 0 && planning.GetPool(shard).HasUniformCapacity)
+        if (standard.MustBeReliable && spread.GetCount(target.Id) == 0 && planning.GetPool(shard).HasUniformCapacity)
         {
             return target;
         }
 
-        (int Excess, UInt128 Load) GetRank(Candidate other) => (spread.GetExcess(other.Id), other.RelativeLoad);
-
-        return planning.Targets.Improve(shard, sourceId, target, GetRank, isAcceptable);
+        return planning.Targets.FindBestRanked(
+            shard,
+            sourceId,
+            target,
+            getRank: other => (spread.GetExcess(other.Id), other.RelativeLoad),
+            isAcceptable: other => IsFreeAndMeets(other, standard));
     }
 
-    private bool IsReliable(Candidate candidate) => !FailedStartDecider.ShouldAvoid(snapshot, candidate.Worker)
-        && !planning.Context.InFlight.IsSlowTarget(candidate.Id)
-        && !HasJustChanged(snapshot, candidate.Worker);
+    // The first test only saves work: it skips a busy worker before IsFree asks all the deciders.
+    private bool IsFreeAndMeets(Candidate candidate, Standard standard) =>
+        !planning.IsAtAnyMoveLimit(shard, kind, sourceId, candidate.Worker)
+        && Meets(candidate, standard)
+        && IsFree(candidate);
+
+    private bool Meets(Candidate candidate, Standard standard)
+    {
+        if (standard.MustBeReliable && !IsReliable(candidate))
+        {
+            return false;
+        }
+
+        return HasAtMostNeighbours(candidate, standard.MaxNeighbours);
+    }
 }

@@ -4,55 +4,111 @@ using Vectron.PlacementDriver.Domain.Shards;
 
 namespace Vectron.PlacementDriver.Domain.Scheduling;
 
-/// <summary>Finds target workers for the moves of one plan, and limits the cost of searching.</summary>
+/// <summary>
+/// Searches a shard's <see cref="CandidatePool"/> for the target of a move. All searches of one plan share a limit on
+/// their cost.
+/// </summary>
 internal sealed class TargetSearch(MovePlanning planning)
 {
     private readonly TargetSearchLimiter limiter = new(planning);
 
-    /// <summary>Searches all workers, and returns the best worker that is acceptable; null if there is none.</summary>
-    /// <param name="isAcceptableCounted">The caller's predicate, wrapped so that each call counts as work.</param>
-    public delegate Candidate? FullSearch(Func<Candidate, bool> isAcceptableCounted);
-
     /// <summary>
-    /// Finds the best worker for a replica; null if there is none. Two cheap checks come first, and the caller's full
-    /// search runs only if both pass.
+    /// Finds the acceptable worker that is farthest from the shard's other replicas, and among those the least loaded;
+    /// null if there is none.
     /// </summary>
     /// <param name="shard">The shard.</param>
     /// <param name="kind">The kind of move.</param>
     /// <param name="sourceId">The worker whose replica leaves; 0 for none.</param>
     /// <param name="neighbourLimit">
-    /// The search is skipped if no location has fewer neighbours than this; null for no limit. Neighbours are the
-    /// shard's other replicas in the same zone or rack. The caller's predicate must apply the limit to each worker.
+    /// The limit that <paramref name="isAcceptable"/> applies, if any. Here it only serves to skip a hopeless search.
     /// </param>
+    /// <param name="minSeparation">How far the worker must at least be from the other replicas.</param>
     /// <param name="isAcceptable">Whether a worker is acceptable.</param>
-    /// <param name="search">The full search.</param>
     public Candidate? Find(
         Shard shard,
         MoveKind kind,
         ulong sourceId,
         (int InZone, int InRack)? neighbourLimit,
-        Func<Candidate, bool> isAcceptable,
-        FullSearch search)
+        Separation minSeparation,
+        Func<Candidate, bool> isAcceptable)
     {
-        var eligibleWorkers = planning.Health.GetMatchingWorkers(shard).GetMoveTargets(kind);
-        if (!eligibleWorkers.HasLocationBelowNeighbourLimit(planning.Snapshot, shard, sourceId, neighbourLimit))
+        if (!IsWorthSearching(shard, kind, sourceId, neighbourLimit, isAcceptable))
         {
             return null;
         }
 
-        if (!limiter.IsWorthSearching(shard, eligibleWorkers, isAcceptable))
-        {
-            return null;
-        }
-
-        return search(candidate => limiter.AskAndCountWork(candidate, isAcceptable));
+        var pool = planning.GetPool(shard);
+        var others = GetOtherReplicaLocations(shard, sourceId);
+        return pool.FindMoveTarget(others, minSeparation, donor: null, WithWorkCounted(isAcceptable));
     }
 
-    /// <summary>
-    /// Returns the locations of the shard's replicas, except the source replica. The pool takes a location in the form
-    /// of a <see cref="Candidate"/>, of which only the rack and its zone count.
-    /// </summary>
-    public List<Candidate> GetOtherReplicaLocations(Shard shard, ulong sourceId)
+    /// <summary>Like <see cref="Find"/>, but the target must be as far from the other replicas as the donor.</summary>
+    /// <param name="shard">The shard.</param>
+    /// <param name="donor">The worker whose replica leaves.</param>
+    /// <param name="mustBeLighter">Whether the move must even out the loads of donor and target.</param>
+    /// <param name="isAcceptable">Whether a worker is acceptable.</param>
+    public Candidate? FindLeastLoaded(
+        Shard shard, Candidate donor, bool mustBeLighter, Func<Candidate, bool> isAcceptable)
+    {
+        if (!IsWorthSearching(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, isAcceptable))
+        {
+            return null;
+        }
+
+        var pool = planning.GetPool(shard);
+        var others = GetOtherReplicaLocations(shard, donor.Id);
+
+        // If the donor's zone has no candidates, the pool cannot tell how well the donor is separated. A target
+        // with a zone to itself is then required, because it cannot be worse.
+        var donorRack = pool.FindCandidateAtLocationOf(donor.Worker)?.Rack;
+        var minSeparation = donorRack is null ? Separation.Zone : GetSeparation(donorRack, others);
+        return mustBeLighter
+            ? pool.FindMoveTarget(others, minSeparation, donor, WithWorkCounted(isAcceptable))
+            : pool.FindMoveTarget(others, minSeparation, donor: null, WithWorkCounted(isAcceptable));
+    }
+
+    /// <summary>Finds the acceptable worker with the lowest rank. The target so far stays if none is lower.</summary>
+    public Candidate FindBestRanked<TRank>(
+        Shard shard,
+        ulong sourceId,
+        Candidate targetSoFar,
+        Func<Candidate, TRank> getRank,
+        Func<Candidate, bool> isAcceptable)
+        where TRank : IComparable<TRank>
+    {
+        var others = GetOtherReplicaLocations(shard, sourceId);
+        var best = targetSoFar;
+        var bestRank = getRank(targetSoFar);
+
+        // A large pool offers only a few workers from each zone. If the target has a zone to itself, the sample
+        // can skip the zones of the other replicas.
+        var hasOwnZone = others.TrueForAll(other => other.Rack.Zone != targetSoFar.Rack.Zone);
+        foreach (var candidate in planning.GetPool(shard).Sample(others, skipsTheirZones: hasOwnZone))
+        {
+            var rank = getRank(candidate);
+            if (rank.CompareTo(bestRank) < 0 && isAcceptable(candidate))
+            {
+                (best, bestRank) = (candidate, rank);
+            }
+        }
+
+        return best;
+    }
+
+    private bool IsWorthSearching(
+        Shard shard,
+        MoveKind kind,
+        ulong sourceId,
+        (int InZone, int InRack)? neighbourLimit,
+        Func<Candidate, bool> isAcceptable)
+    {
+        var eligibleWorkers = planning.Health.GetMatchingWorkers(shard).GetMoveTargets(kind);
+        return eligibleWorkers.HasLocationBelowNeighbourLimit(planning.Snapshot, shard, sourceId, neighbourLimit)
+            && limiter.IsWorthSearching(shard, eligibleWorkers, isAcceptable);
+    }
+
+    // Returns a Candidate for each replica except the source. The pool reads only its rack and zone.
+    private List<Candidate> GetOtherReplicaLocations(Shard shard, ulong sourceId)
     {
         var others = new List<Candidate>(shard.Replicas.Length);
         foreach (var id in shard.Replicas)
@@ -72,58 +128,8 @@ internal sealed class TargetSearch(MovePlanning planning)
         return others;
     }
 
-    /// <summary>Looks for an acceptable worker with a lower, and so better, rank than a given target.</summary>
-    /// <returns>The worker with the lowest rank; the given target if none is better.</returns>
-    public Candidate Improve<TRank>(
-        Shard shard,
-        ulong sourceId,
-        Candidate target,
-        Func<Candidate, TRank> getRank,
-        Func<Candidate, bool> isAcceptable)
-        where TRank : IComparable<TRank>
-    {
-        var others = GetOtherReplicaLocations(shard, sourceId);
-        var best = target;
-        var bestRank = getRank(target);
-
-        // A large pool offers only a few workers from each zone. If the target has a zone to itself, the sample
-        // can skip the zones of the other replicas.
-        var hasOwnZone = others.TrueForAll(other => other.Rack.Zone != target.Rack.Zone);
-        foreach (var candidate in planning.GetPool(shard).Sample(others, skipsTheirZones: hasOwnZone))
-        {
-            var rank = getRank(candidate);
-            if (rank.CompareTo(bestRank) < 0 && isAcceptable(candidate))
-            {
-                (best, bestRank) = (candidate, rank);
-            }
-        }
-
-        return best;
-    }
-
-    /// <summary>Finds the least loaded acceptable worker that spreads a shard at least as well as the donor does.</summary>
-    /// <param name="shard">The shard.</param>
-    /// <param name="donor">The worker whose replica leaves.</param>
-    /// <param name="mustBeLighter">Whether the move must even out the loads of donor and target.</param>
-    /// <param name="isAcceptable">Whether a worker is acceptable.</param>
-    public Candidate? FindForBalancing(
-        Shard shard, Candidate donor, bool mustBeLighter, Func<Candidate, bool> isAcceptable)
-    {
-        return Find(shard, MoveKind.Rebalance, donor.Id, neighbourLimit: null, isAcceptable, SearchPool);
-
-        Candidate? SearchPool(Func<Candidate, bool> isAcceptableCounted)
-        {
-            var pool = planning.GetPool(shard);
-            var others = GetOtherReplicaLocations(shard, donor.Id);
-
-            // If the donor's zone has no candidates, the pool cannot tell how well the donor is separated. A target
-            // with a zone to itself is then required, because it cannot make the spread worse.
-            var donorRack = pool.FindCandidateAtLocationOf(donor.Worker)?.Rack;
-            var minSeparation = donorRack is null ? Separation.Zone : GetSeparation(donorRack, others);
-            var donorToCompareWith = mustBeLighter ? donor : null;
-            return pool.FindMoveTarget(others, minSeparation, donorToCompareWith, isAcceptableCounted);
-        }
-    }
+    private Func<Candidate, bool> WithWorkCounted(Func<Candidate, bool> isAcceptable) =>
+        candidate => limiter.AskAndCountWork(candidate, isAcceptable);
 
     // Returns the largest unit that a replica in this rack has to itself: its zone, its rack, or only its worker.
     private static Separation GetSeparation(Rack rack, List<Candidate> others)

@@ -14,21 +14,21 @@ namespace Vectron.PlacementDriver.Domain.Scheduling;
 /// </remarks>
 internal sealed partial class TargetChoice
 {
-    private MoveSearchResult ChooseFirstFree()
+    private MoveSearchResult ChooseAtEarlierLevels()
     {
-        var anyWorker = FindFree(filter: _ => true);
+        var anyWorker = FindFirstFree(filter: _ => true);
         if (anyWorker.Move is not { } move || IsReliable(move.Target))
         {
             return anyWorker;
         }
 
-        var neighbours = CountNeighbours(move.Target);
-        var reliableWorker = FindFree(other => IsReliable(other) && HasAtMostNeighbours(other, neighbours));
+        var neighbours = CountSettledNeighbours(move.Target);
+        var reliableWorker = FindFirstFree(other => IsReliable(other) && HasAtMostNeighbours(other, neighbours));
         return reliableWorker.IsNone ? anyWorker : reliableWorker;
     }
 
     // Finds the best free worker that passes the filter. The result is throttled if there are only busy ones.
-    private MoveSearchResult FindFree(Func<Candidate, bool> filter)
+    private MoveSearchResult FindFirstFree(Func<Candidate, bool> filter)
     {
         var isAnyBusy = false;
         var free = Find(candidate =>

@@ -1,0 +1,67 @@
+using Vectron.PlacementDriver.Domain.Placement;
+using Vectron.PlacementDriver.Domain.Workers;
+
+namespace Vectron.PlacementDriver.Domain.Scheduling;
+
+// Compares targets by their neighbours: the shard's other replicas in their zone or rack. The zone counts first.
+//
+// A worker that has just changed its location still counts at the former one, which is called settled. But Find goes
+// by the locations that the workers report. The two differ only after such a change.
+internal sealed partial class TargetChoice
+{
+    private readonly bool hasReplicaOnChangedWorker =
+        shard.Replicas.Any(id => id != sourceId && HasJustChanged(planning.Snapshot, planning.Snapshot.FindWorker(id)));
+
+    private Candidate? FindWithFewestNeighbours()
+    {
+        var target = Find(IsAllowed);
+        if (target is null)
+        {
+            return null;
+        }
+
+        while (FindWithFewerSettledNeighbours(target) is { } better)
+        {
+            target = better;
+        }
+
+        return target;
+    }
+
+    private Candidate? FindWithFewerSettledNeighbours(Candidate target)
+    {
+        var mayLocationsDiffer = hasReplicaOnChangedWorker || HasJustChanged(snapshot, target.Worker);
+        if (!mayLocationsDiffer)
+        {
+            return null;
+        }
+
+        var neighbours = CountSettledNeighbours(target);
+        if (neighbours is (InZone: 0, InRack: 0))
+        {
+            return null;
+        }
+
+        return Find(other => CountSettledNeighbours(other).CompareTo(neighbours) < 0 && IsAllowed(other));
+    }
+
+    // A faster Find, for a predicate that rejects every worker with more than these neighbours.
+    private Candidate? FindWithAtMost((int InZone, int InRack) neighbours, Func<Candidate, bool> isAcceptable)
+    {
+        // After a change, a zone that is occupied by reported locations may be empty by settled ones.
+        var maySkipOccupiedZones = !hasReplicaOnChangedWorker && neighbours is (InZone: 0, InRack: 0);
+        return Find(isAcceptable, maySkipOccupiedZones ? Separation.Zone : Separation.Worker);
+    }
+
+    private bool HasAtMostNeighbours(Candidate candidate, (int InZone, int InRack) neighbours) =>
+        CountSettledNeighbours(candidate).CompareTo(neighbours) <= 0;
+
+    private (int InZone, int InRack) CountSettledNeighbours(Candidate candidate)
+    {
+        var location = WorkerChange.GetSettledLocation(snapshot, candidate.Worker);
+
+        // If no replica's worker has changed, the reported locations are the settled ones.
+        return Topology.CountNeighbours(
+            snapshot, shard, location, sourceId, usesSettledLocations: hasReplicaOnChangedWorker);
+    }
+}
