@@ -96,7 +96,8 @@ public sealed class LowerFactorCommandTests
 
         // The hurried wait gives up if a slow machine delays the heartbeats, so it is repeated.
         var following = Eventually.ResultAsync(
-            () => scrub.FollowAsync(_ => { }, CancellationToken.None), result => result.Code == ExitCode.Done);
+            () => scrub.RescrubUntilRemovedAsync(_ => { }, CancellationToken.None),
+            result => result.Code == ExitCode.Done);
         await Eventually.ResultAsync(() => PassHeartbeatAsync(writes: 0), _ => following.IsCompleted);
 
         await following;

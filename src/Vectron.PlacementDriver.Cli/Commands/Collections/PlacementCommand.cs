@@ -166,7 +166,7 @@ internal static class PlacementCommand
         if (session.Get(Wait))
         {
             return await removalScrub.ScrubUntilRemovedAsync(
-                waitFor: removals => ChangeWaiter.WaitForCompletionAsync(session, removals, cancellationToken),
+                runPoll: removals => ChangeWaiter.WaitForCompletionAsync(session, removals, cancellationToken),
                 cancellationToken);
         }
 

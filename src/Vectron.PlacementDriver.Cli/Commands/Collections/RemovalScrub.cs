@@ -14,7 +14,8 @@ namespace Vectron.PlacementDriver.Cli.Commands.Collections;
 /// </summary>
 /// <remarks>
 /// <c>placement set</c> changes the rules and then calls <see cref="ScrubOnceAsync"/>, or with <c>--wait</c>
-/// <see cref="ScrubUntilRemovedAsync"/>. A scrub stops early if one of its searches may have crashed a worker. No
+/// <see cref="ScrubUntilRemovedAsync"/>, whose wait is <see cref="RescrubUntilRemovedAsync"/>. Every scrub adds its
+/// results to this object. A scrub that may have crashed a worker stops early and sets <see cref="StopReason"/>. No
 /// further scrub runs after that, because it could crash a second worker.
 /// </remarks>
 internal sealed class RemovalScrub(
@@ -31,6 +32,9 @@ internal sealed class RemovalScrub(
     private readonly Scrubber scrubber = new(client, options, time);
     private readonly List<string> warnings = [];
     private readonly List<CopyResult> problems = [];
+
+    /// <summary>Runs the <c>Poll</c> of a change with a progress display and a time limit.</summary>
+    public delegate Task<(ExitCode Code, string Message)> PollRunner(ChangeCommand.Result change);
 
     /// <summary>A sentence about the first scrub; null if none was needed.</summary>
     public string? Summary { get; private set; }
@@ -65,7 +69,7 @@ internal sealed class RemovalScrub(
     {
         try
         {
-            StopReason = await RunFirstScrubAsync(cancellationToken);
+            await RunFirstScrubAsync(cancellationToken);
             await WarnAboutWaitingRemovalsAsync(cancellationToken);
         }
         catch (PlacementDriverException failure) when (failure.StatusCode == StatusCode.Unimplemented)
@@ -81,27 +85,16 @@ internal sealed class RemovalScrub(
     }
 
     /// <summary>Scrubs the shards with surplus replicas, and keeps doing so until those replicas are gone.</summary>
-    /// <param name="waitFor">Runs a change's poll with a progress display and a time limit.</param>
-    /// <param name="cancellationToken">Stops the scrub.</param>
     /// <returns>Done if the surplus replicas are gone, and no scrub stopped early.</returns>
-    public async Task<ExitCode> ScrubUntilRemovedAsync(
-        Func<ChangeCommand.Result, Task<(ExitCode Code, string Message)>> waitFor, CancellationToken cancellationToken)
+    public async Task<ExitCode> ScrubUntilRemovedAsync(PollRunner runPoll, CancellationToken cancellationToken)
     {
-        var removals = new ChangeCommand.Result("the rules are set", ProgressLabel: "shards with surplus replicas")
-        {
-            Poll = FollowAsync,
-        };
         var code = ExitCode.No;
         try
         {
-            StopReason = await RunFirstScrubAsync(cancellationToken);
+            await RunFirstScrubAsync(cancellationToken);
             if (!MayHaveCrashedWorker)
             {
-                (code, var message) = await waitFor(removals);
-                if (code != ExitCode.Done)
-                {
-                    warnings.Add(message);
-                }
+                code = await RescrubWithTimeLimitAsync(runPoll);
             }
 
             await WarnAboutWaitingRemovalsAsync(cancellationToken);
@@ -111,11 +104,27 @@ internal sealed class RemovalScrub(
             WarnAboutFailedCall(failure);
         }
 
+        // The first scrub or any later one may have stopped early.
         return MayHaveCrashedWorker ? ExitCode.No : code;
     }
 
-    /// <summary>Waits until the surplus replicas are gone, and repeats the scrubs that expire meanwhile.</summary>
-    public async Task<(ExitCode Code, string Message)> FollowAsync(
+    private async Task<ExitCode> RescrubWithTimeLimitAsync(PollRunner runPoll)
+    {
+        var change = new ChangeCommand.Result("the rules are set", ProgressLabel: "shards with surplus replicas")
+        {
+            Poll = RescrubUntilRemovedAsync,
+        };
+        var (code, message) = await runPoll(change);
+        if (code != ExitCode.Done)
+        {
+            warnings.Add(message);
+        }
+
+        return code;
+    }
+
+    /// <summary>Repeats expired scrubs until the surplus replicas are gone, or their removal is stuck.</summary>
+    public async Task<(ExitCode Code, string Message)> RescrubUntilRemovedAsync(
         Action<int> reportRemaining, CancellationToken cancellationToken)
     {
         var blockedRounds = 0;
@@ -135,20 +144,20 @@ internal sealed class RemovalScrub(
                 return (ExitCode.No, "the rules are set, but the removals cannot go on now");
             }
 
-            StopReason = await RepeatDueScrubsAsync(shards, cancellationToken);
+            // If this scrub stops early, the next round still looks whether the replicas are gone before it gives up.
+            await RepeatDueScrubsAsync(shards, cancellationToken);
             await Task.Delay(RoundPause, time, cancellationToken);
         }
     }
 
     private static bool IsRemovalBlocked(ShardCopies shard) => shard.RemovalObstacle.Length > 0;
 
-    // Returns why the scrub stopped early; null if it did not.
-    private async Task<string?> RunFirstScrubAsync(CancellationToken cancellationToken)
+    private async Task RunFirstScrubAsync(CancellationToken cancellationToken)
     {
         var shards = (await ListSurplusAsync(cancellationToken)).Where(NeedsFirstScrub).ToImmutableArray();
         if (shards.IsEmpty)
         {
-            return null;
+            return;
         }
 
         var report = await scrubber.RunWithProgressAsync(shards, cancellationToken);
@@ -164,7 +173,7 @@ internal sealed class RemovalScrub(
             warnings.Add($"the driver could not record the scrub: {report.RecordFailure}");
         }
 
-        return report.StopReason;
+        StopReason = report.StopReason;
     }
 
     private static bool NeedsFirstScrub(ShardCopies shard)
@@ -180,21 +189,19 @@ internal sealed class RemovalScrub(
         return !shard.KnownComplete || IsRemovalBlocked(shard);
     }
 
-    // Returns why the scrub stopped early; null if it did not.
-    private async Task<string?> RepeatDueScrubsAsync(
-        ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken)
+    private async Task RepeatDueScrubsAsync(ImmutableArray<ShardCopies> shards, CancellationToken cancellationToken)
     {
         var dueShards = shards.Where(shard => shard.SurplusCheck == SurplusCheck.Due).ToImmutableArray();
         if (dueShards.IsEmpty)
         {
-            return null;
+            return;
         }
 
         var report = await scrubber.RunAsync(dueShards, reportRemaining: _ => { }, cancellationToken);
 
         // Unchecked copies are expected here, because each removal makes copies unreadable for a moment.
         problems.AddRange(report.GetProblems().Where(copy => copy.Status != CopyStatus.Unchecked));
-        return report.StopReason;
+        StopReason = report.StopReason;
     }
 
     private async Task WarnAboutWaitingRemovalsAsync(CancellationToken cancellationToken)

@@ -94,16 +94,16 @@ internal static class MaintenanceCommand
         Session session, DryRunRequest change, CancellationToken cancellationToken)
     {
         var request = change.SetMaintenance;
-        var waiter = new MaintenanceWaiter(session.Admin, request.WorkerId, TimeProvider.System);
         return request.UntilUnixMs == EndNowUnixMs
-            ? EndAsync(session, request, waiter, cancellationToken)
-            : StartAsync(session, request, waiter, cancellationToken);
+            ? EndAsync(session, request, cancellationToken)
+            : StartAsync(session, request, cancellationToken);
     }
 
     private static async Task<ChangeCommand.Result> EndAsync(
-        Session session, SetMaintenanceRequest request, MaintenanceWaiter waiter, CancellationToken cancellationToken)
+        Session session, SetMaintenanceRequest request, CancellationToken cancellationToken)
     {
         await session.Admin.SetMaintenanceAsync(request, null, cancellationToken);
+        var waiter = new MaintenanceEndWaiter(session.Admin, request.WorkerId, TimeProvider.System);
         return new ChangeCommand.Result(
             Message: $"worker {request.WorkerId} is no longer in maintenance",
             ProgressLabel: $"copies on worker {request.WorkerId} that are not serving yet")
@@ -113,8 +113,10 @@ internal static class MaintenanceCommand
     }
 
     private static async Task<ChangeCommand.Result> StartAsync(
-        Session session, SetMaintenanceRequest request, MaintenanceWaiter waiter, CancellationToken cancellationToken)
+        Session session, SetMaintenanceRequest request, CancellationToken cancellationToken)
     {
+        var waiter = new MaintenanceWaiter(session.Admin, request.WorkerId, TimeProvider.System);
+
         // With --wait, the operator asks whether the worker may stop. If it must not, no maintenance begins.
         if (session.Get(ChangeWaiter.WaitOption))
         {

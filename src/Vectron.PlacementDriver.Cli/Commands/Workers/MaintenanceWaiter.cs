@@ -1,15 +1,11 @@
 using Vectron.PlacementDriver.Cli.Output;
-using Vectron.PlacementDriver.Cli.Scrubbing;
 using Vectron.PlacementDriver.Client;
 using Vectron.PlacementDriver.Protocol.Admin.V1;
 using Vectron.PlacementDriver.Shared;
 
 namespace Vectron.PlacementDriver.Cli.Commands.Workers;
 
-/// <summary>
-/// Implements <c>--wait</c> for a planned restart. Before the restart, it waits until the worker may stop. After the
-/// restart, it waits until the worker serves again.
-/// </summary>
+/// <summary>Implements <c>--wait</c> before a planned restart: waits until the worker may stop.</summary>
 internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string workerId, TimeProvider time)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
@@ -21,13 +17,13 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
     public async Task<string?> FindReasonNotToStopAsync(CancellationToken cancellationToken)
     {
         var stopImpact = await ForecastStopAsync(cancellationToken);
-        if (FindLastingObstacle(stopImpact) is not { } obstacle)
+        if (FindObstacle(stopImpact) is not { IsLasting: true } obstacle)
         {
             return null;
         }
 
-        return $"do not stop worker {workerId}: {obstacle}. Nothing was changed. Run 'vectron-pd can-stop {workerId}' "
-            + "for details, or omit --wait to start the maintenance anyway";
+        return $"do not stop worker {workerId}: {obstacle.Text}. Nothing was changed. "
+            + $"Run 'vectron-pd can-stop {workerId}' for details, or omit --wait to start the maintenance anyway";
     }
 
     /// <summary>
@@ -79,51 +75,11 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
         }
     }
 
-    /// <summary>Waits until the worker has sent a heartbeat since its maintenance ended, and takes part in all its groups.</summary>
-    /// <param name="reportProgress">Receives the number of copies that are not serving yet.</param>
-    /// <param name="cancellationToken">Cancels the wait.</param>
-    public async Task<(ExitCode Code, string Message)> WaitUntilServingAsync(
-        Action<int> reportProgress, CancellationToken cancellationToken)
-    {
-        while (true)
-        {
-            var request = new DescribeCopiesRequest { WorkerId = workerId };
-            var listing = await CopyListing.ReadAsync(admin, request, cancellationToken);
-            CopyDescription[] copies = [.. listing.GetCopiesOnWorker(workerId)];
-            var remaining = copies.Count(copy => !IsServing(copy));
-            reportProgress(remaining);
-            if (remaining == 0)
-            {
-                var isOldDriver = copies.Any(copy => !copy.HasTakesPart);
-                var caveat = isOldDriver
-                    ? "; this version of the driver does not say whether it has finished opening them"
-                    : "";
-                return (ExitCode.Done, $"worker {workerId} is no longer in maintenance, and runs its shards{caveat}");
-            }
-
-            await Task.Delay(PollInterval, time, cancellationToken);
-        }
-    }
-
-    private static bool IsServing(CopyDescription copy)
-    {
-        // MayBeStopped is set during the maintenance, and until the worker's first heartbeat after it.
-        if (copy.MayBeStopped || copy.Obstacle.Length > 0)
-        {
-            return false;
-        }
-
-        // TakesPart says that the replica runs and knows its leader. Older drivers do not send that field.
-        var isOldDriver = !copy.HasTakesPart;
-        return copy.TakesPart || isOldDriver;
-    }
-
     private (ExitCode Code, string Message) DecideWhetherToStop(CanStopResponse stopImpact, long untilUnixMs)
     {
-        var obstacle = FindLastingObstacle(stopImpact) ?? FindTransientObstacle(stopImpact);
-        if (obstacle is not null)
+        if (FindObstacle(stopImpact) is { } obstacle)
         {
-            return (ExitCode.No, $"do not stop worker {workerId}: {obstacle}. {HowToEnd}");
+            return (ExitCode.No, $"do not stop worker {workerId}: {obstacle.Text}. {HowToEnd}");
         }
 
         var message = $"worker {workerId} may stop: gateways no longer call it, "
@@ -131,50 +87,40 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
         return (ExitCode.Done, message);
     }
 
-    // Finds an obstacle that a short wait is not expected to remove.
-    private static string? FindLastingObstacle(CanStopResponse stopImpact)
+    private static StopObstacle? FindObstacle(CanStopResponse stopImpact)
     {
+        // Despite its name, LosingQuorum also lists the shards that would lose their last complete copy.
+        var endangeredShardIds = stopImpact.LosingQuorum;
         if (stopImpact.ShardsLosingQuorum > 0)
         {
             var shards = Plural.Of(stopImpact.ShardsLosingQuorum, "shard");
-            return $"{shards} would have no majority, such as shard {stopImpact.LosingQuorum[0]}";
+            return new($"{shards} would have no majority, such as shard {endangeredShardIds[0]}", IsLasting: true);
         }
 
         if (!stopImpact.CanStop)
         {
-            // No majority is at risk, so the driver refuses because shards would lose their last complete copy. It
-            // lists those shards in LosingQuorum too.
-            return $"it holds the last complete copy of shard {stopImpact.LosingQuorum[0]}";
+            return new($"it holds the last complete copy of shard {endangeredShardIds[0]}", IsLasting: true);
         }
 
-        // ConflictingWorkerIds lists only workers whose maintenance has not been ended.
-        var dependsOnWorkerInMaintenance = stopImpact.ConflictingWorkerIds.Count > 0;
-        if (dependsOnWorkerInMaintenance)
+        // The driver counts another worker as in maintenance until its first heartbeat after the maintenance. But it
+        // names that worker only until the maintenance is ended. So a worker that it does not name will be back soon.
+        var dependentShards = Plural.Of(stopImpact.ShardsLosingQuorumWithMaintenance, "shard");
+        var noMajority = $"{dependentShards} would have no majority";
+        if (stopImpact.ConflictingWorkerIds is [var namedWorkerId, ..])
         {
-            var shards = Plural.Of(stopImpact.ShardsLosingQuorumWithMaintenance, "shard");
-            var otherWorkerId = stopImpact.ConflictingWorkerIds[0];
-            return $"{shards} would have no majority, because worker {otherWorkerId} is in maintenance";
+            return new($"{noMajority}, because worker {namedWorkerId} is in maintenance", IsLasting: true);
         }
 
-        return null;
-    }
-
-    // Assumes that there is no lasting obstacle. These obstacles usually pass, so they count only after the wait.
-    private static string? FindTransientObstacle(CanStopResponse stopImpact)
-    {
-        // The other worker's maintenance has ended, or the obstacle would be lasting. But the driver counts that
-        // worker as in maintenance until its next heartbeat.
-        var dependsOnWorkerNotYetBack = stopImpact.ShardsLosingQuorumWithMaintenance > 0;
-        if (dependsOnWorkerNotYetBack)
+        if (stopImpact.ShardsLosingQuorumWithMaintenance > 0)
         {
-            return $"{Plural.Of(stopImpact.ShardsLosingQuorumWithMaintenance, "shard")} would have no majority, "
-                + "because another worker is in maintenance too";
+            return new($"{noMajority}, because another worker is in maintenance too", IsLasting: false);
         }
 
         if (stopImpact.ShardsRouted > 0)
         {
-            return $"it is still in the routes of {Plural.Of(stopImpact.ShardsRouted, "shard")} "
-                + "with no other complete, serving replica";
+            var shards = Plural.Of(stopImpact.ShardsRouted, "shard");
+            return new(
+                $"it is still in the routes of {shards} with no other complete, serving replica", IsLasting: false);
         }
 
         return null;
@@ -182,4 +128,7 @@ internal sealed class MaintenanceWaiter(PlacementDriverAdmin admin, string worke
 
     private async Task<CanStopResponse> ForecastStopAsync(CancellationToken cancellationToken) =>
         (await admin.CanStopAsync(new CanStopRequest { WorkerIds = { workerId } }, null, cancellationToken)).Value;
+
+    // A lasting obstacle keeps the maintenance from beginning. The others usually pass, and count only after the wait.
+    private sealed record StopObstacle(string Text, bool IsLasting);
 }

@@ -1,0 +1,52 @@
+using Vectron.PlacementDriver.Cli.Scrubbing;
+using Vectron.PlacementDriver.Client;
+using Vectron.PlacementDriver.Protocol.Admin.V1;
+
+namespace Vectron.PlacementDriver.Cli.Commands.Workers;
+
+/// <summary>Implements <c>--wait</c> after a planned restart: waits until the worker serves again.</summary>
+internal sealed class MaintenanceEndWaiter(PlacementDriverAdmin admin, string workerId, TimeProvider time)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>
+    /// Waits until the worker has sent a heartbeat since its maintenance ended, and takes part in all its groups.
+    /// </summary>
+    /// <param name="reportProgress">Receives the number of copies that are not serving yet.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async Task<(ExitCode Code, string Message)> WaitUntilServingAsync(
+        Action<int> reportProgress, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var request = new DescribeCopiesRequest { WorkerId = workerId };
+            var listing = await CopyListing.ReadAsync(admin, request, cancellationToken);
+            CopyDescription[] copies = [.. listing.GetCopiesOnWorker(workerId)];
+            var remaining = copies.Count(copy => !IsServing(copy));
+            reportProgress(remaining);
+            if (remaining == 0)
+            {
+                var isOldDriver = copies.Any(copy => !copy.HasTakesPart);
+                var caveat = isOldDriver
+                    ? "; this version of the driver does not say whether it has finished opening them"
+                    : "";
+                return (ExitCode.Done, $"worker {workerId} is no longer in maintenance, and runs its shards{caveat}");
+            }
+
+            await Task.Delay(PollInterval, time, cancellationToken);
+        }
+    }
+
+    private static bool IsServing(CopyDescription copy)
+    {
+        // MayBeStopped is set during the maintenance, and until the worker's first heartbeat after it.
+        if (copy.MayBeStopped || copy.Obstacle.Length > 0)
+        {
+            return false;
+        }
+
+        // TakesPart says that the replica runs and knows its leader. Older drivers do not send that field.
+        var isOldDriver = !copy.HasTakesPart;
+        return copy.TakesPart || isOldDriver;
+    }
+}
